@@ -1,0 +1,52 @@
+"""Checks that everybody can use a page as it stands: axe-core's rules, and that it fits."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import Literal
+
+from playwright.async_api import Page, ViewportSize
+
+AXE = Path(__file__).parents[2] / "node_modules" / "axe-core" / "axe.min.js"
+
+PHONE: ViewportSize = {"width": 360, "height": 740}
+PROJECTOR: ViewportSize = {"width": 1920, "height": 1080}
+
+LOOKS: tuple[tuple[Literal["light", "dark"], int], ...] = (("light", 100), ("dark", 200))
+"""Colour scheme, and size of the text in percent."""
+
+PROBLEMS = """async percent => {
+    const root = document.documentElement;
+    root.style.fontSize = `${percent}%`;
+    await new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)));
+    const runOnly = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa"];
+    const { violations } = await axe.run({ runOnly, resultTypes: ["violations"], preload: false });
+    const found = violations.flatMap(({ id, nodes }) =>
+        nodes.map(node => `${id}: ${node.html} ${node.failureSummary}`));
+    const over = root.scrollWidth - root.clientWidth;
+    return over > 0 ? [...found, `scrolls sideways by ${over} px`] : found;
+}"""
+
+
+async def check_page(page: Page, name: str, size: ViewportSize = PHONE) -> None:
+    """Fail if the page breaks WCAG 2.2 AA or scrolls sideways, light or dark with 200 % text.
+
+    Args:
+        page: it must be in front. It keeps the size afterwards.
+        name: of this state. With ``FTWEB_PICTURES=DIR`` screenshots are saved under it.
+        size: of the screen.
+    """
+    if not await page.evaluate("'axe' in globalThis"):
+        await page.evaluate(f"() => {{ {AXE.read_text('utf-8')} }}")
+    await page.set_viewport_size(size)
+    try:
+        for scheme, percent in LOOKS:
+            await page.emulate_media(color_scheme=scheme, reduced_motion="reduce")
+            problems = await page.evaluate(PROBLEMS, percent)
+            if folder := os.environ.get("FTWEB_PICTURES"):
+                await page.screenshot(path=Path(folder) / f"{name}-{scheme}-{percent}.png")
+            assert not problems, f"{name}, {scheme}, {percent} % text:\n" + "\n".join(problems)
+    finally:
+        await page.evaluate("document.documentElement.style.fontSize = ''")
+        await page.emulate_media(color_scheme="null", reduced_motion="null")
