@@ -244,6 +244,8 @@ class Status(_Frame, frozen=True, tag="status"):
     quorum: bool
     participants: Count
     """Devices online, at all bridges together."""
+    presenters: Count = 0
+    """How many of them have a presenter's page open."""
     bridges: list[BridgeAddress] = []
     """All bridges of the group that can be reached now, the telling one included."""
     provisional: bool = False
@@ -484,6 +486,8 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     clients: Count = 0
     devices: list[Annotated[str, msgspec.Meta(max_length=16)]] = []
     """The beginnings of the ids of the devices at it: to count each once."""
+    presenters: Count = 0
+    """How many of them have a presenter's page open."""
     history: Summary | None = None
     """A summary of its lineage (the meeting of two epochs)."""
     left: list[Left] = []

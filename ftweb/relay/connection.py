@@ -179,6 +179,7 @@ class Registry:
         self._open: Counter[str] = Counter()
         self._clients: dict[str, Connection] = {}
         self._nodes: dict[str, Connection] = {}
+        self._presenting: dict[str, str] = {}
         self._devices: Counter[str] = Counter()
         self._sessions = TokenBuckets(rate=NEW_SESSIONS / NEW_SESSIONS_SECONDS, burst=NEW_SESSIONS)
 
@@ -207,6 +208,8 @@ class Registry:
         connection.sessions = self._sessions
         self._clients[connection.client_id] = connection
         self._devices[connection.device_id] += 1
+        if connection.presenter:
+            self._presenting[connection.client_id] = connection.device_id
         if older is not None and older.node is not None:
             node, older.node = older.node, None
             node.sockets += 1
@@ -218,6 +221,7 @@ class Registry:
         if self._clients.get(connection.client_id) is not connection:
             return False
         del self._clients[connection.client_id]
+        self._presenting.pop(connection.client_id, None)
         self._devices[connection.device_id] -= 1
         if not self._devices[connection.device_id]:
             del self._devices[connection.device_id]
@@ -244,6 +248,11 @@ class Registry:
     def participants(self) -> int:
         """Devices online."""
         return len(self._devices)
+
+    @property
+    def presenters(self) -> int:
+        """Devices that have a presenter's page open."""
+        return len(set(self._presenting.values()))
 
     # --- nodes ------------------------------------------------------------------------------
 

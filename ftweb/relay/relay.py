@@ -262,6 +262,7 @@ class Relay(Listener, links.Listener, Relaying):
             nodes=self._nodes.directory.best(self._replica.status.members),
             urls=list(self._here.urls),
             clients=len(self._registry),
+            presenters=self._registry.presenters,
             devices=sorted(device[:DEVICE_CHARS] for device in self._registry.devices),
             history=self._meeting.summary(),
             left=self.leavers.told(),
@@ -390,6 +391,7 @@ class Relay(Listener, links.Listener, Relaying):
                 successors=list(status.successors),
                 quorum=quorum,
                 participants=participants(self._registry, there),
+                presenters=self._registry.presenters + sum(other.presenters for other in there),
                 bridges=bridges(self._here, self._replica.node_id, self._registry, there)
                 if self._here.bridge
                 else self._found,

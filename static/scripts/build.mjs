@@ -33,6 +33,8 @@ const options = {
   target: ["chrome91", "firefox114", "safari15"],
   /** Else esbuild rewrites a long one of valibot's, and then cannot leave it out. */
   supported: { "regexp-unicode-property-escapes": true },
+  loader: { ".woff2": "file" },
+  assetNames: "[name]",
   charset: "utf8",
   legalComments: /** @type {const} */ ("none"),
   /** What a page has at these addresses already. */
@@ -70,6 +72,7 @@ const inFolder = await Promise.all(
     "code.css",
     "code.ts",
     "digest.ts",
+    "math.css",
     "qr.ts",
     "rtc.ts",
     "sealing.ts",
@@ -82,7 +85,7 @@ for (const { file, contents } of inFolder.flat()) {
 hash.update(process.env["FTWEB_RUNTIME_HASH"] ?? "");
 const id = hash.digest("hex").slice(0, 16);
 const entries = await Promise.all([
-  ...["client.ts", "files.ts", "helpers.ts"].map((name) =>
+  ...["client.ts", "files.ts", "helpers.ts", "math.ts"].map((name) =>
     bundle(name, { FTWEB_BUILD: JSON.stringify(id) }),
   ),
   bundle("kit.ts"),

@@ -67,6 +67,18 @@ def test_participants_are_devices() -> None:
     assert registry.participants == 1
 
 
+def test_presenters_are_counted_by_device_too() -> None:
+    registry = Registry()
+    first, second, student = connection("a", "x"), connection("b", "x"), connection("c", "y")
+    first.presenter = second.presenter = True
+    for one in (first, second, student):
+        registry.add(one)
+    for leaving in (first, second):
+        assert registry.presenters == 1
+        registry.remove(leaving)
+    assert registry.presenters == 0
+
+
 def test_a_client_that_comes_again_takes_its_node_along() -> None:
     registry = Registry()
     old, new = connection("a"), connection("a")

@@ -52,6 +52,7 @@ PUBLIC = (
     "helpers.js",
     "kit.css",
     "kit.js",
+    "math.js",
     "optimistic.js",
     "page.css",
     "playground.css",

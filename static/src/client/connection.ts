@@ -44,6 +44,8 @@ export interface Port {
   postMessage(message: PageToNet): void;
   /** Its script is loaded at the first call. */
   sealer(): Promise<Sealer>;
+  /** This page's path, with the presenter's token in the fragment. */
+  readonly presenterPath: string;
 }
 
 class Subscribers<T> {
@@ -227,6 +229,11 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
   /** What can be typed at that address instead of the token; empty for who is no presenter. */
   get joinCode(): string {
     return this.line.welcome.join_code;
+  }
+
+  /** This page with the presenter's token, for the presenter's own phone; empty for all others. */
+  get presenterUrl(): string {
+    return this.joinUrl && new URL(this.line.port.presenterPath, this.joinUrl).href;
   }
 
   /** Phones cannot open `joinUrl`: make it the next of `joinUrls`, for all who show it. */

@@ -120,6 +120,7 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
     provisional: status?.provisional ?? false,
     pending: facts.pending,
     participants: status?.participants ?? 0,
+    presenters: status?.presenters ?? 0,
     helpers:
       status?.helpers?.map(({ device_id: deviceId, number, trusted }) => ({
         deviceId,

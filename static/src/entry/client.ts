@@ -26,6 +26,7 @@ import {
   joining,
   type AnyConnection,
   type Connection,
+  type Joining,
   type Outcome,
   type Unsubscribe,
 } from "../client/connection";
@@ -50,6 +51,8 @@ export interface ConnectOptions {
   readonly token?: string;
   /** The presenter token, which implies it and is never sent. */
   readonly presenterToken?: string;
+  /** The app's own words for the dialog that asks for the join code. */
+  readonly words?: Code.CodeWords;
 }
 
 /**
@@ -115,19 +118,24 @@ class Presence {
   private readonly direct = peerConnections((message, transfer) =>
     this.worker.postMessage(message, transfer),
   );
-  private readonly page = joining(
-    { postMessage: (message) => this.post(message), sealer: () => this.sealer() },
-    status,
-  );
+  private readonly page: Joining;
   private sealing: Promise<Sealing.Sealer> | undefined;
   /** The worker has been heard. */
   private runs = false;
 
-  constructor(options: ConnectOptions) {
+  constructor(private readonly options: ConnectOptions) {
     const given = { join: options.token, presenter: options.presenterToken };
     this.tokens = findTokens(this.place, given);
     const { join = "", presenter = "" } = this.tokens;
     this.secrets = { deviceKey: DEVICE_KEY, presenterToken: presenter };
+    this.page = joining(
+      {
+        postMessage: (message) => this.post(message),
+        sealer: () => this.sealer(),
+        presenterPath: `${location.pathname}#presenter=${presenter}`,
+      },
+      status,
+    );
     const bare = withoutPresenter(location.hash);
     if (bare !== location.hash && location.hash.includes("presenter=")) {
       history.replaceState(history.state, "", location.pathname + location.search + bare);
@@ -204,7 +212,7 @@ class Presence {
           forgetToken(this.place, presenter ?? join ?? "");
           // If its script cannot be had, the status says what to do.
           loadModule<typeof Code>("code.js", RUNTIME).then(
-            ({ askForCode }) => askForCode(),
+            ({ askForCode }) => askForCode(this.options.words),
             () => undefined,
           );
         }

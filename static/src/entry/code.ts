@@ -5,10 +5,15 @@
 
 const OFFLINE = "The laptop does not answer. Are you on the same Wi-Fi?";
 
+/** An app's own words for the dialog. */
+export type CodeWords = Partial<
+  Record<`code${"Title" | "How" | "Label" | "Join" | "Wrong" | "Offline"}`, string>
+>;
+
 let asking: HTMLElement | undefined;
 
 /** Ask until the code is right, then load the page anew with the token that it stands for. */
-export function askForCode(): void {
+export function askForCode(own: CodeWords = {}): void {
   if (asking !== undefined) return;
   asking = document.createElement("div");
   const root = asking.attachShadow({ mode: "open" });
@@ -16,18 +21,22 @@ export function askForCode(): void {
   const { href } = new URL("code.css", import.meta.url);
   root.append(made("link", { rel: "stylesheet", href }));
 
-  const title = made("h1", { textContent: `Join ${document.title || "this class"}` });
-  const how = made("p", { textContent: "Scan the QR code on the board, or type the join code." });
+  const title = made("h1", {
+    textContent: own.codeTitle ?? `Join ${document.title || "this class"}`,
+  });
+  const how = made("p", {
+    textContent: own.codeHow ?? "Scan the QR code on the board, or type the join code.",
+  });
   const field = made("input", { type: "text", maxLength: 16, required: true, autocomplete: "off" });
   field.setAttribute("data-testid", "join-code");
   field.setAttribute("autocapitalize", "characters");
   field.spellcheck = false;
-  const label = made("label", { textContent: "Join code" });
+  const label = made("label", { textContent: own.codeLabel ?? "Join code" });
   label.append(field);
   const wrong = made("p", { id: "wrong" });
   wrong.setAttribute("role", "alert");
   field.setAttribute("aria-describedby", wrong.id);
-  const join = made("button", { textContent: "Join" });
+  const join = made("button", { textContent: own.codeJoin ?? "Join" });
   const form = made("form", {});
   form.append(title, how, label, wrong, join);
   const dialog = made("dialog", {});
@@ -45,7 +54,8 @@ export function askForCode(): void {
     const answer = await exchange(field.value);
     join.disabled = false;
     if (answer.token === undefined) {
-      wrong.textContent = answer.message ?? OFFLINE;
+      const translated = answer.status === 403 ? own.codeWrong : undefined;
+      wrong.textContent = translated ?? answer.message ?? own.codeOffline ?? OFFLINE;
       field.setAttribute("aria-invalid", "true");
       field.select();
     } else {
@@ -62,6 +72,7 @@ export function askForCode(): void {
 interface Answer {
   readonly token?: string;
   readonly message?: string;
+  readonly status?: number;
 }
 
 async function exchange(code: string): Promise<Answer> {
@@ -71,7 +82,7 @@ async function exchange(code: string): Promise<Answer> {
     if (typeof answer !== "object" || answer === null) return {};
     const { token, message } = answer as Record<string, unknown>;
     if (typeof token === "string") return { token };
-    return typeof message === "string" ? { message } : {};
+    return typeof message === "string" ? { message, status: response.status } : {};
   } catch {
     return {};
   }

@@ -17,13 +17,13 @@ export { errorInWords } from "../kit/words";
  * Say how things stand, in the page's elements of the classes `status` (the connection), `advice`
  * (what to do about it) and `hosting` (whether this tab may be closed).
  *
- * @param own - the app's own words for some of the states.
+ * @param own - the app's own words for some of the kit's.
  */
 export function showStatus(status: FtwebStatus, own?: OwnWords): void {
   const words = {
     status: stateInWords(status, own),
-    advice: adviceInWords(status),
-    hosting: hostInWords(status),
+    advice: adviceInWords(status, own),
+    hosting: hostInWords(status, own),
   };
   for (const [name, text] of Object.entries(words)) {
     for (const element of Array.from(document.getElementsByClassName(name))) {

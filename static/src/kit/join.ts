@@ -9,6 +9,7 @@
 import { connect, qrSvg, type AnyConnection, type Connection } from "/ftweb/client.js";
 
 import { h, setAttribute, setChildren, setText } from "./dom";
+import type { OwnWords } from "./words";
 
 const HOW = "Join this Wi-Fi, then scan the QR code. Or open this address and type the join code:";
 const CLOSED = "Nobody new can join at the moment.";
@@ -22,28 +23,21 @@ export interface Join {
   enlarge(): void;
 }
 
-export function createJoin(title: string): Join {
+export function createJoin(title: string, own: OwnWords = {}): Join {
   const code = h("div", { class: "qr", "data-testid": "join-qr" });
-  const address = h("p", { class: "address", "data-testid": "join-url" });
+  const address = h("p", { class: "address", dir: "ltr", "data-testid": "join-url" });
   const typed = h("strong", { class: "code", "data-testid": "shown-code" });
   const how = h("p", { class: "soft" });
   const other = h(
     "button",
     { type: "button", class: "quiet", "data-testid": "join-other" },
-    "Doesn’t open? Try another address",
+    own.joinOther ?? "Doesn’t open? Try another address",
   );
   const words = h("div", { class: "join-words" }, h("h2", {}, title), how);
-  const panel = h(
-    "section",
-    { class: "join", "aria-label": title },
-    code,
-    words,
-    address,
-    typed,
-    other,
-  );
+  const panel = h("section", { class: "join", "aria-label": title });
+  panel.append(code, words, address, typed, other);
   const element = h("div", {}, panel);
-  const close = h("button", { type: "button", class: "plain" }, "Close");
+  const close = h("button", { type: "button", class: "plain" }, own.close ?? "Close");
   const dialog = h("dialog", { class: "join-dialog", "aria-label": title }, close);
   close.addEventListener("click", () => dialog.close());
   dialog.addEventListener("close", () => {
@@ -54,7 +48,7 @@ export function createJoin(title: string): Join {
 
   async function draw(joinUrl: string): Promise<void> {
     try {
-      const picture = await qrSvg(joinUrl, "QR code of the address to join");
+      const picture = await qrSvg(joinUrl, own.joinPicture ?? "QR code of the address to join");
       if (drawn === joinUrl) setChildren(code, [picture]);
     } catch {
       drawn = ""; // its script could not be loaded just now; the next status tries again
@@ -74,7 +68,7 @@ export function createJoin(title: string): Join {
       setAttribute(address, "hidden", !open);
       setAttribute(typed, "hidden", !open);
       setText(typed, connection.joinCode);
-      setText(how, open ? HOW : CLOSED);
+      setText(how, open ? (own.joinHow ?? HOW) : (own.joinClosed ?? CLOSED));
       if (joinUrl === drawn || joinUrl === "") return;
       drawn = joinUrl;
       setText(address, joinUrl.replace(/#.*$/, ""));

@@ -2,8 +2,18 @@
 
 import type { Condition, FtwebStatus } from "../protocol/page-status";
 
-/** An app's own words for some of the states. */
-export type OwnWords = Partial<Record<Condition, string>>;
+/** An app's own words for some of the kit's; docs/javascript-api.md lists them. */
+export type OwnWords = Partial<
+  Record<
+    | Condition
+    | "starting"
+    | "advice"
+    | `host${"None" | "Other" | "Alone" | "Safe"}`
+    | `join${"How" | "Closed" | "Other" | "Picture"}`
+    | "close",
+    string
+  >
+>;
 
 const STATES: Readonly<Record<Condition, string>> = {
   connected: "Connected",
@@ -33,27 +43,28 @@ const FINAL: ReadonlySet<string> = new Set(["bad_token", "version_mismatch", "co
 export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.error !== null && FINAL.has(status.error.code)) return errorInWords(status.error);
   // There is nobody yet from whom to take over.
-  if (status.state === "taking-over" && !status.hostSeen) return "Getting ready…";
+  if (status.state === "taking-over" && !status.hostSeen) return own.starting ?? "Getting ready…";
   return own[status.state] ?? STATES[status.state];
 }
 
 /** What somebody in the room can do about it; nothing where it passes by itself. */
-export function adviceInWords(status: FtwebStatus): string {
-  return status.state === "no-bridge" ? status.text : "";
+export function adviceInWords(status: FtwebStatus, own: OwnWords = {}): string {
+  return status.state === "no-bridge" ? (own.advice ?? status.text) : "";
 }
 
 /** Who hosts, and whether this tab may be closed. */
-export function hostInWords(status: FtwebStatus): string {
+export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
   // Who can be heard is not known then, or too few to take over from anybody.
   if (status.state === "offline" || status.state === "no-quorum") return "";
-  if (status.hostId === null) return status.ready ? "No host yet" : "Starting up…";
-  if (!status.hosting) return "Safe to close: another tab hosts";
+  if (status.hostId === null) return own.hostNone ?? "No host yet";
+  if (!status.hosting) return own.hostOther ?? "Safe to close: another tab hosts";
   // Bridges keep copies too, but run no handlers: they cannot take over for long.
   const others = status.successors.filter(
     (id) => id !== status.hostId && !status.bridges.includes(id),
   ).length;
-  if (others === 0) return "Keep this tab open: nobody else can take over yet";
-  return `Safe to close: ${others === 1 ? "1 device" : `${others} devices`} can take over`;
+  if (others === 0) return own.hostAlone ?? "Keep this tab open: nobody else can take over yet";
+  const safe = own.hostSafe ?? `Safe to close: {} device${others === 1 ? "" : "s"} can take over`;
+  return safe.replace("{}", String(others));
 }
 
 /** An error in words. An app's own refusals already are sentences. */

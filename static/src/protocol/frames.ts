@@ -120,6 +120,7 @@ const Status = v.object({
   successors: v.array(v.string()),
   quorum: v.boolean(),
   participants: count,
+  presenters: v.optional(count),
   bridges: v.optional(v.array(BridgeAddress), []),
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),

@@ -40,6 +40,8 @@ export interface FtwebStatus {
   readonly provisional: boolean;
   readonly pending: number;
   readonly participants: number;
+  /** How many of them have a presenter's page open. */
+  readonly presenters: number;
   /** Devices that offer to help host, if the presenter decides who may; else null. */
   readonly helpers: readonly Helper[] | null;
   /** Open data channels to other tabs. */

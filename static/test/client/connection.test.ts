@@ -17,7 +17,7 @@ const SEALER = new Sealer({ deviceKey: "ab".repeat(16), presenterToken: "" }, Re
 const SEALER_ID = "6d411a2ff6f3856b3926f1a407560337";
 
 function port(postMessage: (message: PageToNet) => void): Port {
-  return { postMessage, sealer: () => Promise.resolve(SEALER) };
+  return { postMessage, sealer: () => Promise.resolve(SEALER), presenterPath: "/p#presenter=P" };
 }
 
 interface Joined {
@@ -97,10 +97,12 @@ test("whoever shows the address to join is called when it changes, and only then
 test("phones cannot open the address: the laptop's next one is shown, and the first again", async () => {
   const { connection, hear } = await joined();
   assert.deepEqual(connection.joinUrls, [], "none for who is no presenter");
+  assert.equal(connection.presenterUrl, "");
   const [wifi, cable] = ["http://192.0.2.7:8765", "http://198.51.100.9:8765"];
   hear({ kind: "welcome", welcome: { ...WELCOME, join_url: `${wifi}/a#join=T` }, another: false });
   hear({ kind: "status", status: { ...STATUS, addresses: [wifi, cable] } });
   assert.deepEqual(connection.joinUrls, [`${wifi}/a#join=T`, `${cable}/a#join=T`]);
+  assert.equal(connection.presenterUrl, `${wifi}/p#presenter=P`);
   const shown: string[] = [];
   connection.onStatus(() => shown.push(connection.joinUrl));
   connection.nextJoinUrl();

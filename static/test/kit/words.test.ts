@@ -51,6 +51,8 @@ test("whether a tab may be closed", () => {
   assert.equal(words(["n1", "n2", "b1"]), "Safe to close: 1 device can take over");
   assert.equal(words(["n1", "n2", "n3", "b1"]), "Safe to close: 2 devices can take over");
   assert.match(hostInWords(status("connected")), /another tab hosts/);
+  const two = status("connected", { ...hosting, successors: ["n1", "n2", "n3"] });
+  assert.equal(hostInWords(two, { hostSafe: "Reserve: {}" }), "Reserve: 2");
   assert.equal(hostInWords(status("offline", hosting)), "");
 });
 

@@ -1,0 +1,22 @@
+/** `/ftweb/math.js`: draws TeX as MathML. Pages load it when they first have a formula. */
+
+import temml from "temml";
+
+/** Put in by the build, as in client.ts. */
+declare const FTWEB_BUILD: string;
+
+/**
+ * Fill an element with a formula. Commands that make links or load pictures are refused.
+ *
+ * @throws if the TeX has a mistake; the element stays as it was.
+ */
+export function drawMath(element: HTMLElement, tex: string): void {
+  const drawn = document.createElement("span");
+  temml.render(tex, drawn, { throwOnError: true, trust: false });
+  element.replaceChildren(drawn);
+}
+
+const styles = document.createElement("link");
+styles.rel = "stylesheet";
+styles.href = `/ftweb/runtime/${FTWEB_BUILD}/math.css`;
+document.head.append(styles);
