@@ -1,321 +1,419 @@
-"""Classroom voting: the server side. It runs in whichever browser tab hosts the class.
+"""Classroom voting: the server. It runs in whichever browser tab hosts the class.
 
-1. A *ballot* belongs to a device, not to a page load: reloading or opening a second tab does
-   not give a second vote. A later vote of the same device replaces the earlier one until the
-   poll is closed.
-2. A poll is ``ready`` (prepared, nobody sees it), ``open`` or ``closed``. One of them is
-   ``current``: the presenter's screen shows it big, and the phones follow.
-3. Ballots are hidden: ``_of`` holds them by device, so presenters see them all, and a page only
-   its own, as ``mine``. Everybody sees ``counts`` and ``voters``; ``shown`` decides whether phones
-   *display* them. A tab that stands by as host has all ballots in its memory, so this is not a
-   secret ballot.
-4. Whatever arrives may be nonsense. It is refused with a code and a sentence; a refused
-   request changes nothing.
+1. A *lesson* is an ordered list of *questions*. Only presenters see them (``_questions``).
+2. Asking a question makes a *poll* of it, under the same id: a public copy with a ballot box.
+3. One question is ``current``. The projector shows it, the phones follow, and no other is open.
+4. Anything may arrive. Nonsense is refused with a code and a sentence, and changes nothing.
 
-=================  =====================================================  ====================
-message ``type``   further members                                        reply
-=================  =====================================================  ====================
-``create_poll`` ★  ``kind``, ``question``, ``options``, ``open`` (true)   ``poll_id``
-``open_poll`` ★    ``poll_id``: start a prepared poll (= ``reopen_poll``)  the poll's standing
-``close_poll`` ★   ``poll_id``                                            the poll's standing
-``reopen_poll`` ★  ``poll_id``                                            the poll's standing
-``show_results`` ★ ``poll_id``                                            the poll's standing
-``hide_results`` ★ ``poll_id``                                            the poll's standing
-``select_poll`` ★  ``poll_id``: make it the current one                   the poll's standing
-``delete_poll`` ★  ``poll_id``, with all its ballots                      ``poll_id``
-``vote``           ``poll_id``, ``choice``                                ``accepted``: true
-``tally``          ``poll_id``                                            ``counts``, ``voters``
-=================  =====================================================  ====================
-
-★ presenters only. The standing is ``{"poll_id", "status", "shown"}``. A ``choice`` is
-
-- ``single``: one option, named by its index as a string: ``"0"``, ``"1"``, …
-- ``multiple``: a list of one or more different options;
-- ``rating``: ``"1"`` to ``"5"`` (the number is taken too). ``options`` may name the ends of the
-  scale (two labels) or every step (five);
-- ``text``: up to 200 characters. Answers that differ only in case and spacing count together,
-  under their most frequent spelling.
+README.md lists the messages.
 """
 
 from __future__ import annotations
 
-import unicodedata
-from collections import Counter
-from collections.abc import Mapping
-from typing import Any, Final, Literal
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Annotated, Any, Final
+
+import questions
+import scores
+from ballots import Choice, cast, check_choice, count, recount
+from msgspec import Meta
+from questions import WRITTEN, Key, Kind, Picture, Seconds, clean
 
 import ftweb
 from ftweb import Refusal, Source
 
-type Choice = str | int | list[str]
+type Title = Annotated[str, Meta(max_length=80)]
+type Reply = dict[str, Any]
 
-STEPS: Final = ("1", "2", "3", "4", "5")
-
+LESSONS: Final = 30
 POLLS: Final = 50
-"""Polls kept: a term of one class. 500 ballots in each stay far below the size of a state."""
-OPTIONS: Final = 20
-"""Options of one poll: more cannot be read from the back row."""
-QUESTION_CHARS: Final = 300
-OPTION_CHARS: Final = 120
-ANSWER_CHARS: Final = 200
-RAW_CHARS: Final = 2_000
-"""Longest text that is looked at at all: it may shrink when its spaces are collapsed."""
-
-ANSWER: Final = "="
-"""Stands before a free answer in ``counts``: a name that begins with an underscore is hidden."""
-
-server = ftweb.init_server(
-    "classroom-vote",
-    state={"created": 0, "current": None, "polls": {}},
-    on_quorum_loss="continue",
-)
+"""Questions in a lesson. With 500 ballots each they take a third of the room in a state."""
+NAMES: Final = 1_000
+"""Names in a lesson. Everybody's points must fit into one change of the state."""
+NAME_CHARS: Final = 30
+GRACE_SECONDS: Final = 1.0
+"""A vote that is cast just in time needs a moment to arrive."""
 
 
-# --- the presenter --------------------------------------------------------------------------
+def empty_lesson(title: str) -> dict[str, Any]:
+    """Return a lesson without questions."""
+    return {"_title": title, "_order": [], "names": {"_of": {}}, "scores": {"leaders": []}}
 
 
-@server.on("create_poll", presenter=True)
-def create_poll(
-    kind: Literal["single", "multiple", "rating", "text"],
-    question: str,
-    options: list[str] | None = None,
-    open: bool = True,  # noqa: A002 - the name that messages have
-) -> dict[str, Any]:
-    """Add a poll and make it the current one; open at once unless ``open`` is false."""
-    asked = clean(question, QUESTION_CHARS)
-    if asked is None:
-        raise Refusal("bad_question", f"Ask a question of up to {QUESTION_CHARS} characters.")
-    labels = check_options(kind, options or [])
-    with server.change() as state:
-        if len(state["polls"]) >= POLLS:
-            raise Refusal("too_many_polls", f"There are {POLLS} polls already: delete old ones.")
-        number = state["created"] + 1
-        poll_id = f"p{number}"
-        state["created"] = number
-        state["polls"][poll_id] = {
-            "kind": kind,
-            "question": asked,
-            "options": labels,
-            "status": "open" if open else "ready",
-            "shown": False,
-            "counts": {},
-            "voters": 0,
-            "_of": {},
-        }
-        if open or state["current"] is None:
-            state["current"] = poll_id
-    return {"poll_id": poll_id}
+START: Final = {
+    "created": 0,
+    "current": None,
+    "polls": {},
+    "_questions": {},
+    "lesson": "l0",
+    "lessons": {"l0": empty_lesson("")},
+    "settings": {"names": False, "board": True, "moderated": False},
+}
+
+server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue")
 
 
-def check_options(kind: str, options: list[str]) -> list[str]:
-    """The options as they are kept, or a refusal that says what is wrong with them."""
-    if len(options) > OPTIONS:
-        raise Refusal("bad_options", f"There can be up to {OPTIONS} options.")
-    texts = [text for option in options if (text := clean(option, OPTION_CHARS)) is not None]
-    if len(texts) < len(options):
-        raise Refusal("bad_options", f"Every option is a text of up to {OPTION_CHARS} characters.")
-    if kind == "text" and texts:
-        raise Refusal("bad_options", "A poll with free answers has no options.")
-    if kind == "rating" and len(texts) not in (0, 2, 5):
-        raise Refusal("bad_options", "A rating has no labels, one for each end, or all five.")
-    if kind in ("single", "multiple"):
-        if len(texts) < 2:
-            raise Refusal("bad_options", "Give at least two options.")
-        if len({text.lower() for text in texts}) < len(texts):
-            raise Refusal("bad_options", "Two options are the same.")
-    return texts
-
-
-@server.on("open_poll", presenter=True)
-@server.on("reopen_poll", presenter=True)
-def open_poll(poll_id: str) -> dict[str, Any]:
-    """Let people vote, and put the poll on the screen."""
-    with server.change() as state:
-        state["current"] = poll_id
-        return update(state, poll_id, status="open")
-
-
-@server.on("close_poll", presenter=True)
-def close_poll(poll_id: str) -> dict[str, Any]:
-    """Take no more votes."""
-    with server.change() as state:
-        return update(state, poll_id, status="closed")
-
-
-@server.on("show_results", presenter=True)
-def show_results(poll_id: str) -> dict[str, Any]:
-    """Show the results on the phones."""
-    with server.change() as state:
-        return update(state, poll_id, shown=True)
-
-
-@server.on("hide_results", presenter=True)
-def hide_results(poll_id: str) -> dict[str, Any]:
-    """Keep the results off the phones."""
-    with server.change() as state:
-        return update(state, poll_id, shown=False)
-
-
-@server.on("select_poll", presenter=True)
-def select_poll(poll_id: str) -> dict[str, Any]:
-    """Make a poll the one on the presenter's screen."""
-    with server.change() as state:
-        state["current"] = poll_id
-        return update(state, poll_id)
-
-
-def update(state: Any, poll_id: str, **changes: Any) -> dict[str, Any]:
-    """Change a poll; gives what the presenter is told."""
-    poll = find(state, poll_id)
-    poll.update(changes)
-    return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
-
-
-@server.on("delete_poll", presenter=True)
-def delete_poll(poll_id: str) -> dict[str, Any]:
-    """Forget a poll and its ballots. The newest of the others takes its place on the screen."""
-    with server.change() as state:
-        find(state, poll_id)
-        del state["polls"][poll_id]
-        if state["current"] == poll_id:
-            left = sorted(state["polls"], key=lambda other: int(other[1:]))
-            state["current"] = left[-1] if left else None
-    return {"poll_id": poll_id}
-
-
-# --- everybody ------------------------------------------------------------------------------
+# --- students -------------------------------------------------------------------------------
 
 
 @server.on("vote")
-def vote(source: Source, poll_id: str, choice: Choice) -> dict[str, Any]:
-    """Record a device's ballot, in place of the one it gave before."""
-    with server.change() as state:
+def vote(source: Source, poll_id: str, choice: Choice) -> Reply:
+    """Record a device's ballot, in place of its earlier one."""
+    with change() as state:
         poll = find(state, poll_id)
-        if poll["status"] != "open":
+        left = poll["ends"] - server.time() if "ends" in poll else 0
+        if poll["status"] != "open" or left < -GRACE_SECONDS:
             raise Refusal("poll_closed", "This poll is not open for votes.")
         cast(poll, source.device_id, check_choice(poll, choice))
+        if "ends" in poll and "commitment" in poll:
+            share = min(1, max(0, left / poll["seconds"]))
+            poll.setdefault("_left", {})[source.device_id] = round(share, 3)
     return {"accepted": True}
 
 
-def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
-    """Put a ballot into the box, in place of the one that the device gave before."""
-    ballots, counts = poll["_of"], poll["counts"]
-    change = Counter(names(poll, choice))
-    if device_id in ballots:
-        change.subtract(names(poll, ballots[device_id]))
-    else:
-        poll["voters"] += 1
-    ballots[device_id] = choice
-    for name, more in change.items():
-        votes = counts.get(name, 0) + more
-        if votes:
-            counts[name] = votes
-        else:
-            del counts[name]
-
-
-def names(poll: Mapping[str, Any], choice: Any) -> list[str]:
-    """Under which names of ``counts`` a choice counts."""
-    if poll["kind"] == "text":
-        return [f"{ANSWER}{choice}"]
-    return [choice] if isinstance(choice, str) else list(choice)
-
-
-def check_choice(poll: Mapping[str, Any], choice: Choice) -> str | list[str]:
-    """The choice as it is kept, or a refusal."""
-    kind = poll["kind"]
-    if kind == "text":
-        answer = clean(choice, ANSWER_CHARS) if isinstance(choice, str) else None
-        if answer is None:
-            raise Refusal("bad_choice", f"Write an answer of up to {ANSWER_CHARS} characters.")
-        return answer
-    if kind == "rating":
-        step = str(choice)
-        if step not in STEPS:
-            raise Refusal("bad_choice", "A rating goes from 1 to 5.")
-        return step
-    names = [str(index) for index in range(len(poll["options"]))]
-    if kind == "single":
-        if choice not in names:
-            raise Refusal("bad_choice", "That is not one of the options.")
-        return str(choice)
-    if not isinstance(choice, list) or not choice:
-        raise Refusal("bad_choice", "Choose one or more of the options.")
-    if not set(choice) <= set(names):
-        raise Refusal("bad_choice", "That is not one of the options.")
-    if len(set(choice)) < len(choice):
-        raise Refusal("bad_choice", "Each option can be chosen once.")
-    return sorted(choice, key=int)
+@server.on("set_name")
+def set_name(source: Source, name: str) -> None:
+    """Give a device its name for this lesson. Only a presenter can take it away."""
+    wanted = clean(name, NAME_CHARS)
+    if wanted is None:
+        raise Refusal("bad_name", f"Write a name of up to {NAME_CHARS} characters.")
+    with change() as state:
+        lesson = state["lessons"][state["lesson"]]
+        names = lesson["names"]["_of"]
+        if source.device_id in names:
+            raise Refusal("bad_name", "You have a name already.")
+        if len(names) >= NAMES:
+            raise Refusal("too_many_names", "This lesson has no room for more names.")
+        if wanted.casefold() in map(str.casefold, names.copy().values()):
+            raise Refusal("name_taken", "Somebody else has that name.")
+        names[source.device_id] = wanted
+        if any(source.device_id in poll["_of"] for poll in scores.revealed(state, lesson)):
+            scores.publish(state, lesson)
 
 
 @server.on("tally")
-def tally(poll_id: str) -> dict[str, Any]:
-    """Count a poll. Every option is there, also those without votes."""
-    with server.change() as state:  # only read: get_state() would copy every poll
+def tally(poll_id: str) -> Reply:
+    """Count a poll. Options without votes are listed too."""
+    with change() as state:
         poll = find(state, poll_id)
         return {"poll_id": poll_id, "counts": count(poll), "voters": poll["voters"]}
 
 
-def count(poll: Mapping[str, Any]) -> dict[str, int]:
-    """Votes by option; for free answers by spelling, most frequent first.
+@server.on("clock")
+def clock() -> float:
+    """Tell the time that timers go by. A phone's own clock may be wrong."""
+    return server.time()
 
-    ``pages/lib/polls.js`` counts in the same way, and a test compares the two.
+
+# --- presenting -----------------------------------------------------------------------------
+
+
+@server.on("open_poll", presenter=True)
+@server.on("reopen_poll", presenter=True)
+def open_poll(poll_id: str) -> Reply:
+    """Put a question on the screen and let people vote."""
+    with change() as state:
+        return ask(state, poll_id)
+
+
+@server.on("close_poll", presenter=True)
+def close_poll(poll_id: str) -> Reply:
+    """Take no more votes."""
+    with change() as state:
+        return update(state, poll_id, status="closed")
+
+
+@server.on("show_results", presenter=True)
+def show_results(poll_id: str) -> Reply:
+    """Show the results on the phones."""
+    with change() as state:
+        return update(state, poll_id, shown=True)
+
+
+@server.on("hide_results", presenter=True)
+def hide_results(poll_id: str) -> Reply:
+    """Keep the results off the phones' screens."""
+    with change() as state:
+        return update(state, poll_id, shown=False)
+
+
+@server.on("reveal", presenter=True)
+def reveal(poll_id: str, key: str = "") -> Reply:
+    """Close a poll and show its results. A quiz question needs its key, and gives points."""
+    with change() as state:
+        poll = find(state, poll_id)
+        if "commitment" in poll:
+            poll["right"] = scores.right_options(poll, key)
+            scores.publish(state, state["lessons"][lesson_of(state, poll_id)])
+        return update(state, poll_id, status="closed", shown=True)
+
+
+@server.on("select_poll", presenter=True)
+def select_poll(poll_id: str | None) -> Reply:
+    """Put a question on the screen without opening it. None shows how to join."""
+    with change() as state:
+        present(state, poll_id)
+        return standing(state, poll_id)
+
+
+@server.on("moderate", presenter=True)
+def moderate(poll_id: str, answer: Annotated[str, Meta(max_length=200)], show: bool) -> None:
+    """Approve or hide a written answer, in upper and lower case alike."""
+    with change() as state:
+        poll = find(state, poll_id)
+        approved, hidden = poll.setdefault("_approved", []), poll.setdefault("_hidden", [])
+        for verdicts in (approved, hidden):
+            if answer.lower() in verdicts:
+                verdicts.remove(answer.lower())
+        (approved if show else hidden).append(answer.lower())
+        recount(poll)
+
+
+@server.on("remove_name", presenter=True)
+def remove_name(device_id: str) -> None:
+    """Take a name away. The student is asked for another, and keeps the points."""
+    with change() as state:
+        lesson = state["lessons"][state["lesson"]]
+        lesson["names"]["_of"].pop(device_id, None)
+        scores.publish(state, lesson)
+
+
+@server.on("settings", presenter=True)
+def settings(
+    names: bool | None = None, board: bool | None = None, moderated: bool | None = None
+) -> None:
+    """Switch names, the leaderboard, or the approval of answers on or off."""
+    given = {"names": names, "board": board, "moderated": moderated}
+    with change() as state:
+        state["settings"].update({name: on for name, on in given.items() if on is not None})
+        if board is not None:
+            scores.publish(state, state["lessons"][state["lesson"]])
+        if moderated is not None and state["current"] in state["polls"]:
+            apply_moderation(state, find(state, state["current"]))
+
+
+# --- preparing ------------------------------------------------------------------------------
+
+
+@server.on("create_poll", presenter=True)
+def create_poll(
+    kind: Kind,
+    question: str,
+    options: list[str] | None = None,
+    key: Key | None = None,
+    seconds: Seconds | None = None,
+    picture: Picture | None = None,
+    replaces: str | None = None,
+    open: bool = True,  # noqa: A002 - the name that messages have
+) -> Reply:
+    """Add a question to the lesson, and ask it unless ``open`` is false.
+
+    An edited question gets a new id, so that no vote for the old wording can count for it.
     """
-    counts = poll["counts"]
-    if poll["kind"] == "text":
-        return count_answers({name.removeprefix(ANSWER): counts[name] for name in counts})
-    options = STEPS if poll["kind"] == "rating" else map(str, range(len(poll["options"])))
-    return {option: counts.get(option, 0) for option in options}
+    checked = questions.check(kind, question, options or [], key, seconds, picture)
+    with change() as state:
+        lesson_id = state["lesson"] if replaces is None else lesson_of(state, replaces)
+        order = state["lessons"][lesson_id]["_order"]
+        place = len(order)
+        if replaces is not None:
+            place = order.index(replaces)
+            remove(state, replaces)
+        elif open and state["current"] is not None:
+            place = order.index(state["current"]) + 1
+        elif open:
+            place = next((at for at, one in enumerate(order) if one not in state["polls"]), place)
+        if len(order) >= POLLS:
+            raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
+        poll_id = new_id(state, "p")
+        state["_questions"][poll_id] = checked
+        order.insert(place, poll_id)
+        if open:
+            ask(state, poll_id)
+    return {"poll_id": poll_id}
 
 
-def count_answers(answers: Mapping[str, int]) -> dict[str, int]:
-    """Group answers by their letters alone. Ties are broken by spelling (as JavaScript orders
-    strings), never by who came first, so that every tab gets the same."""
-    spellings: dict[str, Counter[str]] = {}
-    for answer, votes in answers.items():
-        spellings.setdefault(answer.lower(), Counter())[answer] = votes
-    groups = [
-        (-group.total(), min(group, key=lambda one: (-group[one], one.encode("utf-16-be"))))
-        for group in spellings.values()
-    ]
-    groups.sort(key=lambda group: (group[0], group[1].encode("utf-16-be")))
-    return {spelling: -negative for negative, spelling in groups}
+@server.on("move_poll", presenter=True)
+def move_poll(poll_id: str, to: Annotated[int, Meta(ge=0, lt=POLLS)]) -> None:
+    """Give a question another place in its lesson."""
+    with change() as state:
+        order = state["lessons"][lesson_of(state, poll_id)]["_order"]
+        order.remove(poll_id)
+        order.insert(to, poll_id)
+
+
+@server.on("delete_poll", presenter=True)
+def delete_poll(poll_id: str) -> Reply:
+    """Delete a question and its ballots. No other takes its place on the screen."""
+    with change() as state:
+        remove(state, poll_id)
+    return {"poll_id": poll_id}
+
+
+@server.on("create_lesson", presenter=True)
+def create_lesson(title: Title = "") -> Reply:
+    """Add an empty lesson and switch to it."""
+    with change() as state:
+        if len(state["lessons"]) >= LESSONS:
+            raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
+        lesson_id = new_id(state, "l")
+        state["lessons"][lesson_id] = empty_lesson(title)
+        switch(state, lesson_id)
+    return {"lesson_id": lesson_id}
+
+
+@server.on("select_lesson", presenter=True)
+def select_lesson(lesson_id: str) -> None:
+    """Switch to a lesson."""
+    with change() as state:
+        switch(state, lesson_id)
+
+
+@server.on("rename_lesson", presenter=True)
+def rename_lesson(lesson_id: str, title: Title) -> None:
+    """Give a lesson another title."""
+    with change() as state:
+        find_lesson(state, lesson_id)["_title"] = title
+
+
+@server.on("restart_lesson", presenter=True)
+def restart_lesson(lesson_id: str) -> None:
+    """Make a lesson ready for another class: keep its questions, drop votes and names."""
+    with change() as state:
+        lesson = find_lesson(state, lesson_id)
+        for poll_id in lesson["_order"]:
+            state["polls"].pop(poll_id, None)
+        lesson["names"] = {"_of": {}}
+        switch(state, lesson_id)
+
+
+@server.on("delete_lesson", presenter=True)
+def delete_lesson(lesson_id: str) -> None:
+    """Delete a lesson with its questions, votes and names."""
+    with change() as state:
+        for poll_id in find_lesson(state, lesson_id)["_order"]:
+            del state["_questions"][poll_id]
+            state["polls"].pop(poll_id, None)
+        del state["lessons"][lesson_id]
+        if not state["lessons"]:
+            state["lessons"][new_id(state, "l")] = empty_lesson("")
+        if state["lesson"] == lesson_id:
+            switch(state, list(state["lessons"])[-1])
 
 
 # --- helpers --------------------------------------------------------------------------------
 
 
-def find(state: Any, poll_id: str) -> Any:
-    """The poll that a message is about."""
+def ask(state: Any, poll_id: str) -> Reply:
+    """Open the poll of a question, and start its timer."""
+    present(state, poll_id)
     if poll_id not in state["polls"]:
-        raise Refusal("unknown_poll", "There is no such poll; it may have been deleted.")
+        question = state["_questions"][poll_id].copy()
+        # Fixed from here on: an anonymous poll never gets names afterwards.
+        named = state["settings"]["names"] or "commitment" in question
+        box = {"counts": {}, "voters": 0, "_of": {}}
+        state["polls"][poll_id] = {**question, **box, "named": named, "shown": False}
+    poll = find(state, poll_id)
+    if "right" in poll:
+        raise Refusal("revealed", "The class has seen the right answer already.")
+    if "seconds" in poll and poll.get("status") != "open":
+        poll["ends"] = server.time() + poll["seconds"]
+    apply_moderation(state, poll)
+    return update(state, poll_id, status="open")
+
+
+def apply_moderation(state: Any, poll: Any) -> None:
+    """Make a poll follow the setting for the approval of answers."""
+    if poll["kind"] in WRITTEN:
+        poll["moderated"] = state["settings"]["moderated"]
+        recount(poll)
+
+
+def present(state: Any, poll_id: str | None) -> None:
+    """Make a question the current one, and close the one before."""
+    if poll_id is not None and (lesson_id := lesson_of(state, poll_id)) != state["lesson"]:
+        switch(state, lesson_id)
+    if state["current"] != poll_id and state["current"] in state["polls"]:
+        update(state, state["current"], status="closed")
+    state["current"] = poll_id
+
+
+def switch(state: Any, lesson_id: str) -> None:
+    """Make a lesson the current one, with no question on the screen."""
+    present(state, None)
+    scores.publish(state, find_lesson(state, lesson_id))
+    state["lesson"] = lesson_id
+
+
+def remove(state: Any, poll_id: str) -> None:
+    """Take a question out of its lesson, with its ballots and the points that it gave."""
+    lesson = state["lessons"][lesson_of(state, poll_id)]
+    lesson["_order"].remove(poll_id)
+    del state["_questions"][poll_id]
+    if "right" in state["polls"].pop(poll_id, ()):
+        scores.publish(state, lesson)
+    if state["current"] == poll_id:
+        state["current"] = None
+
+
+def update(state: Any, poll_id: str, **changes: Any) -> Reply:
+    """Change a poll, and say how it stands."""
+    find(state, poll_id).update(changes)
+    return standing(state, poll_id)
+
+
+def standing(state: Any, poll_id: str | None) -> Reply:
+    """Say how a poll stands. A question that has not been asked is ``ready``."""
+    poll = state["polls"].get(poll_id or "", {"status": "ready", "shown": False})
+    return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
+
+
+def new_id(state: Any, prefix: str) -> str:
+    """Return an id that has never been used."""
+    state["created"] += 1
+    return f"{prefix}{state['created']}"
+
+
+def find(state: Any, poll_id: str) -> Any:
+    """Return the poll that a message is about."""
+    if poll_id not in state["polls"]:
+        lesson_of(state, poll_id)
+        raise Refusal("poll_closed", "This question has not been asked yet.")
     poll = state["polls"][poll_id]
-    if "ballots" in poll:  # saved by an earlier version, in which everybody could read them
+    if "ballots" in poll:  # version 0.1 kept them in the open
         poll.update({"counts": {}, "voters": 0, "_of": {}})
         for device_id, choice in poll.pop("ballots").items():
             cast(poll, device_id, choice)
     return poll
 
 
-def clean(value: str, longest: int) -> str | None:
-    """A person's text as one line, or None if there is nothing to read or too much of it.
-
-    Control characters and direction overrides go: one answer must not turn round the text that
-    surrounds it on the projector.
-    """
-    if len(value) > RAW_CHARS:
-        return None
-    text = unicodedata.normalize("NFC", value)
-    text = " ".join("".join(one for one in text if one.isspace() or not unwanted(one)).split())
-    if len(text) > longest or not any(unicodedata.category(one)[0] not in "CMZ" for one in text):
-        return None
-    return text
+def find_lesson(state: Any, lesson_id: str) -> Any:
+    """Return the lesson that a message is about."""
+    if lesson_id not in state["lessons"]:
+        raise Refusal("unknown_lesson", "There is no such lesson; it may have been deleted.")
+    return state["lessons"][lesson_id]
 
 
-def unwanted(character: str) -> bool:
-    """Whether it is a control character, half a surrogate pair, or a direction override."""
-    return (
-        unicodedata.category(character) in ("Cc", "Cs")
-        or "\u202a" <= character <= "\u202e"
-        or "\u2066" <= character <= "\u2069"
-    )
+def lesson_of(state: Any, poll_id: str) -> str:
+    """Return the id of the lesson that holds a question."""
+    for lesson_id, lesson in state["lessons"].items():
+        if poll_id in lesson["_order"]:
+            return str(lesson_id)
+    raise Refusal("unknown_poll", "There is no such poll; it may have been deleted.")
+
+
+@contextmanager
+def change() -> Iterator[Any]:
+    """Like ``server.change()``. Polls saved before there were lessons become the first lesson."""
+    with server.change() as state:
+        if "lessons" not in state:
+            state.update({name: value for name, value in START.items() if name not in state})
+            for poll_id, poll in list(state["polls"].items()):
+                state["lessons"]["l0"]["_order"].append(poll_id)
+                kept = ("kind", "question", "options")
+                state["_questions"][poll_id] = {name: poll[name] for name in kept}
+                if poll["status"] == "ready":
+                    del state["polls"][poll_id]
+                elif poll_id != state["current"]:
+                    poll["status"] = "closed"
+        yield state

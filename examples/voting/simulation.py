@@ -1,11 +1,12 @@
 """What a class does, and what must hold: for ``ftweb simulate --app examples/voting``.
 
-The presenter makes polls, closes and reopens them; everybody votes, and votes again, from pages
-that are reloaded and tabs that are doubled. It never leaves the laptop that it is run on.
+The presenter asks questions, hides answers and reveals quiz keys. Everybody takes a name, votes,
+and votes again, from pages that are reloaded and tabs that are doubled.
 """
 
 from __future__ import annotations
 
+import hashlib
 import random
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
@@ -16,31 +17,45 @@ from ftweb.simulation.checks.authors_app import Person, Request, invariant, requ
 type Ballot = tuple[str, str]
 """Poll and device."""
 
+KEY = "010:salt"
+"""The second option is right. The server never opens the seal, so any text will do for that."""
+WORDS = ["sun", "moon", "rude"]
+
 
 @requests
 def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
     """Votes for what is open; the presenter sees to it that something is."""
     if person.state is None:
         return None  # the page has not come up yet
-    polls = person.state["polls"]
     poll_id = person.state["current"]
-    if person.presenter and (poll_id is None or draw.random() < 0.1):
+    poll = person.state["polls"].get(poll_id)
+    if person.presenter and (poll is None or "right" in poll or draw.random() < 0.1):
         return new_poll(person, draw)
-    if poll_id is None:
+    if "mine" not in person.state["lessons"]["l0"]["names"] and draw.random() < 0.3:
+        return {"type": "set_name", "name": draw.choice("abcdeABCDE")}
+    if poll is None:
         return None
-    if person.presenter and draw.random() < 0.2:
+    if person.presenter and draw.random() < 0.3:
+        if "commitment" in poll:
+            return {"type": "reveal", "poll_id": poll_id, "key": KEY}
+        if poll["kind"] in ("cloud", "questions"):
+            show = draw.random() < 0.3
+            return {"type": "moderate", "poll_id": poll_id, "answer": "rude", "show": show}
         kind = draw.choice(["close_poll", "reopen_poll", "show_results", "hide_results", "tally"])
         return {"type": kind, "poll_id": poll_id}
-    return {"type": "vote", "poll_id": poll_id, "choice": choose(polls[poll_id], person, draw)}
+    return {"type": "vote", "poll_id": poll_id, "choice": choose(poll, person, draw)}
 
 
 def new_poll(person: Person, draw: random.Random) -> dict[str, Any]:
-    kind = draw.choice(["single", "multiple", "rating", "text"])
+    others = ["multiple", "rating", "ranking", "text", "cloud", "questions"]
+    kind = "single" if draw.random() < 0.4 else draw.choice(others)
+    key = {"sealed": "…", "commitment": hashlib.sha256(KEY.encode()).hexdigest()}
     return {
         "type": "create_poll",
         "kind": kind,
         "question": f"Question {person.number}",
-        "options": ["red", "green", "blue"] if kind in ("single", "multiple") else [],
+        "options": ["red", "green", "blue"] if kind in ("single", "multiple", "ranking") else [],
+        "key": key if kind == "single" else None,
     }
 
 
@@ -53,6 +68,10 @@ def choose(poll: dict[str, Any], person: Person, draw: random.Random) -> Any:
             return f"Answer {person.number}"
         case "rating":
             return draw.choice("12345")
+        case "ranking":
+            return draw.sample("012", 3)
+        case "cloud" | "questions":
+            return draw.sample(WORDS, 2)
         case "single":
             return draw.choice("012")
     return sorted(draw.sample("012", draw.randrange(1, 4)))
@@ -64,6 +83,27 @@ def choose(poll: dict[str, Any], person: Person, draw: random.Random) -> Any:
 @invariant
 def the_current_poll_is_one_of_the_polls(state: Any) -> None:
     assert state["current"] is None or state["current"] in state["polls"]
+
+
+@invariant
+def only_the_current_poll_is_open(state: Any) -> None:
+    for poll_id, poll in state["polls"].items():
+        assert poll["status"] == "closed" or poll_id == state["current"], poll_id
+
+
+@invariant
+def names_are_unique(state: Any) -> None:
+    names = state["lessons"]["l0"]["names"]["_of"].values()
+    assert len({name.lower() for name in names}) == len(names)
+
+
+@invariant
+def points_follow_from_the_ballots(state: Any) -> None:
+    lesson = state["lessons"]["l0"]
+    revealed = [poll for poll in state["polls"].values() if "right" in poll]
+    for device in lesson["names"]["_of"]:
+        score = lesson["scores"].get("_of", {}).get(device, {"points": 0})
+        assert score["points"] == 1000 * sum(poll["_of"].get(device) == "1" for poll in revealed)
 
 
 @invariant
@@ -79,8 +119,11 @@ def what_is_published_is_what_was_voted(state: Any) -> None:
         ballots = poll["_of"].values()
         assert poll["voters"] == len(ballots), poll_id
         names = [name for one in ballots for name in (one if isinstance(one, list) else [one])]
-        votes = Counter(f"={name}" if poll["kind"] == "text" else name for name in names)
-        assert poll["counts"] == votes, poll_id
+        if poll["kind"] == "ranking":
+            names = [name for one in ballots for name in one + one[:2] + one[:1]]
+        elif poll["kind"] in ("text", "cloud", "questions"):
+            names = [f"={name}" for name in names if name not in poll.get("_hidden", ())]
+        assert poll["counts"] == Counter(names), poll_id
 
 
 # --- at the end -------------------------------------------------------------------------------

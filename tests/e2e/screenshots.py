@@ -49,8 +49,6 @@ async def begin(made: Classroom) -> None:
         return
     await presenter.get("new-question").fill(QUESTION)
     for number, option in enumerate(OPTIONS):
-        if number >= await presenter.get("new-option").count():
-            await presenter.get("add-option").click()
         await presenter.get("new-option").nth(number).fill(option)
     await presenter.get("create-poll").click()
     for tab, choice in zip(made.phone_tabs, ("1", "1", "0"), strict=True):

@@ -267,7 +267,7 @@ async def test_only_the_presenter_runs_polls(classroom: Classroom) -> None:
 
 async def test_the_presenter_sees_who_is_there_and_how_to_join(classroom: Classroom) -> None:
     presenter = classroom.presenter
-    await expect(presenter.get("participants")).to_have_text("4")
+    await expect(presenter.get("participants")).to_have_text("3")  # without the teacher
     url = await presenter.get("join-url").text_content()
     assert url is not None
     # The laptop's tab is at localhost, which would be a phone's own: it shows the LAN address.
@@ -361,7 +361,7 @@ async def test_what_a_screen_reader_is_told(classroom: Classroom) -> None:
     # Found by role and name alone: group, radio buttons, and a status that is announced.
     group = one.page.get_by_role("group", name="Can you hear me?")
     await group.get_by_role("radio", name="Yes").check()
-    await expect(one.page.get_by_role("status").filter(has_text="Recorded: ")).to_have_count(1)
+    await expect(one.page.get_by_role("status").filter(has_text="Your vote: ")).to_have_count(1)
     await expect(one.page.get_by_role("heading", name="Can you hear me?")).to_be_visible()
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from typing import Any
 
 import pytest
@@ -52,21 +53,17 @@ def test_a_poll_is_open_and_on_the_screen_as_soon_as_it_is_created(
     voting: Room,
 ) -> None:
     assert create(voting) == "p1"
-    assert voting.state == {
-        "created": 1,
-        "current": "p1",
-        "polls": {
-            "p1": {
-                "kind": "single",
-                "question": "Which planet has the longest day?",
-                "options": ["Mercury", "Venus", "Mars"],
-                "status": "open",
-                "shown": False,
-                "counts": {},
-                "voters": 0,
-                "_of": {},
-            }
-        },
+    assert voting.state["current"] == "p1"
+    assert voting.state["polls"]["p1"] == {
+        "kind": "single",
+        "question": "Which planet has the longest day?",
+        "options": ["Mercury", "Venus", "Mars"],
+        "status": "open",
+        "named": False,
+        "shown": False,
+        "counts": {},
+        "voters": 0,
+        "_of": {},
     }
 
 
@@ -78,14 +75,15 @@ def test_ids_count_on_and_are_not_used_again(voting: Room) -> None:
 
 def test_a_prepared_poll_waits(voting: Room) -> None:
     first = create(voting)
-    second = create(voting, open=False)
-    assert voting.state["polls"][second]["status"] == "ready"
+    second = create(voting, question="A surprise?", open=False)
+    assert "surprise" not in str(ada(voting).state)
     assert voting.state["current"] == first
     assert refused_vote(voting, second, "0") == "poll_closed"
     reply = teacher(voting).send({"type": "open_poll", "poll_id": second})
     assert reply == {"poll_id": second, "status": "open", "shown": False}
     assert voting.state["current"] == second
     vote(voting, second, "0")
+    assert refused_vote(voting, first, "0") == "poll_closed"  # one question at a time
 
 
 def test_texts_are_tidied(voting: Room) -> None:
@@ -118,7 +116,7 @@ def test_bad_question(voting: Room, question: Any) -> None:
         ("multiple", ["one"]),
         ("single", ["A", ""]),
         ("single", ["A", "  "]),
-        ("single", ["A", "a "]),
+        ("single", ["A", "A "]),
         ("multiple", ["A", "B", "A"]),
         ("single", ["A", "x" * 121]),
         ("single", [str(number) for number in range(21)]),
@@ -137,6 +135,10 @@ def test_limits_are_what_is_allowed(voting: Room) -> None:
     options = [f"{number} ".ljust(120, "x") for number in range(20)]
     poll_id = create(voting, question="x" * 300, options=options)
     assert voting.state["polls"][poll_id]["options"] == options
+
+
+def test_options_may_differ_in_case_alone(voting: Room) -> None:
+    assert len(tally(voting, create(voting, options=["AA", "Aa", "aa"]))) == 3
 
 
 def test_too_many_polls(voting: Room) -> None:
@@ -279,37 +281,21 @@ def test_the_screen_follows_the_presenter(voting: Room) -> None:
     assert voting.state["current"] == second
 
 
-def test_deleting_takes_the_ballots_and_leaves_the_newest_on_the_screen(
-    voting: Room,
-) -> None:
-    polls = [create(voting) for _ in range(11)]
-    vote(voting, "p11", "0")
-    reply = teacher(voting).send({"type": "delete_poll", "poll_id": "p11"})
-    assert reply == {"poll_id": "p11"}
-    assert voting.state["current"] == "p10"  # not p9, the last in order of letters
-    assert refused_vote(voting, "p11", "0") == "unknown_poll"
-    teacher(voting).send({"type": "select_poll", "poll_id": "p3"})
-    teacher(voting).send({"type": "delete_poll", "poll_id": "p4"})
-    assert voting.state["current"] == "p3"
-    for poll_id in polls:
-        if poll_id in voting.state["polls"]:
-            teacher(voting).send({"type": "delete_poll", "poll_id": poll_id})
-    assert voting.state == {"created": 11, "current": None, "polls": {}}
+def test_deleting_takes_the_ballots_and_gives_no_other_question_away(voting: Room) -> None:
+    first, second, prepared = create(voting), create(voting), create(voting, open=False)
+    vote(voting, second, "0")
+    assert teacher(voting).send({"type": "delete_poll", "poll_id": first}) == {"poll_id": first}
+    assert voting.state["current"] == second
+    teacher(voting).send({"type": "delete_poll", "poll_id": second})
+    assert (voting.state["current"], voting.state["polls"]) == (None, {})
+    assert list(voting.state["_questions"]) == [prepared]
+    assert refused_vote(voting, second, "0") == "unknown_poll"
 
 
-@pytest.mark.parametrize(
-    "kind",
-    [
-        "create_poll",
-        "open_poll",
-        "close_poll",
-        "reopen_poll",
-        "show_results",
-        "hide_results",
-        "select_poll",
-        "delete_poll",
-    ],
-)
+TYPES = re.findall(r'@server\.on\("(\w+)"', (EXAMPLES / "voting" / "app.py").read_text("utf-8"))
+
+
+@pytest.mark.parametrize("kind", sorted(set(TYPES) - {"vote", "tally", "set_name", "clock"}))
 def test_only_presenters(voting: Room, kind: str) -> None:
     poll_id = create(voting)
     # Whatever else is wrong with the message, that is said first, and nothing more.
@@ -372,11 +358,14 @@ def test_ballots_are_seen_by_presenters_and_each_by_its_own_device(voting: Room)
 def test_what_an_earlier_version_saved_is_taken_up(
     voting: Room, kind: str, options: list[str], choices: list[Any]
 ) -> None:
-    """It had the ballots in the open."""
+    """It had the ballots in the open, and no lessons."""
     poll_id = create(voting, kind=kind, options=options)
     for number, choice in enumerate(choices):
         vote(voting, poll_id, choice, f"device {number}")
-    now, old = voting.state, voting.state
+    prepared = create(voting, open=False)
+    now = voting.state
+    old = {name: voting.state[name] for name in ("created", "current", "polls")}
+    old["polls"][prepared] = {**now["_questions"][prepared], "status": "ready", "ballots": {}}
     poll = old["polls"][poll_id]
     poll["ballots"] = poll.pop("_of")
     del poll["counts"], poll["voters"]

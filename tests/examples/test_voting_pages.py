@@ -21,22 +21,17 @@ from tests.examples.conftest import ada, teacher
 
 PAGES = Path(__file__).resolve().parents[2] / "examples" / "voting" / "pages"
 FILES = sorted(path for path in PAGES.rglob("*") if path.is_file())
-VOTER = ["index.html", "base.css", "voter.css", "voter.js", "icon.svg"]
-VOTER_MODULES = ["answer.js", "ballot.js", "options.js", "polls.js", "words.js"]
+VOTER = ["index.html", "voter.css", "voter.js", "icon.svg"]
+VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "quiz.js", "words.js"]
+LANGUAGES = sorted(path.stem for path in (PAGES / "words").iterdir())
 KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.js")]
-
-HANDLES = {
-    "voter": "poll-question option my-vote tally status submit-vote text-answer notice",
-    "presenter": "join-qr join-url participants new-question new-option create-poll close-poll"
-    " export-csv reopen-poll show-results hide-results kind poll-question tally status",
-}
 
 
 def run(tmp_path: Path, script: str, given: Any) -> Any:
     """Run a module script beside the pages' own; ``given`` is what it gets."""
     node = shutil.which("node")
     assert node is not None, "Node is needed, as for building the runtime"
-    shutil.copytree(PAGES / "lib", tmp_path / "lib", dirs_exist_ok=True)
+    shutil.copytree(PAGES, tmp_path, dirs_exist_ok=True)
     (tmp_path / "package.json").write_text('{"type": "module"}')
     (tmp_path / "script.js").write_text(
         'import { readFileSync } from "node:fs";\n'
@@ -74,6 +69,8 @@ def test_pages_count_as_the_server_does(voting: Room, tmp_path: Path) -> None:
         ("text", [], ["Z", "z", "a", "A", "É", "é", "straße", "STRASSE", "ΣΑΣ", "σας", "İ", "i"]),
         ("text", [], ["b", "a", "a", "b", "c", "B", "😀", "\uffee", "10", "9", "__proto__"]),
         ("text", [], []),
+        ("ranking", ["A", "B", "C"], [["2", "0", "1"], ["2", "1", "0"]]),
+        ("cloud", [], [["Sun", "moon"], ["sun", "SUN"], []]),
     ]
     expected = []
     for kind, options, choices in cases:
@@ -86,41 +83,13 @@ def test_pages_count_as_the_server_does(voting: Room, tmp_path: Path) -> None:
         reply = ada(voting).send({"type": "tally", "poll_id": poll_id})
         expected.append([list(reply["counts"].items()), reply["voters"]])
     script = """
-        import { rows, voters } from "./lib/polls.js";
+        import { rows } from "./lib/polls.js";
         const result = Object.values(given.polls).map(
-            poll => [rows(poll).map(row => [row.id, row.votes]), voters(poll)]);
+            poll => [rows(poll).map(row => [row.id, row.votes]), poll.voters]);
         console.log(JSON.stringify(result));
     """
     got = run(tmp_path, script, voting.join("latecomer").state)
     assert got == json.loads(json.dumps(expected))
-
-
-def test_which_poll_a_phone_shows(tmp_path: Path) -> None:
-    def state(current: str | None, **statuses: str) -> dict[str, Any]:
-        polls = {name: poll("single", ["A", "B"], [], status=statuses[name]) for name in statuses}
-        return {"created": 20, "current": current, "polls": polls}
-
-    cases: list[tuple[dict[str, Any], str | None, str | None]] = [
-        (state(None), None, None),
-        (state("p1", p1="open"), None, "p1"),
-        (state("p1", p1="closed"), None, "p1"),
-        (state("p1", p1="ready"), None, None),  # prepared: not for the phones
-        (
-            state("p1", p1="ready", p2="open", p10="open"),
-            None,
-            "p10",
-        ),  # newest, not last in letters
-        (state("p1", p1="closed", p2="open"), None, "p1"),  # the screen leads
-        (state("p1", p1="open", p2="open"), "p2", "p2"),  # unless somebody picked another
-        (state("p1", p1="open", p2="closed"), "p2", "p1"),  # which must be open
-        (state(None, p3="open"), "p9", "p3"),
-    ]
-    script = """
-        import { pollForVoter } from "./lib/polls.js";
-        console.log(JSON.stringify(given.map(([state, picked]) => pollForVoter(state, picked))));
-    """
-    got = run(tmp_path, script, [case[:2] for case in cases])
-    assert got == [case[2] for case in cases]
 
 
 def test_what_was_recorded_is_said_in_words(tmp_path: Path) -> None:
@@ -152,19 +121,19 @@ def test_csv_opens_as_it_is_meant(tmp_path: Path) -> None:
             "p11": poll("text", [], formulas + harmless),
             "p2": poll("single", ["Yes", "=1+1"], ["0", "0", "1"], question="Two,\tthree?"),
             "p3": poll("rating", ["low", "high"], ["5"], status="closed"),
-            "p4": poll("text", [], [], status="ready"),
+            "p4": poll("text", [], [], status="closed"),
         },
     }
     script = """
-        import { toCsv } from "./lib/csv.js";
-        console.log(JSON.stringify(toCsv(given)));
+        import { byOption } from "./presenter/csv.js";
+        console.log(JSON.stringify(byOption(given, { _order: ["p1", "p2", "p3", "p4", "p11"] })));
     """
     text = run(tmp_path, script, state)
     assert text.startswith("\ufeffPoll,Question,")
     assert text.count("\n") == text.count("\r\n")
     assert text.endswith("\r\n")
     table = list(csv.DictReader(io.StringIO(text[1:], newline=""), strict=True))
-    assert [row["Poll"] for row in table] == ["2"] * 2 + ["3"] * 5 + ["4"] + ["11"] * 10
+    assert [row["Poll"] for row in table] == ["2"] * 2 + ["3"] * 5 + ["4"] + ["5"] * 10
     assert table[0] == {
         "Poll": "2",
         "Question": "Two,\tthree?",
@@ -178,13 +147,78 @@ def test_csv_opens_as_it_is_meant(tmp_path: Path) -> None:
     }
     assert table[1]["Answer"] == "'=1+1"
     assert (table[6]["Option"], table[6]["Answer"], table[6]["Percent"]) == ("5", "high", "100")
-    assert table[7]["Status"] == "ready"
+    assert table[7]["Status"] == "closed"
     answers = {row["Answer"] for row in table[8:]}
     assert answers == {f"'{text}" for text in formulas} | set(harmless)
 
 
-def test_the_voters_page_is_light() -> None:
+READ = """
+    import { decode, format, parse } from "./presenter/markdown.js";
+    const plain = ({ title, drafts }) => [title, drafts.map(({ line, ...draft }) => draft)];
+    console.log(JSON.stringify(given.map(bytes => {
+        try {
+            const read = plain(parse(decode(Uint8Array.from(bytes))));
+            return [read, plain(parse(format(...read)))];
+        } catch (error) {
+            return error.line;
+        }
+    })));
+"""
+
+
+def test_a_lesson_is_read_as_people_write_and_save_it(tmp_path: Path) -> None:
+    text = """# Café
+
+        ##Primes?
+        Time: 20 s
+        ![A [big] sieve](data:image/png;base64,AA)
+        * [X] 2
+        2. [ ] [x] 4
+        - [x]7
+        ## One word
+        Kind : Cloud
+    """
+    options = [("2", True), ("[x] 4", False), ("7", True)]
+    first = {
+        "kind": "multiple",
+        "question": "Primes?",
+        "seconds": 20,
+        "picture": {"alt": "A [big] sieve", "source": "data:image/png;base64,AA"},
+        "options": [{"text": text, "right": right} for text, right in options],
+    }
+    lesson = ["Café", [first, {"kind": "cloud", "question": "One word", "options": []}]]
+    windows = text.replace("\n", "\r\n")
+    files = [text.encode(), *(windows.encode(name) for name in ("utf-8-sig", "utf-16", "cp1252"))]
+    assert run(tmp_path, READ, [list(file) for file in files]) == [[lesson, lesson]] * 4
+
+
+def test_a_line_that_cannot_be_read_is_named(tmp_path: Path) -> None:
+    files = [b"- no question", b"## Why?\nkind: essay", b"## Why?\n\ntime: soon"]
+    assert run(tmp_path, READ, [list(file) for file in files]) == [1, 2, 3]
+
+
+def test_every_language_has_every_word(tmp_path: Path) -> None:
+    script = """
+        const load = async name => [name, (await import(`./words/${name}.js`)).default];
+        console.log(JSON.stringify(Object.fromEntries(await Promise.all(given.map(load)))));
+    """
+    gaps = {
+        name: {key: text.count("{}") for key, text in words.items() if not key.endswith("1")}
+        for name, words in run(tmp_path, script, LANGUAGES).items()
+    }
+    english = gaps.pop("en")
+    assert len(gaps) >= 4
+    for name, words in gaps.items():
+        assert f'"{name}"' in (PAGES / "lib" / "words.js").read_text()
+        assert words == gaps["de"] | english, name
+    source = "".join(path.read_text() for path in FILES)
+    assert set(re.findall(r'(?:\bt\(|data-t=)"(\w+)"', source)) <= set(english)
+
+
+@pytest.mark.parametrize("language", LANGUAGES)
+def test_the_voters_page_is_light(language: str) -> None:
     paths = [
+        PAGES / "words" / f"{language}.js",
         *KIT,
         *(PAGES / name for name in VOTER),
         *(PAGES / "lib" / name for name in VOTER_MODULES),
@@ -223,20 +257,6 @@ def test_nothing_inline_nothing_from_elsewhere_and_text_only_as_text(path: Path)
         assert not re.search(forbidden, text)
 
 
-@pytest.mark.parametrize("page", HANDLES)
-def test_handles_for_scripts_are_there(page: str) -> None:
-    libraries = {
-        "voter": ["answer", "ballot", "options"],
-        "presenter": ["stage", "composer"],
-    }[page]
-    markup = "index" if page == "voter" else "presenter"
-    sources = [f"{markup}.html", f"{page}.js", *(f"lib/{name}.js" for name in libraries)]
-    kit = (PAGES.parents[2] / "static" / "src" / "kit" / "join.ts").read_text()
-    text = kit + "".join((PAGES / name).read_text() for name in sources)
-    missing = [one for one in HANDLES[page].split() if f'"{one}"' not in text]
-    assert missing == []
-
-
 def test_what_scripts_hold_on_to_is_documented() -> None:
     used = set()
     for path in FILES:
@@ -256,7 +276,7 @@ def test_types() -> None:
 
 
 def test_messages_and_refusals_are_documented() -> None:
-    app = (PAGES.parent / "app.py").read_text()
+    app = "".join(path.read_text() for path in PAGES.parent.glob("*.py"))
     readme = (PAGES.parent / "README.md").read_text()
     codes = set(re.findall(r'Refusal\(\s*"(\w+)"', app))
     types = set(re.findall(r'@server\.on\("(\w+)"', app))

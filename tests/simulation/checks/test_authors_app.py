@@ -169,17 +169,22 @@ def test_the_example_holds_what_it_says() -> None:
             "every_ballot_was_cast",
         ),
         (
-            '            state["current"] = poll_id\n    return {"poll_id": poll_id}',
-            '            state["current"] = "p0"\n    return {"poll_id": poll_id}',
-            "the_current_poll_is_one_of_the_polls",
+            'update(state, state["current"], status="closed")',
+            "pass",
+            "only_the_current_poll_is_open",
+        ),
+        (
+            'scores.publish(state, state["lessons"][lesson_of(state, poll_id)])',
+            "pass",
+            "points_follow_from_the_ballots",
         ),
     ],
 )
 def test_a_broken_example_is_found(line: str, broken: str, invariant: str, tmp_path: Path) -> None:
     assert line in (VOTING / "app.py").read_text(encoding="utf-8")
-    for name in ("app.py", "simulation.py"):
-        text = (VOTING / name).read_text(encoding="utf-8")
-        (tmp_path / name).write_text(text.replace(line, broken), encoding="utf-8")
+    for path in VOTING.glob("*.py"):
+        text = path.read_text(encoding="utf-8")
+        (tmp_path / path.name).write_text(text.replace(line, broken), encoding="utf-8")
     summary = run_many(range(1, 21), app_dir=tmp_path)
     found = {result.violation.invariant for result in summary.violations if result.violation}
     assert invariant in found

@@ -1,124 +1,58 @@
-/**
- * One question on a phone: real inputs in a fieldset, a receipt that says what was recorded,
- * and results in places that are kept free for them, so that nothing moves under a finger.
- *
- * @module
- */
+// A question on a phone, with the receipt for its vote.
 
-import { createAnswer } from "./answer.js";
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { createOptions } from "./options.js";
-import { KIND_NAMES, describe, mean, plural, voters } from "./polls.js";
+import { describe, isWritten, listOf } from "./polls.js";
+import { t } from "./words.js";
 
-/**
- * @typedef {import("./polls.js").Poll} Poll
- * @typedef {import("./polls.js").Choice} Choice
- * @typedef {{recorded: Choice | null, sending: Choice | null, problem: string, provisional: boolean}} Mine
- *
- * @typedef {object} Ballot
- * @property {HTMLElement} element
- * @property {(poll: Poll, mine: Mine) => void} update
- * @property {(index: number) => void} press as if the option of that index had been clicked
- * @property {() => boolean} halfDone something was entered that has not been sent
- *
- * What is between question and receipt:
- * @typedef {object} Body
- * @property {HTMLElement} element
- * @property {HTMLButtonElement | null} submit
- * @property {(poll: Poll, mine: Mine, open: boolean) => void} update
- * @property {(index: number) => void} press
- * @property {() => boolean} halfDone
- */
+/** Draws $TeX$ as maths. If that fails, the source stays. @param {string} text */
+export function rich(text) {
+  return text.split(/\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)/).map((part, index) => {
+    const element = h("span", {}, part);
+    if (index % 2) import("/ftweb/math.js").then(({ drawMath }) => drawMath(element, part)).catch(() => {});
+    return element;
+  });
+}
 
-/**
- * @param {string} id
- * @param {Poll} poll
- * @param {(choice: Choice) => void} cast
- * @returns {Ballot}
- */
-export function createBallot(id, poll, cast) {
-  const body = poll.kind === "text" ? createAnswer(id, cast) : createOptions(id, poll, cast);
-  const kind = h("span", {}, KIND_NAMES[poll.kind]);
-  const closed = h("span", { class: "chip", hidden: true }, "Closed");
-  const count = h("p", { class: "count" });
-  const receipt = createReceipt(body.submit);
-  const element = h(
-    "article",
-    { class: "ballot", "data-kind": poll.kind },
-    h("p", { class: "kicker" }, kind, closed),
-    h("h1", { class: "question", id: `${id}-question`, "data-testid": "poll-question", dir: "auto" }, poll.question),
-    body.element,
-    count,
-    receipt.element,
-  );
+/** @param {Question} poll */
+export const heading = (poll) => h("h1", { id: "question", "data-testid": "poll-question", dir: "auto" }, ...rich(poll.question));
+
+/** @param {Question} poll */
+export const image = ({ picture }) => picture && h("img", { src: `/ftweb/files/${picture.id}`, alt: picture.alt });
+
+/** @param {Poll} poll @param {Inputs} inputs */
+export function createBallot(poll, inputs) {
+  const fields = h("fieldset", { "aria-labelledby": "question" }, ...inputs.elements);
+  const count = h("p", { class: "soft" });
+  const recorded = h("b", { "data-testid": "my-vote" });
+  const sending = h("b", { "data-testid": "sending" }, t("sending"));
+  const hint = h("span");
+  const words = h("p", { role: "status" });
+  const submit = h("button", { class: "primary", "data-testid": "submit-vote" }, t("send"));
+  const receipt = h("div", { class: "receipt" }, words, submit);
+  const kind = h("p", { class: "soft" }, t(poll.kind), poll.named ? ` · ${t("named")}` : "");
+  const element = h("form", { class: "ballot", "data-kind": poll.kind }, kind, heading(poll), image(poll), fields, count, receipt);
+  element.onsubmit = (event) => {
+    event.preventDefault();
+    inputs.send?.();
+  };
+  let drawn = "";
   return {
     element,
-    press: body.press,
-    halfDone: body.halfDone,
-    update(now, mine) {
-      const open = now.status === "open";
-      setAttribute(closed, "hidden", open);
-      setAttribute(element, "data-closed", !open);
-      body.update(now, mine, open);
-      receipt.update(now, mine, open);
-      setText(count, countInWords(now));
+    /** @param {Poll} poll @param {Mine} mine @param {boolean} provisional */
+    update(poll, mine, provisional) {
+      fields.disabled = poll.status !== "open";
+      submit.hidden = fields.disabled || !inputs.send;
+      inputs.update(poll, mine.sending ?? mine.recorded);
+      const text = t("yourVote", describe(poll, mine.recorded));
+      if (text !== drawn) recorded.replaceChildren(...(isWritten(poll) ? [text] : rich(text)));
+      drawn = text;
+      const voted = listOf(mine.recorded).length > 0;
+      const next = fields.disabled ? "ended" : !voted ? "notVoted" : poll.moderated ? "toApprove" : "canChange";
+      setText(hint, mine.problem || t(provisional && voted ? "cutOff" : next));
+      hint.className = mine.problem ? "problem" : "soft";
+      setChildren(words, mine.sending ? [sending] : voted ? [recorded, hint] : [hint]);
+      setAttribute(element, "data-recorded", voted && !mine.sending);
+      setText(count, t("votes", poll.voters));
     },
   };
-}
-
-/**
- * @param {Poll} poll
- * @returns {string}
- */
-function countInWords(poll) {
-  const all = voters(poll);
-  if (!poll.shown) return all === 0 ? "No votes yet" : `${plural(all, "vote")} so far`;
-  const average = poll.kind === "rating" ? mean(poll) : null;
-  return average === null ? plural(all, "vote") : `${plural(all, "vote")} · average ${average.toFixed(1)}`;
-}
-
-/**
- * @param {HTMLButtonElement | null} submit
- */
-function createReceipt(submit) {
-  const recorded = h("span", { class: "recorded", "data-testid": "my-vote" });
-  const sending = h("span", { class: "sending", "data-testid": "sending" }, "Sending…");
-  const problem = h("span", { class: "problem", role: "alert" });
-  const hint = h("span", { class: "hint" });
-  const words = h("p", { class: "words" });
-  const element = h("div", { class: "receipt" }, h("span", { class: "stamp", "aria-hidden": "true" }), words, submit);
-  return {
-    element,
-    /** @param {Poll} poll @param {Mine} mine @param {boolean} open */
-    update(poll, mine, open) {
-      /** @type {Node[]} */
-      const parts = [];
-      if (mine.recorded !== null && mine.sending === null) {
-        setText(recorded, `Recorded: ${describe(poll, mine.recorded)}`);
-        parts.push(recorded);
-      }
-      if (mine.sending !== null) parts.push(sending);
-      if (mine.problem) {
-        setText(problem, mine.problem);
-        parts.push(problem);
-      } else if (mine.sending === null) {
-        setText(hint, hintFor(poll, mine, open));
-        parts.push(hint);
-      }
-      setChildren(words, parts);
-      const step = mine.sending !== null ? "sending" : mine.recorded !== null ? "recorded" : "none";
-      setAttribute(element, "data-step", mine.problem ? "problem" : step);
-    },
-  };
-}
-
-/** @param {Poll} poll @param {Mine} mine @param {boolean} open */
-function hintFor(poll, mine, open) {
-  if (mine.provisional && mine.recorded !== null) {
-    return "Part of the class is cut off. Should your answer not count there, this page will say so.";
-  }
-  if (!open) return mine.recorded === null ? "Voting is closed. You did not vote." : "Voting is closed.";
-  const atOnce = poll.kind === "single" || poll.kind === "rating";
-  if (mine.recorded === null) return atOnce ? "Tap an answer to vote." : "Nothing sent yet.";
-  return atOnce ? "You can change it until voting closes." : "You can still change it.";
 }

@@ -1,0 +1,131 @@
+"""The ballot box of one poll.
+
+1. A ballot belongs to a device, so a reload or a second tab gives no second vote. A later ballot
+   replaces the earlier one.
+2. ``_of`` holds the ballots. Presenters see them all; a phone sees its own, as ``mine``.
+3. Everybody sees ``counts``. A written answer is left out of them while it is hidden, or waits for
+   approval, so it reaches no other student's page.
+4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
+   upvoting are the same thing.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import Any, Final
+
+from questions import WRITTEN, clean
+
+from ftweb import Refusal
+
+type Choice = str | int | list[str]
+
+STEPS: Final = ["1", "2", "3", "4", "5"]
+
+ANSWER_CHARS: Final = 200
+LISTS: Final = {"cloud": (3, 30), "questions": (10, ANSWER_CHARS)}
+"""How many texts a ballot may list, and how many characters each may have."""
+
+ANSWER: Final = "="
+"""The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
+
+
+def option_ids(poll: Any) -> list[str]:
+    """Return the names that messages use for the options."""
+    return STEPS if poll["kind"] == "rating" else [str(at) for at in range(len(poll["options"]))]
+
+
+def check_choice(poll: Any, choice: Choice) -> str | list[str]:
+    """Return the choice as it is stored, or refuse it."""
+    ids = option_ids(poll)
+    match poll["kind"], choice:
+        case ("single", str()) | ("rating", str() | int()) if str(choice) in ids:
+            return str(choice)
+        case "multiple", [_, *_] as chosen if len(set(chosen) & set(ids)) == len(chosen):
+            return sorted(chosen, key=int)
+        case "ranking", list(order) if sorted(order) == sorted(ids):
+            return order
+        case "text", str(text):
+            return check_text(text, ANSWER_CHARS)
+        case "cloud" | "questions" as kind, list(texts):
+            most, chars = LISTS[kind]
+            if len(texts) > most:
+                raise Refusal("too_many_answers", f"You can give up to {most} answers.")
+            checked = [check_text(text, chars) for text in texts]
+            return list({text.lower(): text for text in checked}.values())
+    raise Refusal("bad_choice", "That is not a possible answer to this question.")
+
+
+def check_text(text: str, chars: int) -> str:
+    """Return a written answer as it is stored, or refuse it."""
+    answer = clean(text, chars)
+    if answer is None:
+        raise Refusal("bad_choice", f"Write an answer of up to {chars} characters.")
+    return answer
+
+
+def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
+    """Put a ballot into the box, in place of the device's earlier one."""
+    ballots = poll["_of"]
+    change = weigh(poll, choice)
+    if device_id in ballots:
+        change.subtract(weigh(poll, ballots[device_id]))
+    else:
+        poll["voters"] += 1
+    ballots[device_id] = choice
+    add(poll["counts"], change)
+
+
+def recount(poll: Any) -> None:
+    """Update ``counts`` after answers have been hidden or approved."""
+    plain = poll.copy()  # quicker to read than a draft
+    change: Counter[str] = Counter()
+    for choice in plain["_of"].values():
+        change.update(weigh(plain, choice))
+    change.subtract(plain["counts"])
+    add(poll["counts"], change)
+
+
+def weigh(poll: Any, choice: Any) -> Counter[str]:
+    """Return what a ballot adds to ``counts``. A ranking is scored by the Borda count."""
+    chosen = [choice] if isinstance(choice, str) else list(choice)
+    if poll["kind"] == "ranking":
+        return Counter({option: len(chosen) - place for place, option in enumerate(chosen)})
+    if poll["kind"] in WRITTEN:
+        return Counter(ANSWER + answer for answer in chosen if is_public(poll, answer))
+    return Counter(chosen)
+
+
+def is_public(poll: Any, answer: str) -> bool:
+    """Say whether the class may see a written answer."""
+    if poll.get("moderated"):
+        return answer.lower() in poll.get("_approved", ())
+    return answer.lower() not in poll.get("_hidden", ())
+
+
+def add(counts: Any, change: Counter[str]) -> None:
+    """Apply a change to ``counts``, which holds no zeros."""
+    for name, more in change.items():
+        if more:
+            counts[name] = counts.get(name, 0) + more
+            if not counts[name]:
+                del counts[name]
+
+
+def count(poll: Any) -> dict[str, int]:
+    """Return the votes by option, or by written answer with the most frequent first.
+
+    Answers that differ only in case count together, under their most frequent spelling. Ties are
+    ordered as JavaScript orders strings, since ``pages/lib/polls.js`` must get the same result.
+    """
+    if poll["kind"] not in WRITTEN:
+        return {option: poll["counts"].get(option, 0) for option in option_ids(poll)}
+
+    def ranked(votes: dict[str, int]) -> list[tuple[str, int]]:
+        return sorted(votes.items(), key=lambda one: (-one[1], one[0].encode("utf-16-be")))
+
+    spellings: dict[str, str] = {}
+    totals: Counter[str] = Counter()
+    for name, votes in ranked(poll["counts"]):
+        totals[spellings.setdefault(name.lower(), name.removeprefix(ANSWER))] += votes
+    return dict(ranked(totals))

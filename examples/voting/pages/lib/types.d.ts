@@ -1,0 +1,97 @@
+/** The state as pages see it, for the type checker. Only presenters get what begins with `_`. */
+
+type Kind = "single" | "multiple" | "rating" | "ranking" | "text" | "cloud" | "questions";
+type Choice = string | string[];
+
+interface Question {
+  kind: Kind;
+  question: string;
+  /** For a rating: the labels of its two ends, or of all five steps. */
+  options: string[];
+  seconds?: number;
+  picture?: { id: string; alt: string; _manifest: import("/ftweb/files.js").Manifest };
+  /** Quiz questions have these two. */
+  commitment?: string;
+  _sealed?: string;
+}
+
+/** A question that has been asked. */
+interface Poll extends Question {
+  status: "ready" | "open" | "closed";
+  /** The phones display the results. */
+  shown: boolean;
+  /** Votes by option, or by "=" and a written answer. Missing in what version 0.1 saved. */
+  counts?: Record<string, number>;
+  voters: number;
+  /** The teacher can see who answered what. */
+  named?: boolean;
+  moderated?: boolean;
+  /** When the timer runs out, in seconds on the server's clock. */
+  ends?: number;
+  right?: string[];
+  mine?: Choice;
+  _of?: Record<string, Choice>;
+  _hidden?: string[];
+}
+
+interface Score {
+  points: number;
+  place?: number;
+}
+
+interface Lesson {
+  names: { mine?: string; _of: Record<string, string> };
+  scores: { leaders: (Score & { name: string })[]; mine?: Score; _of?: Record<string, Score> };
+  _title: string;
+  _order: string[];
+}
+
+interface VotingState {
+  current: string | null;
+  polls: Record<string, Poll>;
+  lesson: string;
+  lessons: Record<string, Lesson>;
+  settings: { names: boolean; board: boolean; moderated: boolean };
+  _questions: Record<string, Question>;
+}
+
+type VotingConnection = import("/ftweb/client.js").Connection<VotingState>;
+
+/** An option or a written answer, with its votes. */
+interface Row {
+  id: string;
+  mark: string;
+  label: string;
+  votes: number;
+}
+
+/** This device's vote: what the class has acknowledged, what is on its way, and what went wrong. */
+interface Mine {
+  recorded: Choice | undefined;
+  sending: Choice | undefined;
+  problem: string;
+}
+
+/** The part of a ballot that depends on its kind. `choice` is the latest one that was sent. */
+interface Inputs {
+  elements: Node[];
+  /** Called by the Send button. Kinds that are sent with one tap have none. */
+  send?: (() => void) | undefined;
+  update(poll: Poll, choice: Choice | undefined): void;
+}
+
+/** `cast` resolves to whether the vote was accepted. */
+type MakeInputs = (poll: Poll, cast: (choice: Choice) => Promise<boolean>) => Inputs;
+
+/** A question as the teacher writes it, in the form or in a file. */
+interface Draft {
+  kind: Kind;
+  question: string;
+  options: { text: string; right: boolean }[];
+  seconds?: number | undefined;
+  /** `source` is the address of an image; in a file it may be a file name. */
+  picture?: { alt: string; source: string } | undefined;
+}
+
+/** A part of the presenter's page. */
+type Draw = (state: VotingState, lesson: Lesson) => void;

@@ -1,0 +1,70 @@
+// Turns what the teacher wrote into a message for the server, and back. Right answers are sealed
+// here, before they leave this page; scores.py describes the key.
+
+import { sha256 } from "/ftweb/client.js";
+import { download, share } from "/ftweb/files.js";
+import { h } from "/ftweb/kit.js";
+import { t } from "../lib/words.js";
+
+/** The longer side of a picture: sharp on a projector, and light enough for a whole class to load. */
+const PICTURE_PIXELS = 1280;
+
+/** @param {VotingConnection} connection @param {Draft} draft */
+export async function toMessage(connection, { kind, question, options, seconds, picture }) {
+  const marks = options.map(({ right }) => Number(right)).join("");
+  // The salt has a fixed length, so the length of the sealed key gives nothing away.
+  const salt = Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) => byte.toString(16).padStart(2, "0"));
+  const key = `${marks}:${salt.join("")}`;
+  return {
+    type: "create_poll",
+    kind,
+    question,
+    options: options.map(({ text }) => text),
+    seconds: seconds ?? null,
+    key: marks.includes("1") ? { sealed: await connection.seal(key), commitment: await sha256(key) } : null,
+    picture: picture ? { alt: picture.alt || t("picture"), manifest: await sharePicture(picture.source) } : null,
+  };
+}
+
+/** @param {VotingConnection} connection @param {Question} stored @returns {Promise<Draft>} */
+export async function toDraft(connection, { kind, question, options, seconds, picture, _sealed }) {
+  const key = _sealed ? String(await connection.open(_sealed)) : "";
+  return {
+    kind,
+    question,
+    options: options.map((text, index) => ({ text, right: key[index] === "1" })),
+    seconds,
+    picture: picture && { alt: picture.alt, source: await dataUrl(await download(picture._manifest).done, picture._manifest.media_type) },
+  };
+}
+
+/** @param {Blob} blob @returns {Promise<string>} */
+export function dataUrl(blob, type = blob.type) {
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(String(reader.result));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsDataURL(blob.slice(0, blob.size, type));
+  });
+}
+
+/** Redrawing the picture also drops what a camera stores in it, such as the place. @param {string} source */
+async function sharePicture(source) {
+  const image = h("img", { src: source });
+  await image.decode().catch(() => Promise.reject(new Error(t("badPicture"))));
+  const fitting = PICTURE_PIXELS / Math.max(image.width, image.height);
+  const scale = source.startsWith("data:image/svg") ? fitting : Math.min(1, fitting);
+  const canvas = h("canvas", { width: Math.ceil(image.width * scale), height: Math.ceil(image.height * scale) });
+  const context = canvas.getContext("2d");
+  if (context) {
+    context.fillStyle = "white"; // a drawing on a clear ground would vanish in the dark scheme
+    context.fillRect(0, 0, canvas.width, canvas.height);
+    context.drawImage(image, 0, 0, canvas.width, canvas.height);
+  }
+  /** @type {Blob | null} */
+  const blob = await new Promise((resolve) => canvas.toBlob(resolve, "image/jpeg", 0.88));
+  if (!blob) throw new Error(t("badPicture"));
+  const sharing = share(new File([blob], "picture.jpg", { type: blob.type }));
+  await sharing.done;
+  return (await sharing.described).manifest;
+}

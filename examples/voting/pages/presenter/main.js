@@ -1,0 +1,66 @@
+// The presenter's page: a stage for the class, and a rail beside it for the teacher. On the
+// teacher's phone the same page is the remote.
+
+import { connect } from "/ftweb/client.js";
+import { byId, setText, showStatus } from "/ftweb/kit.js";
+import { explain, t, words } from "../lib/words.js";
+import { createClass, createReview } from "./class.js";
+import { createComposer } from "./composer.js";
+import { createControls } from "./controls.js";
+import { createLessons, createList } from "./lessons.js";
+import { createStage } from "./stage.js";
+import { warn } from "./ui.js";
+
+/** @param {VotingConnection} connection */
+function start(connection) {
+  const edit = createComposer(connection);
+  const parts = [createControls, createStage, createReview, createLessons, createClass].map((create) => create(connection));
+  parts.push(createList(connection, edit));
+  let upgraded = false;
+
+  function render() {
+    const { state } = connection;
+    if (state && !upgraded) {
+      upgraded = true;
+      upgrade(connection, state).catch((error) => warn(explain(error)));
+    }
+    const lesson = state?.lessons?.[state.lesson];
+    if (!lesson) return;
+    byId("waiting").hidden = true;
+    byId("main").hidden = byId("tools").hidden = false;
+    for (const draw of parts) draw(state, lesson);
+  }
+
+  connection.onState(render);
+  connection.onStatus(render);
+  connection.onOutcome(({ request, error }) => {
+    const { type, question } = Object(request);
+    if (error) warn(t("lost", question ?? type, explain(error)));
+  });
+}
+
+/** The server converts what an earlier version saved when it is first asked about it. @param {VotingConnection} connection @param {VotingState} state */
+async function upgrade(connection, state) {
+  if (!state.lessons) await connection.send({ type: "settings" });
+  for (const [poll_id, poll] of Object.entries(state.polls)) {
+    if (!poll.counts && poll.status !== "ready") await connection.send({ type: "tally", poll_id });
+  }
+}
+
+/** @param {string} text */
+function refuse(text) {
+  setText(byId("waiting-title"), t("notJoined"));
+  setText(byId("waiting-text"), text);
+}
+
+byId("notice-close").onclick = () => warn("");
+/** @type {Promise<VotingConnection>} */
+const joining = connect("classroom-vote", { words });
+joining.then(
+  (connection) => {
+    connection.onStatus((status) => showStatus(status, words));
+    if (connection.presenter) start(connection);
+    else refuse(t("presenters_only"));
+  },
+  (error) => refuse(error.code === "bad_token" ? t("presenters_only") : explain(error)),
+);

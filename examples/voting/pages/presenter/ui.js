@@ -1,0 +1,88 @@
+// Small parts that the presenter's page uses throughout.
+
+import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { explain, t } from "../lib/words.js";
+
+/** @param {string} id */
+export const field = (id) => /** @type {HTMLInputElement} */ (byId(id));
+
+/** The devices that are online, without the teacher's. @param {VotingConnection} connection */
+export function students(connection) {
+  const { participants, presenters } = connection.status();
+  return Math.max(0, participants - presenters);
+}
+
+/** Shows a notice until it is closed; "" closes it. @param {string} text */
+export function warn(text) {
+  setText(byId("notice-text"), text);
+  byId("notice").hidden = !text;
+}
+
+/**
+ * Does what a control is for. The control looks pressed until then, also while the class cannot be
+ * reached, and takes no second press.
+ *
+ * @param {HTMLElement} control
+ * @param {() => unknown} work
+ */
+export async function attempt(control, work, complain = warn) {
+  if (control.hasAttribute("aria-busy")) return;
+  /** @param {string | null} value */
+  const busy = (value) => ["aria-busy", "aria-disabled"].forEach((name) => setAttribute(control, name, value));
+  busy("true");
+  try {
+    await work();
+  } catch (error) {
+    complain(explain(error));
+  } finally {
+    busy(null);
+  }
+}
+
+/** @param {HTMLElement} button @param {() => unknown} work */
+export function press(button, work) {
+  button.onclick = () => attempt(button, work);
+  return button;
+}
+
+/**
+ * Shows a dialog. Resolves to whether the button named `yes` was pressed.
+ *
+ * @param {string | Node} content
+ * @param {string} [yes]
+ * @returns {Promise<boolean>}
+ */
+export function dialog(content, yes) {
+  const buttons = h("form", { method: "dialog", class: "row" }, h("button", { class: "plain" }, t(yes ? "cancel" : "close")));
+  if (yes) buttons.append(h("button", { class: "primary", value: "yes", "data-testid": "confirm-delete" }, yes));
+  const element = h("dialog", { class: "panel", "aria-labelledby": "dialog-text" }, h("div", { id: "dialog-text" }, content), buttons);
+  document.body.append(element);
+  element.showModal();
+  return new Promise((resolve) => {
+    element.onclose = () => {
+      element.remove();
+      resolve(element.returnValue === "yes");
+    };
+  });
+}
+
+/**
+ * Returns a function that fills `parent` with an element for each item. An item keeps its element,
+ * and so its focus, for as long as its id is listed.
+ *
+ * @template {{id: string}} Item
+ * @param {HTMLElement} parent
+ * @param {(item: Item) => {element: HTMLElement, update?(item: Item): void}} create
+ * @returns {(items: Item[]) => void}
+ */
+export function keyed(parent, create) {
+  /** @type {Map<string, ReturnType<typeof create>>} */
+  let made = new Map();
+  return (items) => {
+    const focused = document.activeElement;
+    made = new Map(items.map((item) => [item.id, made.get(item.id) ?? create(item)]));
+    for (const item of items) made.get(item.id)?.update?.(item);
+    setChildren(parent, [...made.values()].map((one) => one.element));
+    if (focused instanceof HTMLElement && focused !== document.activeElement) focused.focus();
+  };
+}

@@ -1,0 +1,107 @@
+"""Questions as a teacher writes them, and the checks that they must pass."""
+
+from __future__ import annotations
+
+import unicodedata
+from typing import Annotated, Any, Final, Literal, TypedDict
+
+from msgspec import Meta
+
+from ftweb import Refusal, files
+
+type Kind = Literal["single", "multiple", "rating", "ranking", "text", "cloud", "questions"]
+type Seconds = Annotated[int, Meta(ge=5, le=3600)]
+
+WRITTEN: Final = ("text", "cloud", "questions")
+"""The kinds in which students write their own answers."""
+
+OPTIONS: Final = 20
+"""More options cannot be read from the back row."""
+QUESTION_CHARS: Final = 300
+OPTION_CHARS: Final = 120
+RAW_CHARS: Final = 2_000
+"""The longest text that is looked at. It may shrink when its spaces are collapsed."""
+
+
+class Key(TypedDict):
+    """The right answers of a quiz question (see ``scores.py``)."""
+
+    sealed: Annotated[str, Meta(max_length=1_000)]
+    commitment: Annotated[str, Meta(pattern="^[0-9a-f]{64}$")]
+
+
+class Picture(TypedDict):
+    """A shared file, and a description for those who cannot see it."""
+
+    manifest: dict[str, Any]
+    alt: Annotated[str, Meta(max_length=QUESTION_CHARS)]
+
+
+def check(
+    kind: Kind,
+    text: str,
+    options: list[str],
+    key: Key | None,
+    seconds: int | None,
+    picture: Picture | None,
+) -> dict[str, Any]:
+    """Return the question as it is stored, or refuse it."""
+    asked = clean(text, QUESTION_CHARS)
+    if asked is None:
+        raise Refusal("bad_question", f"Ask a question of up to {QUESTION_CHARS} characters.")
+    question: dict[str, Any] = {"kind": kind, "question": asked}
+    question["options"] = check_options(kind, options)
+    if key is not None:
+        if kind not in ("single", "multiple"):
+            raise Refusal("bad_question", "Only a choice can have right answers.")
+        question |= {"commitment": key["commitment"], "_sealed": key["sealed"]}
+    if seconds is not None:
+        question["seconds"] = seconds
+    if picture is not None:
+        file = files.check_manifest(picture["manifest"])
+        question["picture"] = {"id": file.id, "alt": picture["alt"], "_manifest": file.to_dict()}
+    return question
+
+
+def check_options(kind: Kind, options: list[str]) -> list[str]:
+    """Return the options as they are stored. Case matters: AA, Aa and aa are three genotypes."""
+    if len(options) > OPTIONS:
+        raise Refusal("bad_options", f"There can be up to {OPTIONS} options.")
+    texts = [text for option in options if (text := clean(option, OPTION_CHARS)) is not None]
+    if len(texts) < len(options):
+        raise Refusal("bad_options", f"Every option is a text of up to {OPTION_CHARS} characters.")
+    if kind in WRITTEN:
+        if texts:
+            raise Refusal("bad_options", "A question with free answers has no options.")
+    elif kind == "rating":
+        if len(texts) not in (0, 2, 5):
+            raise Refusal("bad_options", "A rating has no labels, one for each end, or all five.")
+    elif len(texts) < 2:
+        raise Refusal("bad_options", "Give at least two options.")
+    elif len(set(texts)) < len(texts):
+        raise Refusal("bad_options", "Two options are the same.")
+    return texts
+
+
+def clean(value: str, longest: int) -> str | None:
+    """A person's text as one line, or None if there is nothing to read or too much of it.
+
+    Control characters and direction overrides go: one answer must not turn round the text that
+    surrounds it on the projector.
+    """
+    if len(value) > RAW_CHARS:
+        return None
+    text = unicodedata.normalize("NFC", value)
+    text = " ".join("".join(one for one in text if one.isspace() or not unwanted(one)).split())
+    if len(text) > longest or not any(unicodedata.category(one)[0] not in "CMZ" for one in text):
+        return None
+    return text
+
+
+def unwanted(character: str) -> bool:
+    """Whether it is a control character, half a surrogate pair, or a direction override."""
+    return (
+        unicodedata.category(character) in ("Cc", "Cs")
+        or "\u202a" <= character <= "\u202e"
+        or "\u2066" <= character <= "\u2069"
+    )

@@ -1,0 +1,58 @@
+"""Quizzes: right answers, points and the leaderboard.
+
+1. The presenter's page writes the *key* of a question: a 1 for each right option and a 0 for each
+   wrong one, then a colon and a random salt. For example ``010:9f3c…``.
+2. The state holds the key sealed for presenters, and its SHA-256 as a commitment. Whoever hosts
+   cannot read it, and nobody can swap it after the votes are in.
+3. Points are always computed from the ballots. So they stay right when a question is deleted, or
+   when two parts of a class meet again.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from typing import Any, Final
+
+from ftweb import Refusal
+
+POINTS: Final = 1000
+"""For a right answer. With a timer this falls to half as the time runs out."""
+LEADERS: Final = 5
+
+
+def right_options(poll: Any, key: str) -> list[str]:
+    """Read a key, or refuse it if it is not the one that was committed to."""
+    if hashlib.sha256(key.encode()).hexdigest() != poll["commitment"]:
+        raise Refusal("wrong_key", "That is not the key of this question.")
+    return [str(at) for at, mark in enumerate(key.partition(":")[0]) if mark == "1"]
+
+
+def points(poll: Any, device_id: str) -> int:
+    """Return what a device scored in a poll whose answer has been revealed."""
+    choice = poll["_of"].get(device_id)
+    right = choice in poll["right"] if poll["kind"] == "single" else choice == poll["right"]
+    left: float = poll.get("_left", {}).get(device_id, 1)
+    return round(POINTS * (1 + left) / 2) if right else 0
+
+
+def revealed(state: Any, lesson: Any) -> list[Any]:
+    """Return the polls of a lesson that give points."""
+    polls = state["polls"]
+    return [polls[poll_id] for poll_id in lesson["_order"] if "right" in polls.get(poll_id, ())]
+
+
+def publish(state: Any, lesson: Any) -> None:
+    """Tell each named student their points and, if the leaderboard is on, their place."""
+    polls = [poll.copy() for poll in revealed(state, lesson)]
+    names = lesson["names"]["_of"].copy() if polls else {}
+    totals = {device: sum(points(poll, device) for poll in polls) for device in names}
+    own = {device: {"points": total} for device, total in totals.items()}
+    leaders: list[dict[str, Any]] = []
+    if state["settings"]["board"]:
+        places: dict[int, int] = {}
+        ranking = sorted(names, key=lambda device: (-totals[device], names[device]))
+        for place, device in enumerate(ranking, 1):
+            own[device]["place"] = places.setdefault(totals[device], place)
+            if place <= LEADERS and totals[device]:
+                leaders.append({"name": names[device], **own[device]})
+    lesson["scores"] = {"leaders": leaders, "_of": own}
