@@ -16,7 +16,7 @@ from typing import Annotated, Any, Final
 
 import questions
 import scores
-from ballots import Choice, cast, check_choice, count, recount
+from ballots import Choice, cast, check_choice, count, judge, recount
 from msgspec import Meta
 from questions import WRITTEN, Key, Kind, Picture, Seconds, clean
 
@@ -62,12 +62,12 @@ def vote(source: Source, poll_id: str, choice: Choice) -> Reply:
     """Record a device's ballot, in place of its earlier one."""
     with change() as state:
         poll = find(state, poll_id)
-        left = poll["ends"] - server.time() if "ends" in poll else 0
-        if poll["status"] != "open" or left < -GRACE_SECONDS:
+        late = "ends" in poll and server.time() > poll["ends"] + GRACE_SECONDS
+        if poll["status"] != "open" or late:
             raise Refusal("poll_closed", "This poll is not open for votes.")
         cast(poll, source.device_id, check_choice(poll, choice))
         if "ends" in poll and "commitment" in poll:
-            share = min(1, max(0, left / poll["seconds"]))
+            share = max(0, 1 - (server.time() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
     return {"accepted": True}
 
@@ -85,8 +85,9 @@ def set_name(source: Source, name: str) -> None:
             raise Refusal("bad_name", "You have a name already.")
         if len(names) >= NAMES:
             raise Refusal("too_many_names", "This lesson has no room for more names.")
-        if wanted.casefold() in map(str.casefold, names.copy().values()):
-            raise Refusal("name_taken", "Somebody else has that name.")
+        taken = [*names.copy().values(), *lesson["names"].get("_removed", ())]
+        if wanted.casefold() in map(str.casefold, taken):
+            raise Refusal("name_taken", "That name is taken.")
         names[source.device_id] = wanted
         if any(source.device_id in poll["_of"] for poll in scores.revealed(state, lesson)):
             scores.publish(state, lesson)
@@ -159,15 +160,12 @@ def select_poll(poll_id: str | None) -> Reply:
 
 @server.on("moderate", presenter=True)
 def moderate(poll_id: str, answer: Annotated[str, Meta(max_length=200)], show: bool) -> None:
-    """Approve or hide a written answer, in upper and lower case alike."""
+    """Approve or hide a written answer."""
     with change() as state:
         poll = find(state, poll_id)
-        approved, hidden = poll.setdefault("_approved", []), poll.setdefault("_hidden", [])
-        for verdicts in (approved, hidden):
-            if answer.lower() in verdicts:
-                verdicts.remove(answer.lower())
-        (approved if show else hidden).append(answer.lower())
-        recount(poll)
+        if poll["kind"] not in WRITTEN:
+            raise Refusal("bad_question", "This question has no written answers.")
+        judge(poll, answer, show=show)
 
 
 @server.on("remove_name", presenter=True)
@@ -175,7 +173,8 @@ def remove_name(device_id: str) -> None:
     """Take a name away. The student is asked for another, and keeps the points."""
     with change() as state:
         lesson = state["lessons"][state["lesson"]]
-        lesson["names"]["_of"].pop(device_id, None)
+        if name := lesson["names"]["_of"].pop(device_id, None):
+            lesson["names"].setdefault("_removed", []).append(name)
         scores.publish(state, lesson)
 
 
@@ -189,7 +188,7 @@ def settings(
         state["settings"].update({name: on for name, on in given.items() if on is not None})
         if board is not None:
             scores.publish(state, state["lessons"][state["lesson"]])
-        if moderated is not None and state["current"] in state["polls"]:
+        if moderated and state["current"] in state["polls"]:
             apply_moderation(state, find(state, state["current"]))
 
 
@@ -205,21 +204,22 @@ def create_poll(
     seconds: Seconds | None = None,
     picture: Picture | None = None,
     replaces: str | None = None,
+    lesson_id: str | None = None,
     open: bool = True,  # noqa: A002 - the name that messages have
 ) -> Reply:
-    """Add a question to the lesson, and ask it unless ``open`` is false.
+    """Add a question to a lesson, and ask it unless ``open`` is false.
 
     An edited question gets a new id, so that no vote for the old wording can count for it.
     """
     checked = questions.check(kind, question, options or [], key, seconds, picture)
     with change() as state:
-        lesson_id = state["lesson"] if replaces is None else lesson_of(state, replaces)
-        order = state["lessons"][lesson_id]["_order"]
+        lesson_id = lesson_id if replaces is None else lesson_of(state, replaces)
+        order = find_lesson(state, lesson_id or state["lesson"])["_order"]
         place = len(order)
         if replaces is not None:
             place = order.index(replaces)
             remove(state, replaces)
-        elif open and state["current"] is not None:
+        elif open and state["current"] in order:
             place = order.index(state["current"]) + 1
         elif open:
             place = next((at for at, one in enumerate(order) if one not in state["polls"]), place)
@@ -231,6 +231,15 @@ def create_poll(
         if open:
             ask(state, poll_id)
     return {"poll_id": poll_id}
+
+
+@server.on("quick_poll", presenter=True)
+def quick_poll(kind: Kind, question: str, options: list[str] | None = None) -> Reply:
+    """Ask a question on the spur of the moment. It is dropped when the lesson is used again."""
+    reply = create_poll(kind, question, options)
+    with change() as state:
+        state["_questions"][reply["poll_id"]]["quick"] = True
+    return reply
 
 
 @server.on("move_poll", presenter=True)
@@ -252,13 +261,12 @@ def delete_poll(poll_id: str) -> Reply:
 
 @server.on("create_lesson", presenter=True)
 def create_lesson(title: Title = "") -> Reply:
-    """Add an empty lesson and switch to it."""
+    """Add an empty lesson."""
     with change() as state:
         if len(state["lessons"]) >= LESSONS:
             raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
         lesson_id = new_id(state, "l")
         state["lessons"][lesson_id] = empty_lesson(title)
-        switch(state, lesson_id)
     return {"lesson_id": lesson_id}
 
 
@@ -281,8 +289,10 @@ def restart_lesson(lesson_id: str) -> None:
     """Make a lesson ready for another class: keep its questions, drop votes and names."""
     with change() as state:
         lesson = find_lesson(state, lesson_id)
-        for poll_id in lesson["_order"]:
+        for poll_id in lesson["_order"].copy():
             state["polls"].pop(poll_id, None)
+            if "quick" in state["_questions"][poll_id]:
+                remove(state, poll_id)
         lesson["names"] = {"_of": {}}
         switch(state, lesson_id)
 
@@ -312,20 +322,23 @@ def ask(state: Any, poll_id: str) -> Reply:
         # Fixed from here on: an anonymous poll never gets names afterwards.
         named = state["settings"]["names"] or "commitment" in question
         box = {"counts": {}, "voters": 0, "_of": {}}
+        if "commitment" in question:
+            box["_counts"] = {}
         state["polls"][poll_id] = {**question, **box, "named": named, "shown": False}
     poll = find(state, poll_id)
     if "right" in poll:
         raise Refusal("revealed", "The class has seen the right answer already.")
     if "seconds" in poll and poll.get("status") != "open":
         poll["ends"] = server.time() + poll["seconds"]
+        poll.setdefault("_asked", server.time())  # points count from the first time
     apply_moderation(state, poll)
     return update(state, poll_id, status="open")
 
 
 def apply_moderation(state: Any, poll: Any) -> None:
-    """Make a poll follow the setting for the approval of answers."""
-    if poll["kind"] in WRITTEN:
-        poll["moderated"] = state["settings"]["moderated"]
+    """Hold a poll's answers back if the settings say so. Nothing releases them all at once."""
+    if poll["kind"] in WRITTEN and state["settings"]["moderated"]:
+        poll["moderated"] = True
         recount(poll)
 
 
@@ -358,7 +371,10 @@ def remove(state: Any, poll_id: str) -> None:
 
 def update(state: Any, poll_id: str, **changes: Any) -> Reply:
     """Change a poll, and say how it stands."""
-    find(state, poll_id).update(changes)
+    poll = find(state, poll_id)
+    poll.update(changes)
+    if poll["shown"] and "_counts" in poll:
+        poll["counts"] = poll.pop("_counts")
     return standing(state, poll_id)
 
 
@@ -380,7 +396,7 @@ def find(state: Any, poll_id: str) -> Any:
         lesson_of(state, poll_id)
         raise Refusal("poll_closed", "This question has not been asked yet.")
     poll = state["polls"][poll_id]
-    if "ballots" in poll:  # version 0.1 kept them in the open
+    if "ballots" in poll:  # an earlier version kept them in the open
         poll.update({"counts": {}, "voters": 0, "_of": {}})
         for device_id, choice in poll.pop("ballots").items():
             cast(poll, device_id, choice)

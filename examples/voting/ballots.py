@@ -4,7 +4,8 @@
    replaces the earlier one.
 2. ``_of`` holds the ballots. Presenters see them all; a phone sees its own, as ``mine``.
 3. Everybody sees ``counts``. A written answer is left out of them while it is hidden, or waits for
-   approval, so it reaches no other student's page.
+   approval, so it reaches no other student's page. A quiz is counted in ``_counts`` until its
+   results are shown, so that nobody can copy the majority.
 4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
    upvoting are the same thing.
 """
@@ -25,6 +26,8 @@ STEPS: Final = ["1", "2", "3", "4", "5"]
 ANSWER_CHARS: Final = 200
 LISTS: Final = {"cloud": (3, 30), "questions": (10, ANSWER_CHARS)}
 """How many texts a ballot may list, and how many characters each may have."""
+POLL_BYTES: Final = 300_000
+"""All written answers of one poll. A prankster with many device ids must not fill the state."""
 
 ANSWER: Final = "="
 """The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
@@ -66,39 +69,73 @@ def check_text(text: str, chars: int) -> str:
 
 def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
     """Put a ballot into the box, in place of the device's earlier one."""
-    ballots = poll["_of"]
-    change = weigh(poll, choice)
-    if device_id in ballots:
-        change.subtract(weigh(poll, ballots[device_id]))
-    else:
+    earlier = poll["_of"].get(device_id)
+    if poll["kind"] in WRITTEN:
+        new, old = (len("".join(one).encode()) for one in (choice, earlier or ""))
+        poll["_bytes"] = poll.get("_bytes", 0) + new - old
+        if poll["_bytes"] > POLL_BYTES:
+            raise Refusal("poll_full", "This question has no room for more answers.")
+    change = weigh(poll, device_id, choice)
+    if earlier is None:
         poll["voters"] += 1
-    ballots[device_id] = choice
-    add(poll["counts"], change)
+    else:
+        change.subtract(weigh(poll, device_id, earlier))
+    poll["_of"][device_id] = choice
+    add(poll["_counts" if "_counts" in poll else "counts"], change)
+
+
+def judge(poll: Any, answer: str, *, show: bool) -> None:
+    """Approve or hide a written answer, in upper and lower case alike.
+
+    If just one device wrote a hidden answer, its later answers wait for approval. Otherwise it
+    could send the same again with a full stop added.
+    """
+    key = answer.lower()
+    approved, hidden = poll.setdefault("_approved", []), poll.setdefault("_hidden", [])
+    for verdicts in (approved, hidden):
+        if key in verdicts:
+            verdicts.remove(key)
+    (approved if show else hidden).append(key)
+    texts = {device: listed(choice) for device, choice in poll["_of"].copy().items()}
+    authors = [device for device in texts if key in map(str.lower, texts[device])]
+    if not show and len(authors) == 1:
+        staying = [text.lower() for text in texts[authors[0]] if is_public(poll, authors[0], text)]
+        approved.extend([text for text in staying if text not in approved])
+        poll.setdefault("_held", {})[authors[0]] = True
+    recount(poll)
 
 
 def recount(poll: Any) -> None:
     """Update ``counts`` after answers have been hidden or approved."""
     plain = poll.copy()  # quicker to read than a draft
-    change: Counter[str] = Counter()
-    for choice in plain["_of"].values():
-        change.update(weigh(plain, choice))
-    change.subtract(plain["counts"])
-    add(poll["counts"], change)
+    counts: Counter[str] = Counter()
+    for device_id, choice in plain["_of"].items():
+        counts.update(weigh(plain, device_id, choice))
+    if 2 * len(counts) < len(plain["counts"]):
+        poll["counts"] = dict(counts)  # removing so many one by one could be too large a change
+    else:
+        counts.subtract(plain["counts"])
+        add(poll["counts"], counts)
 
 
-def weigh(poll: Any, choice: Any) -> Counter[str]:
+def listed(choice: Any) -> list[str]:
+    """Return a choice as a list."""
+    return [choice] if isinstance(choice, str) else list(choice)
+
+
+def weigh(poll: Any, device_id: str, choice: Any) -> Counter[str]:
     """Return what a ballot adds to ``counts``. A ranking is scored by the Borda count."""
-    chosen = [choice] if isinstance(choice, str) else list(choice)
+    chosen = listed(choice)
     if poll["kind"] == "ranking":
         return Counter({option: len(chosen) - place for place, option in enumerate(chosen)})
     if poll["kind"] in WRITTEN:
-        return Counter(ANSWER + answer for answer in chosen if is_public(poll, answer))
+        return Counter(ANSWER + text for text in chosen if is_public(poll, device_id, text))
     return Counter(chosen)
 
 
-def is_public(poll: Any, answer: str) -> bool:
-    """Say whether the class may see a written answer."""
-    if poll.get("moderated"):
+def is_public(poll: Any, device_id: str, answer: str) -> bool:
+    """Say whether the class may see a device's written answer."""
+    if poll.get("moderated") or device_id in poll.get("_held", ()):
         return answer.lower() in poll.get("_approved", ())
     return answer.lower() not in poll.get("_hidden", ())
 

@@ -122,8 +122,14 @@ def what_is_published_is_what_was_voted(state: Any) -> None:
         if poll["kind"] == "ranking":
             names = [name for one in ballots for name in one + one[:2] + one[:1]]
         elif poll["kind"] in ("text", "cloud", "questions"):
-            names = [f"={name}" for name in names if name not in poll.get("_hidden", ())]
-        assert poll["counts"] == Counter(names), poll_id
+            names = [
+                f"={name}"
+                for device, one in poll["_of"].items()
+                for name in (one if isinstance(one, list) else [one])
+                if name not in poll.get("_hidden", ())
+                if device not in poll.get("_held", ()) or name in poll["_approved"]
+            ]
+        assert poll.get("_counts", poll["counts"]) == Counter(names), poll_id
 
 
 # --- at the end -------------------------------------------------------------------------------

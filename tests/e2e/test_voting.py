@@ -26,7 +26,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 expect.set_options(timeout=15_000)
 
 HOSTILE = (
-    "<img src=x onerror=\"globalThis.hit=1\"><script>hit=1</script> ${hit} {{hit}} 'x' & <b>B</b>"
+    "<img src=x onerror=\"globalThis.hit=1\"><script>hit=1</script> ${hit} {{hit}} 'x' & <i>B</i>"
 )
 
 
@@ -56,6 +56,7 @@ async def create(
     await tab.get("create-poll").click()
     for one in [tab, *classroom.phone_tabs]:
         await expect(one.get("poll-question")).to_have_text(question)
+    await expect(tab.page.locator("#stage")).to_be_focused()
 
 
 async def recorded(tab: Tab, words: str) -> None:
@@ -132,7 +133,7 @@ async def test_short_answers_from_people_are_text_and_nothing_else(classroom: Cl
     )
     for tab in classroom.tabs.values():
         assert await tab.page.evaluate("globalThis.hit") is None
-        assert await tab.page.locator("img[src=x], b").count() == 0
+        assert await tab.page.locator("img[src=x], i").count() == 0
 
 
 async def test_hostile_questions_and_options_are_text(classroom: Classroom) -> None:
@@ -141,7 +142,7 @@ async def test_hostile_questions_and_options_are_text(classroom: Classroom) -> N
         await expect(tab.option("0")).to_contain_text(HOSTILE)
     for tab in classroom.tabs.values():
         assert await tab.page.evaluate("globalThis.hit") is None
-        assert await tab.page.locator("img[src=x], b").count() == 0
+        assert await tab.page.locator("img[src=x], i").count() == 0
 
 
 async def test_csv_export(classroom: Classroom, tmp_path: Path) -> None:
@@ -305,6 +306,8 @@ async def test_phones_on_another_network_of_the_laptop_join_by_its_other_address
     presenter, laptop = classroom.presenter, classroom.bridge.host
     phone = classroom.lan.host("elsewhere")
     other, url, code = presenter.get("join-other"), presenter.get("join-url"), "join-qr"
+    await classroom.script({"type": "select_poll", "poll_id": None}, presenter=True)
+    await expect(url).to_be_visible()
     await expect(other).to_be_hidden()
     first = await url.text_content()
     drawn = await presenter.get(code).inner_html()

@@ -46,6 +46,12 @@ async def step(made: Classroom, *labels: str, key: str = "PageDown") -> None:
         await made.presenter.page.keyboard.press(key)
 
 
+async def toggle_full_screen(tab: Tab) -> None:
+    await tab.evaluate("onfull = false; addEventListener('fullscreenchange', () => onfull = true)")
+    await tab.get("full-screen").click()
+    await tab.until("onfull")
+
+
 async def write(tab: Tab, test_id: str, *texts: str) -> None:
     """Fill fields, and press Enter."""
     for number, text in enumerate(texts):
@@ -79,10 +85,10 @@ async def prepare(made: Classroom, tmp_path: Path) -> None:
     await expect(teacher.get("lessons").locator("option")).to_have_count(1)
     await check_page(teacher.page, "voting-notice", PROJECTOR)
     await teacher.get("notice").get_by_role("button").click()
-    await teacher.get("import").set_input_files(VOTING / "lesson.md")
+    await teacher.get("import").set_input_files(VOTING.parent / "solar-system.md")
     await expect(teacher.get("select-poll")).to_have_count(6)
     assert "Venus" not in str(await made.phone_tabs[0].evaluate(STATE))
-    await teacher.get("full-screen").click()
+    await toggle_full_screen(teacher)
 
 
 async def quiz(made: Classroom) -> None:
@@ -93,7 +99,7 @@ async def quiz(made: Classroom) -> None:
     await write(ben, "name", "نور")
     await expect(ben.get("my-name")).to_have_text("نور")
     await write(ada, "name", "نور")
-    await expect(ada.page.get_by_role("alert")).to_have_text("Somebody else has that name.")
+    await expect(ada.page.get_by_role("alert")).to_have_text("That name is taken.")
     await expect(ada.get("timer")).to_have_text(re.compile(r"\d+ s"))
     await expect(made.presenter.get("turnout")).to_have_text("2 of 2 voted")
     await expect(made.presenter.tally("1", 1).get_by_text("Venus")).to_be_visible()
@@ -108,7 +114,7 @@ async def quiz(made: Classroom) -> None:
     await write(ada, "name", "Ada")
     await expect(ada.get("my-name")).to_have_text("Ada")
     teacher = await made.open(made.laptop)
-    await teacher.get("full-screen").click()
+    await toggle_full_screen(teacher)
     await step(made, "Reveal", key="ArrowRight")
     await expect(ada.get("verdict")).to_have_text(re.compile(r"Correct!.* points · Rank 1"))
     await expect(ben.get("verdict")).to_contain_text("Right answer: B · Venus")
@@ -152,9 +158,10 @@ async def ranking_and_cloud(made: Classroom) -> None:
 async def questions(made: Classroom) -> None:
     teacher, (ada, ben) = made.presenter, made.phone_tabs
     await step(made, "Next")
-    await teacher.get("full-screen").click()
+    await toggle_full_screen(teacher)
     await teacher.page.get_by_label("Approve written answers first").click()
     await expect(teacher.page.get_by_label("Approve written answers first")).to_be_checked()
+    await expect(ben.get("poll-question")).to_contain_text("like to ask")
     await write(ben, "text-answer", "Why is Pluto not a planet?")
     await teacher.get("review").get_by_text("0 of 1 shown").click()
     await expect(ada.get("upvote")).to_have_count(0)
@@ -195,6 +202,7 @@ async def edit_and_reuse(made: Classroom, tmp_path: Path) -> None:
     await expect(teacher.get("select-poll")).to_have_count(5)
     await expect(teacher.get("export-csv")).to_be_focused()
 
+    await teacher.get("select-poll").first.evaluate("one => one.classList.add('old')")
     await teacher.get("edit-poll").first.click()
     await expect(teacher.get("new-right").nth(1)).to_be_checked()
     await teacher.get("seconds").fill("5")
@@ -202,16 +210,17 @@ async def edit_and_reuse(made: Classroom, tmp_path: Path) -> None:
     await teacher.get("alt").fill("A tick")
     await check_page(teacher.page, "voting-edit", PROJECTOR)
     await teacher.page.keyboard.press("Control+Enter")
-    await expect(teacher.page.locator("#stage")).to_be_focused()
-    await expect(teacher.get("reopen-poll")).to_be_visible()  # the timer has closed it
+    await expect(teacher.page.get_by_label("New question")).to_be_focused()
+    await teacher.get("select-poll").first.and_(teacher.page.locator(":not(.old)")).wait_for()
 
     lesson = await saved(made, "export-lesson", tmp_path)
     assert "time: 5\n![A tick][picture 1]\n- Mercury\n- [x] Venus" in lesson.read_text("utf-8")
     await teacher.get("import").set_input_files(lesson)
-    await expect(teacher.get("lessons").locator("option")).to_have_count(3)
+    await expect(teacher.get("lessons")).to_have_js_property("selectedIndex", 2)
     await expect(teacher.get("select-poll")).to_have_count(5)
     await step(made, "Start voting")
     await expect(ada.page.get_by_alt_text("A tick")).to_have_js_property("naturalWidth", 1280)
+    await expect(teacher.get("reopen-poll")).to_be_visible()  # the timer has closed it
     await look(made, "picture")
 
 
@@ -219,10 +228,10 @@ async def crowded_slides(made: Classroom) -> None:
     teacher = made.presenter
     for question, options, pixels in (("Which?", 7, 40), ("A very long question. " * 13, 20, 24)):
         await create(made, question, [f"Option number {number}" for number in range(options)])
-        await teacher.get("full-screen").click()
+        await toggle_full_screen(teacher)
         await teacher.until(FITS, argument=pixels)
         await check_page(teacher.page, f"voting-{options}-options", PROJECTOR)
-        await teacher.get("full-screen").click()
+        await toggle_full_screen(teacher)
 
 
 async def remote_in_arabic(made: Classroom) -> None:

@@ -369,6 +369,7 @@ def test_what_an_earlier_version_saved_is_taken_up(
     poll = old["polls"][poll_id]
     poll["ballots"] = poll.pop("_of")
     del poll["counts"], poll["voters"]
+    poll.pop("_bytes", None)
 
     with play(EXAMPLES / "voting", state=old) as later:
         ada(later).send({"type": "tally", "poll_id": poll_id})

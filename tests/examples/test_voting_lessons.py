@@ -14,7 +14,7 @@ from tests.examples.test_voting_app import PLANETS, create, refused_vote, tally,
 KEY = "010:salt"
 
 
-def do(voting: Room, kind: str, **members: Any) -> Any:
+def do(voting: Room, kind: str, /, **members: Any) -> Any:
     return teacher(voting).send({"type": kind, **members})
 
 
@@ -45,11 +45,13 @@ def test_points_come_at_the_reveal_and_only_once(voting: Room) -> None:
     for who, choice in (("ada", "1"), ("ben", "0"), ("cem", "1")):
         vote(voting, poll_id, choice, who)
     assert scores(voting) == {"leaders": []}
+    assert ada(voting).state["polls"][poll_id]["counts"] == {}
     swapped = {"type": "reveal", "poll_id": poll_id, "key": "100:salt"}
     assert refused(teacher(voting), swapped) == "wrong_key"
     voting.change_host()
     for _ in range(2):
         do(voting, "reveal", poll_id=poll_id, key=KEY)
+    assert tally(voting, poll_id) == {"0": 1, "1": 2, "2": 0}
     assert scores(voting, "ben") == {
         "leaders": [{"name": who, "points": 1000, "place": 1} for who in ("Ada", "Cem")],
         "mine": {"points": 0, "place": 3},
@@ -74,7 +76,7 @@ def test_several_right_answers_are_all_needed(voting: Room, choice: str, points:
 
 
 def test_a_timer_rewards_speed_and_outlives_the_host(voting: Room) -> None:
-    name(voting, "ada", "ben")
+    name(voting, "ada", "ben", "cem")
     poll_id = create(voting, key=committed(), seconds=20)
     vote(voting, poll_id, "1", "ada")
     vote(voting, poll_id, "0", "ben")
@@ -84,8 +86,11 @@ def test_a_timer_rewards_speed_and_outlives_the_host(voting: Room) -> None:
     vote(voting, poll_id, "1", "ben")
     voting.wait(12)
     assert refused_vote(voting, poll_id, "0") == "poll_closed"
+    do(voting, "close_poll", poll_id=poll_id)
+    do(voting, "reopen_poll", poll_id=poll_id)
+    vote(voting, poll_id, "1", "cem")
     do(voting, "reveal", poll_id=poll_id, key=KEY)
-    assert [leader["points"] for leader in scores(voting)["leaders"]] == [1000, 750]
+    assert [leader["points"] for leader in scores(voting)["leaders"]] == [1000, 750, 500]
 
 
 def test_only_a_choice_has_right_answers(voting: Room) -> None:
@@ -99,6 +104,7 @@ def test_a_name_is_unique_and_stays_until_the_teacher_removes_it(voting: Room) -
         assert refused(voting.join("ben"), {"type": "set_name", "name": wanted}) == code
     assert refused(ada(voting), {"type": "set_name", "name": "Rude"}) == "bad_name"
     do(voting, "remove_name", device_id=ada(voting).device_id)
+    assert refused(ada(voting), {"type": "set_name", "name": "Ada"}) == "name_taken"
     ada(voting).send({"type": "set_name", "name": "Lovelace"})
 
 
@@ -136,18 +142,32 @@ def test_a_hidden_answer_reaches_no_other_phone(voting: Room) -> None:
     vote(voting, poll_id, ["Rude?", "Why?"], "ben")
     do(voting, "moderate", poll_id=poll_id, answer="Rude?", show=False)
     vote(voting, poll_id, ["RUDE?", "Why?"], "cem")
+    vote(voting, poll_id, ["Rude?!", "Why?"], "ben")
     assert "rude" not in str(ada(voting).state).lower()
     vote(voting, poll_id, [], "cem")
     assert tally(voting, poll_id) == {"Why?": 1}
 
+
+def test_answers_can_wait_for_approval(voting: Room) -> None:
+    poll_id = create(voting, kind="questions", options=[])
+    vote(voting, poll_id, ["Rude?"], "ben")
     do(voting, "settings", moderated=True)
     vote(voting, poll_id, ["How?"], "cem")
     assert tally(voting, poll_id) == {}
     do(voting, "moderate", poll_id=poll_id, answer="How?", show=True)
     vote(voting, poll_id, ["How?"])
-    assert tally(voting, poll_id) == {"How?": 2}
     do(voting, "settings", moderated=False)
-    assert tally(voting, poll_id) == {"How?": 2, "Why?": 1}
+    assert tally(voting, poll_id) == {"How?": 2}
+
+
+def test_a_flood_of_answers_is_bounded_and_can_be_hidden(voting: Room) -> None:
+    poll_id = create(voting, kind="questions", options=[])
+    floods = [[f"{who:02}{at}" + "😀" * 197 for at in range(10)] for who in range(38)]
+    for who, flood in enumerate(floods[1:]):
+        vote(voting, poll_id, flood, f"device {who}")
+    assert refused_vote(voting, poll_id, floods[0]) == "poll_full"
+    do(voting, "settings", moderated=True)
+    assert tally(voting, poll_id) == {}
 
 
 # --- lessons --------------------------------------------------------------------------------
@@ -170,12 +190,15 @@ def test_a_lesson_is_kept_and_can_be_used_again(voting: Room) -> None:
     poll_id = create(voting, key=committed())
     vote(voting, poll_id, "1")
     other = do(voting, "create_lesson", title="Next week")
+    do(voting, "select_lesson", **other)
     assert (order(voting), refused_vote(voting, poll_id, "0")) == ([], "poll_closed")
     do(voting, "delete_lesson", **other)
     do(voting, "reveal", poll_id=poll_id, key=KEY)
     assert scores(voting)["mine"]["points"] == 1000
 
+    do(voting, "quick_poll", kind="rating", question="Quick poll")
     do(voting, "restart_lesson", lesson_id="l0")
+    assert order(voting) == [poll_id]
     do(voting, "open_poll", poll_id=poll_id)
     assert "right" not in voting.state["polls"][poll_id]
     assert ada(voting).device_id not in str(voting.state)

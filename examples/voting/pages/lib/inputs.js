@@ -147,7 +147,7 @@ function ask(_poll, cast) {
       for (const [key, { label, votes }] of all) {
         const { button } = items.get(key) ?? add(key, label);
         setText(button, `▲ ${votes}`);
-        setAttribute(button, "aria-label", `${t("upvote")}: ${label} (${votes})`);
+        setAttribute(button, "aria-label", `▲ ${votes}. ${t("upvote")}: ${label}`);
         setAttribute(button, "aria-pressed", String(others(key).length < supported.length));
       }
       setChildren(list, [...items.values()].map((item) => item.element));

@@ -13,7 +13,7 @@ export const listOf = (choice) => [choice ?? []].flat();
 export const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
 /** Every option or answer with its votes, as ballots.py counts them. @param {Poll} poll @returns {Row[]} */
-export function rows({ kind, options, counts = {} }) {
+export function rows({ kind, options, counts = {}, _counts = counts }) {
   if (isWritten({ kind })) {
     const groups = new Map();
     const all = Object.entries(counts).map(([name, votes]) => ({ id: name.slice(1), votes }));
@@ -29,7 +29,7 @@ export function rows({ kind, options, counts = {} }) {
   return labels.map((label = "", index) => {
     const id = String(rating ? index + 1 : index);
     const mark = rating ? id : letter(index);
-    return { id, mark, label: label === mark ? "" : label, votes: counts[id] ?? 0 };
+    return { id, mark, label: label === mark ? "" : label, votes: _counts[id] ?? 0 };
   });
 }
 

@@ -20,8 +20,9 @@ interface Poll extends Question {
   status: "ready" | "open" | "closed";
   /** The phones display the results. */
   shown: boolean;
-  /** Votes by option, or by "=" and a written answer. Missing in what version 0.1 saved. */
+  /** Votes by option, or by "=" and a written answer. Missing in what an earlier version saved. */
   counts?: Record<string, number>;
+  _counts?: Record<string, number>;
   voters: number;
   /** The teacher can see who answered what. */
   named?: boolean;

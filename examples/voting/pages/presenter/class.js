@@ -52,6 +52,8 @@ export function createReview(connection) {
       },
     };
   });
+  /** New answers go to the end, so that no button moves under the pointer. @type {Map<string, number>} */
+  let places = new Map();
   return ({ current, polls }) => {
     const poll_id = current ?? "";
     const poll = polls[poll_id];
@@ -66,6 +68,8 @@ export function createReview(connection) {
       hidden: poll._hidden?.includes(key) ?? false,
     }));
     setText(byId("review-title"), t("review", answers.filter((one) => one.shown).length, answers.length));
+    answers.sort((a, b) => (places.get(a.id) ?? places.size) - (places.get(b.id) ?? places.size));
+    places = new Map(answers.map(({ id }, place) => [id, place]));
     fill(answers);
   };
 }

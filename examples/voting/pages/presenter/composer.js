@@ -32,12 +32,13 @@ export function createComposer(connection) {
     complain("");
     setText(byId("composer-title"), t(id ? "edit" : "newQuestion"));
     byId("cancel").hidden = !id;
+    byId("create").hidden = !!id;
   }
 
   /** The form is cleared only once the question exists. @param {boolean} open */
   async function submit(open) {
     const replaces = editing && connection.state?._questions[editing] ? editing : null;
-    if (connection.state?.polls[replaces ?? ""]?.voters && !(await dialog(t("dropsVotes"), t("save")))) return;
+    if (connection.state?.polls[replaces ?? ""] && !(await dialog(t("dropsVotes"), t("save")))) return;
     const message = await toMessage(connection, form.read());
     await connection.send({ ...message, open, replaces });
     load();
@@ -56,9 +57,9 @@ export function createComposer(connection) {
   };
   byId("composer").onkeydown = (event) => {
     if (event.key !== "Enter" || event.isComposing) return;
-    const fields = [...byId("composer").querySelectorAll("textarea, #choosing:not([hidden]) .field, #scale:not([hidden]) .field, #create")];
+    const fields = [...byId("composer").querySelectorAll("textarea, #choosing:not([hidden]) .field, #scale:not([hidden]) .field, #create:not([hidden]), #save")];
     const at = fields.findIndex((one) => one === event.target);
-    if (event.ctrlKey || event.metaKey) byId("create").click();
+    if (event.ctrlKey || event.metaKey) byId(editing ? "save" : "create").click();
     else if (document.activeElement?.matches("button, summary, [type=file]")) return;
     else if (at >= 0) /** @type {HTMLElement} */ (fields[at + 1]).focus();
     event.preventDefault();

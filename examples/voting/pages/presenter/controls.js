@@ -4,6 +4,9 @@ import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { t } from "../lib/words.js";
 import { press } from "./ui.js";
 
+/** "Next" rests this long after it has asked a question, so that a double press reveals nothing. */
+const DOUBLE_PRESS_MS = 700;
+
 /** @typedef {{label: string, type: string, poll_id: string | null, handle?: string}} Action */
 
 /**
@@ -50,6 +53,7 @@ export function createControls(connection) {
   async function run({ type, poll_id }) {
     const sealed = type === "reveal" && connection.state?.polls[poll_id ?? ""]?._sealed;
     await connection.send({ type, poll_id, ...(sealed && { key: await connection.open(sealed) }) });
+    if (type === "open_poll") await new Promise((resolve) => setTimeout(resolve, DOUBLE_PRESS_MS));
   }
 
   return (state, lesson) => {
@@ -73,7 +77,7 @@ function addQuickPolls(connection) {
   ];
   for (const { name, ...poll } of polls) {
     const button = h("button", { class: "plain", "data-testid": "quick" }, name);
-    byId("quick").append(press(button, () => connection.send({ type: "create_poll", question: t("quick"), ...poll })));
+    byId("quick").append(press(button, () => connection.send({ type: "quick_poll", question: t("quick"), ...poll })));
   }
 }
 
@@ -81,7 +85,7 @@ function watchKeys() {
   const [left, right] = document.dir === "rtl" ? ["next", "previous"] : ["previous", "next"];
   document.addEventListener("keydown", (event) => {
     const id = { ArrowLeft: left, ArrowRight: right, PageUp: "previous", PageDown: "next" }[event.key];
-    const busy = document.activeElement?.closest("dialog, .field, [type=radio]");
+    const busy = document.activeElement?.closest(event.key?.startsWith("Page") ? "dialog" : "dialog, .field, [type=radio]");
     if (!id || busy || event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
     event.preventDefault();
     byId(id).click();

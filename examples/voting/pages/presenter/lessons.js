@@ -55,7 +55,7 @@ export function createLessons(connection) {
   });
   choice.onchange = () => attempt(choice, () => connection.send({ type: "select_lesson", lesson_id: choice.value }));
   files.onchange = () => attempt(files, () => importLesson(connection, [...(files.files ?? [])]).finally(() => (files.value = "")));
-  press(byId("new-lesson"), () => connection.send({ type: "create_lesson" }));
+  press(byId("new-lesson"), async () => connection.send({ type: "select_lesson", ...Object(await connection.send({ type: "create_lesson" })) }));
 
   return (state, lesson) => {
     const lesson_id = state.lesson;
@@ -88,7 +88,6 @@ export function createLessons(connection) {
 async function importLesson(connection, files) {
   const file = files.find(({ type }) => !type.startsWith("image/"));
   if (!file) throw new Error(t("import"));
-  const before = connection.state?.lesson;
   let line = 1;
   let created;
   try {
@@ -102,13 +101,11 @@ async function importLesson(connection, files) {
         if (!chosen) throw new Error(t("chooseToo", picture.source));
         picture.source = await dataUrl(chosen);
       }
-      await connection.send({ ...(await toMessage(connection, draft)), open: false });
+      await connection.send({ ...(await toMessage(connection, draft)), ...created, open: false });
     }
+    await connection.send({ type: "select_lesson", ...created });
   } catch (error) {
-    if (created) {
-      await connection.send({ type: "delete_lesson", ...created });
-      await connection.send({ type: "select_lesson", lesson_id: before });
-    }
+    if (created) await connection.send({ type: "delete_lesson", ...created });
     throw new Error(error instanceof BadLine ? t("line", error.line, t("badLine", error.message)) : t("line", line, explain(error)));
   }
 }

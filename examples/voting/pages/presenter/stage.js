@@ -32,6 +32,7 @@ export function createStage(connection) {
     /** @type {Poll | undefined} */
     const poll = state.polls[id] ?? (question && { ...question, status: "ready", shown: false, voters: 0 });
     byId("top").hidden = byId("cover").hidden = !poll;
+    lobby.hidden = !!poll;
     board.update(!poll || poll.right ? lesson.scores.leaders : []);
     if (!poll) {
       setChildren(stage, [lobby, board.element]);
@@ -41,11 +42,11 @@ export function createStage(connection) {
     // A server that has started afresh reuses ids.
     const key = [id, poll.kind, poll.question, poll.options].join();
     if (slide?.key !== key) slide = { key, ...createSlide(connection, id, poll) };
-    // Bars that grow while people vote would sway them.
-    const byDefault = poll.status !== "closed" && !poll.shown && !isWritten(poll);
+    // Bars that grow while people vote would sway them. A quiz keeps them until its reveal.
+    const byDefault = (poll.status !== "closed" || !!poll.commitment) && !poll.shown && !isWritten(poll);
     const covered = covers.get(id) ?? byDefault;
     slide.update(poll, covered);
-    setChildren(stage, [slide.element, board.element]);
+    setChildren(stage, [lobby, slide.element, board.element]);
     setText(byId("kicker"), `${lesson._order.indexOf(id) + 1}/${lesson._order.length} · ${t(poll.status === "open" ? poll.kind : poll.status === "closed" ? "ended" : "ready")}`);
     setText(byId("turnout"), turnout(poll, students(connection), covered));
     setText(byId("aloud"), poll.status === "closed" ? `${t("ended")} ${rows(poll).map((row) => `${row.mark} ${row.label}: ${row.votes}`).join("; ")}` : poll.question);
@@ -55,7 +56,7 @@ export function createStage(connection) {
       else covers.delete(id);
       draw(state, lesson);
     };
-    if (isWritten(poll)) fit();
+    if (poll.kind === "cloud") fit(); // its words grow with their votes
   };
 }
 
@@ -109,7 +110,7 @@ function createLobby(connection) {
     setText(code, connection.joinCode);
     qrSvg(drawn, t("joinPicture")).then((svg) => setChildren(picture, [svg]), () => (drawn = ""));
   });
-  return h("div", { class: "lobby" }, h("h1", { id: "question" }, t("codeTitle")), join.element);
+  return h("div", { class: "lobby" }, h("h1", {}, t("codeTitle")), join.element);
 }
 
 function createBoard() {
