@@ -1,0 +1,95 @@
+"""Records docs/images/voting.gif: votes come in, the hosting browser is killed, votes go on.
+
+    python -m tests.e2e.recording
+
+Each frame shows the real pages of a class on the namespace LAN after one step. Only the captions
+are added. The pace is set for reading, so the picture says nothing about speed.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import io
+
+from PIL import Image, ImageDraw, ImageFont
+from playwright.async_api import expect
+
+from tests.e2e.classroom import ROOT, Classroom, classroom
+from tests.e2e.test_voting import create
+
+SIZE = (1280, 500)
+BOXES = {
+    "laptop": (16, 64, 656, 454),
+    **{f"phone{at + 1}": (672 + 202 * at, 64, 860 + 202 * at, 454) for at in range(3)},
+}
+ZOOM = 2
+"""Pages are laid out at twice the size at which they are shown."""
+
+
+class Film:
+    """The frames so far, and how many milliseconds each is shown."""
+
+    def __init__(self, made: Classroom) -> None:
+        self.made = made
+        self.frames: list[Image.Image] = []
+        self.durations: list[int] = []
+        self.votes = [0, 0, 0]
+
+    async def shoot(self, caption: str, milliseconds: int = 800) -> None:
+        frame = Image.new("RGB", SIZE, "#15202b")
+        draw = ImageDraw.Draw(frame)
+        large, small = ImageFont.load_default(28), ImageFont.load_default(20)
+        draw.text((16, 32), caption, "white", large, "lm")
+        for name, (left, top, right, bottom) in BOXES.items():
+            width, height, middle = right - left, bottom - top, (left + right) // 2
+            if (tab := self.made.tabs.get(name)) is None:
+                draw.rectangle(BOXES[name], "black")
+                draw.text((middle, top + height // 2), "kill -9", "#ffb1a6", large, "mm")
+                continue
+            await tab.page.set_viewport_size({"width": ZOOM * width, "height": ZOOM * height})
+            for option, votes in enumerate(self.votes):
+                await expect(tab.tally(str(option), votes)).to_be_visible()
+            shot = Image.open(io.BytesIO(await tab.page.screenshot(animations="disabled")))
+            frame.paste(shot.resize((width, height), Image.Resampling.LANCZOS), (left, top))
+            if (await tab.status())["hosting"]:
+                draw.rectangle((left, bottom, right - 1, bottom + 32), "#ffce45")
+                draw.text((middle, bottom + 16), "runs the server", "black", small, "mm")
+        self.frames.append(frame.quantize(128, Image.Quantize.FASTOCTREE))
+        self.durations.append(milliseconds)
+
+    async def vote(self, caption: str, option: int, phone: str | None = None) -> None:
+        """Vote on one of the phones, or from a device that is not in the picture."""
+        if phone is None:
+            await self.made.script({"type": "vote", "poll_id": "p1", "choice": str(option)})
+        else:
+            await self.made.tabs[phone].option(str(option)).click()
+            await self.made.tabs[phone].get("my-vote").wait_for()
+        self.votes[option] += 1
+        await self.shoot(caption)
+
+
+async def record() -> Film:
+    async with classroom() as made:
+        film = Film(made)
+        await create(made, "Which planet spins most slowly?", ["Mercury", "Venus", "Mars"])
+        await made.presenter.get("show-results").click()
+        await made.presenter.get("full-screen").click()
+        for option, phone in ((1, "phone1"), (0, None), (1, None), (2, None)):
+            await film.vote("Votes come in. The server runs in the teacher's tab.", option, phone)
+        await made.can_lose(1)
+        await made.kill_browser(made.presenter)
+        await made.host_tab()
+        await film.shoot("That browser is killed. A phone takes over.", 2200)
+        for option, phone in ((0, "phone2"), (1, None), (1, "phone3"), (1, None)):
+            await film.vote("Votes go on. Nobody reloads.", option, phone)
+        await made.restore()
+        await made.presenter.get("full-screen").click()
+        await film.shoot("The teacher is back. No vote is lost, and none counts twice.", 3500)
+        return film
+
+
+if __name__ == "__main__":
+    done = asyncio.run(record())
+    first, *rest = done.frames
+    path = ROOT / "docs" / "images" / "voting.gif"
+    first.save(path, save_all=True, append_images=rest, duration=done.durations, loop=0)
