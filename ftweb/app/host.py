@@ -356,6 +356,7 @@ class Host:
             client_id=forward.source.client_id,
             device_id=forward.source.device_id,
             presenter=forward.source.presenter,
+            replayed=forward.replay is not None,
         )
         token = CURRENT.set((self._server, transaction))
         started = time.monotonic()

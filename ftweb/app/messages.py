@@ -38,11 +38,14 @@ class Source:
         client_id: one page load, or one script run.
         device_id: one browser profile: the same after a reload, and in another tab.
         presenter: whether it came with the presenter's token.
+        replayed: whether another part of the network has accepted the request already, and it runs
+            again because the parts have met.
     """
 
     client_id: str
     device_id: str
     presenter: bool = False
+    replayed: bool = False
 
 
 class MessageHandler:

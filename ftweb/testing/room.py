@@ -21,7 +21,7 @@ from ftweb.app.loader import load_app
 from ftweb.app.payload import clone
 from ftweb.app.view import view
 from ftweb.errors import RequestError
-from ftweb.protocol.frames import Forward, Source
+from ftweb.protocol.frames import Forward, Source, Told
 
 
 class Page:
@@ -44,8 +44,12 @@ class Page:
         assert isinstance(opened, SessionOpened)
         self._session = opened.session
 
-    def send(self, message: Any) -> Any:
+    def send(self, message: Any, *, replayed: bool = False) -> Any:
         """Send a message to the app's handler, and give its reply.
+
+        Args:
+            message: any JSON value.
+            replayed: as if another part of the network had accepted it, and the parts meet now.
 
         Raises:
             RequestError: it was refused, or the handler failed; ``code`` says why. Nothing has
@@ -61,6 +65,7 @@ class Page:
                 serial=self._serial,
                 acknowledged=self._serial - 1,
                 payload=message,
+                replay=Told() if replayed else None,
             )
         )
         assert isinstance(reply, Replied)

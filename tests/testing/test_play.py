@@ -107,3 +107,16 @@ def test_an_app_that_cannot_be_imported(tmp_path: Path) -> None:
     (tmp_path / "app.py").write_text("import ftweb\nx = 1 / 0\n", encoding="utf-8")
     with pytest.raises(AppLoadError, match=r"app\.py:2: ZeroDivisionError"), play(tmp_path):
         pass
+
+
+def test_a_handler_is_told_whether_a_request_is_replayed() -> None:
+    server = init_server("replays")
+
+    @server.on("ask")
+    def ask(source: Source) -> bool:
+        return source.replayed
+
+    with play(server) as room:
+        ada = room.join("ada")
+        assert ada.send({"type": "ask"}, replayed=True) is True
+        assert ada.send({"type": "ask"}) is False
