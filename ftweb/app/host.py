@@ -6,7 +6,7 @@ applied. Rules:
 
 1. One request at a time, in the order in which :meth:`Host.handle` was called. Those of one client
    run in the order of their serials: one that overtook another waits for it (:meth:`Host.next`).
-   Replayed ones come in the order in which they once ran.
+   Replayed ones run in their old order, whoever sent them: each names the one before it.
 2. A handler changes the head state in place, and a request that fails is undone there. The state is
    copied only once, when the host begins.
 3. The head sessions take the same steps as the replicas' will, with the same time stamps, so both
@@ -112,7 +112,7 @@ class Host:
         self._pending: deque[_Pending] = deque()
         self._placeholder: Index = 0
         self._early: dict[tuple[str, int], Forward] = {}
-        """By client id and serial: what overtook an earlier request of its client (rule 1)."""
+        """What has overtaken another request, by that one's client id and serial (rule 1)."""
         self._lock = asyncio.Lock()
         self._ahead = max(0, machine.clock - int(clock()))
         """By how much an earlier host's clock was ahead of this one's: time goes on from there."""
@@ -141,7 +141,11 @@ class Host:
 
     def next(self, handled: Forward) -> Forward | None:
         """A request that has waited for this one, to be handled now."""
-        return self._early.pop((handled.source.client_id, handled.serial + 1), None)
+        key = handled.source.client_id, handled.serial
+        waiting = self._early.get(key)
+        if waiting is not None and waiting.after is not None and self._awaited(waiting):
+            return None  # or two that name each other would take turns for ever
+        return self._early.pop(key, None)
 
     def cached(self, forward: Forward) -> Replied | SessionOpened | None:
         """What this node's replica knows to be the answer."""
@@ -235,8 +239,8 @@ class Host:
             error = EXPIRED if standing is Standing.EXPIRED else ACKNOWLEDGED
             command = _refuse(forward, at, error)
             return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
-        if not (replay or self._sessions.follows(client_id, serial, forward.acknowledged)):
-            self._early[client_id, serial] = forward
+        if (awaited := self._awaited(forward)) is not None:
+            self._early[awaited] = forward
             if len(self._early) > EARLY_REQUESTS:
                 del self._early[next(iter(self._early))]  # its client repeats it
             return None
@@ -257,6 +261,20 @@ class Host:
             self._state = transaction.recorder.root
             raise
         return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
+
+    def _awaited(self, forward: Forward) -> tuple[str, int] | None:
+        """Client id and serial of the request that has yet to run before this one (rule 1)."""
+        client_id, serial, after = forward.source.client_id, forward.serial, forward.after
+        if forward.replay is None:
+            follows = self._sessions.follows(client_id, serial, forward.acknowledged)
+            return None if follows else (client_id, serial - 1)
+        if after is None:
+            return None
+        foreign = self._machine.lineage.is_foreign(after.session, self._machine.applied_index)
+        standing = self._sessions.look(
+            after.client_id, after.session, after.serial, adopt=foreign, replay=True
+        )
+        return (after.client_id, after.serial) if standing is Standing.NEW else None
 
     def _was_told_otherwise(self, forward: Forward) -> bool:
         """Whether the answer that stands here is not the one that its client was given."""

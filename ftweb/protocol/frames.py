@@ -391,6 +391,8 @@ class Forward(_Frame, frozen=True, tag="forward"):
     """Do not run the handler: commit this error as the reply (see ``handler_timeout``)."""
     replay: Told | None = None
     """A request of another epoch, repeated here since that one ended: with what was answered."""
+    after: RequestId | None = None
+    """The replayed request before this one, which the host must run first."""
 
 
 class Raft(_Frame, frozen=True, tag="raft"):

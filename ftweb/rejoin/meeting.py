@@ -424,9 +424,15 @@ class Meeting:
         if done and (done >= REPLAY_WINDOW or done == len(self._pending)):
             self._finish(done)
             done = 0
+        chain: list[frames.RequestId] = []
         for item in islice(self._pending, done, done + REPLAY_WINDOW):
-            if not self._is_done(item):
-                self._send(item)
+            this = frames.RequestId(
+                client_id=item.client_id, session=item.session, serial=item.serial
+            )
+            if this not in chain and not self._is_done(item):
+                self._send(item, after=chain[-1] if chain else None)
+                if self._replica.machine.settled(item.client_id, item.session, item.serial) is None:
+                    chain.append(this)
 
     def _finish(self, done: int) -> None:
         try:
@@ -478,7 +484,8 @@ class Meeting:
             return None
         return forward if len(codec.encode(forward)) <= COMMAND_BYTES else None
 
-    def _send(self, item: Replayable) -> None:
+    def _send(self, item: Replayable, *, after: frames.RequestId | None) -> None:
+        """Frames get lost and overtake one another, so each says after which request it runs."""
         key, now = (item.client_id, item.serial), self._loop.time()
         host = self._relay.host_id()
         before, at = self._sent.get(key, ("", 0.0))
@@ -487,4 +494,4 @@ class Meeting:
         forward = self._again(item)
         if forward is not None:
             self._sent[key] = host, now
-            self._relay.replay(forward)
+            self._relay.replay(msgspec.structs.replace(forward, after=after))

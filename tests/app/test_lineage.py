@@ -18,7 +18,7 @@ from ftweb.app.sessions import Kept, Sessions, Standing
 from ftweb.epochs import Fork, first_index, next_epoch
 from ftweb.errors import Refusal
 from ftweb.limits import KNOWN_BRIDGES, LINEAGE, SESSION_NUMBERS, SESSIONS_ADOPTED
-from ftweb.protocol.frames import Failure, Told
+from ftweb.protocol.frames import Failure, RequestId, Told
 from tests.app.rig import START, Rig, forward, server_of
 
 ROOT = next_epoch(0, 1)
@@ -403,3 +403,19 @@ def test_the_model_notices(planted: str, monkeypatch: pytest.MonkeyPatch) -> Non
     steps = [("fork", "bob", "ask"), ("fork", "bob", "ask"), ("root", "bob", "ask")]
     with pytest.raises(AssertionError):
         asyncio.run(_meeting(steps, [("root", "bob", "ask")], random.Random(1), True))
+
+
+async def test_a_replayed_request_waits_for_the_one_that_it_overtook() -> None:
+    root, fork = await two()
+    await fork.ask("bo", await fork.open("bo"), 1, {"id": "question"})
+    await fork.ask("ada", session_of(fork, "ada"), 1, {"id": "answer"})
+    first, second = fork.machine.lineage.journal
+    after = RequestId(client_id=first.client_id, session=first.session, serial=first.serial)
+    question, answer = again(first), msgspec.structs.replace(again(second), after=after)
+    assert await root.give(answer) is None
+    assert root.host.next(question) is None, "not before it has run"
+    await root.give(question)
+    assert root.host.next(question) == answer
+    await root.give(answer)
+    root.commit()
+    assert root.machine.state["order"] == ["question", "answer"]
