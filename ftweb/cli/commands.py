@@ -104,8 +104,8 @@ def run(
     APP_DIR holds app.py (the server, with ftweb.init_server) and pages/ (index.html, and
     presenter.html if the presenter has a page of their own). Prints the address and a QR code for
     phones, and opens the presenter's page in this machine's browser, whose tab then runs the
-    server. Instead of a directory it may be a built-in app: voting, quiz, files, hands-up or
-    fastapi.
+    server. Instead of a directory it may be a built-in app: voting, quiz, chat, files, hands-up
+    or fastapi.
 
     \b
     Examples:

@@ -18,7 +18,7 @@ ROOT = Path(__file__).parents[2]
 
 def test_every_example_is_built_in() -> None:
     folders = {path.name for path in (ROOT / "examples").iterdir() if path.is_dir()}
-    assert {"voting", "quiz", "files"} <= set(built_in_apps()) == folders
+    assert {"voting", "quiz", "chat", "files"} <= set(built_in_apps()) == folders
 
 
 def test_it_runs_by_its_name(ftweb: Any, port: int) -> None:

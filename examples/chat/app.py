@@ -1,0 +1,330 @@
+"""A chat with one order for everybody, sealed private messages and a status board.
+
+1. ``log`` has the room's messages in their order. ``_of`` has a box for each device, with its
+   private messages and its posts that wait for approval.
+2. Both halves of a split network go on. When they meet, the requests of one half are *replayed* in
+   the other and get new numbers there. So requests name a message by its id, never by its number.
+3. The time in a request is the sender's word. It counts only in a replay, so backdating a
+   registration does not take a name from somebody who is known to have it.
+4. Each message is charged to its sender's account. When the space runs out, whoever uses the most
+   loses their oldest messages. A message that waits to be read or approved is never dropped.
+
+README.md lists the requests and the refusals.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from typing import Annotated, Any, Final, Literal
+
+import msgspec
+from msgspec import Meta
+
+import ftweb
+from ftweb import Refusal, Source
+from ftweb.files import check_manifest
+
+PEOPLE: Final = 300
+SPACE: Final = 2 * 1024 * 1024
+"""Bytes for all messages: half of what a state may have, since every latecomer loads them."""
+WAITING: Final = 64 * 1024
+"""Bytes of one sender's messages that may wait to be read or approved."""
+OVERHEAD: Final = 130
+"""Bytes that a message needs for its id, its number and its line in the account."""
+BURST: Final = 64
+"""Messages at once, which is all that an offline page keeps. After that, one a second."""
+FILE_BYTES: Final = 64 * 1024 * 1024
+"""Browsers keep copies of files up to this size."""
+
+PUNCTUATION: Final = " .-_'’\u200c"
+INVISIBLE: Final = re.compile(
+    "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\ufe00-\ufe0f\U000e0100-\U000e01ef]"
+)
+"""Unicode counts these as letters or marks, but they draw nothing."""
+
+type Id = Annotated[str, Meta(max_length=48)]
+type Nonce = Annotated[str, Meta(pattern="^[0-9a-z]+$", max_length=12)]
+type Time = Annotated[float, Meta(ge=0, le=1e11)]
+type Sealed = Annotated[str, Meta(pattern="^[0-9a-f]+$", max_length=4096)]
+
+server = ftweb.init_server(
+    "classroom-chat",
+    state={
+        "rules": {"approval": False, "private": True, "newcomers": True},
+        "people": {},
+        "log": {},
+        "count": 0,
+        "free": SPACE,
+        "_names": {},
+        "_of": {},
+        "_accounts": {},
+    },
+    on_quorum_loss="continue",
+)
+
+
+# --- names ----------------------------------------------------------------------------------------
+
+
+@server.on("register")
+def register(
+    source: Source,
+    name: Annotated[str, Meta(max_length=24)],
+    key: Annotated[str, Meta(pattern="^[0-9a-f]{64}$")],
+    at: Time,
+) -> None:
+    """Give the device a name. The loser of a conflict stays, so their messages stay too."""
+    device, folded = source.device_id, fold(name)
+    with server.change() as state:
+        people = state["people"]
+        if device not in people:
+            admit(state, source)
+        elif people[device]["named"]:
+            raise Refusal("already_named", "This device has a name already.")
+        holder = state["_names"].get(folded)
+        if holder is not None and not source.replayed:
+            raise Refusal("name_taken", "That name is taken. Please choose another.")
+        people[device].update(name=" ".join(name.split()), key=key, since=at)
+        if holder is not None:
+            if (people[holder]["since"], holder) < (at, device):
+                return
+            people[holder]["named"] = False
+        people[device]["named"] = True
+        state["_names"][folded] = device
+
+
+def fold(name: str) -> str:
+    """What must be unique about a name: not its case, spacing or punctuation."""
+    plain = INVISIBLE.sub("", unicodedata.normalize("NFKC", name).casefold())
+    folded = "".join(one for one in plain if one not in PUNCTUATION)
+    if not 0 < len(folded) <= 48 or any(unicodedata.category(c)[0] not in "LMN" for c in folded):
+        raise Refusal("bad_name", "Use letters, digits and spaces in your name.")
+    return folded
+
+
+def admit(state: Any, source: Source) -> None:
+    """Make the records of a new device."""
+    if not (state["rules"]["newcomers"] or source.presenter or source.replayed):
+        raise Refusal("no_newcomers", "The chat is closed to newcomers.")
+    if len(state["people"]) >= PEOPLE:
+        raise Refusal("too_many_people", f"The chat has {PEOPLE} people already.")
+    state["people"][source.device_id] = {
+        "named": False,
+        "presenter": source.presenter,
+        "muted": False,
+        "delivered": 0,
+        "read": 0,
+    }
+    state["_of"][source.device_id] = {}
+    state["_accounts"][source.device_id] = {"bytes": 0, "waiting": {}, "settled": {}, "pace": 0}
+
+
+def find_person(state: Any, device: str) -> Any:
+    """The record of a device that has registered."""
+    if device not in state["people"]:
+        raise Refusal("unknown_person", "That device has not joined the chat.")
+    return state["people"][device]
+
+
+# --- messages -------------------------------------------------------------------------------------
+
+
+@server.on("post")
+def post(
+    source: Source,
+    nonce: Nonce,
+    at: Time,
+    text: Annotated[str, Meta(max_length=500)] = "",
+    file: dict[str, Any] | None = None,
+) -> None:
+    """Say something to the room, or share a file with it."""
+    with server.change() as state:
+        key, message = begin(state, source, nonce, at)
+        message["text"] = text.strip()
+        if file is not None:
+            message["file"] = check_manifest(file).to_dict()
+            if message["file"]["size"] > FILE_BYTES:
+                raise Refusal("file_too_large", "A file may have up to 64 MB.")
+        elif not message["text"]:
+            raise Refusal("empty_message", "Type a message first.")
+        if state["rules"]["approval"] and not source.presenter:
+            state["_of"][source.device_id][key] = message | {"state": "held"}
+            charge(state, source, key, [message], "waiting")
+        else:
+            append(state, key, message)
+            charge(state, source, key, [message], "settled")
+
+
+@server.on("report")
+def report(
+    source: Source, nonce: Nonce, at: Time, status: Literal["ok", "moving", "busy", "help", "off"]
+) -> None:
+    """Set one's status on the board, and log it. Fixed words need no approval."""
+    with server.change() as state:
+        key, message = begin(state, source, nonce, at)
+        message["status"] = status
+        person = state["people"][source.device_id]
+        # Somebody who walked from one half to the other may have a newer status here.
+        if not source.replayed or at >= person.get("_reported", 0):
+            person.update(status=status, status_at=message["at"], _reported=at)
+        append(state, key, message)
+        charge(state, source, key, [message], "settled")
+
+
+@server.on("whisper")
+def whisper(source: Source, nonce: Nonce, at: Time, to: Id, sealed: Sealed, copy: Sealed) -> None:
+    """Send a private message: ``sealed`` for its recipient, and a ``copy`` for its sender."""
+    with server.change() as state:
+        key, message = begin(state, source, nonce, at)
+        with_presenter = find_person(state, to)["presenter"] or source.presenter
+        if not (state["rules"]["private"] or with_presenter or source.replayed):
+            raise Refusal("no_private", "Private messages are switched off.")
+        theirs = message | {"to": to, "state": "sent", "sealed": sealed}
+        own = theirs | {"sealed": copy}
+        state["_of"][to][key] = theirs
+        state["_of"][source.device_id][key] = own
+        charge(state, source, key, [theirs, own], "waiting")
+
+
+@server.on("receipt")
+def receipt(
+    source: Source,
+    messages: Annotated[list[Id], Meta(max_length=100)],
+    reached: Literal["delivered", "read"],
+) -> None:
+    """Note how far messages have got. A receipt for a post covers all earlier posts."""
+    with server.change() as state:
+        person = find_person(state, source.device_id)
+        for key in messages:
+            message = state["_of"][source.device_id].get(key, {})
+            if message.get("to") == source.device_id and message["state"] != "read":
+                message["state"] = state["_of"][message["by"]][key]["state"] = reached
+                if reached == "read":
+                    settle(state, message["by"], key)
+            # In a replay, the earlier posts include some that the reader has never seen.
+            elif key in state["log"] and not source.replayed:
+                for step in ("delivered", reached):
+                    person[step] = max(person[step], state["log"][key]["number"])
+
+
+@server.on("withdraw")
+def withdraw(source: Source, message: Id) -> None:
+    """Delete one's own unread private message or declined post.
+
+    A held post stays, or its author could swap it while the moderator presses "Approve".
+    """
+    with server.change() as state:
+        found = state["_of"].get(source.device_id, {}).get(message, {})
+        if found.get("by") != source.device_id or found["state"] in ("read", "held"):
+            raise Refusal("cannot_withdraw", "That message cannot be deleted.")
+        if found["state"] != "declined":
+            settle(state, source.device_id, message)
+        drop(state, source.device_id, message)
+
+
+def begin(state: Any, source: Source, nonce: str, at: float) -> tuple[str, dict[str, Any]]:
+    """Check that the sender may write. Gives the new message's id, and its author and time."""
+    device, now = source.device_id, server.time()
+    if find_person(state, device)["muted"]:
+        raise Refusal("muted", "The moderator has muted you.")
+    key, account = f"{device}:{nonce}", state["_accounts"][device]
+    if key in account["waiting"] or key in account["settled"]:
+        raise Refusal("nonce_used", "That message has been sent already.")
+    if source.replayed:
+        return key, {"by": device, "at": int(min(at, now)), "late": True}
+    account["pace"] = max(account["pace"], int(now)) + 1
+    if account["pace"] > now + BURST:
+        raise Refusal("too_fast", "You are writing too fast. Wait a moment.")
+    return key, {"by": device, "at": int(now)}
+
+
+def append(state: Any, key: str, message: dict[str, Any]) -> None:
+    """Put a message at the end of the log."""
+    state["count"] += 1
+    state["log"][key] = message | {"number": state["count"]}
+
+
+# --- moderation -----------------------------------------------------------------------------------
+
+
+@server.on("set_rule", presenter=True)
+def set_rule(rule: Literal["approval", "private", "newcomers"], on: bool) -> None:
+    """Switch one of the rules on or off."""
+    with server.change() as state:
+        state["rules"][rule] = on
+
+
+@server.on("review", presenter=True)
+def review(message: Id, approved: bool) -> None:
+    """Approve or decline a post. Only the first decision counts."""
+    author = message.partition(":")[0]
+    with server.change() as state:
+        box = state["_of"].get(author, {})
+        if box.get(message, {}).get("state") != "held":
+            return
+        settle(state, author, message)
+        if approved:
+            del box[message]["state"]
+            append(state, message, box.pop(message))
+        else:
+            box[message]["state"] = "declined"
+
+
+@server.on("remove", presenter=True)
+def remove(message: Id) -> None:
+    """Take a message out of the log. Its number stays unused, so the gap shows."""
+    with server.change() as state:
+        if message in state["log"]:
+            drop(state, state["log"][message]["by"], message)
+
+
+@server.on("mute", presenter=True)
+def mute(device: Id, muted: bool) -> None:
+    """Stop somebody from writing, or let them write again."""
+    with server.change() as state:
+        find_person(state, device)["muted"] = muted
+
+
+# --- space (rule 4) -------------------------------------------------------------------------------
+
+
+def charge(
+    state: Any, source: Source, key: str, copies: list[Any], kind: Literal["waiting", "settled"]
+) -> None:
+    """Make space for a new message, and charge it to its sender."""
+    accounts = state["_accounts"]
+    own = accounts[source.device_id]
+    size = sum(len(msgspec.json.encode(copy)) + OVERHEAD for copy in copies)
+    if kind == "waiting" and not source.replayed and sum(own[kind].values()) + size > WAITING:
+        raise Refusal("too_many_waiting", "Too many of your messages are still unread.")
+    own["bytes"] += size
+    if state["free"] < size:
+        used = {device: one["bytes"] for device, one in accounts.items() if one["settled"]}
+        while state["free"] < size:
+            if not used:
+                raise Refusal("chat_full", "The chat is full of unread messages.")
+            device = max(used, key=used.__getitem__)
+            used[device] -= drop(state, device, next(iter(accounts[device]["settled"])))
+            if not accounts[device]["settled"]:
+                del used[device]
+    own[kind][key] = size
+    state["free"] -= size
+
+
+def settle(state: Any, author: str, key: str) -> None:
+    """A message has stopped waiting, so it may be dropped from now on."""
+    account = state["_accounts"][author]
+    account["settled"][key] = account["waiting"].pop(key)
+
+
+def drop(state: Any, author: str, key: str) -> int:
+    """Delete all copies of a settled message. Gives the bytes that this frees."""
+    account = state["_accounts"][author]
+    size: int = account["settled"].pop(key)
+    account["bytes"] -= size
+    state["free"] += size
+    message = state["log"].pop(key, None) or state["_of"][author].pop(key)
+    if "to" in message:
+        state["_of"][message["to"]].pop(key, None)
+    return size

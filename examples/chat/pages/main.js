@@ -1,0 +1,179 @@
+/** The chat's page: one conversation at a time, and the forms below it. */
+
+import { byId, h, onPress, setAttribute, setText, showStatus } from "/ftweb/kit.js";
+
+import { startBoard } from "./lib/board.js";
+import { connection, conversationOf, keyedList, me, nameOf, ROOM } from "./lib/chat.js";
+import { createMessage } from "./lib/message.js";
+import { startModeration } from "./lib/moderation.js";
+import { createOutbox } from "./lib/outbox.js";
+import { keepSendingReceipts, markSeen } from "./lib/receipts.js";
+
+/** @import { State } from "./lib/chat.js" */
+
+/** Messages that are drawn at first, and with each "Show earlier messages". */
+const PAGE = 100;
+const NEARLY_FULL_BYTES = 300_000;
+
+const text = /** @type {HTMLInputElement} */ (byId("text"));
+const file = /** @type {HTMLInputElement} */ (byId("file"));
+const scroller = byId("scroller");
+const wide = matchMedia("(min-width: 60rem)");
+const outbox = createOutbox(draw);
+const drawMessages = keyedList(byId("messages"), createMessage);
+const drawChats = keyedList(byId("chats"), createChatButton);
+/** Each conversation has its own, so private words never slip into the room. */
+const drafts = new Map();
+
+let conversation = ROOM;
+let limit = PAGE;
+/** Whether the list follows new messages. It stops when the reader scrolls up. */
+let following = true;
+let scrolledTo = 0;
+
+/** @param {string} next */
+function talkTo(next) {
+  drafts.set(conversation, text.value);
+  text.value = drafts.get(next) ?? "";
+  conversation = next;
+  limit = PAGE;
+  following = true;
+  setAttribute(byId("board"), "open", wide.matches);
+  draw();
+  text.focus();
+}
+
+/** @param {string} key */
+function createChatButton(key) {
+  const [name, count] = [h("bdi"), h("span")];
+  const element = h("button", { class: "plain", onclick: () => talkTo(key) }, name, count);
+  return {
+    element,
+    /** @param {number} unread */
+    update(unread) {
+      setText(name, key === ROOM ? "Everybody" : `@${nameOf(key)}`);
+      setText(count, unread && !isReading(key) ? ` · ${unread} new` : "");
+      setAttribute(element, "aria-pressed", `${key === conversation}`);
+    },
+  };
+}
+
+/** @param {string} key */
+function isReading(key) {
+  return key === conversation && following && !document.hidden;
+}
+
+function draw() {
+  const { state } = connection;
+  if (!state) return;
+  const all = [
+    ...Object.entries(state.log),
+    ...Object.entries(state.mine ?? {}),
+    ...outbox.messages,
+  ];
+  const here = all.filter(([, one]) => conversationOf(one) === conversation);
+  const shown = here.slice(-limit);
+  const read = state.people[me]?.read ?? Infinity;
+  const unread = new Map([[ROOM, 0]]);
+  for (const [, one] of all) {
+    const key = conversationOf(one);
+    const isNew = one.by !== me && (one.number ? one.number > read : one.state !== "read");
+    unread.set(key, (unread.get(key) ?? 0) + Number(isNew));
+  }
+  if (!unread.has(conversation)) unread.set(conversation, 0);
+  const total = [...unread].reduce((sum, [key, count]) => sum + (isReading(key) ? 0 : count), 0);
+  document.title = total ? `(${total}) Chat` : "Chat";
+  byId("main").hidden = false;
+  byId("earlier").hidden = here.length <= limit;
+  drawChats([...unread]);
+  drawMessages(shown);
+  drawForms(state);
+  follow();
+  if (isReading(conversation)) markSeen(conversation, shown);
+}
+
+function follow() {
+  if (!following) return;
+  scroller.scrollTop = scroller.scrollHeight;
+  scrolledTo = scroller.scrollTop;
+}
+
+function isAtEnd() {
+  return scroller.scrollHeight - scroller.scrollTop - scroller.clientHeight < 4;
+}
+
+/** @param {State} state */
+function drawForms(state) {
+  const self = state.people[me];
+  const wasRegistering = byId("register").contains(document.activeElement);
+  byId("register").hidden = Boolean(self?.named);
+  byId("compose").hidden = !self?.named;
+  byId("attach").hidden = conversation !== ROOM;
+  if (wasRegistering && self?.named) text.focus();
+  const lost = `Somebody chose “${self?.name}” before you while the network was split. Please choose another name. Your messages stay.`;
+  setText(byId("lost"), self && !self.named ? lost : "");
+  setText(byId("to"), `Message to ${conversation === ROOM ? "everybody" : nameOf(conversation)}`);
+  setText(byId("hint"), hint(state));
+}
+
+/** @param {State} state */
+function hint({ people, rules, free }) {
+  if (people[me]?.muted) return "The moderator has muted you.";
+  if (conversation !== ROOM) return "Private: only the two of you can read this.";
+  if (free < NEARLY_FULL_BYTES)
+    return "The chat is nearly full. Print the log to keep old messages.";
+  return rules.approval ? "The moderator approves posts before others see them." : "";
+}
+
+onPress(byId("register"), async (data) => {
+  const at = Date.now() / 1000;
+  const key = await connection.sealingKey();
+  await connection.send({ type: "register", name: data.get("name"), key, at });
+});
+byId("compose").onsubmit = (event) => {
+  event.preventDefault();
+  following = true;
+  if (text.value.trim()) void outbox.say(conversation, text.value.trim());
+  text.value = "";
+  text.focus();
+};
+byId("attach").onclick = () => file.click();
+file.onchange = () => {
+  for (const one of file.files ?? []) void outbox.attach(one);
+  file.value = "";
+};
+byId("earlier").onclick = () => {
+  const top = byId("messages").firstElementChild;
+  limit += PAGE;
+  following = false;
+  draw();
+  scroller.focus();
+  top?.scrollIntoView({ block: "nearest" });
+};
+scroller.onscroll = () => {
+  const before = following;
+  following = isAtEnd() || (following && scroller.scrollTop >= scrolledTo);
+  scrolledTo = scroller.scrollTop;
+  if (following !== before) draw();
+};
+const resizes = new ResizeObserver(follow);
+resizes.observe(scroller);
+resizes.observe(byId("messages"));
+document.addEventListener("visibilitychange", draw);
+
+setAttribute(byId("board"), "open", wide.matches);
+startBoard(outbox.report, talkTo);
+if (connection.presenter) startModeration();
+connection.onState(draw);
+connection.onStatus((status) => {
+  showStatus(status, { provisional: "Some may be cut off" });
+  draw();
+});
+connection.onOutcome(({ request, error }) => {
+  const { text: words } = /** @type {{ text?: string }} */ (request);
+  const what = words ? `Your message “${words}”` : "Something that you sent while cut off";
+  if (error) setText(byId("notice"), `${what} was refused after all. ${error.message}`);
+});
+// Load the code that seals now, while the laptop that serves it is there. A later use tries again.
+connection.sealingKey().catch(() => {});
+void keepSendingReceipts();
