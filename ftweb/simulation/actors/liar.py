@@ -13,6 +13,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from functools import cache
 from typing import Any, Final
 
 import msgspec
@@ -63,6 +64,9 @@ NEARBY: Final = (0, 0, 0, 0, 0, 1, 1, 2, -1, 50)
 
 KINDS: Final[Sequence[type[Any]]] = frames.Frame.__value__.__args__
 MESSAGES: Final[Sequence[type[Any]]] = messages.Message.__value__.__args__
+
+_type_info: Final[Callable[[Any], inspect.Type]] = cache(inspect.type_info)
+"""Cached, since msgspec evaluates all annotations at each call."""
 
 
 class Liar(End):
@@ -158,9 +162,9 @@ class Lies:
                 return self._in_own_name(heard) if draw.random() < 0.8 else heard
             kind = draw.choice(FROM_CLIENTS if draw.random() < 0.95 else KINDS)
             if kind is not frames.Raft:
-                return msgspec.convert(self._make(inspect.type_info(kind)), kind)
+                return msgspec.convert(self._make(_type_info(kind)), kind)
             kind = draw.choice(MESSAGES)
-            message = msgspec.convert(self._make(inspect.type_info(kind)), kind)
+            message = msgspec.convert(self._make(_type_info(kind)), kind)
             return codec.encode_message(message, epoch=self._number("epoch"))
         except (FrameError, msgspec.MsgspecError):
             return None
@@ -214,7 +218,7 @@ class Lies:
             case inspect.EnumType():
                 return draw.choice([one.value for one in wanted.cls])
             case inspect.AnyType() if name == "items":
-                return self._make(inspect.type_info(Replayable))
+                return self._make(_type_info(Replayable))
             case inspect.StrType() if name in OWN_NODE and draw.random() < 0.7:
                 return LIAR
             case inspect.StrType() if name not in self._known or draw.random() < 0.5:

@@ -161,7 +161,7 @@ def run_seeds(seeds: Sequence[int], app_dir: Path | None = None) -> list[tuple[R
     # Crashes and full disks are what is simulated: nobody wants to read of each.
     before = logging.root.manager.disable
     logging.disable(logging.CRITICAL)
-    # One schedule leaves little garbage; collecting it while others run costs a tenth, and so does
+    # One schedule leaves little garbage; collecting it while it runs costs a tenth, and so does
     # looking through all modules each time.
     collecting = gc.isenabled()
     gc.disable()
@@ -172,8 +172,7 @@ def run_seeds(seeds: Sequence[int], app_dir: Path | None = None) -> list[tuple[R
         for seed in seeds:
             started = time.process_time()
             result = run(plan_for(seed, app), app=app)
-            if seed == seeds[-1]:
-                gc.collect()  # counts as well
+            gc.collect()  # now, so that the next schedule reuses the memory
             results.append((result, time.process_time() - started))
         return results
     finally:
