@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import os
 import re
 import shutil
 import socket
@@ -46,12 +47,18 @@ FLAGS = (
     "--disable-default-apps",
     "--disable-extensions",
     "--disable-search-engine-choice-screen",
-    "--disable-features=Translate,OptimizationHints,MediaRouter,DialMediaRouteProvider",
+    "--disable-features=Translate,OptimizationHints,MediaRouter,DialMediaRouteProvider,"
+    # The address bar's pop-ups are web pages. Loading them takes a second, even without a screen.
+    "WebUIOmniboxPopup,WebUIOmniboxAimPopup",
     "--password-store=basic",
     "--use-mock-keychain",
     "--mute-audio",
     "--hide-scrollbars",
 )
+
+QUICK_START = "--js-flags=--liftoff-only"
+"""Do not optimize WebAssembly. That takes half of the processor time of Python's start in a tab,
+and all devices here share the same cores. For tests only: benchmarks measure what users have."""
 
 EXPECTED_CONSOLE = (
     # The browser itself logs each connection that it could not make (no bridge there) or that it
@@ -118,6 +125,7 @@ class Device(Watched):
         self.process = self.host.popen(
             find_chromium(playwright),
             *FLAGS,
+            *([QUICK_START] if "PYTEST_VERSION" in os.environ else []),
             f"--user-data-dir={self.profile}",
             "--remote-debugging-port=0",
             f"--window-size={width},{height}",
