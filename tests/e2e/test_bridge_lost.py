@@ -35,6 +35,7 @@ async def test_the_first_laptop_is_killed() -> None:
         assert made.problems() == []
 
 
+@pytest.mark.rare
 async def test_the_first_laptops_network_is_gone() -> None:
     """Nothing is told to anybody: frames just vanish."""
     async with two_laptops(APPS / "ledger") as (made, second):
@@ -49,6 +50,7 @@ async def test_the_first_laptops_network_is_gone() -> None:
         assert made.problems() == []
 
 
+@pytest.mark.rare
 async def test_only_the_bridge_is_killed_and_the_tabs_that_it_served_stay() -> None:
     """Also the laptop's own tab goes over; it keeps its replica, which needs no second boot."""
     async with two_laptops(APPS / "ledger") as (made, second):

@@ -80,6 +80,7 @@ async def test_closing_the_hosts_tab(classroom: Classroom) -> None:
     assert max(outcome.firsts_sent_after(closed)) - closed < 3000
 
 
+@pytest.mark.rare
 async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
     classroom: Classroom,
 ) -> None:
@@ -98,6 +99,7 @@ async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
     assert after["clientId"] != before["clientId"]
 
 
+@pytest.mark.rare
 async def test_a_frozen_host_is_replaced_and_acknowledges_nothing_when_it_thaws(
     classroom: Classroom,
 ) -> None:
@@ -117,6 +119,7 @@ async def test_a_frozen_host_is_replaced_and_acknowledges_nothing_when_it_thaws(
     assert (await presenter.status())["term"] > before["term"] + 1  # a takeover and a failback
 
 
+@pytest.mark.rare
 async def test_two_takeovers_in_a_row(classroom: Classroom) -> None:
     phones = classroom.phone_tabs
     async with voting(classroom, phones) as outcome:
@@ -132,6 +135,7 @@ async def test_two_takeovers_in_a_row(classroom: Classroom) -> None:
     assert len(outcome.reports) == 2
 
 
+@pytest.mark.rare
 async def test_failback_gives_the_lead_to_the_laptops_tab_without_losing_a_vote(
     classroom: Classroom,
 ) -> None:
@@ -146,6 +150,7 @@ async def test_failback_gives_the_lead_to_the_laptops_tab_without_losing_a_vote(
     outcome.demand_in_order()
 
 
+@pytest.mark.rare
 async def test_votes_sent_in_the_very_moment_in_which_the_host_dies(classroom: Classroom) -> None:
     """A burst right before and right after the kill: some die with the host before their entry
     is replicated, some after it is committed but before the reply is out."""
@@ -157,6 +162,7 @@ async def test_votes_sent_in_the_very_moment_in_which_the_host_dies(classroom: C
     outcome.demand_in_order()
 
 
+@pytest.mark.rare
 async def test_a_late_joiner_after_a_takeover_sees_everything_and_can_vote(
     classroom: Classroom,
 ) -> None:
@@ -195,6 +201,7 @@ async def test_a_killed_bridge_is_said_plainly_and_comes_back_with_everything(
     outcome.demand_in_order()
 
 
+@pytest.mark.rare
 async def test_a_hosting_phone_whose_network_goes_is_replaced_and_comes_back(
     classroom: Classroom,
 ) -> None:
@@ -214,6 +221,7 @@ async def test_a_hosting_phone_whose_network_goes_is_replaced_and_comes_back(
     outcome.demand_in_order()
 
 
+@pytest.mark.rare
 async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
     """Bridge and hosting tab stand still together, their clocks leap, and all goes on."""
     phones = classroom.phone_tabs
@@ -234,6 +242,7 @@ async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
     outcome.demand_in_order()
 
 
+@pytest.mark.rare
 async def test_a_hosting_phone_that_is_hidden_hands_over(classroom: Classroom) -> None:
     phones = classroom.phone_tabs
     async with voting(classroom, phones) as outcome:
@@ -249,6 +258,7 @@ async def test_a_hosting_phone_that_is_hidden_hands_over(classroom: Classroom) -
     outcome.demand_in_order()
 
 
+@pytest.mark.rare
 async def test_a_page_that_comes_back_from_the_back_forward_cache_rejoins_as_a_new_node(
     classroom: Classroom,
 ) -> None:
