@@ -316,6 +316,8 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """That bridge still repeats requests of an epoch that it has given up."""
     leaving: bool = False
     """A presenter has removed its device: others take its place before it goes."""
+    presenter: bool = False
+    """Its page is a presenter's. Only bridges say so, since tabs cannot check it."""
 
 
 class Directory(_Frame, frozen=True, tag="directory"):

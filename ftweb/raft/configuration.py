@@ -26,6 +26,7 @@ def to_data(configuration: Configuration) -> Json:
         "voters": list(configuration.voters),
         "learners": list(configuration.learners),
         "successors": list(configuration.successors),
+        "first_host": configuration.first_host,
     }
 
 

@@ -158,6 +158,7 @@ class Leadership:
         target = better_host(
             leader=state.node_id,
             members=members,
+            first_host=state.configuration.first_host,
             presence=presence,
             caught_up=replication.is_caught_up,
             tried=self._tried,

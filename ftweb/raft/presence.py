@@ -23,7 +23,7 @@ from collections.abc import Set as AbstractSet
 from ftweb.raft.settings import Settings
 from ftweb.raft.types import Milliseconds, NodeId, NodeKind, PeerInfo
 
-LOCAL_VISIBLE, LOCAL_HIDDEN, REMOTE_VISIBLE, REMOTE_HIDDEN, BRIDGE = range(5)
+FIRST_HOST, LOCAL_VISIBLE, LOCAL_HIDDEN, PRESENTER, REMOTE_VISIBLE, REMOTE_HIDDEN, BRIDGE = range(7)
 """Classes of rank, best first: who should host."""
 
 
@@ -31,13 +31,20 @@ REMEMBERED_LOSSES = 64
 """Hints kept, the latest ones: several times the members, and ids never return."""
 
 
-def rank_class(info: PeerInfo) -> int:
-    """A bridge runs no handlers, so it comes last; a hidden phone is about to be frozen."""
+def rank_class(info: PeerInfo, first_host: str = "") -> int:
+    """A bridge runs no handlers, so it comes last; a hidden phone is about to be frozen.
+
+    Any leader can write ``first_host``, so it counts only for a device that a bridge vouches for.
+    """
     if info.kind is NodeKind.BRIDGE:
         return BRIDGE
+    if info.device_id == first_host and info.visible and (info.local or info.presenter):
+        return FIRST_HOST
     if info.local:
         return LOCAL_VISIBLE if info.visible else LOCAL_HIDDEN
-    return REMOTE_VISIBLE if info.visible else REMOTE_HIDDEN
+    if not info.visible:
+        return REMOTE_HIDDEN
+    return PRESENTER if info.presenter else REMOTE_VISIBLE
 
 
 def _life(info: PeerInfo) -> tuple[Milliseconds, bool]:

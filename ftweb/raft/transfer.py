@@ -35,6 +35,7 @@ def better_host(
     *,
     leader: NodeId,
     members: Iterable[NodeId],
+    first_host: str,
     presence: Presence,
     caught_up: Callable[[NodeId], bool],
     tried: Mapping[NodeId, Milliseconds],
@@ -46,14 +47,14 @@ def better_host(
     own = presence.infos.get(leader)
     if own is None:
         return None
-    own_class = rank_class(own) if own.ready else BRIDGE + 1
+    own_class = rank_class(own, first_host) if own.ready else BRIDGE + 1
     settle = settings.settle if own_class < REMOTE_HIDDEN else 0.0
     fit = []
     for node in members:
         info = presence.infos.get(node)
         if info is None or not info.ready or node == leader:
             continue
-        found = rank_class(info)
+        found = rank_class(info, first_host)
         failed_at = tried.get(node)
         if (
             found < own_class

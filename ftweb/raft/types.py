@@ -11,6 +11,8 @@ from typing import Annotated, Any, NewType
 
 import msgspec
 
+from ftweb.limits import ID_CHARS
+
 NodeId = NewType("NodeId", str)
 """128 random bits as 32 hex digits, minted per page load or bridge start, never reused: a node
 that lost its log is a new node, so its old vote can never be cast twice."""
@@ -71,6 +73,10 @@ class Configuration(Record, frozen=True, kw_only=True):
     """The successorship list: who campaigns first when the host is gone. It decides order,
     never whose log may win."""
 
+    first_host: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
+    """The id of the first presenter's device that could host; empty until there is one. It is
+    preferred as host. Like ``successors``, it has no part in elections or commits."""
+
     @property
     def members(self) -> tuple[NodeId, ...]:
         """Voters, then learners."""
@@ -85,7 +91,7 @@ class Entry(Record, frozen=True, kw_only=True):
     kind: EntryKind
     data: Json = None
     """COMMAND: the app layer's command. CONFIGURATION: ``{"voters", "learners",
-    "successors"}``, lists of node ids. NOOP: None."""
+    "successors"}``, lists of node ids, and ``"first_host"``. NOOP: None."""
 
 
 class HardState(Record, frozen=True, kw_only=True):
@@ -127,5 +133,7 @@ class PeerInfo(Record, frozen=True, kw_only=True):
     since: Milliseconds
     """When it became known, in the reporting bridge's time; lower is longer up."""
     rtt: Milliseconds = 0.0
+    presenter: bool = False
+    """Its page has proved to a bridge that it has the presenter token."""
     ready: bool = True
     """It may be a member. One that may not any more stays until others have taken its place."""

@@ -16,6 +16,8 @@ Wanted, in this order (the package docstring gives the reasons):
    So with three devices or more, the loss of any one leaves a majority.
 3. *Successors*: members that are caught up, by class of rank, then longest up, then round trip.
    Bridges are last.
+4. The *first host* is the first device with a tab among the members that is a bridge's laptop or
+   shows a presenter's page. It is named once, and ranks first whenever it is there and visible.
 
 Voters change one at a time, and only if a majority of the new configuration answers now. If their
 number is even, a dead voter is removed at once, since the smaller group needs one acknowledgement
@@ -31,7 +33,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 
 from ftweb.raft import quorum
-from ftweb.raft.presence import REMOTE_HIDDEN, rank_class
+from ftweb.raft.presence import PRESENTER, REMOTE_HIDDEN, rank_class
 from ftweb.raft.settings import Settings
 from ftweb.raft.types import (
     Configuration,
@@ -74,9 +76,10 @@ def next_configuration(situation: Situation) -> Configuration | None:
         voters=voters,
         learners=learners,
         successors=_successors(situation, set(voters + learners)),
+        first_host=old.first_host or _first_host(situation, members),
     )
     same_members = set(new.voters) == set(old.voters) and set(new.learners) == set(old.learners)
-    if same_members:
+    if same_members and new.first_host == old.first_host:
         waiting = any(node not in situation.infos for node in old.members)
         if waiting or new.successors == old.successors:
             return None
@@ -93,7 +96,7 @@ def _wanted_members(situation: Situation) -> list[NodeId]:
         for node, info in situation.infos.items()
         if node not in barred and (info.ready or node == situation.leader)
     ]
-    here.sort(key=_sticky_rank(old.members, situation.leader))
+    here.sort(key=_sticky_rank(old.members, old.first_host, situation.leader))
     bridges = [info.node_id for info in here if info.kind is NodeKind.BRIDGE]
     tabs = [info for info in here if info.kind is NodeKind.TAB]
     places = situation.settings.max_tabs - len(waiting)
@@ -112,14 +115,14 @@ def _spread(tabs: Iterable[PeerInfo], places: int) -> list[NodeId]:
 
 
 def _sticky_rank(
-    incumbents: Sequence[NodeId], leader: NodeId | None = None
+    incumbents: Sequence[NodeId], first_host: str, leader: NodeId | None = None
 ) -> Callable[[PeerInfo], tuple[bool, Rank]]:
     """By class; within one, incumbents stay; then longest up, then round trip. The leader,
     if given, comes before all: it has its place as long as it leads."""
 
     def key(info: PeerInfo) -> tuple[bool, Rank]:
         node = info.node_id
-        rank = (rank_class(info), node not in incumbents, info.since, info.rtt, node)
+        rank = (rank_class(info, first_host), node not in incumbents, info.since, info.rtt, node)
         return node != leader, rank
 
     return key
@@ -178,7 +181,7 @@ def wanted_voters(
         for node in members
         if node in situation.infos and (node in caught_up or node in old)
     ]
-    can.sort(key=_sticky_rank(old))
+    can.sort(key=_sticky_rank(old, situation.configuration.first_host))
     lasting = [info for info in can if rank_class(info) != REMOTE_HIDDEN]
     can = lasting or can
     bridges = [info for info in can if info.kind is NodeKind.BRIDGE]
@@ -253,6 +256,13 @@ def _successors(situation: Situation, members: AbstractSet[NodeId]) -> tuple[Nod
         info = situation.infos.get(node)
         if info is None:
             return (*unknown[:4], node)
-        return (rank_class(info), False, info.since, info.rtt, node)
+        found = rank_class(info, situation.configuration.first_host)
+        return (found, False, info.since, info.rtt, node)
 
     return tuple(sorted(listed, key=rank))
+
+
+def _first_host(situation: Situation, members: Sequence[NodeId]) -> str:
+    """Rule 4; empty if there is no such device."""
+    here = (situation.infos[node] for node in members if node in situation.infos)
+    return next((info.device_id for info in here if rank_class(info) <= PRESENTER), "")

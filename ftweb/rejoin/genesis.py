@@ -12,6 +12,8 @@
    neither this bridge nor known to have left (:class:`ftweb.app.lineage.Rest`). Count who has left
    to know whether the old epoch can still commit. After REST_SECONDS without an entry it is taken
    for dead.
+5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
+   be given from another device.
 
 :mod:`ftweb.bridge.replica.bootstrap` uses this, and explains why nothing is lost.
 """
@@ -21,6 +23,8 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from typing import Any
+
+import msgspec
 
 from ftweb.app import Machine, commands
 from ftweb.app.lineage import Rest
@@ -60,7 +64,7 @@ def beginning(
     own: Collection[str] = (),
     left: Iterable[Left] = (),
 ) -> Saved:
-    """What a new epoch begins with (rules 1 to 4). Changes nothing.
+    """What a new epoch begins with (rules 1 to 5). Changes nothing.
 
     Args:
         saved: the replica that it goes on from, if there is one.
@@ -90,6 +94,8 @@ def beginning(
         if at - machine.clock > 1000 * REST_SECONDS:
             machine.lineage.forget_rests()
             rest = None
+        elif before := last_configurations(saved):
+            configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
         machine.lineage.fork(
             Fork(epoch=saved.epoch, term=term, index=index, base=base), genesis.bridge, rest
         )

@@ -109,6 +109,7 @@ class NodeDirectory:
                 info.node_id not in members,
                 not info.local,
                 not info.visible,
+                not info.presenter,
                 info.since,
             )
         )
@@ -152,4 +153,5 @@ class NodeDirectory:
             client=connection.client_id,
             sockets=node.sockets,
             leaving=node.leaving,
+            presenter=connection.presenter and bool(self._bridge),
         )

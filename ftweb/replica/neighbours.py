@@ -77,5 +77,6 @@ def _peer(info: frames.NodeInfo) -> PeerInfo:
         visible=info.visible,
         since=info.since,
         rtt=info.rtt,
+        presenter=info.presenter,
         ready=not info.leaving,
     )

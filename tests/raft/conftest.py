@@ -213,6 +213,7 @@ class Cluster:
         local: bool = False,
         visible: bool = True,
         ready: bool = True,
+        presenter: bool = False,
     ) -> PeerInfo:
         before = self.infos.get(node_id)
         info = PeerInfo(
@@ -223,6 +224,7 @@ class Cluster:
             visible=visible,
             since=before.since if before else self.now,
             ready=ready,
+            presenter=presenter,
         )
         self.infos[node_id] = info
         return info

@@ -2,6 +2,7 @@ from __future__ import annotations
 
 import pytest
 
+from ftweb.errors import FrameError
 from ftweb.raft import configuration as configurations
 from ftweb.raft.types import Configuration, NodeId
 
@@ -44,3 +45,13 @@ def test_a_sound_one_has_no_problem() -> None:
 )
 def test_one_voter_at_a_time(old: str, new: str, *, allowed: bool) -> None:
     assert configurations.may_follow(make(old), make(new, "xyz")) is allowed
+
+
+def test_one_from_an_older_log_has_no_first_host() -> None:
+    older = {"voters": ["a"], "learners": [], "successors": ["a"]}
+    assert configurations.from_data(older).first_host == ""
+
+
+def test_a_first_host_that_is_no_id_is_refused() -> None:
+    with pytest.raises(FrameError):
+        configurations.from_data({"voters": ["a"], "first_host": "x" * 65})

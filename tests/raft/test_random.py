@@ -329,8 +329,9 @@ class Chaos:
         node = leader.node
         configuration = node.configuration
         alive = {member.id for member in self.cluster.live()}
-        ranks = [rank_class(self.cluster.infos[m]) for m in configuration.members if m in alive]
-        own = rank_class(self.cluster.infos[leader.id])
+        infos, first = self.cluster.infos, configuration.first_host
+        ranks = [rank_class(infos[m], first) for m in configuration.members if m in alive]
+        own = rank_class(infos[leader.id], first)
         tabs = [i for i in self.cluster.infos.values() if i.kind is NodeKind.TAB and i.ready]
         return (
             node.quorum_active

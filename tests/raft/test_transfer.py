@@ -37,6 +37,7 @@ def choose(
     return better_host(
         leader=NodeId(leader),
         members=[i.node_id for i in infos if i.node_id != "stranger"],
+        first_host="",
         presence=presence,
         caught_up=caught_up,
         tried=tried or {},

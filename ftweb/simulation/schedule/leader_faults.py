@@ -50,7 +50,9 @@ def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Config
         return None
     learners = tuple(node for node in old.members if node not in voters)
     successors = (*old.successors, *(node for node in voters if node not in old.successors))
-    return Configuration(voters=voters, learners=learners, successors=successors)
+    return Configuration(
+        voters=voters, learners=learners, successors=successors, first_host=old.first_host
+    )
 
 
 def deaf_leader(room: Room, fault: Fault) -> bool:
