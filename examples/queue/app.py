@@ -6,17 +6,17 @@ from msgspec import Meta
 
 import ftweb
 
-server = ftweb.init_server("office-hours", state={"open": True, "queue": [], "called": None})
+EMPTY = {"open": True, "queue": [], "called": None}
+server = ftweb.init_server("office-hours", state=EMPTY, on_quorum_loss="continue")
 
 type Sealed = Annotated[str, Meta(min_length=1, max_length=1_500)]
 
 
-def find(queue, source):
-    """The caller's place in the queue."""
+def find(queue, device):
     for one in queue:
-        if one["device"] == source.device_id:
+        if one["device"] == device:
             return one
-    raise ftweb.Refusal("not_waiting", "You are not in the queue.")
+    raise ftweb.Refusal("not_waiting", "That place is no longer in the queue.")
 
 
 @server.on("join")
@@ -26,6 +26,8 @@ def join(source, who: Sealed):
             raise ftweb.Refusal("queue_closed", "The queue is closed.")
         if any(one["device"] == source.device_id for one in state["queue"]):
             raise ftweb.Refusal("waiting_already", "You are in the queue already.")
+        if len(state["queue"]) >= 200:
+            raise ftweb.Refusal("queue_full", "The queue is full.")
         place = {"device": source.device_id, "who": who, "since": server.time(), "away": False}
         state["queue"].append(place)
 
@@ -34,20 +36,20 @@ def join(source, who: Sealed):
 def step_back(source, away: bool):
     """Keep the place, but let others go first."""
     with server.change() as state:
-        find(state["queue"], source)["away"] = away
+        find(state["queue"], source.device_id)["away"] = away
 
 
 @server.on("leave")
 def leave(source):
     with server.change() as state:
-        state["queue"].remove(find(state["queue"], source))
+        state["queue"].remove(find(state["queue"], source.device_id))
 
 
-@server.on("next", presenter=True)
-def call_next():
+@server.on("call", presenter=True)
+def call(device: str | None):
     with server.change() as state:
-        state["called"] = next((one for one in state["queue"] if not one["away"]), None)
-        if state["called"] is not None:
+        state["called"] = find(state["queue"], device) if device else None
+        if device:
             state["queue"].remove(state["called"])
 
 
@@ -55,3 +57,9 @@ def call_next():
 def open_queue(is_open: bool):
     with server.change() as state:
         state["open"] = is_open
+
+
+@server.on("clear", presenter=True)
+def clear():
+    with server.change() as state:
+        state.update(queue=[], called=None)

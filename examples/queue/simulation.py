@@ -5,16 +5,11 @@ from ftweb.simulation.checks.authors_app import invariant, requests
 
 @requests
 def ask(person, draw):
-    if person.presenter:
-        return {"type": "next"}
-    return draw.choice(
-        [
-            {"type": "join", "who": "sealed"},
-            {"type": "join", "who": "sealed"},
-            {"type": "step_back", "away": draw.random() < 0.5},
-            {"type": "leave"},
-        ]
-    )
+    if person.presenter and person.state and person.state["queue"]:
+        return {"type": "call", "device": person.state["queue"][0]["device"]}
+    join = {"type": "join", "who": "sealed"}
+    step_back = {"type": "step_back", "away": draw.random() < 0.5}
+    return draw.choice([join, join, step_back, {"type": "leave"}])
 
 
 @invariant
@@ -22,3 +17,11 @@ def first_come_first_served(state):
     times = [one["since"] for one in state["queue"]]
     assert times == sorted(times)
     assert len({one["device"] for one in state["queue"]}) == len(times), "somebody waits twice"
+
+
+@invariant
+def nobody_loses_their_place(state, history):
+    joined = {one.device for one in history if one.acknowledged and one.payload["type"] == "join"}
+    left = {one.device for one in history if one.payload["type"] == "leave"}
+    called = {one.payload.get("device") for one in history}
+    assert joined - left - called <= {one["device"] for one in state["queue"]}

@@ -5,14 +5,16 @@ import { byId, onPress, setText } from "/ftweb/kit.js";
 /** @typedef {{ open: boolean, queue: Place[], called: Place | null }} State */
 
 const connection = await connect();
+const say = (/** @type {string} */ text) => setText(byId("place"), text);
 /** @type {AudioContext | undefined} */
 let sound;
 let away = false;
 let turn = false;
 
+addEventListener("click", () => (sound ??= new AudioContext())); // phones allow sound only after a tap
 onPress(byId("join"), async (form) => {
-  sound ??= new AudioContext(); // phones allow sound only after a tap
-  const who = await connection.seal({ name: form.get("name"), topic: form.get("topic") });
+  const text = [form.get("name"), form.get("topic")].filter(Boolean).join(": ");
+  const who = await connection.seal({ text, device: connection.deviceId });
   await connection.send({ type: "join", who });
 });
 onPress(byId("step"), () => connection.send({ type: "step_back", away: !away }));
@@ -29,18 +31,14 @@ connection.onState((state) => {
   const before = queue.slice(0, Math.max(place, 0)).filter((one) => !one.away).length;
   if (isMyTurn) say("It’s your turn!");
   else if (away) say("Others go first. You keep your place.");
-  else if (place >= 0) say(before === 0 ? "You are next." : `${before} before you`);
+  else if (place >= 0) say(before === 0 ? "You are next." : `${before} ahead of you`);
   else if (open) say(queue.length === 0 ? "Nobody is waiting." : `${queue.length} waiting`);
   else say("The queue is closed.");
+  byId("place").classList.toggle("marked", isMyTurn);
   document.title = isMyTurn ? "● Your turn" : "Office hours";
   if (isMyTurn && !turn) ring();
   turn = isMyTurn;
 });
-
-/** @param {string} text */
-function say(text) {
-  setText(byId("place"), text);
-}
 
 function ring() {
   navigator.vibrate?.([200, 100, 200]);

@@ -1,45 +1,60 @@
-import { connect } from "/ftweb/client.js";
+import { connect, qrSvg } from "/ftweb/client.js";
 import { byId, h, onPress, setChildren, setText } from "/ftweb/kit.js";
 
-/** @typedef {{ who: string, since: number, away: boolean }} Place */
+/** @typedef {{ device: string, who: string, since: number, away: boolean }} Place */
 /** @typedef {{ open: boolean, queue: Place[], called: Place | null }} State */
 
 const connection = await connect();
-/** @type {Map<string, Promise<string>>} What was sealed, opened once. */
-const names = new Map();
-
-onPress(byId("next"), () => connection.send({ type: "next" }));
-onPress(byId("open"), () => connection.send({ type: "open", is_open: !now().open }));
-connection.onState(show);
-setInterval(show, 30_000); // minutes pass
-
 const now = () => /** @type {State} */ (connection.state);
+/** @type {WeakMap<Place, ReturnType<typeof createRow>>} Rows are kept, so the focus stays. */
+const rows = new WeakMap();
+
+onPress(byId("next"), () => call(now().queue.find((one) => !one.away)));
+onPress(byId("open"), () => connection.send({ type: "open", is_open: !now().open }));
+onPress(byId("clear"), () => confirm("Remove everybody?") && connection.send({ type: "clear" }));
+byId("phone").addEventListener("toggle", async () => {
+  setChildren(byId("key"), [await qrSvg(connection.presenterUrl)]);
+});
+connection.onState(show);
+setInterval(show, 10_000); // waiting times grow
+
+/** @param {Place} [place] */
+function call(place) {
+  return connection.send({ type: "call", device: place?.device ?? null });
+}
 
 async function show() {
-  const state = now();
-  const { open, queue, called } = state;
-  const [current, ...waiting] = await Promise.all([called, ...queue].map(read));
-  if (state !== now()) return; // there is a newer one
-  setText(byId("called"), current || (queue.length === 0 ? "Nobody is waiting." : `${queue.length} waiting`));
+  const { open, queue, called } = now();
+  document.title = `${queue.length} waiting · Office hours`;
   setText(byId("open"), open ? "Close the queue" : "Open the queue");
-  const rows = queue.map(({ since, away }, index) => {
-    const minutes = Math.max(0, Math.floor((Date.now() / 1000 - since) / 60));
-    const note = away ? "lets others go first" : `${minutes} min`;
-    return h("li", {}, h("span", {}, waiting[index]), h("span", { class: "soft" }, note));
-  });
-  setChildren(byId("queue"), rows);
+  byId("clear").hidden = open;
+  setChildren(byId("queue"), queue.map(showRow));
+  const text = called ? await read(called) : `${queue.length || "Nobody is"} waiting`;
+  if (called === now().called) setText(byId("called"), text);
 }
 
-/** @param {Place | null} place */
-async function read(place) {
-  if (place === null) return "";
-  const { who } = place;
-  const opened = names.get(who) ?? connection.open(who).then(describe, () => "(unreadable)");
-  names.set(who, opened);
-  return opened;
+/** @param {Place} place */
+function showRow(place) {
+  const row = rows.get(place) ?? createRow(place);
+  rows.set(place, row);
+  const minutes = Math.max(0, Math.floor((Date.now() / 1000 - place.since) / 60));
+  setText(row.note, `${minutes} min${place.away ? ", stepped back" : ""}`);
+  return row.item;
 }
 
-/** @param {any} who Anybody can have sealed it. */
-function describe(who) {
-  return [who?.name, who?.topic].filter((text) => text && typeof text === "string").join(": ");
+/** @param {Place} place */
+function createRow(place) {
+  const name = h("button", { class: "quiet", dir: "auto", title: "Call this student" });
+  const note = h("span", { class: "soft" });
+  const item = h("li", {}, name, note);
+  onPress(name, () => call(place));
+  void read(place).then((text) => setText(name, text));
+  return { item, note };
+}
+
+/** @param {Place} place Its seal may hold anything, or be a copy of a classmate's. */
+async function read({ who, device }) {
+  const opened = /** @type {any} */ (await connection.open(who).catch(() => null));
+  const isValid = opened?.device === device && typeof opened.text === "string";
+  return (isValid && opened.text.trim()) || "(unreadable)";
 }

@@ -2,44 +2,25 @@
 
 from pathlib import Path
 
-import pytest
 from playwright.sync_api import expect
 
-from ftweb import RequestError
 from ftweb.testing import play
 
-APP = Path(__file__).parents[1]
 
-
-def test_who_steps_back_keeps_the_place():
-    with play(APP) as room:
-        ada, bob, assistant = room.join("ada"), room.join("bob"), room.join("ta", presenter=True)
-        for page in (ada, bob):
-            page.send({"type": "join", "who": page.device_id})
-        ada.send({"type": "step_back", "away": True})
+def test_stepping_back_keeps_the_place():
+    with play(Path(__file__).parents[1]) as room:
+        for name in ("ada", "bob"):
+            room.join(name).send({"type": "join", "who": name})
         room.change_host()
-        assistant.send({"type": "next"})
-        assert room.state["called"]["who"] == bob.device_id
-        ada.send({"type": "step_back", "away": False})
-        assistant.send({"type": "next"})
-        assert room.state["called"]["who"] == ada.device_id
-        assistant.send({"type": "open", "is_open": False})
-        with pytest.raises(RequestError, match="closed"):
-            bob.send({"type": "join", "who": "bob"})
+        room.join("ada").send({"type": "step_back", "away": True})
+        assert [one["away"] for one in room.state["queue"]] == [True, False]
 
 
 def test_the_assistant_leaves_and_returns(classroom):
-    assistant = classroom.present()
-    ada, bob = classroom.join().page, classroom.join().page
-    for page, name in ((ada, "Ada"), (bob, "Bob")):
-        page.get_by_label("Your name").fill(name)
-        page.get_by_role("button", name="Join the queue").click()
-        expect(page.get_by_role("button", name="Leave the queue")).to_be_visible()
-    classroom.until(lambda: ada.evaluate("ftweb.status().ready"))
-    assistant.leave()
-    expect(bob.locator("#place")).to_have_text("1 before you")
-    page = classroom.present().page
-    expect(page.locator("#queue li")).to_contain_text(["Ada", "Bob"])
-    page.get_by_role("button", name="Next").click()
+    classroom.present()
+    ada = classroom.join().page
+    classroom.kill_host()
+    ada.get_by_label("Your name").fill("Ada")
+    ada.get_by_role("button", name="Join the queue").click()
+    classroom.present().page.get_by_role("button", name="Ada").click()
     expect(ada.locator("#place")).to_have_text("It’s your turn!")
-    expect(page.locator("#called")).to_have_text("Ada")

@@ -1,0 +1,105 @@
+"""Office hours without a browser: the handlers, alone and in the simulator."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from ftweb.simulation.schedule.runner import run_seeds
+from ftweb.testing import play
+from ftweb.testing.room import Room
+from tests.examples.conftest import EXAMPLES, ada, refused, teacher
+
+QUEUE = EXAMPLES / "queue"
+JOIN = {"type": "join", "who": "sealed"}
+
+
+@pytest.fixture
+def room() -> Iterator[Room]:
+    """Ada has waited for a minute, and Bob has just joined."""
+    with play(QUEUE) as made:
+        ada(made).send({**JOIN, "who": "ada"})
+        made.wait(60)
+        made.change_host()
+        made.join("bob").send({**JOIN, "who": "bob"})
+        yield made
+
+
+def waiting(room: Room) -> list[str]:
+    return [one["who"] for one in room.state["queue"]]
+
+
+def test_waiting_times_outlive_the_host(room: Room) -> None:
+    first, second = room.state["queue"]
+    assert second["since"] - first["since"] >= 60
+
+
+def test_two_assistants_who_call_at_once_skip_nobody(room: Room) -> None:
+    call = {"type": "call", "device": ada(room).device_id}
+    teacher(room).send(call)
+    assert refused(room.join("colleague", presenter=True), call) == "not_waiting"
+    assert (room.state["called"]["who"], waiting(room)) == ("ada", ["bob"])
+    teacher(room).send({"type": "call", "device": None})
+    assert (room.state["called"], waiting(room)) == (None, ["bob"])
+
+
+def test_leaving_gives_up_the_place(room: Room) -> None:
+    ada(room).send({"type": "leave"})
+    assert refused(ada(room), {"type": "step_back", "away": False}) == "not_waiting"
+    ada(room).send({**JOIN, "who": "ada"})
+    assert waiting(room) == ["bob", "ada"]
+
+
+def test_closing_keeps_only_newcomers_out(room: Room) -> None:
+    teacher(room).send({"type": "open", "is_open": False})
+    assert refused(room.join("eve"), JOIN) == "queue_closed"
+    assert waiting(room) == ["ada", "bob"]
+
+
+@pytest.mark.parametrize(
+    "message, code",
+    [
+        (JOIN, "waiting_already"),
+        ({**JOIN, "who": "x" * 1_501}, "bad_message"),
+        ({"type": "call", "device": None}, "presenters_only"),
+        ({"type": "open", "is_open": False}, "presenters_only"),
+        ({"type": "clear"}, "presenters_only"),
+    ],
+)
+def test_what_a_student_may_not_do(room: Room, message: Any, code: str) -> None:
+    assert refused(ada(room), message) == code
+
+
+def test_a_full_queue_can_be_served_and_cleared(room: Room) -> None:
+    for number in range(198):
+        room.join(f"phone {number}").send({**JOIN, "who": "x" * 1_500})
+    assert refused(room.join("eve"), JOIN) == "queue_full"
+    teacher(room).send({"type": "call", "device": ada(room).device_id})
+    teacher(room).send({"type": "clear"})
+    assert room.state == {"open": True, "queue": [], "called": None}
+
+
+def broken(app: Path) -> Iterator[str]:
+    """The invariants that fail in a few schedules."""
+    for seed in range(12):
+        ((result, _),) = run_seeds([seed], app)
+        if result.violation is not None:
+            yield result.violation.invariant
+
+
+def test_its_invariants_hold_through_faults() -> None:
+    assert list(broken(QUEUE)) == []
+
+
+@pytest.mark.parametrize(
+    "mistake, invariant",
+    [(".insert(0, place)", "first_come_first_served"), (" = [place]", "nobody_loses_their_place")],
+)
+def test_its_invariants_find_a_mistake(tmp_path: Path, mistake: str, invariant: str) -> None:
+    app = shutil.copytree(QUEUE, tmp_path / "queue") / "app.py"
+    app.write_text(app.read_text("utf-8").replace(".append(place)", mistake), "utf-8")
+    assert invariant in broken(app.parent)
