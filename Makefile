@@ -2,7 +2,7 @@
 # The work is in scripts/, one script a job; this file only names the jobs.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo check test test-more lint docs build bench clean distclean
+.PHONY: help setup demo check test test-more lint docs build standalone bench clean distclean
 
 help: ## This list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -40,6 +40,11 @@ build: ## A self-contained wheel in dist/, and the npm package
 	@.venv/bin/python -m hatchling build -t wheel -d dist
 	@npm pack --silent --pack-destination dist ./build/npm
 	@ls -l dist
+
+standalone: ## One file in dist/ that needs no Python: a double click starts the vote
+	@sh scripts/setup standalone
+	@.venv/bin/python scripts/build_standalone.py dist
+	@ls -l dist/ftweb
 
 bench: ## All benchmarks; each prints JSON (see docs/evaluation.md)
 	@sh scripts/setup test

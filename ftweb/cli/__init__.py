@@ -12,6 +12,7 @@ module                   concept
 :mod:`.commands`         the commands, their options and help
 :mod:`.run`              ``ftweb run``
 :mod:`.builtin`          apps that ftweb brings along: ``ftweb run voting``
+:mod:`.standalone`       the single file that starts the vote by a double click
 :mod:`.new`              ``ftweb new``
 :mod:`.dev`              ``ftweb dev``
 :mod:`.browse`           ``ftweb browse``

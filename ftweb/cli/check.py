@@ -27,6 +27,9 @@ IMPORT_SECONDS = 30.0
 
 SHOWN_CHARS = 300
 
+PYTHON_OPTIONS = ("-P", "-m", "ftweb.cli.check")
+"""With -P, files in the current directory cannot stand in for the standard library."""
+
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class AppFacts:
@@ -62,8 +65,7 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
     from ftweb.cli.packages import prepare  # here: the other process must not load it
 
     packages = prepare(app_dir)
-    # -P: what lies in the current directory must not stand in for the standard library.
-    command = [sys.executable, "-P", "-m", "ftweb.cli.check", str(app_dir.absolute())]
+    command = [sys.executable, *PYTHON_OPTIONS, str(app_dir.absolute())]
     from ftweb.bridge.pages.assets import find_runtime  # likewise
 
     with contextlib.suppress(AppLoadError):  # not built: told by whoever wants to serve it
@@ -107,7 +109,7 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
     raise AppLoadError(message, code=code)
 
 
-def _tell(app_dir: str, runtime: str | None = None) -> int:
+def tell(app_dir: str, runtime: str | None = None) -> int:
     """The other process."""
     # What the app prints, also through C, goes to stderr.
     told = os.fdopen(os.dup(1), "w", encoding="utf-8")
@@ -141,4 +143,4 @@ def _tell(app_dir: str, runtime: str | None = None) -> int:
 
 
 if __name__ == "__main__":
-    _tell(*sys.argv[1:])
+    tell(*sys.argv[1:])

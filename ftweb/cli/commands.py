@@ -13,6 +13,8 @@ import ftweb
 from ftweb.cli import errors
 from ftweb.cli.errors import debugging
 
+PORT = 8765
+
 _SETTINGS = {"help_option_names": ["-h", "--help"], "max_content_width": 88}
 
 _FIRST_STEPS = """\
@@ -41,7 +43,7 @@ _port = click.option(
     "--port",
     metavar="PORT",
     type=click.IntRange(0, 65535),
-    default=8765,
+    default=PORT,
     show_default=True,
     help="Port to listen on; 0 lets the system choose.",
 )

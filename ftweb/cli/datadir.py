@@ -39,7 +39,10 @@ def default_data_dir(app_dir: Path, name: str, *, base: Path | None = None) -> P
         name: of the server.
         base: instead of the user's data directory.
     """
-    identity = f"{app_dir.resolve()}\0{name}".encode("utf-8", "surrogateescape")
+    path, package = app_dir.resolve(), Path(__file__).resolve().parents[1]
+    if getattr(sys, "frozen", False) and path.is_relative_to(package):
+        path = path.relative_to(package)  # the standalone file unpacks to a new place each time
+    identity = f"{path}\0{name}".encode("utf-8", "surrogateescape")
     digest = hashlib.sha256(identity).hexdigest()[:8]
     return (base or user_data_dir()) / "ftweb" / f"{_slug(name)}-{digest}"
 

@@ -55,6 +55,11 @@ def prepare(app_dir: Path) -> tuple[str, ...]:
         for name in (TABS, HERE):
             shutil.rmtree(app_dir / KEPT / name, ignore_errors=True)
         return ()
+    if getattr(sys, "frozen", False):
+        raise AppLoadError(
+            f"The standalone file cannot install what {WANTED} names. Install ftweb with Python.",
+            code="packages_failed",
+        )
     try:
         _Packages(app_dir.absolute(), find_runtime()).prepare()
     except OSError as error:

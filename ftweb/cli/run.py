@@ -189,7 +189,7 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
                 break
         else:
             other = 0
-        running = _server_on(port)
+        running = server_on(port)
         if running is not None and running == name:
             said = (
                 f"{name} is running already, on port {port} of this laptop: use that one. For "
@@ -203,7 +203,7 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
         raise FtwebError(said, code="port_in_use") from None
 
 
-def _server_on(port: int) -> str | None:
+def server_on(port: int) -> str | None:
     """The name of the server of ours that listens there on this machine."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=LOOK_SECONDS)
     try:
@@ -223,7 +223,7 @@ def _bind(host: str, port: int) -> None:
         probe.bind((host, port))
 
 
-def open_page(url: str) -> None:
+def open_page(url: str) -> threading.Thread:
     """Open a page in the user's browser, if there is one, without waiting for it."""
 
     def run() -> None:
@@ -239,7 +239,9 @@ def open_page(url: str) -> None:
         if not opened:
             _LOG.info("No browser could be opened here: open the presenter's address yourself.")
 
-    threading.Thread(target=run, name="browser", daemon=True).start()
+    opening = threading.Thread(target=run, name="browser", daemon=True)
+    opening.start()
+    return opening
 
 
 # --- telling what happens -----------------------------------------------------------------------

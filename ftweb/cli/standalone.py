@@ -1,0 +1,110 @@
+"""The entry point of the single file that ``make standalone`` builds with PyInstaller.
+
+1. With arguments it is the ``ftweb`` command. Without any, as after a double click, it runs the
+   vote on the first free port. If that vote is running already, it opens its page again.
+2. Closing the terminal window stops it. File managers on Linux give it no window, so it opens one.
+3. After an error the window stays until Enter is pressed.
+4. There is no Python beside it, so it also plays the part of ftweb's helper processes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import multiprocessing
+import os
+import shutil
+import signal
+import subprocess
+import sys
+from typing import Final
+
+import click
+
+from ftweb.cli import check, commands, errors
+from ftweb.errors import FtwebError
+
+APP: Final = "voting"
+
+TERMINALS: Final = (
+    ("xdg-terminal-exec",),
+    ("x-terminal-emulator", "-e"),
+    ("ptyxis", "--"),
+    ("gnome-terminal", "--"),
+    ("konsole", "-e"),
+    ("xfce4-terminal", "-x"),
+    ("xterm", "-e"),
+)
+"""Commands that run a program in a window. The first two use the terminal that the user chose."""
+
+
+def main() -> None:
+    """See the rules above."""
+    multiprocessing.freeze_support()
+    arguments = sys.argv[1:]
+    if tuple(arguments[: len(check.PYTHON_OPTIONS)]) == check.PYTHON_OPTIONS:
+        check.tell(*arguments[len(check.PYTHON_OPTIONS) :])
+    if sys.platform == "linux":
+        _restore_library_path()
+    if sys.platform != "win32":
+        signal.signal(signal.SIGHUP, lambda *_: signal.raise_signal(signal.SIGTERM))
+    if arguments:
+        commands.main(arguments)
+    elif not _run_in_terminal():
+        try:
+            _vote()
+        except (KeyboardInterrupt, click.Abort):
+            pass
+        except Exception as error:
+            status = errors.report(error)
+            with contextlib.suppress(EOFError, OSError, KeyboardInterrupt):
+                input("Press Enter to close this window.")
+            sys.exit(status)
+
+
+def _restore_library_path() -> None:
+    """Keep our bundled libraries away from the browser and the terminal, which they may break.
+    Our own helper processes then have to unpack theirs."""
+    os.environ["LD_LIBRARY_PATH"] = os.environ.pop("LD_LIBRARY_PATH_ORIG", "")
+    os.environ["PYINSTALLER_RESET_ENVIRONMENT"] = "1"
+
+
+def _run_in_terminal() -> bool:
+    """Rule 2; False if no window is needed, or there is no terminal program."""
+    desktop = os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")
+    if desktop and not (sys.stdin.isatty() or sys.stdout.isatty()):
+        for terminal in TERMINALS:
+            if shutil.which(terminal[0]):
+                subprocess.Popen([*terminal, sys.executable], start_new_session=True)
+                return True
+    return False
+
+
+def _vote() -> None:
+    """Rule 1."""
+    click.echo("Starting the vote. Keep this window open; close it to stop.")
+    # Here: the process that checks an app must not load the bridge.
+    from ftweb.app.loader import load_app
+    from ftweb.bridge.base.config import load_identity
+    from ftweb.cli import run
+    from ftweb.cli.builtin import built_in_apps
+    from ftweb.cli.datadir import default_data_dir
+
+    app = built_in_apps()[APP]
+    name = load_app(app).name
+    free = []
+    for port in range(commands.PORT, commands.PORT + run.PORTS_TRIED):
+        try:
+            run.check_port("0.0.0.0", port)
+            free.append(port)
+        except FtwebError:
+            if run.server_on(port) == name:
+                identity = load_identity(default_data_dir(app, name))
+                page = f"http://localhost:{port}{run.presenter_page(app)}"
+                click.echo("The vote is running already. Opening its page.")
+                run.open_page(f"{page}#presenter={identity.presenter_token}").join()
+                return
+    commands.cli(["run", APP, "--port", str(min(free, default=0))], standalone_mode=False)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,78 @@
+"""Builds ftweb as one file for this system, with Python inside (docs/standalone.md).
+
+    python scripts/build_standalone.py [FOLDER]
+
+It packs the ftweb that this Python imports: the work tree, or an installed wheel.
+"""
+
+from __future__ import annotations
+
+import shutil
+import sys
+from importlib.util import find_spec
+from pathlib import Path
+from tempfile import TemporaryDirectory
+
+import PyInstaller.__main__
+
+import ftweb
+from ftweb.bridge.pages.assets import find_runtime
+from ftweb.cli.builtin import built_in_apps
+
+PACKAGE = Path(ftweb.__file__).parent
+
+LEFT_OUT = (
+    *("ftweb.testing", "pytest", "_pytest", "setuptools", "tkinter", "readline", "attr", "httpx"),
+    *("jinja2", "markdown_it", "psutil", "pygments", "yaml"),
+)
+"""Optional imports that ftweb never reaches. PyInstaller would pack them if they are installed."""
+
+
+def modules() -> list[str]:
+    """What PyInstaller cannot see: ftweb's lazy imports, and all that an app may import."""
+    paths = (path.relative_to(PACKAGE.parent) for path in PACKAGE.rglob("[a-z]*.py"))
+    ours = [".".join(path.with_suffix("").parts) for path in paths if "_examples" not in path.parts]
+    in_tabs = (find_runtime() / "pyodide" / "modules.txt").read_text("ascii").split()
+    here = {*sys.stdlib_module_names, "anyio", "idna", "msgspec", "starlette"}
+    for_apps = [name for name in in_tabs if name.partition(".")[0] in here and exists(name)]
+    return [name for name in ours + for_apps if not name.startswith(("_", *LEFT_OUT))]
+
+
+def exists(module: str) -> bool:
+    """Whether this Python has it; the one in tabs may be newer."""
+    try:
+        return find_spec(module) is not None
+    except (ImportError, ValueError):
+        return False
+
+
+def copy_data(target: Path) -> None:
+    """Lay out the files that are no modules, as the wheel does."""
+    hidden = shutil.ignore_patterns(".*", "__pycache__")
+    shutil.copytree(find_runtime(), target / "_dist", ignore=hidden)
+    shutil.copytree(PACKAGE / "cli" / "typescript", target / "cli" / "typescript")
+    for name, app in built_in_apps().items():
+        shutil.copytree(app, target / "_examples" / name, ignore=hidden)
+
+
+def main(folder: str = "dist") -> None:
+    with TemporaryDirectory() as work:
+        data = Path(work) / "data"
+        copy_data(data)
+        PyInstaller.__main__.run(
+            [
+                str(PACKAGE / "cli" / "standalone.py"),
+                *("--onefile", "--name", "ftweb", "--noupx", "--log-level", "WARN"),
+                *("--distpath", folder, "--workpath", work, "--specpath", work),
+                *("--paths", str(PACKAGE.parent), "--add-data", f"{data}:ftweb"),
+                *("--recursive-copy-metadata", "ftweb"),  # versions and licences
+                *("--collect-submodules", "zeroconf"),  # compiled, so its imports cannot be read
+                *("--python-option", "X utf8"),
+                *(f"--hidden-import={name}" for name in modules()),
+                *(f"--exclude-module={name}" for name in LEFT_OUT),
+            ]
+        )
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
