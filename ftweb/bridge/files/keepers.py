@@ -141,6 +141,11 @@ class Keepers:
         self._expire(self._clock())
         return len(self._keepers.get(file_id, ()))
 
+    def counts(self, files: Mapping[str, Manifest]) -> dict[str, int]:
+        """The same for each of these files that a browser holds."""
+        self._expire(self._clock())
+        return {one: len(browsers) for one, browsers in self._keepers.items() if one in files}
+
     def hear(self, told: Told, files: Mapping[str, Manifest], *, near: bool) -> Answer:
         """A tab tells what it holds.
 

@@ -220,7 +220,8 @@ class Files:
         client = request.scope.get("client")
         near = client is not None and self._hosts.owns_ip(client[0])
         answer = self.keepers.hear(told, self._named, near=near)
-        await request.send_json(200, answer.to_dict())
+        counts = self.keepers.counts(self._named)
+        await request.send_json(200, answer.to_dict() | {"browsers": counts})
 
     async def _put_manifest(self, request: FileRequest, file_id: str) -> None:
         self._check_token(request)

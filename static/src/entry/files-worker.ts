@@ -25,6 +25,9 @@ const SPARE_BYTES = 64 * 1024 * 1024;
  * is read as long as the page lives. */
 const COPIED_BYTES = FILES_KEPT_IN_TAB_BYTES / 4;
 
+/** The bridge counts only files that the app lists. A new one is usually listed by then. */
+const LISTED_SECONDS = 2;
+
 const tell = (message: FilesToPage): void => self.postMessage(message);
 
 interface Place extends World {
@@ -77,6 +80,7 @@ class Files {
       },
       give: (manifest) => void keeping.offer(manifest).catch(() => undefined),
       holds: (files) => this.tellHeld(files),
+      counted: (browsers) => tell({ kind: "counted", browsers }),
     });
     return { ...world, store, keeping, copies };
   }
@@ -156,6 +160,7 @@ class Files {
       world.keeping.giving.delete(id);
     }
     tell({ kind: "shared", job: number });
+    world.copies.soon(LISTED_SECONDS);
     if (file.size <= COPIED_BYTES) await this.copy(world, id, manifest);
   }
 

@@ -9,6 +9,7 @@ import { FILE_COPY_BYTES, FILES_COPIED_BYTES } from "../files/limits";
 import type {
   AboutJob,
   CopyBounds,
+  Counts,
   FileProgress,
   FilesToPage,
   PageToFiles,
@@ -71,6 +72,7 @@ const waiting = new Map<number, Waiting>();
 let lastJob = 0;
 let worker: Worker | undefined;
 const watchers = new Set<(hashes: readonly string[]) => void>();
+const countWatchers = new Set<(browsers: Counts) => void>();
 let lastHeld: readonly string[] | undefined;
 
 /** Asked for once: without storage it is another one each time. */
@@ -92,12 +94,12 @@ function start(): Worker {
   });
   worker = made;
   made.onmessage = ({ data }: MessageEvent<FilesToPage>) => {
-    if (data.kind !== "held") {
-      hear(data);
-      return;
-    }
-    lastHeld = data.hashes;
-    for (const watcher of watchers) watcher(data.hashes);
+    if (data.kind === "held") {
+      lastHeld = data.hashes;
+      for (const watcher of watchers) watcher(data.hashes);
+    } else if (data.kind === "counted") {
+      for (const watcher of countWatchers) watcher(data.browsers);
+    } else hear(data);
   };
   made.onerror = ended;
   setUp(true);
@@ -235,6 +237,16 @@ export function onHeld(watcher: (hashes: readonly string[]) => void): () => void
   if (lastHeld !== undefined) watcher(lastHeld);
   if (worker === undefined) start();
   return () => void watchers.delete(watcher);
+}
+
+/**
+ * Be told about every ten seconds how many browsers in the room hold each file, by its id.
+ *
+ * @returns a function that ends it.
+ */
+export function onCounted(watcher: (browsers: Counts) => void): () => void {
+  countWatchers.add(watcher);
+  return () => void countWatchers.delete(watcher);
 }
 
 /**

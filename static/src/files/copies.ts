@@ -28,7 +28,7 @@ import {
   FILES_TOLD_SECONDS,
   FILES_UNNAMED_SECONDS,
 } from "./limits";
-import type { CopyBounds } from "./messages";
+import type { CopyBounds, Counts } from "./messages";
 import { randomKey } from "../client/keys";
 import { Manifest } from "./manifest";
 
@@ -45,6 +45,7 @@ const Answer = v.object({
   copy: v.nullable(Id),
   give: v.array(Id),
   named: v.array(Id),
+  browsers: v.record(Id, v.number()),
 });
 
 /** What is used of the chunk store. */
@@ -67,6 +68,8 @@ export interface Means {
   give(manifest: Manifest): void;
   /** What is here as a whole, told after each round. */
   holds(files: ReadonlyMap<string, Manifest>): void;
+  /** The bridge's counts, told after each round; none if no bridge answered. */
+  counted(browsers: Counts): void;
 }
 
 interface Copying {
@@ -161,6 +164,7 @@ export class Copies {
       // eslint-disable-next-line no-await-in-loop -- the next one only if this one is silent
       const answer = await this.ask(origin, JSON.stringify(report));
       if (answer === undefined) continue;
+      means.counted(answer.browsers);
       for (const id of answer.give) {
         const manifest = held.get(id);
         if (manifest !== undefined) means.give(manifest);
@@ -172,6 +176,7 @@ export class Copies {
       await this.forgetUnnamed(new Set(answer.named));
       return;
     }
+    means.counted({});
   }
 
   private async ask(

@@ -45,9 +45,14 @@ export type PageToFiles =
   | ({ readonly kind: "copying" } & CopyBounds)
   | { readonly kind: "pause" | "resume" | "cancel"; readonly job: number };
 
+/** How many browsers hold each file, by its id. */
+export type Counts = Readonly<Record<string, number>>;
+
 export type FilesToPage =
   /** What this tab holds as a whole has changed. */
-  { readonly kind: "held"; readonly hashes: readonly string[] } | AboutJob;
+  | { readonly kind: "held"; readonly hashes: readonly string[] }
+  | { readonly kind: "counted"; readonly browsers: Counts }
+  | AboutJob;
 
 export type AboutJob =
   | { readonly kind: "progress"; readonly job: number; readonly progress: FileProgress }

@@ -23,7 +23,7 @@ import { CONTENT, cut, FILE, MemoryStore, rig, type Holder, type Rig } from "../
 import { until } from "../support/until";
 
 const BROWSER = "b".repeat(32);
-const NOTHING = { copy: null, give: [], named: [] };
+const NOTHING = { copy: null, give: [], named: [], browsers: {} };
 const large = (size: number): Manifest => ({ ...FILE, size, chunks: ["0".repeat(64)] });
 
 /** The chunk store, in memory. */
@@ -79,6 +79,7 @@ async function make(change: Partial<Means> = {}): Promise<Made> {
       fetchFile(all.world, shelf, job, id, manifest, new Holders([first.origin])),
     give: (manifest) => given.push(manifest),
     holds: (files) => held.push([...files.keys()]),
+    counted: () => undefined,
     ...change,
   };
   const copies = new Copies(means);

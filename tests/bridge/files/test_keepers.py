@@ -230,3 +230,13 @@ def test_what_is_no_report_is_refused(change: dict[str, Any]) -> None:
     with pytest.raises(FileError) as refused:
         Told.parse({**GOOD, **change})
     assert refused.value.code == "bad_manifest"
+
+
+def test_counts_leave_out_browsers_that_have_gone(room: Room) -> None:
+    room.tell("ada", SLIDES, PHOTO)
+    room.tell("ada", SLIDES, tab="second")
+    room.tell("bob", SLIDES)
+    assert room.keepers.counts(room.files) == {SLIDES.id: 2}
+    assert room.keepers.counts({}) == {}, "the id of a hidden file is its key"
+    room.later(FILES_TOLD_LEASE_SECONDS, bob=(SLIDES,))
+    assert room.keepers.counts(room.files) == {SLIDES.id: 1}

@@ -454,6 +454,11 @@ async def test_a_tab_tells_what_it_holds_and_is_counted(config: BridgeConfig) ->
             refused = await http.put(f"{base}/kept", json=wrong, headers=token)
             assert (refused.status_code, refused.text.split(":")[0]) == (422, "bad_manifest")
         answer = await http.put(f"{base}/kept", json=told, headers=token)
-        assert answer.json() == {"copy": None, "give": [MANIFEST.id], "named": [MANIFEST.id]}
+        assert answer.json() == {
+            "copy": None,
+            "give": [MANIFEST.id],
+            "named": [MANIFEST.id],
+            "browsers": {MANIFEST.id: 1},
+        }
         assert (await http.get(f"{url}/status")).json()["browsers"] == 1
         assert (await http.get(f"{base}/kept")).status_code == 404
