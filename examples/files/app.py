@@ -2,31 +2,33 @@
 
 1. The state lists the files. Bridges and tabs hold their content in chunks (``docs/files.md``),
    and a *manifest* in the state describes it.
-2. Everybody sees a file as soon as it is added, even before its content has reached the bridge;
-   ``complete`` says when it has.
-3. ``holders`` are the devices that have the whole file, for people to see. ftweb makes sure that at
-   least two do.
-4. A file may be replaced: it keeps its place and gets another manifest, and downloads start again.
-5. Whoever added a file may replace and remove it, and so may a presenter. A presenter decides
-   whether only presenters add files.
+2. Everybody sees a new file before its content has reached the bridge. The sharer reports its
+   progress until then, so others can tell when it has gone.
+3. A new version is uploaded first, and then takes the place of the old one.
+4. A removed file stays in the state until it is deleted. So downloads can finish, and the removal
+   can be undone.
+5. Only the sharer and presenters change a file. What a presenter removed, only a presenter
+   restores.
 
-=====================  ==================================================  ====================
-message ``type``       further members                                     reply
-=====================  ==================================================  ====================
-``add``                ``manifest``                                        ``file``: its key
-``replace``            ``file``, ``manifest``                              ``file``
-``complete``           ``file``, ``sha256``: a bridge has all of it        ``file``
-``hold``, ``let_go``   ``file``, ``sha256``: this device has all of it     ``holders``: how many
-``remove``             ``file``                                            ``file``
-``set_sharing`` ★      ``everybody``: true or false                        ``everybody``
-=====================  ==================================================  ====================
+=================  ==================================================  =================
+message ``type``   further members                                     reply
+=================  ==================================================  =================
+``add``            ``manifest``, ``name`` of the sharer                ``file``: its key
+``progress``       ``file``, ``percent``: how much has been uploaded
+``complete``       ``file``: a bridge has all of it
+``replace``        ``file``, ``manifest``, ``name`` of the sharer
+``remove``         ``file``
+``restore``        ``file``
+``delete``         ``file``
+``set_sharing`` ★  ``everybody``: true or false
+=================  ==================================================  =================
 
-★ presenters only.
+★ presenters only. The README lists the refusals.
 """
 
-from __future__ import annotations
+from typing import Annotated, Any, Final
 
-from typing import Any, Final
+from msgspec import Meta
 
 import ftweb
 from ftweb import Refusal, Source
@@ -34,117 +36,126 @@ from ftweb.files import check_manifest
 
 FILES: Final = 60
 """Files at a time. Manifests of the largest ones are 35 kB each: half of what a state may have."""
-HOLDERS: Final = 40
-"""Devices noted for one file: enough to be sure of it."""
+FILES_EACH: Final = 10
+"""Files of one phone. The same number of places is reserved for presenters."""
+
+type Name = Annotated[str, Meta(max_length=40)]
 
 server = ftweb.init_server(
     "classroom-files",
-    state={"added": 0, "everybody": True, "files": {}},
+    state={"everybody": True, "files": {}},
     on_quorum_loss="continue",
 )
 
 
 @server.on("add")
-def add(source: Source, manifest: dict[str, Any]) -> dict[str, Any]:
-    """Add a file at the end of the list."""
-    checked = check_manifest(manifest)
+def add(source: Source, manifest: dict[str, Any], name: Name = "") -> dict[str, str]:
+    """Add a file whose upload has begun."""
     with server.change() as state:
-        if not (state["everybody"] or source.presenter):
-            raise Refusal("not_shared", "Only the presenter adds files at the moment.")
-        if len(state["files"]) >= FILES:
-            raise Refusal("too_many_files", f"There are {FILES} files already: remove old ones.")
-        number = state["added"] + 1
-        state["added"] = number
-        state["files"][f"f{number}"] = {
-            "manifest": checked.to_dict(),
-            "by": source.device_id,
-            "by_presenter": source.presenter,
-            "version": 1,
-            "complete": False,
-            "holders": {},
-        }
-    return {"file": f"f{number}"}
+        check_sharing(state, source)
+        files = state["files"]
+        if len(files) >= (FILES if source.presenter else FILES - FILES_EACH):
+            raise Refusal("too_many_files", "The list is full. Old files must be deleted first.")
+        own = sum(file["by"] == source.device_id for file in files.values())
+        if own >= FILES_EACH and not source.presenter:
+            raise Refusal("too_many_files", f"You have shared {own} files. Delete one first.")
+        new = entry(source, manifest, name)
+        # Not a counter: two halves of a split class would give one key to different files.
+        key = f"{new['id'][:12]}-{source.client_id}"
+        while key in files:
+            key += "+"
+        files[key] = new | {"version": 1, "upload": {"percent": 0, "at": server.time()}}
+    return {"file": key}
 
 
-@server.on("replace")
-def replace(source: Source, file: str, manifest: dict[str, Any]) -> dict[str, Any]:
-    """Put another file in the place of one."""
-    checked = check_manifest(manifest).to_dict()
+@server.on("progress")
+def progress(source: Source, file: str, percent: Annotated[int, Meta(ge=0, le=100)]) -> None:
+    """Note that the sharer is still uploading."""
     with server.change() as state:
         listed = find_own(state, file, source)
-        if listed["manifest"] != checked:
-            listed["manifest"] = checked
-            listed["version"] += 1
-            listed["complete"] = False
-            listed["holders"] = {}
-    return {"file": file}
+        if listed["upload"] is not None:
+            listed["upload"] = {"percent": percent, "at": server.time()}
 
 
 @server.on("complete")
-def complete(source: Source, file: str, sha256: str) -> dict[str, Any]:
+def complete(source: Source, file: str) -> None:
     """Note that a bridge has all of a file."""
     with server.change() as state:
-        find_same(state, file, sha256)
-        listed = find_own(state, file, source)
-        if not listed["complete"]:
-            listed["complete"] = True
-    return {"file": file}
+        find_own(state, file, source)["upload"] = None
 
 
-@server.on("hold")
-def hold(source: Source, file: str, sha256: str) -> dict[str, Any]:
-    """Note that a device keeps all of a file."""
+@server.on("replace")
+def replace(source: Source, file: str, manifest: dict[str, Any], name: Name = "") -> None:
+    """Put an uploaded file in the place of another."""
     with server.change() as state:
-        holders = find_same(state, file, sha256)["holders"]
-        if source.device_id not in holders and len(holders) < HOLDERS:
-            holders[source.device_id] = True
-        return {"holders": len(holders)}
-
-
-@server.on("let_go")
-def let_go(source: Source, file: str, sha256: str) -> dict[str, Any]:
-    """Note that a device does not keep it any more."""
-    with server.change() as state:
-        holders = find_same(state, file, sha256)["holders"]
-        holders.pop(source.device_id, None)
-        return {"holders": len(holders)}
+        old, new = find_own(state, file, source), entry(source, manifest, name)
+        check_sharing(state, source, old)
+        version = old["version"] + (old["id"] != new["id"])
+        state["files"][file] = new | {"version": version, "upload": None}
 
 
 @server.on("remove")
-def remove(source: Source, file: str) -> dict[str, Any]:
-    """Take a file off the list. Bridges and tabs then forget its content."""
+def remove(source: Source, file: str) -> None:
+    """Hide a file from the class."""
+    with server.change() as state:
+        listed = find_own(state, file, source)
+        if listed["removed"] != "presenter":
+            listed["removed"] = "presenter" if source.presenter else "sharer"
+
+
+@server.on("restore")
+def restore(source: Source, file: str) -> None:
+    """Undo a removal."""
+    with server.change() as state:
+        listed = find_own(state, file, source)
+        check_sharing(state, source, listed)
+        listed["removed"] = None
+
+
+@server.on("delete")
+def delete(source: Source, file: str) -> None:
+    """Delete a file for good. Bridges and tabs then forget its content."""
     with server.change() as state:
         find_own(state, file, source)
         del state["files"][file]
-    return {"file": file}
 
 
 @server.on("set_sharing", presenter=True)
-def set_sharing(everybody: bool) -> dict[str, Any]:
-    """Let everybody add files, or presenters only."""
+def set_sharing(everybody: bool) -> None:
+    """Let everybody share files, or presenters only."""
     with server.change() as state:
         state["everybody"] = everybody
-    return {"everybody": everybody}
 
 
-def find(state: Any, key: str) -> Any:
-    """The file that a message is about."""
-    if key not in state["files"]:
-        raise Refusal("unknown_file_key", "There is no such file; it may have been removed.")
-    return state["files"][key]
+def entry(source: Source, manifest: dict[str, Any], name: str) -> dict[str, Any]:
+    """Who shared what, and when."""
+    checked = check_manifest(manifest)
+    return {
+        "id": checked.id,
+        "manifest": checked.to_dict(),
+        "by": source.device_id,
+        "by_name": " ".join(name.split()),
+        "by_presenter": source.presenter,
+        "at": server.time(),
+        "removed": None,
+    }
 
 
-def find_same(state: Any, key: str, sha256: str) -> Any:
-    """The same, if its content is still what the sender speaks of."""
-    file = find(state, key)
-    if sha256 != file["manifest"]["sha256"]:
-        raise Refusal("replaced", "That file has been replaced by another one.")
-    return file
+def check_sharing(state: Any, source: Source, file: Any = None) -> None:
+    """Refuse unless the sender may show a new file, or this one, to the class."""
+    if source.presenter:
+        return
+    if not state["everybody"]:
+        raise Refusal("not_shared", "Only the presenter shares files at the moment.")
+    if file is not None and file["removed"] == "presenter":
+        raise Refusal("removed", "The presenter has removed this file.")
 
 
 def find_own(state: Any, key: str, source: Source) -> Any:
-    """The same, if the sender added it or presents."""
-    file = find(state, key)
+    """The file that a message is about, if the sender shared it or presents."""
+    file = state["files"].get(key)
+    if file is None:
+        raise Refusal("unknown_file_key", "There is no such file; it may have been deleted.")
     if file["by"] != source.device_id and not source.presenter:
-        raise Refusal("not_yours", "Only whoever added the file, or the presenter, may do that.")
+        raise Refusal("not_yours", "Only whoever shared the file, or the presenter, may do that.")
     return file

@@ -30,13 +30,13 @@ def digest(path: Path) -> str:
 
 async def share(tab: Tab, path: Path) -> None:
     await tab.get("choose").set_input_files(path)
-    await tab.page.locator(".name", has_text=path.name).wait_for()
+    await tab.get("file").locator(".name", has_text=path.name).wait_for()
 
 
 async def shared(tab: Tab, name: str) -> None:
     """Wait until a bridge has all of it."""
     row = tab.page.locator('[data-testid="file"]', has_text=name)
-    await row.locator(".facts", has_text="the bridge").wait_for(timeout=60_000)
+    await row.locator(".facts", has_text="on the laptop").wait_for(timeout=60_000)
 
 
 async def saving_to(tab: Tab, folder: Path) -> Path:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import re
 import shutil
 import subprocess
 from collections.abc import AsyncIterator
@@ -11,9 +12,10 @@ from pathlib import Path
 
 import pytest
 import pytest_asyncio
-from playwright.async_api import expect
+from playwright.async_api import Locator, expect
 
-from tests.e2e.classroom import Classroom, classroom, until
+from tests.e2e.accessibility import PROJECTOR, check_page
+from tests.e2e.classroom import Classroom, Tab, classroom, until
 from tests.e2e.files import (
     FILES,
     LARGE,
@@ -42,21 +44,31 @@ async def restored(made: Classroom) -> AsyncIterator[None]:
     await made.restore()
     yield
     await made.restore()  # a test may have killed the presenter's tab
-    for tab in made.tabs.values():
-        await tab.page.evaluate("document.querySelectorAll('[data-testid=pause]').length")
     await clear(made)
     assert made.problems() == []
 
 
 async def clear(made: Classroom) -> None:
-    """Remove all files, as the presenter does."""
-    presenter = made.presenter.page
-    while await presenter.locator('[data-testid="remove"]:visible').count():
-        before = await presenter.get_by_test_id("file").count()
-        await presenter.locator('[data-testid="remove"]:visible').first.click()
-        await presenter.wait_for_function(
-            "n => document.querySelectorAll('[data-testid=file]').length < n", arg=before
-        )
+    """Delete all files, as the presenter does."""
+    rows = made.presenter.get("file")
+    for key in await rows.evaluate_all("rows => rows.map(row => row.dataset.key)"):
+        row = made.presenter.page.locator(f'[data-key="{key}"]')
+        await row.get_by_test_id("remove").press("Enter")
+        await row.get_by_test_id("delete").press("Enter")
+        await row.wait_for(state="detached")
+
+
+async def press(tab: Tab, target: Locator, key: str = "Enter") -> None:
+    """Reach a control with the Tab key, and press it."""
+    await target.wait_for()
+    for _ in range(30):
+        # 2: the target comes before what has the focus.
+        place = await target.evaluate("one => document.activeElement.compareDocumentPosition(one)")
+        if place == 0:
+            await tab.page.keyboard.press(key)
+            return
+        await tab.page.keyboard.press("Shift+Tab" if place & 2 else "Tab")
+    pytest.fail(f"The keyboard does not reach {target}.")
 
 
 async def test_the_code_leads_to_the_laptops_other_network_too(made: Classroom) -> None:
@@ -76,16 +88,73 @@ async def test_everybody_sees_it_at_once_and_gets_the_right_bytes(
     path = await asyncio.to_thread(content, tmp_path, "Übung – “1”.pdf", 3_000_000, 1)
     one, two = made.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
-    await share(one, path)
-    await two.page.locator(".name", has_text=path.name).wait_for()
-    await shared(two, path.name)
+    notes, picture = tmp_path / "ملخص الدرس.txt", tmp_path / "photo.png"
+    await made.presenter.get("join-qr").screenshot(path=picture)
+    notes.write_text("مرحبا <b>!</b>\n" * 80, "utf-8")
+    await check_page(one.page, "files-empty")
+    await press(one, one.page.get_by_label("Share as"), "A")
+    await one.page.keyboard.type("da")
+    async with one.page.expect_file_chooser() as chooser:
+        await press(one, one.get("choose"), "Space")
+    await (await chooser.value).set_files([path, notes])
+    await share(made.presenter, picture)
+    for each, who in ((path, "Ada"), (notes, "Ada"), (picture, "Presenter")):
+        await shared(two, each.name)
+        sharer = two.get("file").filter(has_text=each.name).locator(".sharer")
+        await expect(sharer).to_have_text(re.compile(rf"^{who} · .*\d:\d\d"))
+
+    for each, shown in ((notes, "pre:has-text('<b>!</b>')"), (picture, "img")):
+        await press(two, two.page.get_by_label(f"Preview: {each.name}"))
+        await two.page.get_by_role("dialog").locator(shown).wait_for()
+        await check_page(two.page, f"files-preview{each.suffix}")
+        await two.page.keyboard.press("Escape")
+
+    await press(two, two.page.get_by_role("button", name="Download all"))
+    for each in (path, notes, picture):
+        got = await saved(folder, each.name, each.stat().st_size)
+        assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, each)
+    row = two.get("file").filter(has_text=path.name)
+    await row.locator(".facts", has_text="2 devices").wait_for(timeout=30_000)
+    await check_page(one.page, "files-phone")
+    await check_page(made.presenter.page, "files-presenter", PROJECTOR)
+
+
+async def test_reading_uploading_and_downloading_can_be_cancelled(
+    made: Classroom, tmp_path: Path
+) -> None:
+    huge = tmp_path / "lecture.mov"
+    with huge.open("wb") as file:
+        file.truncate(2_000_000_000)  # sparse
+    one, two = made.phone_tabs
+    await one.get("choose").set_input_files(huge)
+    await one.page.get_by_text(re.compile(r"Reading, [\d.]+ MB of 2.0 GB")).wait_for()
+    await one.get("pause").press("Enter")
+    await one.page.locator('[data-testid="resume"]:focus').wait_for()
+    await check_page(one.page, "files-reading")
+    await press(one, one.get("cancel"))
+    await one.get("unlisted").wait_for(state="detached")
+
+    path = await asyncio.to_thread(content, tmp_path, "wrong.raw", 32 << 20, 14)
+    one.device.host.slow_down(4_000)
+    try:
+        await share(one, path)
+        await one.get("file").get_by_test_id("pause").click()
+    finally:
+        one.device.host.slow_down(0)
     await two.get("get").click()
-    got = await saved(folder, path.name, 3_000_000)
-    assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
-    await two.page.locator(".facts", has_text="2 devices").wait_for(timeout=30_000)
+    await two.get("cancel").click()
+    await two.page.locator(".state", has_text="Cancelled").wait_for()
+    await two.get("get").click()
+    await one.get("cancel").click()
+    await two.page.locator("#problem", has_text="wrong.raw was deleted").wait_for()
+    await check_page(two.page, "files-problem")
+    for tab in made.tabs.values():
+        await tab.get("file").wait_for(state="detached")
 
 
-async def test_a_download_outlives_its_bridge_and_a_pause(made: Classroom, tmp_path: Path) -> None:
+async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
+    made: Classroom, tmp_path: Path
+) -> None:
     path = await asyncio.to_thread(content, tmp_path, "lecture.mp4", LARGE, 2)
     one, two = made.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
@@ -99,12 +168,18 @@ async def test_a_download_outlives_its_bridge_and_a_pause(made: Classroom, tmp_p
     await past(two, 0.3)
     await two.get("pause").click()
     await two.page.locator(".state", has_text="Paused").wait_for()
+    await press(one, one.get("remove"))
+    await two.page.locator(".state", has_text="Removed by the sharer").wait_for()
+    await check_page(one.page, "files-removed")
     await two.get("resume").click()
     await past(two, 0.5)
     made.bridge.kill()
     await made.bridge.start()
     got = await saved(folder, path.name, LARGE)
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
+    await two.get("file").wait_for(state="detached")
+    await one.page.keyboard.press("Enter")  # the focus has moved to Undo
+    await shared(two, path.name)
 
 
 async def test_neither_page_nor_curl_need_the_tab_that_shared_it(
@@ -166,7 +241,7 @@ async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) 
     assert sorted(await shown.all_text_contents()) == wanted
     folder = await saving_to(two, tmp_path / "two")
     for row in await two.page.get_by_test_id("file").all():
-        await row.locator(".facts", has_text="the bridge").wait_for(timeout=60_000)
+        await row.locator(".facts", has_text="on the laptop").wait_for(timeout=60_000)
         await row.get_by_test_id("get").click()
         await row.locator(".state", has_text="Saved").wait_for(timeout=30_000)
     # DevTools lets a download overwrite one of the same name: either may have been the last.
@@ -204,6 +279,8 @@ async def test_who_left_half_way_shares_it_again(made: Classroom, tmp_path: Path
     await two.until("s.hostId && s.state === 'connected'")
     one = await made.open(one.holder)
     await one.page.locator(".name", has_text=path.name).wait_for()
+    await two.page.locator(".state", has_text="The sharer has left").wait_for()
+    await check_page(two.page, "files-stopped")
     await share(one, path)
     got = await saved(folder, path.name, 8 << 20)
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
@@ -284,7 +361,10 @@ async def test_a_new_version_that_cannot_be_kept_is_not_called_saved(
     await share(one, old)
     await shared(two, old.name)
     (worker,) = [worker for worker in two.page.workers if "files-worker" in worker.url]
-    await worker.evaluate("() => { fetch = () => new Promise(() => undefined); }")
+    await worker.evaluate("""() => { fetch = (_, { signal }) => new Promise((_, reject) => {
+            signal.throwIfAborted();
+            signal.onabort = () => reject(signal.reason);
+        }); }""")
     await two.get("get").click()
     await two.get("pause").wait_for()
     await worker.evaluate(

@@ -68,7 +68,7 @@ async def test_what_it_shares_all_get(made: Classroom, tmp_path: Path, engine: s
     right = await _drop(made.tabs[engine], name, 1)
     (phone,) = made.phone_tabs
     folder = await saving_to(phone, tmp_path / "phone")
-    await _says(phone, name, ".facts", "the bridge")
+    await _says(phone, name, ".facts", "on the laptop")
     await _get(phone, name)
     assert await asyncio.to_thread(digest, await saved(folder, name, SIZE)) == right
     assert made.problems() == []
@@ -80,7 +80,7 @@ async def test_firefox_saves_what_chromium_shared(made: Classroom, tmp_path: Pat
     firefox = made.tabs["firefox"]
     assert isinstance(firefox.holder, FirefoxDevice | PatchedDevice)
     await share(phone, path)
-    await _says(firefox, path.name, ".facts", "the bridge")
+    await _says(firefox, path.name, ".facts", "on the laptop")
     await _get(firefox, path.name)
     await _says(firefox, path.name, ".state", "Saved")
     got = await saved(firefox.holder.downloads, path.name, SIZE)

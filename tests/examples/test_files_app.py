@@ -11,6 +11,7 @@ import pytest
 
 from ftweb.files import describe, find_manifests
 from ftweb.limits import FILE_CHUNKS, STATE_BYTES
+from ftweb.simulation.schedule.runner import run_many
 from ftweb.testing import play
 from ftweb.testing.room import Room
 from tests.examples.conftest import EXAMPLES, ada, refused, teacher
@@ -31,69 +32,87 @@ def add(room: Room, *, who: str = "ada", presenter: bool = False) -> str:
     return key
 
 
-def about(kind: str, key: str, **more: Any) -> dict[str, Any]:
-    return {"type": kind, "file": key, "sha256": SLIDES.sha256, **more}
+CHANGES = ["progress", "complete", "replace", "remove", "restore", "delete"]
 
 
-def test_what_is_added_is_there_for_everybody(room: Room) -> None:
-    assert add(room) == "f1"
-    assert room.state["files"]["f1"] == {
-        "manifest": SLIDES.to_dict(),
-        "by": ada(room).device_id,
-        "by_presenter": False,
-        "version": 1,
-        "complete": False,
-        "holders": {},
-    }
+def about(kind: str, key: str) -> dict[str, Any]:
+    more: dict[str, Any] = {"progress": {"percent": 40}, "replace": {"manifest": OTHER.to_dict()}}
+    return {"type": kind, "file": key, **more.get(kind, {})}
+
+
+def test_everybody_sees_who_shared_what_and_when(room: Room) -> None:
+    ada(room).send({"type": "add", "manifest": SLIDES.to_dict(), "name": " Ada\nL. "})
     assert [one.id for one in find_manifests(room.state)] == [SLIDES.id]
-    assert add(room) == "f2"
-    ada(room).send({"type": "remove", "file": "f2"})
-    assert add(room) == "f3", "keys are not used again"
+    room.wait(60)
+    add(room, who="teacher", presenter=True)
+    room.change_host()
+    first, second = sorted(room.join("bob").state["files"].values(), key=lambda one: one["at"])
+    assert (first["id"], first["by_name"], first["by_presenter"]) == (SLIDES.id, "Ada L.", False)
+    assert second["by_presenter"]
+    assert second["at"] - first["at"] >= 60
 
 
-def test_who_holds_it(room: Room) -> None:
+def test_two_halves_of_a_class_give_different_files_different_keys(room: Room) -> None:
+    with play(EXAMPLES / "files") as apart:
+        reply = ada(apart).send({"type": "add", "manifest": OTHER.to_dict()})
+    assert add(room) != reply["file"]
+
+
+def test_each_report_shows_until_the_upload_is_complete(room: Room) -> None:
     key = add(room)
+    ada(room).send(about("progress", key))
+    before = room.state["files"][key]["upload"]
+    assert before["percent"] == 40
+    room.wait(3)
+    ada(room).send(about("progress", key))
+    assert room.state["files"][key]["upload"] != before
     ada(room).send(about("complete", key))
-    assert room.state["files"][key]["complete"]
-    for number, who in enumerate(["ada", "bob", "bob"]):
-        reply = room.join(who).send(about("hold", key))
-        assert reply == {"holders": min(number + 1, 2)}
-    assert ada(room).send(about("let_go", key)) == {"holders": 1}
-    assert ada(room).send(about("let_go", key)) == {"holders": 1}
+    ada(room).send(about("progress", key))
+    assert room.state["files"][key]["upload"] is None
 
 
-def test_only_so_many_holders_are_noted(room: Room) -> None:
+def test_a_new_version_is_from_whoever_shared_it(room: Room) -> None:
     key = add(room)
-    for number in range(45):
-        reply = room.join(f"phone {number}").send(about("hold", key))
-    assert reply == {"holders": 40}
-
-
-def test_a_replaced_file_is_another_one(room: Room) -> None:
-    key = add(room)
-    ada(room).send(about("complete", key))
-    ada(room).send(about("hold", key))
-    same = {"type": "replace", "file": key, "manifest": SLIDES.to_dict()}
-    ada(room).send(same)
+    ada(room).send({"type": "replace", "file": key, "manifest": SLIDES.to_dict()})
     assert room.state["files"][key]["version"] == 1
-    ada(room).send({**same, "manifest": OTHER.to_dict()})
+    teacher(room).send(about("replace", key))
     file = room.state["files"][key]
-    assert (file["version"], file["complete"], file["holders"]) == (2, False, {})
-    assert refused(ada(room), about("hold", key)) == "replaced"
-    assert refused(teacher(room), about("complete", key)) == "replaced"
+    assert (file["version"], file["id"], file["by_presenter"]) == (2, OTHER.id, True)
 
 
-def test_who_may_change_a_file(room: Room) -> None:
+def test_a_removal_can_be_undone(room: Room) -> None:
     key = add(room)
-    for message in (
-        {"type": "remove", "file": key},
-        {"type": "replace", "file": key, "manifest": OTHER.to_dict()},
-        about("complete", key),
-    ):
-        with pytest.raises(Exception, match="Only whoever added"):
-            room.join("bob").send(message)
-    teacher(room).send({"type": "remove", "file": key})
-    assert room.state["files"] == {}
+    before = room.state
+    ada(room).send(about("remove", key))
+    assert room.state["files"][key]["removed"] == "sharer"
+    assert list(find_manifests(room.state)) == [SLIDES], "so bridges keep it"
+    room.change_host()
+    ada(room).send(about("restore", key))
+    assert room.state == before
+
+
+def test_only_a_presenter_undoes_a_presenters_removal(room: Room) -> None:
+    key = add(room)
+    teacher(room).send(about("remove", key))
+    ada(room).send(about("remove", key))
+    assert refused(ada(room), about("restore", key)) == "removed"
+    assert refused(ada(room), about("replace", key)) == "removed"
+    teacher(room).send(about("restore", key))
+    assert room.state["files"][key]["removed"] is None
+
+
+@pytest.mark.parametrize("kind", CHANGES)
+def test_who_may_change_a_file(room: Room, kind: str) -> None:
+    key = add(room)
+    assert refused(room.join("bob"), about(kind, key)) == "not_yours"
+    teacher(room).send(about(kind, key))
+
+
+@pytest.mark.parametrize("kind", ["replace", "restore"])
+def test_an_old_file_is_no_way_around_closed_sharing(room: Room, kind: str) -> None:
+    key = add(room)
+    teacher(room).send({"type": "set_sharing", "everybody": False})
+    assert refused(ada(room), about(kind, key)) == "not_shared"
 
 
 def test_presenters_only(room: Room) -> None:
@@ -102,7 +121,7 @@ def test_presenters_only(room: Room) -> None:
     teacher(room).send(closed)
     add_it = {"type": "add", "manifest": SLIDES.to_dict()}
     assert refused(ada(room), add_it) == "not_shared"
-    assert add(room, who="teacher", presenter=True) == "f1"
+    assert add(room, who="teacher", presenter=True) in room.state["files"]
     assert refused(teacher(room), {"type": "set_sharing", "everybody": 1}) == "bad_message"
 
 
@@ -111,15 +130,11 @@ def test_what_is_no_file(room: Room, manifest: Any) -> None:
     assert refused(ada(room), {"type": "add", "manifest": manifest}) == "bad_file"
 
 
-@pytest.mark.parametrize("kind", ["replace", "complete", "hold", "let_go", "remove"])
+@pytest.mark.parametrize("kind", CHANGES)
 @pytest.mark.parametrize("key", ["f2", "", "__proto__"])
 def test_there_is_no_such_file(room: Room, kind: str, key: str) -> None:
     add(room)
-    more: dict[str, Any] = {
-        "replace": {"manifest": SLIDES.to_dict()},
-        "remove": {},
-    }.get(kind, {"sha256": "x"})
-    assert refused(ada(room), {"type": kind, "file": key, **more}) == "unknown_file_key"
+    assert refused(ada(room), about(kind, key)) == "unknown_file_key"
 
 
 def test_as_many_of_the_largest_files_as_allowed(room: Room) -> None:
@@ -130,10 +145,19 @@ def test_as_many_of_the_largest_files_as_allowed(room: Room) -> None:
         "chunk_bytes": 2**22,
         "chunks": ["0" * 64] * FILE_CHUNKS,
     }
-    for _ in range(60):
-        ada(room).send({"type": "add", "manifest": largest})
-    assert refused(ada(room), {"type": "add", "manifest": largest}) == "too_many_files"
+    message = {"type": "add", "manifest": largest}
+    for number in range(6):
+        if number == 5:
+            assert refused(ada(room), message) == "too_many_files", "the rest is the presenter's"
+        page = room.join(f"device {number}", presenter=number == 5)
+        for _ in range(10):
+            page.send(message)
+        assert refused(page, message) == "too_many_files"
     assert len(json.dumps(room.state)) < STATE_BYTES * 3 // 4
+
+
+def test_the_list_holds_under_faults() -> None:
+    assert not run_many(range(1, 5), app_dir=EXAMPLES / "files").violations
 
 
 PAGES = Path(__file__).resolve().parents[2] / "examples" / "files" / "pages"

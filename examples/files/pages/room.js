@@ -1,108 +1,128 @@
 /**
- * The page: the list of files, sharing, downloading, keeping.
+ * The page: the list of files, sharing and downloading.
  *
- * 1. A file is told to the class as soon as it has been read; its bytes follow.
- * 2. ftweb sees to it that two devices and the bridges keep each file. The page only says which files
- *    there are (`keep`), and notes in the state what this device holds (`onHeld`), for all to see.
- * 3. If a file is replaced while it is being downloaded, the download starts again, and says so.
+ * 1. The class sees a file as soon as it has been read; its bytes follow.
+ * 2. ftweb keeps each file on two devices and counts the copies. The page only says which files there
+ *    are (`keep`).
+ * 3. A download finishes if its file is removed, and starts again if it is replaced.
  *
  * @module
  */
 
 import { connect } from "/ftweb/client.js";
-import { download, keep, onHeld, save, share } from "/ftweb/files.js";
-import { byId, createJoin, errorInWords, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
+import { download, FileError, keep, onCounted, onHeld, save, share } from "/ftweb/files.js";
+import { byId, errorInWords, onPress, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
+import { onChosen, onDropped } from "./lib/choose.js";
+import { hasPreview, preview } from "./lib/preview.js";
 import { createRow } from "./lib/row.js";
+import * as words from "./lib/words.js";
 
 /**
- * @typedef {import("./lib/row.js").SharedFile} SharedFile
- * @typedef {import("./lib/row.js").FileProgress} FileProgress
- * @typedef {{everybody: boolean, added: number, files: Record<string, SharedFile>}} State
- * @typedef {{sha256: string, task: {pause(): void, resume(): void, cancel(): void} | null,
- *   progress: FileProgress | null, blob: Blob | null, note: string}} Local
+ * @typedef {import("/ftweb/files.js").Manifest} Manifest
+ * @typedef {import("./lib/row.js").Act} Act
+ * @typedef {import("./lib/row.js").Sharer & {id: string, manifest: Manifest, by: string, version: number,
+ *   upload: {percent: number, at: number} | null, removed: "sharer" | "presenter" | null}} SharedFile
+ * @typedef {{everybody: boolean, files: Record<string, SharedFile>}} State
+ * @typedef {{purpose: "share" | "get" | "preview", task: import("/ftweb/files.js").Task<unknown>,
+ *   progress?: import("/ftweb/files.js").FileProgress}} Transfer
+ * @typedef {ReturnType<typeof createRow>} Row
+ * @typedef {{key: string, file: SharedFile, row: Row, note: string, heard: number}} Item a file of the
+ *   list. `heard` is when its upload last reported, on this page's clock
  */
 
-/** Larger ones that this device shared are not copied: another tab of it may have the original. */
-const COPIED_BYTES = 256 * 1024 * 1024;
+/** A sharer reports this often, and counts as gone after this much silence. */
+const REPORT_MS = 2_500;
+const GONE_MS = 10_000;
+/** Browsers drop downloads that come in a burst. */
+const BETWEEN_SAVES_MS = 200;
 
-/** @type {import("/ftweb/client.js").Connection | null} */
-let connection = null;
-/** @type {State | null} */
-let state = null;
-/** @type {Map<string, Local>} */
-const locals = new Map();
-/** @type {Map<string, ReturnType<typeof createRow>>} */
-const rows = new Map();
-/** SHA-256 of the files that this tab holds as a whole. @type {Set<string>} */
-let here = new Set();
-/** Whether that is known already. */
-let looked = false;
-/** What has been said of them, as `hold f1 SHA-256`. @type {Set<string>} */
-const said = new Set();
-/** @type {string | null} */
-let replacing = null;
-const join = createJoin("Get the files");
+/** @type {import("/ftweb/client.js").Connection} */
+let connection;
+let mayShare = false;
+/** @type {Map<string, Item>} */
+const items = new Map();
+/** Uploads and downloads, by their file's key. @type {Map<string, Transfer>} */
+const transfers = new Map();
+/** Uploads that are not in the list yet. @type {Map<Transfer, {file: File, row: Row}>} */
+const unlisted = new Map();
+/** SHA-256 of the files on this device. @type {readonly string[]} */
+let held = [];
+/** How many devices have each file, by its id. @type {Readonly<Record<string, number>>} */
+let counts = {};
+/** Phones have the first, presenters the second. */
+const nameField = /** @type {HTMLInputElement | null} */ (document.getElementById("name"));
+const everybody = /** @type {HTMLInputElement | null} */ (document.getElementById("everybody"));
 
 // --- drawing --------------------------------------------------------------------------------
 
 function render() {
-  if (!state || !connection) return;
-  const entries = Object.entries(state.files).sort(([a], [b]) => Number(b.slice(1)) - Number(a.slice(1)));
-  for (const key of [...rows.keys()]) if (!(key in state.files)) rows.delete(key);
-  const elements = [];
-  for (const [key, file] of entries) {
-    const row = rows.get(key) ?? createRow(key, (act) => void perform(key, act));
-    rows.set(key, row);
-    const local = localOf(key);
-    row.update(file, {
-      mine: isMine(key),
-      held: here.has(file.manifest.sha256),
-      progress: local.progress,
-      note: local.note,
-    });
-    elements.push(row.element);
+  if (connection.state === undefined) return;
+  for (const [transfer, { file, row }] of unlisted) {
+    row.update({ name: file.name, facts: words.size(file.size), acts: controls(transfer), progress: transfer.progress });
   }
-  setChildren(byId("files"), elements);
-  const may = state.everybody || connection.presenter;
-  setAttribute(byId("add"), "hidden", !may);
+  const shown = [...items.values()]
+    .filter(({ key, file }) => !file.removed || isMine(file) || transfers.has(key))
+    .sort((a, b) => b.file.at - a.file.at);
+  for (const item of shown) draw(item);
+  const elements = [...unlisted.values(), ...shown].map(({ row }) => row.element);
+  const list = byId("files");
+  const focused = list.contains(document.activeElement);
+  setChildren(list, elements);
+  if (focused && !list.contains(document.activeElement)) list.focus({ preventScroll: true });
+  setAttribute(byId("add"), "hidden", !mayShare);
+  setAttribute(byId("all"), "hidden", shown.filter(isReady).length < 2);
   setAttribute(byId("empty"), "hidden", elements.length > 0);
   setText(byId("empty-title"), "No files yet.");
-  setText(byId("empty-text"), may ? "What anybody shares appears here at once." : "What the presenter shares appears here at once.");
+  setText(byId("empty-text"), `What ${mayShare ? "anybody" : "the presenter"} shares appears here at once.`);
 }
 
-/**
- * @param {string} key
- * @returns {Local}
- */
-function localOf(key) {
-  let local = locals.get(key);
-  if (!local) {
-    local = { sha256: "", task: null, progress: null, blob: null, note: "" };
-    locals.set(key, local);
-  }
-  return local;
+/** @param {Item} item */
+function draw({ key, file, row, note, heard }) {
+  const { manifest, upload, removed } = file;
+  const transfer = transfers.get(key);
+  const stopped = upload && transfer?.purpose !== "share" && performance.now() - heard > GONE_MS;
+  let where = words.holders(connection.status().bridge !== null, counts[file.id] ?? 0);
+  if (upload) where = stopped ? "upload stopped" : `uploading, ${upload.percent}%`;
+  if (stopped) note = file.by === connection.deviceId ? "Share the same file again to finish." : "The sharer has left.";
+  if (removed) note = `Removed by the ${removed}.`;
+  row.update({
+    name: manifest.name,
+    sharer: file,
+    facts: [words.size(manifest.size), where, file.version > 1 && `version ${file.version}`].filter(Boolean).join(" · "),
+    acts: transfer ? controls(transfer) : actsFor(file),
+    look: removed ? "removed" : held.includes(manifest.sha256) ? "held" : "idle",
+    progress: transfer?.progress,
+    note,
+  });
 }
 
-/**
- * Whether this page may change it.
- *
- * @param {string} key
- */
-function isMine(key) {
-  return connection?.presenter || state?.files[key]?.by === connection?.deviceId;
+/** @param {Transfer} transfer @returns {Act[]} */
+function controls({ progress }) {
+  return [progress?.phase === "paused" ? "resume" : "pause", "cancel"];
 }
 
-/**
- * The key of a file that is shared once more: it may have been left half-way.
- *
- * @param {import("./lib/row.js").Manifest} manifest
- * @returns {string | null}
- */
-function find({ name, sha256 }) {
-  const same = Object.entries(state?.files ?? {}).find(
-    ([, file]) => file.manifest.name === name && file.manifest.sha256 === sha256,
-  );
-  return same?.[0] ?? null;
+/** @param {SharedFile} file */
+function actsFor(file) {
+  const { removed } = file;
+  const offered = {
+    get: !removed,
+    preview: !removed && hasPreview(file.manifest),
+    replace: !removed && isMine(file) && mayShare,
+    remove: !removed && isMine(file),
+    delete: removed,
+    restore: removed && mayShare && (removed === "sharer" || connection.presenter),
+  };
+  return Object.entries(offered).flatMap(([act, on]) => (on ? [/** @type {Act} */ (act)] : []));
+}
+
+/** Whether this page may change it. @param {SharedFile} file */
+function isMine(file) {
+  return connection.presenter || file.by === connection.deviceId;
+}
+
+/** @param {Item} item */
+function isReady({ file }) {
+  return !file.removed && !file.upload;
 }
 
 /** @param {string} text */
@@ -112,254 +132,225 @@ function aloud(text) {
 
 /** @param {unknown} error */
 function complain(error) {
-  const { message } = /** @type {{message?: string}} */ (error ?? {});
-  setText(byId("problem"), message || "That did not work. Please try again.");
-  setAttribute(byId("problem"), "hidden", false);
+  if (!isCancelled(error)) setText(byId("problem"), error instanceof FileError ? error.message : errorInWords(error));
 }
 
-// --- doing ----------------------------------------------------------------------------------
+/** @param {unknown} error */
+function isCancelled(error) {
+  return error instanceof FileError && error.code === "closed";
+}
 
-/**
- * @param {string} key
- * @param {import("./lib/row.js").Act} act
- */
-async function perform(key, act) {
-  const file = state?.files[key];
-  if (!file || !connection) return;
-  const local = localOf(key);
-  setAttribute(byId("problem"), "hidden", true);
-  switch (act) {
-    case "get":
-      return get(key);
-    case "pause":
-      return local.task?.pause();
-    case "resume":
-      return local.task?.resume();
-    case "replace":
-      replacing = key;
-      return byId("choose").click();
-    case "remove":
-      try {
-        await connection.send({ type: "remove", file: key });
-        aloud(`${file.manifest.name} has been removed.`);
-      } catch (error) {
-        complain(error);
-      }
+// --- buttons and downloads --------------------------------------------------------------------
+
+/** @param {Item} item @param {Act} act */
+async function perform(item, act) {
+  setText(byId("problem"), "");
+  if (act === "get" || act === "preview") {
+    await get(item, act);
+  } else if (act === "replace") {
+    onChosen("replacement", (file) => offer(file, item.key));
+    byId("replacement").click();
+  } else if (act === "remove" || act === "restore" || act === "delete") {
+    await connection.send({ type: act, file: item.key });
+    aloud(`${item.file.manifest.name} has been ${act}d.`);
+  } else {
+    control(transfers.get(item.key), act);
   }
 }
 
+/** @param {Transfer | undefined} transfer @param {Act} act */
+function control(transfer, act) {
+  if (act === "pause" || act === "resume" || act === "cancel") transfer?.task[act]();
+}
+
 /**
- * Fetch what is missing and save it.
+ * Fetch what is missing of a file, then save or show it.
  *
- * @param {string} key
- * @param {boolean} [anew] the file was replaced while it was being fetched
+ * @param {Item} item
+ * @param {"get" | "preview"} purpose
+ * @returns {Promise<boolean>} false if somebody pressed Cancel
  */
-async function get(key, anew = false) {
-  const file = state?.files[key];
-  const local = localOf(key);
-  if (!file || local.task) return;
-  const { manifest } = file;
-  local.sha256 = manifest.sha256;
-  local.note = anew ? "The file was replaced; the download starts again." : "";
-  if (anew) aloud(local.note);
-  const task = download(manifest, {
-    onProgress: (progress) => {
-      local.progress = progress;
-      render();
-    },
-  });
-  local.task = task;
+async function get(item, purpose, note = "") {
+  const { id, manifest } = item.file;
+  const task = download(manifest, { onProgress: (progress) => advance(transfer, progress) });
+  /** @type {Transfer} */
+  const transfer = { purpose, task };
+  transfers.set(item.key, transfer);
+  item.note = note;
   render();
   try {
-    const blob = await task.done;
-    local.blob = blob;
-    here.add(manifest.sha256);
-    save(blob, manifest.name);
-    local.note = anew ? "The file was replaced. Saved the new one." : "Saved.";
-    aloud(`${manifest.name} has been saved.`);
+    const blob = await task.done.finally(() => transfers.delete(item.key));
+    if (purpose === "get") {
+      save(blob, manifest.name);
+      item.note = `${note} Saved.`.trim();
+      aloud(`${manifest.name}: ${item.note}`);
+    } else {
+      void preview(blob, manifest).catch(complain);
+    }
+    return true;
   } catch (error) {
-    const { code, message } = /** @type {{code?: string, message?: string}} */ (error);
-    if (code !== "closed") local.note = message ?? "It could not be downloaded.";
+    if (!items.has(item.key)) {
+      setText(byId("problem"), `${manifest.name} was deleted before the download finished.`);
+      return true;
+    }
+    if (item.file.id !== id && purpose === "get") return get(item, purpose, "The file was replaced.");
+    item.note = isCancelled(error) ? "Cancelled." : errorInWords(error);
+    aloud(`${manifest.name}: ${item.note}`);
+    return !isCancelled(error);
   } finally {
-    local.task = null;
-    local.progress = null;
     render();
   }
 }
 
-/**
- * @param {File} file
- * @param {string | null} instead the key of the file that it replaces
- */
-async function offer(file, instead) {
-  if (!connection) return;
-  setAttribute(byId("problem"), "hidden", true);
-  /** @type {FileProgress | null} */
-  let latest = null;
-  let key = "";
-  const task = share(file, {
-    onProgress: (progress) => {
-      latest = progress;
-      if (key === "") return;
-      localOf(key).progress = progress;
-      render();
-    },
-  });
+/** Save one file after another. Cancelling one cancels the rest. */
+async function getAll() {
+  for (const key of [...items.keys()]) {
+    const item = items.get(key);
+    if (!item || !isReady(item) || transfers.has(key)) continue;
+    if (!(await get(item, "get"))) return;
+    await new Promise((resolve) => setTimeout(resolve, BETWEEN_SAVES_MS));
+  }
+}
+
+/** @param {Transfer} transfer @param {import("/ftweb/files.js").FileProgress} progress */
+function advance(transfer, progress) {
+  transfer.progress = progress;
+  render();
+}
+
+// --- sharing ----------------------------------------------------------------------------------
+
+/** @param {File} file @param {string} [replaced] the key of the file that it replaces */
+async function offer(file, replaced) {
+  setText(byId("problem"), "");
+  const task = share(file, { onProgress: (progress) => advance(transfer, progress) });
+  /** @type {Transfer} */
+  const transfer = { purpose: "share", task, progress: { phase: "hashing", bytes: 0, size: file.size, from: [] } };
+  unlisted.set(transfer, { file, row: createRow(null, (act) => control(transfer, act)) });
+  render();
   try {
-    const { manifest } = await task.described;
-    const known = instead === null ? find(manifest) : null;
-    if (known === null) {
-      const message = instead === null ? { type: "add", manifest } : { type: "replace", file: instead, manifest };
-      ({ file: key } = /** @type {{file: string}} */ (await connection.send(message)));
-      aloud(`${manifest.name} is in the list.`);
+    const { id, manifest } = await task.described;
+    const shared = { manifest, name: nameField?.value ?? "" };
+    const same = [...items.values()].filter((item) => item.file.id === id && !item.file.removed);
+    if (replaced) {
+      await task.done; // the old version stays if this fails
+      await connection.send({ type: "replace", file: replaced, ...shared });
+    } else if (same.some(isReady)) {
+      await task.done; // the laptop may have lost it
     } else {
-      key = known;
-      aloud(`${manifest.name} was in the list already.`);
+      const begun = same.find((item) => isMine(item.file));
+      const reply = begun ? { file: begun.key } : await connection.send({ type: "add", ...shared });
+      await upload(/** @type {{file: string}} */ (reply).file, id, transfer);
     }
-    const local = localOf(key);
-    local.sha256 = manifest.sha256;
-    local.task = task;
-    local.progress = latest;
-    here.add(manifest.sha256);
-    render();
-    await task.done;
-    // What has just been added is ours, also where the state does not show it yet.
-    if (known === null || isMine(key)) {
-      await connection.send({ type: "complete", file: key, sha256: manifest.sha256 });
-    }
+    aloud(`${manifest.name} has been shared.`);
   } catch (error) {
     task.cancel();
     complain(error);
   } finally {
-    if (key !== "") {
-      localOf(key).task = null;
-      localOf(key).progress = null;
-    }
+    unlisted.delete(transfer);
     render();
   }
 }
 
-// --- what happens ----------------------------------------------------------------------------
-
-/** @param {State} next */
-function onState(next) {
-  state = next;
-  keep(Object.values(next.files).map(({ manifest }) => manifest));
-  for (const [key, local] of locals) {
-    const file = next.files[key];
-    const replaced = file && local.sha256 !== "" && file.manifest.sha256 !== local.sha256;
-    if (!file || replaced) {
-      const wasGetting = local.task !== null;
-      local.task?.cancel();
-      locals.delete(key);
-      if (file && wasGetting) void get(key, true);
-    }
+/**
+ * Report on the upload of a listed file until it ends. A failed or cancelled one leaves the list.
+ *
+ * @param {string} key
+ * @param {string} id
+ * @param {Transfer} transfer
+ */
+async function upload(key, id, transfer) {
+  if (!transfers.has(key)) {
+    unlisted.delete(transfer);
+    transfers.set(key, transfer);
   }
-  noteHeld();
+  const reports = setInterval(() => {
+    if (connection.status().state === "offline" || connection.status().hostId === null) return;
+    const percent = Math.floor((100 * (transfer.progress?.bytes ?? 0)) / (transfer.progress?.size || 1));
+    connection.send({ type: "progress", file: key, percent }).catch(() => undefined); // another follows
+  }, REPORT_MS);
+  try {
+    await transfer.task.done;
+  } catch (error) {
+    const replaced = items.has(key) && items.get(key)?.file.id !== id;
+    if (!replaced) connection.send({ type: "delete", file: key }).catch(() => undefined); // it may be gone
+    throw error;
+  } finally {
+    clearInterval(reports);
+    if (transfers.get(key) === transfer) transfers.delete(key);
+  }
+  await connection.send({ type: "complete", file: key });
+}
+
+// --- news -------------------------------------------------------------------------------------
+
+/** @param {State} state */
+function onState(state) {
+  mayShare = state.everybody || connection.presenter;
+  if (everybody) everybody.checked = state.everybody;
+  const files = Object.entries(state.files);
+  const changed = files.length !== items.size || files.some(([key, { id }]) => items.get(key)?.file.id !== id);
+  if (changed) keep(files.map(([, { manifest }]) => manifest));
+  for (const [key, item] of items) {
+    if (state.files[key]?.id === item.file.id) continue;
+    transfers.get(key)?.task.cancel();
+    item.note = "";
+    if (!state.files[key]) items.delete(key);
+  }
+  for (const [key, file] of files) {
+    /** @type {Item} */
+    const item = items.get(key) ?? {
+      key,
+      file,
+      row: createRow(key, (act) => void perform(item, act).catch(complain)),
+      note: "",
+      heard: performance.now(),
+    };
+    if (file.upload?.at !== item.file.upload?.at) item.heard = performance.now();
+    item.file = file;
+    items.set(key, item);
+    if (nameField && file.by === connection.deviceId) nameField.defaultValue = file.by_name;
+  }
   render();
 }
 
-/** Note in the state which files this device holds, and which the browser has thrown away. */
-function noteHeld() {
-  if (!looked || !state || !connection) return;
-  for (const [key, { manifest, holders, complete }] of Object.entries(state.files)) {
-    const noted = connection.deviceId in holders;
-    if (here.has(manifest.sha256)) {
-      if (!noted && complete) void tell("hold", key, manifest.sha256);
-    } else if (noted && manifest.size <= COPIED_BYTES) {
-      void tell("let_go", key, manifest.sha256);
-    }
-  }
-}
-
-/**
- * Say it once, until the other has been said.
- *
- * @param {"hold" | "let_go"} type
- * @param {string} key
- * @param {string} sha256
- */
-async function tell(type, key, sha256) {
-  const words = `${type} ${key} ${sha256}`;
-  if (said.has(words)) return;
-  said.add(words);
-  said.delete(`${type === "hold" ? "let_go" : "hold"} ${key} ${sha256}`);
-  try {
-    await connection?.send({ type, file: key, sha256 });
-  } catch {
-    said.delete(words); // with the next state
+/** Notice uploads that have fallen silent. Silence counts only while reports can arrive. */
+function watchUploads() {
+  const { hostId, quorum, state } = connection.status();
+  for (const item of items.values()) {
+    if (hostId === null || !quorum || state === "offline") item.heard = performance.now();
+    if (item.file.upload) draw(item);
   }
 }
 
 /** @param {import("/ftweb/client.js").FtwebStatus} status */
 function onStatus(status) {
-  showStatus(status, { "taking-over": "Switching host, downloads go on" });
-  const people = document.getElementById("people");
-  if (people) setText(people, status.participants === 1 ? "1 device" : `${status.participants} devices`);
-  if (connection) join.update(connection);
+  showStatus(status, { "taking-over": "Switching host, downloads continue" });
+  if (everybody) {
+    setAttribute(byId("side"), "hidden", !connection.presenter);
+    setText(byId("people"), words.devices(status.participants));
+  }
+  render();
 }
 
-/** The presenter's page has more: how to join, who is here, who may share. */
-function showSide() {
-  const side = document.getElementById("side");
-  if (!side || !connection?.presenter) return;
-  side.prepend(join.element);
-  setAttribute(side, "hidden", false);
-}
-
-function watchChoosing() {
-  const choose = /** @type {HTMLInputElement} */ (byId("choose"));
-  choose.addEventListener("change", () => {
-    const instead = replacing;
-    replacing = null;
-    const files = [...(choose.files ?? [])];
-    for (const file of instead === null ? files : files.slice(0, 1)) void offer(file, instead);
-    choose.value = "";
-  });
-  choose.addEventListener("cancel", () => (replacing = null));
-  let depth = 0;
-  /** @param {DragEvent} event */
-  const isFile = (event) => event.dataTransfer?.types.includes("Files") ?? false;
-  document.addEventListener("dragenter", (event) => {
-    if (isFile(event)) setAttribute(document.body, "data-dropping", ++depth > 0);
-  });
-  document.addEventListener("dragleave", (event) => {
-    if (isFile(event)) setAttribute(document.body, "data-dropping", --depth > 0);
-  });
-  document.addEventListener("dragover", (event) => {
-    if (isFile(event)) event.preventDefault();
-  });
-  document.addEventListener("drop", (event) => {
-    if (!isFile(event)) return;
-    event.preventDefault();
-    depth = 0;
-    setAttribute(document.body, "data-dropping", false);
-    if (state && (state.everybody || connection?.presenter)) {
-      for (const file of event.dataTransfer?.files ?? []) void offer(file, null);
-    }
-  });
-  const everybody = /** @type {HTMLInputElement | null} */ (document.getElementById("everybody"));
-  everybody?.addEventListener("change", () => {
-    connection?.send({ type: "set_sharing", everybody: everybody.checked }).catch(complain);
-  });
-}
-
-watchChoosing();
 try {
   connection = await connect("classroom-files");
-  showSide();
+  connection.onState((state) => onState(/** @type {State} */ (state)));
   connection.onStatus(onStatus);
-  connection.onState((value) => {
-    const next = /** @type {State} */ (value);
-    const everybody = /** @type {HTMLInputElement | null} */ (document.getElementById("everybody"));
-    if (everybody) everybody.checked = next.everybody;
-    onState(next);
-  });
   onHeld((hashes) => {
-    here = new Set(hashes);
-    looked = true;
-    noteHeld();
+    held = hashes;
     render();
+  });
+  onCounted((browsers) => {
+    counts = browsers;
+    render();
+  });
+  setInterval(watchUploads, 1_000);
+  onChosen("choose", offer);
+  onDropped((file) => mayShare && offer(file));
+  onPress(byId("all"), getAll);
+  everybody?.addEventListener("change", () => {
+    connection.send({ type: "set_sharing", everybody: everybody.checked }).catch(complain);
   });
 } catch (error) {
   setText(byId("empty-title"), "Not joined");

@@ -1,122 +1,91 @@
 /**
- * One file in the list: what it is, who has it, and what this page does with it.
+ * Draws one file of the list.
  *
  * @module
  */
 
-import { h, setAttribute, setText } from "/ftweb/kit.js";
+import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import * as words from "./words.js";
 
 /**
- * @typedef {import("/ftweb/files.js").Manifest} Manifest
- * @typedef {import("/ftweb/files.js").FileProgress} FileProgress
- * @typedef {{manifest: Manifest, by: string, by_presenter: boolean, version: number,
- *   complete: boolean, holders: Record<string, true>}} SharedFile
- * @typedef {"get" | "pause" | "resume" | "remove" | "replace"} Act
+ * @typedef {keyof typeof BUTTONS} Act
+ * @typedef {{by_name: string, by_presenter: boolean, at: number}} Sharer
+ * @typedef {{name: string, facts: string, acts: Act[], sharer?: Sharer, look?: string, note?: string,
+ *   progress: import("/ftweb/files.js").FileProgress | undefined}} View
  */
+
+/** Text and class of each button. */
+const BUTTONS = /** @type {const} */ ({
+  get: ["Download", "primary"],
+  preview: ["Preview", "quiet"],
+  pause: ["Pause", "plain"],
+  resume: ["Resume", "primary"],
+  cancel: ["Cancel", "quiet"],
+  replace: ["Replace", "quiet"],
+  remove: ["Remove", "quiet"],
+  restore: ["Undo", "plain"],
+  delete: ["Delete for good", "quiet"],
+});
 
 /**
- * @param {string} key
- * @param {(act: Act) => void} act
+ * @param {string | null} key null for a file that is not in the state yet
+ * @param {(act: Act) => void} perform
  */
-export function createRow(key, act) {
+export function createRow(key, perform) {
   const badge = h("span", { class: "badge", "aria-hidden": "true" });
-  const name = h("span", { class: "name" });
-  const facts = h("span", { class: "facts soft" });
+  const name = h("bdi", { class: "name" });
+  const [who, when] = [h("bdi"), h("span")];
+  const shared = h("p", { class: "sharer soft" }, who, when);
+  const facts = h("p", { class: "facts soft" });
+  const acts = h("div", { class: "acts" });
   const bar = h("progress", { max: "1" });
-  const state = h("span", { class: "state", "data-testid": "progress-text" });
-  const line = h("p", { class: "line", hidden: true }, bar, state);
-  /** @type {Record<string, HTMLButtonElement>} */
-  const buttons = {};
-  for (const [one, text] of /** @type {[Act, string][]} */ ([
-    ["get", "Download"], ["pause", "Pause"], ["resume", "Go on"], ["replace", "Replace"],
-    ["remove", "Remove"],
-  ])) {
-    buttons[one] = h("button", {
-      type: "button",
-      class: one === "resume" ? "primary" : one === "remove" || one === "replace" ? "quiet" : "plain",
-      "data-testid": one,
-      onclick: () => act(one),
-    }, text);
-  }
+  const state = h("span", { class: "state" });
+  const line = h("p", { class: "line" }, bar, state);
   const element = h(
     "li",
-    { class: "file", "data-testid": "file", "data-key": key },
+    { class: "file", "data-testid": key ? "file" : "unlisted", "data-key": key },
     badge,
-    h("div", { class: "what" }, name, facts),
-    h("div", { class: "acts" }, ...Object.values(buttons)),
+    h("div", { class: "what" }, name, shared, facts),
+    acts,
     line,
   );
+  /** @type {Partial<Record<Act, HTMLElement>>} */
+  const buttons = {};
 
-  /**
-   * @param {SharedFile} file
-   * @param {{mine: boolean, held: boolean, progress: FileProgress | null, note: string}} local
-   */
-  function update(file, { mine, held, progress, note }) {
-    const { manifest } = file;
-    setText(badge, words.kind(manifest.name));
-    setText(name, manifest.name);
-    const devices = Object.keys(file.holders).length;
-    const again = file.version > 1 ? ` · version ${file.version}` : "";
-    setText(facts, `${words.size(manifest.size)} · ${words.holders(devices, file.complete)}${again}`);
-    const phase = progress?.phase ?? null;
-    setAttribute(element, "data-phase", phase ?? (held ? "held" : "idle"));
-    const busy = phase !== null && phase !== "done";
-    const sending = phase === "sending" || phase === "hashing";
-    // One button for both: a copy may arrive unasked at the moment in which a finger comes down.
-    show("get", !busy);
-    show("pause", busy && phase !== "paused");
-    show("resume", phase === "paused");
-    show("remove", mine && !busy);
-    show("replace", mine && !busy);
-    for (const [one, button] of Object.entries(buttons)) {
-      if (one === "get") {
-        setText(button, held ? "Save" : "Download");
-        setAttribute(button, "class", held ? "plain" : "primary");
-      }
-      setAttribute(button, "aria-label", `${button.textContent ?? one}: ${manifest.name}`);
-    }
-    setAttribute(bar, "aria-label", `Progress: ${manifest.name}`);
-    setAttribute(line, "hidden", !busy && note === "");
-    setAttribute(bar, "hidden", !busy);
-    if (progress && busy) bar.value = progress.size === 0 ? 1 : progress.bytes / progress.size;
-    if (phase === "waiting" && progress && progress.bytes === 0 && sending) bar.removeAttribute("value");
-    setText(state, busy && progress ? inWords(progress) : note);
+  /** @param {Act} act @param {View} view */
+  function button(act, view) {
+    // One button for both: a copy may arrive just as a finger comes down.
+    const [text, style] = act === "get" && view.look === "held" ? ["Save", "plain"] : BUTTONS[act];
+    const made = (buttons[act] ??= h("button", { type: "button", "data-testid": act, onclick: () => perform(act) }));
+    setText(made, text);
+    setAttribute(made, "class", style);
+    setAttribute(made, "aria-label", `${text}: ${view.name}`);
+    return made;
   }
 
-  /** @param {string} one @param {boolean} shown */
-  function show(one, shown) {
-    const button = buttons[one];
-    if (!button) return;
-    const focused = document.activeElement === button;
-    setAttribute(button, "hidden", !shown);
-    if (focused && !shown) {
-      // The button that takes its place: nobody loses their place in the list.
-      Object.values(buttons).find((other) => !other.hidden)?.focus();
+  /** @param {View} view */
+  function update(view) {
+    const { sharer, progress, note = "" } = view;
+    setAttribute(element, "data-phase", progress?.phase ?? view.look);
+    setText(badge, words.kind(view.name));
+    setText(name, view.name);
+    setText(facts, view.facts);
+    if (sharer) {
+      setText(who, sharer.by_presenter ? "Presenter" : sharer.by_name || "Anonymous");
+      setAttribute(who, "class", sharer.by_presenter && "official");
+      setText(when, ` · ${words.time(sharer.at)}`);
     }
+    const focused = acts.contains(document.activeElement);
+    const shown = view.acts.map((act) => button(act, view));
+    setChildren(acts, shown);
+    // The keyboard keeps its place when its button goes.
+    if (focused && !acts.contains(document.activeElement)) shown.find((one) => !one.matches(".quiet"))?.focus();
+    setAttribute(line, "hidden", !progress && note === "");
+    setAttribute(bar, "hidden", !progress);
+    setAttribute(bar, "aria-label", `Progress: ${view.name}`);
+    bar.value = progress ? progress.bytes / (progress.size || 1) : 0;
+    setText(state, progress ? `${note} ${words.progress(progress)}`.trim() : note);
   }
 
   return { element, update };
-}
-
-/**
- * @param {FileProgress} progress
- * @returns {string}
- */
-function inWords({ phase, bytes, size, from }) {
-  const done = `${words.size(bytes)} of ${words.size(size)}`;
-  switch (phase) {
-    case "hashing":
-      return `Reading, ${done}`;
-    case "sending":
-      return `Sharing, ${done}`;
-    case "fetching":
-      return from.length > 1 ? `${done}, from ${from.length} places` : done;
-    case "waiting":
-      return bytes > 0 ? `${done}. Waiting for somebody who has the rest` : "Waiting for somebody who has it";
-    case "paused":
-      return `Paused at ${done}`;
-    case "done":
-      return "";
-  }
 }

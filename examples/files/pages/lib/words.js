@@ -1,5 +1,5 @@
 /**
- * What people read of a file: its size, its kind, who has it.
+ * What people read of a file: its size, kind, time, copies and progress.
  *
  * @module
  */
@@ -29,14 +29,41 @@ export function kind(name) {
   return ending ? ending.toUpperCase() : "FILE";
 }
 
+const TIME = new Intl.DateTimeFormat(undefined, { timeStyle: "short" });
+const DATE_AND_TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
+
 /**
- * @param {number} devices
- * @param {boolean} complete
- * @returns {string} who has a file
+ * @param {number} seconds since 1970
+ * @returns {string} the time, with the date unless it is today
  */
-export function holders(devices, complete) {
-  if (!complete && devices === 0) return "on its way";
-  const bridge = complete ? "the bridge" : "";
-  const people = devices === 0 ? "" : devices === 1 ? "1 device" : `${devices} devices`;
-  return `kept by ${[bridge, people].filter(Boolean).join(" and ")}`;
+export function time(seconds) {
+  const date = new Date(seconds * 1000);
+  return (date.toDateString() === new Date().toDateString() ? TIME : DATE_AND_TIME).format(date);
+}
+
+/** @param {number} count */
+export function devices(count) {
+  return count === 1 ? "1 device" : `${count} devices`;
+}
+
+/**
+ * @param {boolean} laptop whether one can be reached
+ * @param {number} count of the devices that have the file
+ */
+export function holders(laptop, count) {
+  if (!laptop) return "";
+  return count === 0 ? "on the laptop" : `on the laptop and ${devices(count)}`;
+}
+
+/** @param {import("/ftweb/files.js").FileProgress} progress */
+export function progress({ phase, bytes, size: all }) {
+  const verb = {
+    hashing: "Reading",
+    sending: "Uploading",
+    fetching: "Downloading",
+    waiting: "Waiting",
+    paused: "Paused",
+    done: "Finishing",
+  }[phase];
+  return `${verb}, ${size(bytes)} of ${size(all)}`;
 }
