@@ -9,6 +9,7 @@ import asyncio
 import html
 import json
 from collections.abc import AsyncIterator
+from string import Template
 from urllib.parse import parse_qs
 
 from starlette.applications import Starlette
@@ -27,30 +28,60 @@ from starlette.websockets import WebSocket, WebSocketDisconnect
 KEPT = 200
 """Notes on the board; the oldest falls off."""
 
-PAGE = """<!doctype html>
+FORM_BYTES = 4096
+"""Enough for the longest note."""
+
+PAGE = Template("""<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Notice board</title>
+<link rel="icon" href="data:,">
 <style>
-  :root {{ color-scheme: light dark; font: 1.125rem/1.5 system-ui, sans-serif; }}
-  body {{ max-width: 40rem; margin: 0 auto; padding: 1rem; }}
-  ul {{ padding: 0; list-style: none; }}
-  li {{ padding: 0.75rem 0; border-bottom: 1px solid; overflow-wrap: anywhere; }}
-  form {{ display: flex; flex-wrap: wrap; align-items: end; gap: 0.5rem; }}
-  label {{ flex: 1 1 12rem; }}
-  input, button {{ box-sizing: border-box; min-height: 3rem; padding: 0 0.75rem; font: inherit; }}
-  input {{ display: block; width: 100%; }}
+  :root { color-scheme: light dark; background: Canvas; }
+  body { max-width: 60em; margin: 0 auto; padding: 0 1rem; }
+  body { font: max(1.125rem, 1.4vw)/1.4 system-ui, sans-serif; }
+  form, ul { display: flex; flex-wrap: wrap; gap: 0.6em; padding: 0; list-style: none; }
+  label, li { flex: 1 1 12em; min-width: 0; overflow-wrap: anywhere; }
+  li { padding: 1em; border-radius: 4px; background: #ffe58f; color: #15202b; }
+  input, button { box-sizing: border-box; min-height: 2.6em; padding: 0 0.75em; font: inherit; }
+  input { display: block; width: 100%; }
+  button { align-self: end; border: 0; border-radius: 4px; background: #0c5f58; color: #fff; }
 </style>
-<h1>Notice board</h1>
-<ul>{notes}</ul>
-<form method="post" action="/notes">
-  <label>Note <input name="text" maxlength="200" required autofocus></label>
-  <button>Pin it</button>
-</form>
-<p><a href="/notes.json">as JSON</a></p>
+<main>
+  <h1>Notice board</h1>
+  <form method="post" action="/notes">
+    <label>Note <input name="text" dir="auto" maxlength="200" required autofocus></label>
+    <button>Pin it</button>
+  </form>
+  <p role="status"></p>
+  <ul aria-live="polite">$notes</ul>
+  <p><a href="/notes.json">as JSON</a></p>
+</main>
+<script type="module">
+  const list = document.querySelector("ul"), status = document.querySelector("[role=status]");
+  let seen = $count;
+  function follow() {
+    const events = new EventSource("/events?after=" + seen);
+    events.onopen = () => (status.textContent = "");
+    events.onmessage = ({ data, lastEventId }) => {
+      if (Number(lastEventId) <= seen) list.replaceChildren(); // the board has started afresh
+      seen = Number(lastEventId);
+      const note = document.createElement("li");
+      list.prepend(Object.assign(note, { dir: "auto", textContent: JSON.parse(data) }));
+      list.children[$kept]?.remove();
+    };
+    // A browser reconnects by itself, but gives up for good after a 503.
+    events.onerror = () => {
+      events.close();
+      status.textContent ||= "Reconnecting…";
+      setTimeout(follow, 1000);
+    };
+  }
+  follow();
+</script>
 </html>
-"""
+""")
 
 
 class Board:
@@ -78,9 +109,9 @@ class Board:
 
 
 async def home(request: Request) -> Response:
-    _, notes = request.app.state.board.read()
-    items = "".join(f"<li>{html.escape(note)}</li>" for note in notes)
-    return HTMLResponse(PAGE.format(notes=items))
+    count, notes = request.app.state.board.read()
+    items = "".join(f'<li dir="auto">{html.escape(note)}</li>' for note in reversed(notes))
+    return HTMLResponse(PAGE.substitute(notes=items, count=count, kept=KEPT))
 
 
 def notes(request: Request) -> Response:
@@ -90,7 +121,12 @@ def notes(request: Request) -> Response:
 
 
 async def pin(request: Request) -> Response:
-    form = parse_qs((await request.body()).decode(), max_num_fields=10)
+    body = b""
+    async for piece in request.stream():
+        body += piece
+        if len(body) > FORM_BYTES:
+            return PlainTextResponse("That is too much for a note.", status_code=413)
+    form = parse_qs(body.decode(errors="replace"))
     text = form.get("text", [""])[0].strip()
     if not text or len(text) > 200:
         return PlainTextResponse("A note has 1 to 200 characters.", status_code=422)
@@ -99,14 +135,17 @@ async def pin(request: Request) -> Response:
 
 
 async def events(request: Request) -> Response:
-    """Server-sent events. ``Last-Event-ID`` is the number of the last note seen."""
-    board, last = request.app.state.board, request.headers.get("last-event-id", "0")
+    """Server-sent events. ``Last-Event-ID`` or ``?after=`` is the number of the last note seen."""
+    board = request.app.state.board
+    last = request.headers.get("last-event-id", request.query_params.get("after", ""))[:20]
 
     async def stream() -> AsyncIterator[str]:
         yield ": the board\n\n"
-        seen = min(int(last) if last.isdigit() else 0, board.read()[0])
+        seen = int(last) if last.isdecimal() else 0
         while True:
             count, notes = board.read()
+            if seen > count:  # the board has started afresh, so all its notes are new
+                seen = 0
             for number, text in enumerate(notes, count - len(notes) + 1):
                 if number > seen:
                     yield f"id: {number}\ndata: {json.dumps(text)}\n\n"

@@ -13,6 +13,7 @@ from urllib.parse import urlsplit
 import click
 
 from ftweb.bridge import Started
+from ftweb.bridge.pages import host_page
 from ftweb.cli.qr import qr_lines
 
 
@@ -29,12 +30,15 @@ def bridge_command(started: Started) -> str:
     return f"ftweb bridge '{parts.scheme}://{parts.netloc}/#presenter={started.presenter_token}'"
 
 
-def for_people(started: Started, *, second: bool = False, out: TextIO | None = None) -> str:
+def for_people(
+    started: Started, *, second: bool = False, serves_http: bool = False, out: TextIO | None = None
+) -> str:
     """Name, QR code, addresses, and how to stop.
 
     Args:
         started: the bridge.
         second: it has joined another laptop's.
+        serves_http: the app answers HTTP, so it has a front page even without page files.
         out: where it will be printed.
     """
     out = out or sys.stdout
@@ -44,22 +48,25 @@ def for_people(started: Started, *, second: bool = False, out: TextIO | None = N
     def bold(text: str) -> str:
         return click.style(text, bold=True) if colour else text
 
+    best, *others = started.urls
+    typed = started.join_url.partition("#")[0]
+    visited = serves_http and typed.endswith(host_page.PATH)
+    shown = best if visited else started.join_url
     lines = [""]
     if _can_print(out, "▀▄█"):
         width = shutil.get_terminal_size().columns if terminal else None
-        lines += [*qr_lines(started.join_url, colour=colour, width=width), ""]
-    typed = started.join_url.partition("#")[0]
+        lines += [*qr_lines(shown, colour=colour, width=width), ""]
     joined = ", with this laptop as a further bridge" if second else ""
     lines += [
         f"{bold(started.name)} is running{joined}.",
         "",
-        f"  Phones       {bold(started.join_url)}",
+        f"  Phones       {bold(shown)}",
+        *([f"  Stand-by     {started.join_url}"] if visited else []),
         f"               or {typed} with the join code {bold(started.join_code)}",
         f"  Presenter    {started.presenter_url}",
     ]
-    best, *others = started.urls
     if others:
-        page = started.join_url.removeprefix(best)
+        page = shown.removeprefix(best)
         lines += [
             "",
             "This laptop is on several networks. If phones cannot open that address, try",

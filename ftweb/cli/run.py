@@ -132,17 +132,21 @@ async def serve_and_tell(
         tokens = started.presenter_url.partition("#")[2]
         return dataclasses.replace(started, presenter_url=f"{page}#{tokens}")
 
+    def for_people(started: Started) -> str:
+        second = config.app_dir is None
+        return banner.for_people(started, second=second, serves_http=config.serves_http)
+
     def moved(started: Started) -> None:
         if not as_json:
             click.echo("This laptop's address has changed. From now on:")
-            click.echo(banner.for_people(with_page(started), second=config.app_dir is None))
+            click.echo(for_people(with_page(started)))
 
     def ready(started: Started) -> None:
         started = with_page(started)
         if as_json:
             click.echo(banner.as_json(started, data_dir=str(config.data_dir)))
         else:
-            click.echo(banner.for_people(started, second=config.app_dir is None))
+            click.echo(for_people(started))
         if open_browser and os.environ.get("BROWSER", "").lower() != "none":
             open_page(started.presenter_url)
         watching.append(asyncio.create_task(_watch(started), name="narrator"))

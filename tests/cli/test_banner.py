@@ -11,6 +11,7 @@ import pytest
 
 from ftweb.bridge import Started
 from ftweb.cli import banner
+from ftweb.cli.qr import qr_lines
 
 STARTED = Started(
     name="Physics 101",
@@ -79,6 +80,19 @@ def test_other_networks_addresses_lead_to_the_same_page() -> None:
     assert STARTED.urls[1] + page in banner.for_people(started, out=Terminal())
     alone = dataclasses.replace(STARTED, urls=STARTED.urls[:1])
     assert "several networks" not in banner.for_people(alone, out=Terminal())
+
+
+def test_the_code_of_an_http_app_without_pages_leads_to_the_app(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.setenv("COLUMNS", "80")
+    monkeypatch.setenv("NO_COLOR", "1")
+    home = STARTED.urls[0]
+    started = dataclasses.replace(STARTED, join_url=f"{home}ftweb/host#join=JOIN")
+    text = banner.for_people(started, serves_http=True, out=Terminal())
+    assert "\n".join(qr_lines(home, colour=False, width=80)) in text
+    assert f"Phones       {home}\n  Stand-by     {started.join_url}\n" in text
+    assert "Stand-by" not in banner.for_people(STARTED, serves_http=True, out=Terminal())
 
 
 def test_without_colours(monkeypatch: pytest.MonkeyPatch) -> None:

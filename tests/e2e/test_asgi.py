@@ -8,17 +8,20 @@ from collections.abc import AsyncIterator
 
 import pytest
 import pytest_asyncio
-from playwright.async_api import expect
+from playwright.async_api import Page, expect
 from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import ConnectionClosed
 from websockets.typing import Subprotocol
 
-from tests.e2e.classroom import ROOT, Classroom
+from tests.e2e.accessibility import PROJECTOR, check_page
+from tests.e2e.classroom import PATIENCE, ROOT, Classroom
 from tests.e2e.classroom import classroom as make_classroom
-from tests.lan.browsers import PHONE
+from tests.lan.browsers import PHONE, Device
 from tests.lan.patched import other_browser
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+MS = PATIENCE * 1000
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
@@ -41,15 +44,41 @@ async def test_the_hosts_page_shows_the_laptops_other_network_too(classroom: Cla
         await expect(page.locator("#address")).to_have_text(
             f"http://198.51.100.9:{classroom.bridge.port}/"
         )
+        await check_page(page, "board-host")
     finally:
         laptop.run("ip", "addr", "del", "198.51.100.9/24", "dev", "eth0")
 
 
-async def test_notes_and_who_looks_for_them_outlive_the_tab(classroom: Classroom) -> None:
+@pytest_asyncio.fixture(loop_scope="module")
+async def board(classroom: Classroom) -> AsyncIterator[Page]:
+    """The board in the browser of a visitor, who never hosts."""
+    reader = Device(classroom.lan.host("reader"), "reader", PHONE)
+    await reader.start(classroom.playwright)
+    try:
+        yield await reader.open(f"http://{address(classroom)}/")
+        assert [one for one in reader.problems if "Failed to load resource" not in one] == []
+    finally:
+        await reader.stop()
+
+
+async def test_notes_and_who_looks_for_them_outlive_the_tab(
+    classroom: Classroom, board: Page
+) -> None:
+    await check_page(board, "board-empty")
+    await board.keyboard.type("الامتحان يوم الخميس!\n")
+    notes = ["الامتحان يوم الخميس!"]
+    await expect(board.locator("li")).to_have_text(notes, timeout=MS)
     host, port = classroom.bridge.host.address, classroom.bridge.port
     outsider = classroom.lan.host("outsider")
-    pinned = ["curl", "-sS", "-d", "text=héllo", f"http://{address(classroom)}/notes"]
-    assert await asyncio.to_thread(outsider.popen(*pinned).wait, 20) == 0
+
+    async def pin(text: str) -> None:
+        """The open board shows it, and each earlier note once."""
+        url = f"http://{address(classroom)}/notes"
+        await asyncio.to_thread(outsider.run, "curl", "-fsS", "-d", f"text={text}", url)
+        notes.insert(0, text)
+        await expect(board.locator("li")).to_have_text(notes, timeout=MS)
+
+    await pin("héllo")
 
     async def search() -> ClientConnection:
         made = await asyncio.to_thread(outsider.connect, host, port)
@@ -71,7 +100,22 @@ async def test_notes_and_who_looks_for_them_outlive_the_tab(classroom: Classroom
     async with await search() as socket:
         await socket.send("llo")
         assert json.loads(await socket.recv()) == ["héllo"]
+    await pin("Study group at four, in the library")
+    await check_page(board, "board-projector", PROJECTOR)
+    await check_page(board, "board-phone")
+
+    # Nobody hosts. The open board and a new visitor both wait, and both recover by themselves.
+    await classroom.close_tab(classroom.phone_tabs[0])
+    async with board.expect_response(lambda response: response.status == 503):
+        await expect(board.get_by_role("status")).to_have_text("Reconnecting…", timeout=MS)
+        await check_page(board, "board-reconnecting")
+        late = await board.context.new_page()
+        waiting = await late.goto(board.url)
+        assert waiting is not None
+        assert (waiting.status, waiting.headers["content-type"][:9]) == (503, "text/html")
     await classroom.restore()
+    await pin("Found: a blue scarf")
+    await expect(late.locator("li")).to_have_text(notes, timeout=MS)
 
 
 async def test_firefox_pins_a_note_and_follows_the_board(classroom: Classroom) -> None:
@@ -108,7 +152,7 @@ async def test_firefox_pins_a_note_and_follows_the_board(classroom: Classroom) -
                 };
             })"""
         )
-        assert "<li>&lt;b&gt;from Firefox&lt;/b&gt;</li>" in heard["page"]
+        assert ">&lt;b&gt;from Firefox&lt;/b&gt;</li>" in heard["page"]
         assert heard["event"] == "<b>from Firefox</b>"
         assert (heard["protocol"], heard["found"]) == ("board", ["<b>from Firefox</b>"])
         assert heard["code"] == 3001

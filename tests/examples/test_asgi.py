@@ -42,8 +42,9 @@ async def test_the_next_tab_has_the_notes_and_goes_on_with_events(bridge: Bridge
         trust_env=False, base_url=f"http://{base}", follow_redirects=True
     ) as http:
         page = await http.post("/notes", data={"text": "<b>hello</b>"})
-        assert "<li>&lt;b&gt;hello&lt;/b&gt;</li>" in page.text
+        assert ">&lt;b&gt;hello&lt;/b&gt;</li>" in page.text
         assert (await http.post("/notes", data={"text": " "})).status_code == 422
+        assert (await http.post("/notes", data={"text": "x" * 5000})).status_code == 413
         await first.kill()
         await second.hosts()
         async with http.stream("GET", "/events", headers={"Last-Event-ID": "1"}) as events:
@@ -51,6 +52,11 @@ async def test_the_next_tab_has_the_notes_and_goes_on_with_events(bridge: Bridge
             assert [await anext(lines), await anext(lines)] == [": the board", ""]
             await http.post("/notes", data={"text": "second"})
             assert [await anext(lines), await anext(lines)] == ["id: 2", 'data: "second"']
+        # 99 was seen on a board that has since started afresh.
+        for after, following in (("1", "id: 2"), ("99", "id: 1"), ("²", "id: 1")):
+            async with http.stream("GET", "/events", params={"after": after}) as events:
+                lines = events.aiter_lines()
+                assert [await anext(lines) for _ in range(3)] == [": the board", "", following]
         async with connect(
             f"ws://{base}/find", subprotocols=[Subprotocol("board")], proxy=None
         ) as socket:

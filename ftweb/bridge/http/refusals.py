@@ -19,13 +19,33 @@ REFUSALS: Final[dict[int, tuple[str, str]]] = {
 RETRY_SECONDS: Final = 1
 """``Retry-After`` of 429 and 503: a takeover takes about a second."""
 
+WAITING_PAGE: Final = b"""<!doctype html>
+<html lang="en">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Waiting for a host</title>
+<link rel="icon" href="data:,">
+<main style="max-width: 36rem; margin: auto; padding: 1rem; font: 1.1rem/1.5 system-ui, sans-serif">
+<h1>Waiting for a host</h1>
+<p>This site runs in a browser tab, and none is answering right now. It will open here as soon as
+one is back.</p>
+<p>If you run it, open the presenter's address that ftweb printed.</p>
+</main>
+</html>
+"""
+"""In place of the text of a 503, for a person who opens a page."""
+
 
 async def refuse(scope: Scope, receive: Receive, send: Send, status: int) -> None:
     """Answer with one of :data:`REFUSALS`; a WebSocket too, before it is accepted."""
     code, text = REFUSALS[status]
-    body = f"{code}: {text}\n".encode()
-    headers = [
-        (b"content-type", b"text/plain; charset=utf-8"),
+    body, media_type = f"{code}: {text}\n".encode(), b"text/plain"
+    headers = []
+    wants_page = b"text/html" in dict(scope["headers"]).get(b"accept", b"")
+    if status == 503 and scope.get("method") == "GET" and wants_page:
+        body, media_type = WAITING_PAGE, b"text/html"
+        headers.append((b"refresh", str(RETRY_SECONDS).encode()))
+    headers += [
+        (b"content-type", media_type + b"; charset=utf-8"),
         (b"content-length", str(len(body)).encode()),
         (b"cache-control", b"no-store"),
     ]

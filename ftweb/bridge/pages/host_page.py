@@ -65,6 +65,7 @@ try {
 }
 """,
     "host.css": """:root { color-scheme: light dark; font: 1.1rem/1.5 system-ui, sans-serif; }
+body { background: Canvas; }
 main { max-width: 36rem; margin: min(10vh, 5rem) auto; padding: 0 1.5rem; }
 h1 { overflow-wrap: anywhere; }
 #role { font-size: 1.3rem; }
