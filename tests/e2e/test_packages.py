@@ -7,6 +7,7 @@ import json
 
 import pytest
 
+from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import APPS, ROOT, Bridge, Classroom, Tab, classroom, two_laptops
 from tests.lan.browsers import PHONE, Device
 
@@ -33,6 +34,7 @@ async def newcomer(made: Classroom, bridge: Bridge) -> Tab:
 
 async def test_fastapi_outlives_its_host_and_runs_in_tabs_of_another_bridge() -> None:
     async with two_laptops(ROOT / "examples" / "fastapi", phones=1) as (made, second):
+        await check_page(made.presenter.page, "suggestions-empty", PROJECTOR)
         posted = {"text": "Longer breaks", "id": 1, "votes": 0}
         said = await curl(made, "/suggestions", "--json", '{"text": "Longer breaks"}')
         assert json.loads(said) == posted
@@ -45,6 +47,10 @@ async def test_fastapi_outlives_its_host_and_runs_in_tabs_of_another_bridge() ->
         await made.kill_browser(phone)
         assert await made.host_tab() is late
         assert json.loads(await curl(made, "/suggestions", at=second)) == [posted]
+        await late.page.get_by_label("What could be better?").focus()
+        await late.page.keyboard.type("المزيد من الأمثلة!\n")
+        await late.page.locator("#suggestions span:dir(rtl)").wait_for()
+        await check_page(late.page, "suggestions")
         assert made.problems() == []
 
 

@@ -8,11 +8,12 @@ from typing import Any
 
 from playwright.async_api import expect
 
+from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import ROOT, Tab, classroom
 from tests.lan import memory
 from tests.lan.traffic import Traffic
 
-QUESTIONS = (("2 + 2?", ("3", "4"), 1), ("Capital of Peru?", ("Lima", "Quito", "La Paz"), 0))
+QUESTIONS = (("2 + 2?", ("3", "4"), 1), ("Capital of Peru?", ("Lima", "Quito", "لاباز"), 0))
 KEY = """async () => {
     const { connect } = await import("/ftweb/client.js");
     const connection = await connect();
@@ -31,6 +32,7 @@ async def write_quiz(presenter: Tab) -> None:
             await presenter.get("new-option").nth(number).fill(option)
         await presenter.get("new-right").nth(right).check()
         await presenter.get("add").click()
+    await check_page(presenter.page, "quiz-writing")
     await presenter.get("start").click()
 
 
@@ -57,10 +59,13 @@ async def test_no_phone_has_the_key_before_the_reveal() -> None:
 
             return await asyncio.to_thread(look)
 
-        await write_quiz(made.presenter)
         one, two = made.phone_tabs
+        await check_page(one.page, "quiz-waiting")
+        await write_quiz(made.presenter)
         await choose(one, 0, 1)
         await choose(two, 0, 0)
+        await check_page(one.page, "quiz-answering")
+        await check_page(made.presenter.page, "quiz-running", PROJECTOR)
         key: dict[str, Any] = await made.presenter.evaluate(KEY)
 
         await made.can_lose(1)
@@ -82,4 +87,6 @@ async def test_no_phone_has_the_key_before_the_reveal() -> None:
             assert await tab.evaluate(LOADED, "digest.js")
             assert not await tab.evaluate(LOADED, "sealing.js")  # who seals nothing needs it not
         assert await has(key["salt"]) == [(True, True)] * 2
+        await check_page(one.page, "quiz-score")
+        await check_page(presenter.page, "quiz-revealed", PROJECTOR)
         assert made.problems() == []

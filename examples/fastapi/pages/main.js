@@ -23,12 +23,14 @@ const items = new Map();
 function show({ id, text, votes }) {
   let item = items.get(id);
   if (item === undefined) {
-    const button = h("button", { class: "plain", "aria-label": `Vote for: ${text}` });
-    item = h("li", {}, h("span", {}, text), button);
+    const button = h("button", { class: "plain" });
+    item = h("li", {}, h("span", { dir: "auto" }, text), button);
     onPress(button, () => post(`/suggestions/${id}/votes`));
     items.set(id, item);
   }
-  setText(/** @type {Element} */ (item.querySelector("button")), `👍 ${votes}`);
+  const button = /** @type {Element} */ (item.querySelector("button"));
+  setText(button, `👍 ${votes}`);
+  button.setAttribute("aria-label", `👍 ${votes}, vote for: ${text}`);
   return item;
 }
 
