@@ -5,7 +5,9 @@
   is the part that is pip's.
 - ``style_ms``, ``page_ms``, ``app_ms``: a file is saved → three phones show it: a style; a script,
   for which their pages load anew; ``app.py``, whose new handler has answered each. The baseline is
-  one reload of a page.
+  one reload of a page. Each save starts with all replicas up.
+- ``restart_ms``: pages show a saved script → their replicas are up again. No request is answered
+  until the first one is.
 """
 
 from __future__ import annotations
@@ -101,6 +103,14 @@ def save(room: Classroom, path: Path, text: str, seen: str, wanted: int) -> floa
     return (time.monotonic() - began) * 1000
 
 
+def settle(room: Classroom) -> float:
+    """Milliseconds until all replicas are up and one hosts."""
+    began = time.monotonic()
+    room.until(lambda: all(one.status.get("ready") for one in room.devices))
+    room.host()
+    return (time.monotonic() - began) * 1000
+
+
 def main() -> None:
     """Measure and print."""
     parser = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
@@ -118,12 +128,16 @@ def main() -> None:
             result["start_s"] = round(packages + time.monotonic() - began, 1)
             result["start_packages_s"] = round(packages, 1)
             say(f"three devices after {result['start_s']} s")
+            settle(room)
             for kind, (file, addition) in SAVED.items():
                 before = (app / file).read_text("utf-8")
-                times = [
-                    save(room, app / file, before + addition.format(n=n), SEEN[kind], n)
-                    for n in range(1, runs + 1)
-                ]
+                times, restarts = [], []
+                for n in range(1, runs + 1):
+                    text = before + addition.format(n=n)
+                    times.append(save(room, app / file, text, SEEN[kind], n))
+                    restarts.append(settle(room))
+                if kind == "page":
+                    result["restart_ms"] = summary(restarts)
                 result[f"{kind}_ms"] = summary(times)
                 say(f"{kind}: {result[f'{kind}_ms']['median']} ms")
             reloads = []
