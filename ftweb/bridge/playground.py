@@ -1,7 +1,8 @@
 """``ftweb dev``: pages take up what is saved, and a *playground* shows devices side by side.
 
-1. Each phone has an address of its own, ``http://phone1.localhost:8765``. To a browser that is
-   another site with its own storage, so to ftweb it is another device.
+1. Each device has an address of its own, ``http://phone1.ftweb.localhost:8765``. To a browser that
+   is another origin with its own storage, so to ftweb it is another device. They share one site
+   with the playground, since browsers may deny storage to frames of other sites.
 2. Every page of the app also loads :data:`SCRIPT`. It hears of new versions and of mistakes, and
    tells the playground how its page is.
 3. Sockets pass through :class:`Wire`. It notes requests, replies and messages, and holds everything
@@ -25,7 +26,7 @@ from typing import Any, Final
 
 from starlette.applications import Starlette
 from starlette.requests import Request
-from starlette.responses import HTMLResponse, Response, StreamingResponse
+from starlette.responses import HTMLResponse, RedirectResponse, Response, StreamingResponse
 from starlette.routing import Route
 
 from ftweb.app import Machine
@@ -37,8 +38,10 @@ from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
 
 PATH: Final = "/ftweb/dev"
-PRESENTER: Final = "localhost"
-PHONES: Final = tuple(f"phone{number}.localhost" for number in range(1, 13))
+SITE: Final = "ftweb.localhost"
+_DEVICES: Final = ("presenter", *(f"phone{number}" for number in range(1, 13)))
+NAMES: Final = (SITE, *(f"{one}.{site}" for one in _DEVICES for site in (SITE, "localhost")))
+"""Host names. :mod:`ftweb.testing` uses the short ones: separate sites crash separately."""
 
 SCRIPT: Final = b'<script type="module" src="/ftweb/dev-page.js"></script>'
 
@@ -61,9 +64,7 @@ _PAGE: Final = """<!doctype html>
 <body data-room="{room}"></body>
 </html>
 """
-_POLICY: Final = (
-    "default-src 'self'; frame-src http://localhost:* http://*.localhost:*; frame-ancestors 'none'"
-)
+_POLICY: Final = f"default-src 'self'; frame-src http://*.{SITE}:*; frame-ancestors 'none'"
 
 type Event = dict[str, Any]
 
@@ -230,7 +231,7 @@ class Playground:
             """Let the playground, and nobody else, show the page in a frame."""
             await self._reach(device)
             if message["type"] == "http.response.start":
-                ours = f"frame-ancestors http://{PRESENTER}:{host.partition(':')[2]}".encode()
+                ours = f"frame-ancestors http://{SITE}:{host.partition(':')[2]}".encode()
                 message["headers"] = [
                     (key, value.replace(b"frame-ancestors 'none'", ours))
                     for key, value in message["headers"]
@@ -273,7 +274,9 @@ class Playground:
 
     # --- the playground's own addresses -----------------------------------------------------------
 
-    async def _page(self, _request: Request) -> Response:
+    async def _page(self, request: Request) -> Response:
+        if request.url.hostname != SITE:
+            return RedirectResponse(request.url.replace(hostname=SITE))
         page = _PAGE.format(
             name=html.escape(self.room["name"]), room=html.escape(json.dumps(self.room))
         )

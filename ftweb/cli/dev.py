@@ -24,7 +24,7 @@ from watchfiles import DefaultFilter, awatch
 from ftweb.app.loader import KEPT
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.bridge.playground import PATH, PHONES, Playground, server_part
+from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import default_data_dir
 from ftweb.cli.packages import WANTED
@@ -110,7 +110,7 @@ class _Run:
             bundle=self._playground.prepare(bundle),
             host=HOST,
             port=self._options.port,
-            names=PHONES,
+            names=NAMES,
             fronted=True,
             mdns=False,
         )

@@ -110,14 +110,15 @@ async def test_a_style_is_taken_up_without_a_reload(playground: Playground) -> N
 
 async def test_a_new_version_goes_on_with_the_state(playground: Playground) -> None:
     await raise_hand(playground, "phone1", "Ada")
-    presenter = playground.device("localhost")
+    presenter = playground.device("presenter")
     await expect(presenter.locator("#hands li")).to_have_text(["Ada"], timeout=MS)
     await expect(playground.page.locator(".log")).to_contain_text('"name":"Ada"')
     await expect(playground.page.locator(".tree")).to_contain_text('name: "Ada"')
     await playground.save(
         "app.py", lambda text: text.replace('.pop(0)["name"]', '.pop(0)["name"].upper()')
     )
-    await playground.page.locator(".log li", has_text="app.py taken up").wait_for(timeout=MS)
+    taken_up = re.compile(r"(?<!test_)app\.py taken up")
+    await playground.page.locator(".log li", has_text=taken_up).wait_for(timeout=MS)
     await presenter.get_by_role("button", name="Call the next one").click()
     await expect(presenter.locator("#called")).to_have_text("ADA, please!", timeout=MS)
 
@@ -127,7 +128,7 @@ async def test_a_mistake_is_shown_and_the_last_version_goes_on(playground: Playg
     mistake = playground.page.get_by_role("alert").first
     await expect(mistake).to_contain_text(re.compile(r"app\.py:\d+: NameError"), timeout=MS)
     await raise_hand(playground, "phone2", "Bob")
-    await expect(playground.device("localhost").locator("#hands li")).to_have_text(["Bob"])
+    await expect(playground.device("presenter").locator("#hands li")).to_have_text(["Bob"])
     await playground.save("app.py", lambda text: text.replace("oops\n", ""))
     await expect(mistake).to_be_hidden(timeout=MS)
 
@@ -135,19 +136,25 @@ async def test_a_mistake_is_shown_and_the_last_version_goes_on(playground: Playg
 async def test_a_device_that_is_cut_off_catches_up(playground: Playground) -> None:
     await playground.press("phone3", "Cut off")
     await raise_hand(playground, "phone3", "Cem")
-    hands = playground.device("localhost").locator("#hands li")
+    hands = playground.device("presenter").locator("#hands li")
     await expect(hands).to_have_text(["Bob"])
     await playground.press("phone3", "Reconnect")
     await expect(hands).to_have_text(["Bob", "Cem"], timeout=MS)
 
 
 async def test_the_host_is_killed_and_opened_again(playground: Playground) -> None:
+    async def device_id(name: str) -> object:
+        return await playground.device(name).locator("body").evaluate("ftweb.status().deviceId")
+
+    assert await device_id("phone1") != await device_id("phone2")
     killed = await playground.host()
+    before = await device_id(killed)
     await playground.page.get_by_role("button", name="Kill the host").click()
     await playground.page.locator('.device[data-state="hosts"]').wait_for(timeout=MS)
     await playground.press(killed, "Open")
     await playground.host()
-    hands = playground.device("localhost").locator("#hands li")
+    assert await device_id(killed) == before, "its frame keeps what it has stored"
+    hands = playground.device("presenter").locator("#hands li")
     await expect(hands).to_have_text(["Bob", "Cem"])
 
 
@@ -158,7 +165,7 @@ async def test_everything_goes_on_from_an_earlier_state(playground: Playground) 
     await slider.press("ArrowLeft")
     await expect(page.locator(".tree")).not_to_contain_text("Cem")
     await page.get_by_role("button", name="Go back to this state").click()
-    hands = playground.device("localhost").locator("#hands li")
+    hands = playground.device("presenter").locator("#hands li")
     await expect(hands).to_have_text(["Bob"], timeout=MS)
 
 

@@ -23,7 +23,7 @@ export interface DeviceOptions {
 }
 
 export function createDevice({ name, title, path, trouble }: DeviceOptions): Device {
-  const host = name === "localhost" ? name : `${name}.localhost`;
+  const host = `${name}.${location.hostname}`;
   const origin = `http://${host}:${location.port}`;
   const role = h("span", { class: "role" });
   const page = h("div", { class: "screen" });

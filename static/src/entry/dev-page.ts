@@ -8,7 +8,7 @@ import { listen } from "../dev/news";
 import type { FtwebStatus } from "../protocol/page-status";
 import { h, setText } from "../kit/dom";
 
-const PLAYGROUND = `http://localhost:${location.port}`;
+const PLAYGROUND = `http://ftweb.localhost:${location.port}`;
 const TELL_MS = 200;
 
 const framed = parent !== self;

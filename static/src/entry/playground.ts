@@ -64,7 +64,7 @@ document.body.append(
   mistake,
   h("main", {}, place, h("div", { class: "inside" }, states.element, log.element)),
 );
-add("localhost", "Presenter", room.presenter);
+add("presenter", "Presenter", room.presenter);
 for (let count = 0; count < PHONES; count++) addPhone();
 
 let run: string | undefined;
