@@ -30,6 +30,7 @@ async def test_a_whole_lesson(tmp_path: Path) -> None:
         await crowded_slides(made)
         await remote_in_arabic(made)
         assert made.problems() == []
+        await offline(made)
 
 
 async def look(made: Classroom, name: str) -> None:
@@ -236,6 +237,9 @@ async def crowded_slides(made: Classroom) -> None:
 
 async def remote_in_arabic(made: Classroom) -> None:
     teacher = made.presenter
+    await teacher.get("show-join").click()
+    await check_page(teacher.page, "voting-join-code", PROJECTOR)
+    await teacher.page.keyboard.press("Escape")
     await teacher.get("remote").click()
     await teacher.get("confirm-delete").click()
     url = await teacher.get("remote-link").get_attribute("href") or ""
@@ -250,10 +254,10 @@ async def remote_in_arabic(made: Classroom) -> None:
     await expect(remote.page.get_by_label("الرمز", exact=True)).to_be_visible()
     await check_page(remote.page, "voting-code-arabic")
     await remote.page.goto(url)
+    await teacher.until("s.presenters === 2")
     await remote.get("quick").first.click()  # one tap, and nothing typed
     await expect(made.phone_tabs[0].option("0")).to_contain_text("نعم")
     await made.phone_tabs[0].option("0").click()
-    await teacher.until("s.presenters === 2")
     await expect(teacher.get("turnout")).to_have_text("1 of 2 voted")
     await remote.get("next").click()
     await expect(teacher.tally("0", 1).locator(".votes")).to_be_visible()
@@ -263,3 +267,17 @@ async def remote_in_arabic(made: Classroom) -> None:
     await expect(remote.page.locator("html")).to_have_attribute("dir", "rtl")
     await check_page(remote.page, "voting-phone-arabic")
     await context.close()
+
+
+async def offline(made: Classroom) -> None:
+    teacher = made.presenter
+    for kind, options in (("text", []), ("multiple", ["Io", "Ceres"])):
+        await create(made, f"Moons? ({kind})", options, kind)
+        await look(made, kind)
+    for tab in made.phone_tabs:
+        await made.kill_browser(tab)
+    made.bridge.kill()
+    await teacher.until("s.state !== 'connected'")
+    await teacher.get("close-poll").click()
+    await expect(teacher.get("close-poll")).to_have_attribute("aria-busy", "true")
+    await check_page(teacher.page, "voting-offline", PROJECTOR)

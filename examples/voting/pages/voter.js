@@ -86,6 +86,6 @@ try {
   byId("quiz").append(createTimer(connection), createVerdict(connection), createName(connection));
   document.body.append(createKeys());
 } catch (error) {
-  wait(t("notJoined"), explain(error));
+  wait(t("notJoined"), (Object(error).code === "bad_token" && words.codeHow) || explain(error));
   setText(byId("status"), t("notJoined"));
 }

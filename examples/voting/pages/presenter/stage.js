@@ -20,7 +20,7 @@ export function createStage(connection) {
   const fit = createFitter(stage);
   /** The teacher's own choices of what this screen hides, by poll. @type {Map<string, boolean>} */
   const covers = new Map();
-  /** @type {ReturnType<typeof createSlide> & {key: string} | undefined} */
+  /** @type {ReturnType<typeof createSlide> & {key: string, present: number} | undefined} */
   let slide;
   byId("kicker").after(createTimer(connection, (poll_id) => {
     connection.send({ type: "close_poll", poll_id }).catch((error) => warn(explain(error)));
@@ -41,14 +41,16 @@ export function createStage(connection) {
     }
     // A server that has started afresh reuses ids.
     const key = [id, poll.kind, poll.question, poll.options].join();
-    if (slide?.key !== key) slide = { key, ...createSlide(connection, id, poll) };
+    if (slide?.key !== key) slide = { key, present: 0, ...createSlide(connection, id, poll) };
+    // Students who have voted may lock their phones. They are still in the room.
+    slide.present = Math.max(slide.present, students(connection));
     // Bars that grow while people vote would sway them. A quiz keeps them until its reveal.
     const byDefault = (poll.status !== "closed" || !!poll.commitment) && !poll.shown && !isWritten(poll);
     const covered = covers.get(id) ?? byDefault;
     slide.update(poll, covered);
     setChildren(stage, [lobby, slide.element, board.element]);
     setText(byId("kicker"), `${lesson._order.indexOf(id) + 1}/${lesson._order.length} · ${t(poll.status === "open" ? poll.kind : poll.status === "closed" ? "ended" : "ready")}`);
-    setText(byId("turnout"), turnout(poll, students(connection), covered));
+    setText(byId("turnout"), turnout(poll, slide.present, covered));
     setText(byId("aloud"), poll.status === "closed" ? `${t("ended")} ${rows(poll).map((row) => `${row.mark} ${row.label}: ${row.votes}`).join("; ")}` : poll.question);
     setText(byId("cover"), t(covered ? "uncover" : "cover"));
     byId("cover").onclick = () => {
