@@ -15,6 +15,7 @@ from PIL import Image, ImageDraw, ImageFont
 from playwright.async_api import expect
 
 from tests.e2e.classroom import ROOT, Classroom, classroom
+from tests.e2e.rooms import Room, close
 from tests.e2e.test_voting import create
 
 SIZE = (1280, 500)
@@ -57,13 +58,9 @@ class Film:
         self.frames.append(frame.quantize(128, Image.Quantize.FASTOCTREE))
         self.durations.append(milliseconds)
 
-    async def vote(self, caption: str, option: int, phone: str | None = None) -> None:
-        """Vote on one of the phones, or from a device that is not in the picture."""
-        if phone is None:
-            await self.made.script({"type": "vote", "poll_id": "p1", "choice": str(option)})
-        else:
-            await self.made.tabs[phone].option(str(option)).click()
-            await self.made.tabs[phone].get("my-vote").wait_for()
+    async def vote(self, caption: str, option: int, phone: str) -> None:
+        await self.made.tabs[phone].option(str(option)).click()
+        await self.made.tabs[phone].get("my-vote").wait_for()
         self.votes[option] += 1
         await self.shoot(caption)
 
@@ -71,20 +68,25 @@ class Film:
 async def record() -> Film:
     async with classroom() as made:
         film = Film(made)
+        back = Room(made, "back")  # phones that are not in the picture
+        await back.start()
+        for _ in range(4):
+            await back.open()
         await create(made, "Which planet spins most slowly?", ["Mercury", "Venus", "Mars"])
         await made.presenter.get("show-results").click()
         await made.presenter.get("full-screen").click()
-        for option, phone in ((1, "phone1"), (0, None), (1, None), (2, None)):
+        for option, phone in ((1, "phone1"), (0, "back 1"), (1, "back 2"), (2, "back 3")):
             await film.vote("Votes come in. The server runs in the teacher's tab.", option, phone)
         await made.can_lose(1)
         await made.kill_browser(made.presenter)
         await made.host_tab()
         await film.shoot("That browser is killed. A phone takes over.", 2200)
-        for option, phone in ((0, "phone2"), (1, None), (1, "phone3"), (1, None)):
+        for option, phone in ((0, "phone2"), (1, "back 4"), (1, "phone3")):
             await film.vote("Votes go on. Nobody reloads.", option, phone)
         await made.restore()
         await made.presenter.get("full-screen").click()
         await film.shoot("The teacher is back. No vote is lost, and none counts twice.", 3500)
+        await close([back])
         return film
 
 

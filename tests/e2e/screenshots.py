@@ -12,6 +12,7 @@ import asyncio
 import sys
 from collections.abc import Awaitable, Callable, Sequence
 
+from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import ROOT, Classroom, FurtherBridge, Tab, classroom
 
 SIZES = {"phone": (390, 844), "projector": (1920, 1080)}
@@ -38,6 +39,7 @@ async def shoot(state: str, *tabs: Tab) -> None:
             await tab.page.screenshot(path=path, animations="disabled")
         seen = (await tab.status())["state"]
         assert seen == state, f"{kind}: {seen} after the pictures, not {state}"
+        await check_page(tab.page, f"{state}-{kind}", {"width": width, "height": height})
 
     await asyncio.gather(*(one(tab) for tab in tabs))
 
