@@ -94,6 +94,7 @@ async def the_queue_is_served(assistant: Tab, ada: Tab, layla: Tab) -> None:
     await check_page(assistant.page, "queue-assistant-phone")
     await press(ada.page, "I’m back")
     await shows(ada, "#place", "You are next.")
+    await expect(assistant.page.locator("#queue")).not_to_contain_text("stepped", timeout=WAIT)
     assert await ada.evaluate("tones") == 0
     await press(assistant.page, ADA)
     await ada.until("tones === 1 && document.title === '● Your turn'")
