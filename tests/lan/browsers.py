@@ -56,9 +56,10 @@ FLAGS = (
     "--hide-scrollbars",
 )
 
-QUICK_START = "--js-flags=--liftoff-only"
-"""Do not optimize WebAssembly. That takes half of the processor time of Python's start in a tab,
-and all devices here share the same cores. For tests only: benchmarks measure what users have."""
+QUICK_START = "--js-flags=--wasm-tiering-budget=1000000000"
+"""Optimize only the hottest WebAssembly. By default, half of the processor time of Python's start
+goes to the optimizer, and all devices here share the same cores. With no optimizer, hashing files
+is ten times slower. For tests only: benchmarks measure what users have."""
 
 EXPECTED_CONSOLE = (
     # The browser itself logs each connection that it could not make (no bridge there) or that it
