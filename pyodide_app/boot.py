@@ -52,7 +52,7 @@ from pyodide_app.websocket import SendBytes, open_socket
 APP_DIR = Path("/app")
 """Where the bundle is unpacked, in the worker's own memory file system."""
 
-LOCAL: Final = re.compile(r"http://([\w-]+\.)?localhost:")
+LOCAL: Final = re.compile(r"http://([\w-]+\.)*localhost:")
 """Pages that come from this machine itself."""
 
 EXTRAS: Final = frozenset({"anyio", "idna", "starlette", "typing_extensions"})
