@@ -33,6 +33,9 @@ TABS: Final = "tabs"
 HERE: Final = f"{sys.implementation.cache_tag}-{sysconfig.get_platform()}"
 """The folders in :data:`KEPT`: what travels, and what this machine can import."""
 
+_added: Final[set[str]] = set()
+"""The apps' directories that were put on the module search path."""
+
 
 def load_app(directory: Path | str) -> Server:
     """Import an app and give its server.
@@ -88,6 +91,8 @@ def _import(path: Path, folder: Path) -> ModuleType:
     use_packages(folder)
     if str(folder) not in sys.path:
         sys.path.append(str(folder))
+        _added.add(str(folder))
+    _put_before_other_apps(folder)
     importlib.invalidate_caches()
     spec = importlib.util.spec_from_file_location(MODULE, path)
     assert spec is not None
@@ -102,6 +107,20 @@ def _import(path: Path, folder: Path) -> ModuleType:
         _forget(folder)
         raise AppLoadError(f"{_place(error, path, folder)}: {_say(error)}") from error
     return module
+
+
+def _put_before_other_apps(folder: Path) -> None:
+    """Tests load several apps in one process. Where module names collide, the last app wins."""
+    others = _added - {str(folder)}
+    if not others:
+        return
+    sys.path.sort(key=lambda entry: entry in others)
+    names = {path.stem for path in folder.iterdir()}
+    for name, module in list(sys.modules.items()):
+        if name.partition(".")[0] in names:
+            file = getattr(module, "__file__", None)
+            if isinstance(file, str) and any(is_own(Path(file), Path(one)) for one in others):
+                del sys.modules[name]
 
 
 def _servers(module: ModuleType) -> dict[str, Server]:

@@ -151,3 +151,14 @@ def test_what_a_broken_app_registered_is_forgotten(tmp_path: Path) -> None:
         own_half="X = 22\n",
     )
     assert load_app(tmp_path).name == "good"
+
+
+@pytest.mark.parametrize("module", ["words", "parts.words"])
+def test_two_apps_with_a_module_of_one_name_each_get_their_own(tmp_path: Path, module: str) -> None:
+    app = f"\n    from {module} import NAME" + GOOD.replace('"good"', "NAME")
+    for name in ("one", "two"):
+        (tmp_path / name / "parts").mkdir(parents=True)
+        files = {"parts/__init__": "", module.replace(".", "/"): f"NAME = {name!r}"}
+        write(tmp_path / name, app=app, **files)
+    for name in ("one", "two", "one"):
+        assert load_app(tmp_path / name).name == name
