@@ -4,8 +4,8 @@
    private messages and its posts that wait for approval.
 2. Both halves of a split network go on. When they meet, the requests of one half are *replayed* in
    the other and get new numbers there. So requests name a message by its id, never by its number.
-3. The time in a request is the sender's word. It counts only in a replay, so backdating a
-   registration does not take a name from somebody who is known to have it.
+3. The time in a request is the sender's word. It counts only in a replay, so a false clock alone
+   takes no name from somebody who is known to have it. A forged replay does (see README.md).
 4. Each message is charged to its sender's account. When the space runs out, whoever uses the most
    loses their oldest messages. A message that waits to be read or approved is never dropped.
 
@@ -296,7 +296,9 @@ def charge(
     accounts = state["_accounts"]
     own = accounts[source.device_id]
     size = sum(len(msgspec.json.encode(copy)) + OVERHEAD for copy in copies)
-    if kind == "waiting" and not source.replayed and sum(own[kind].values()) + size > WAITING:
+    # Each half may have accepted its share. A replay can be forged, so it has a limit too.
+    limit = 2 * WAITING if source.replayed else WAITING
+    if kind == "waiting" and sum(own[kind].values()) + size > limit:
         raise Refusal("too_many_waiting", "Too many of your messages are still unread.")
     own["bytes"] += size
     if state["free"] < size:

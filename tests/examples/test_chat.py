@@ -216,6 +216,16 @@ def test_a_flood_is_slowed_but_a_replay_is_not(room: Room) -> None:
     assert flood(eve, (post("spam") for _ in range(100))) == (1, "too_fast")
 
 
+def test_forged_replays_do_not_fill_the_chat(room: Room) -> None:
+    ada, eve = join(room, "Ada", "Eve")
+    for _ in range(14):  # what two halves may have accepted
+        eve.send(whisper(ada, 4096), replayed=True)
+    eve.send(whisper(ada, 2048), replayed=True)
+    with pytest.raises(RequestError) as caught:
+        eve.send(whisper(ada, 4096), replayed=True)
+    assert caught.value.code == "too_many_waiting"
+
+
 def test_deleting_gives_the_space_back(room: Room) -> None:
     ada, bo = join(room, "Ada", "Bo")
     free = room.state["free"]
