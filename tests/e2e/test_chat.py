@@ -198,6 +198,7 @@ async def the_teacher_moderates(teacher: Tab, ada: Tab, layla: Tab) -> None:
     await press(teacher.page.locator("#held-count"))
     await press(teacher.page.locator("#held li", has_text="Boring").get_by_text("Decline"))
     await expect(state_of(ada, "Boring")).to_have_text("Not approved")
+    await expect(teacher.page.locator("#held li")).to_have_count(1)
     await check_page(teacher.page, "chat-presenter", PROJECTOR)
     await check_page(teacher.page, "chat-presenter-phone")
     await expect(message(layla, "short cut")).to_have_count(0)
@@ -343,6 +344,7 @@ async def everything_is_killed_and_started_again(
     await write(far, "Back again")
     await expect(message(near, "Back again")).to_be_visible()
     for tab in (near, far):
+        await expect(message(tab, log[-1]).last).to_be_attached()
         assert await shown(tab) == [*log, "Back again"]
         await press(button(tab, "@Sam"))
     await expect(message(near, SECRET)).to_be_visible()

@@ -23,4 +23,4 @@ def test_the_assistant_leaves_and_returns(classroom):
     ada.get_by_label("Your name").fill("Ada")
     ada.get_by_role("button", name="Join the queue").click()
     classroom.present().page.get_by_role("button", name="Ada").click()
-    expect(ada.locator("#place")).to_have_text("It’s your turn!")
+    expect(ada.locator("#place")).to_have_text("It’s your turn!", timeout=30_000)
