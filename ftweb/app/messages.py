@@ -39,7 +39,7 @@ class Source:
         device_id: one browser profile: the same after a reload, and in another tab.
         presenter: whether it came with the presenter's token.
         replayed: whether another part of the network has accepted the request already, and it runs
-            again because the parts have met.
+            again because the parts have met. Any device that may host can forge it.
     """
 
     client_id: str

@@ -11,6 +11,8 @@ import pytest
 from websockets.asyncio.client import connect
 
 import ftweb.flyweb
+from ftweb import Source
+from ftweb.app.server import Server
 from ftweb.client.socket import ClientSocket, SocketClosedError
 from ftweb.epochs import SALTS
 from ftweb.flyweb import wire
@@ -221,3 +223,20 @@ async def test_nobody_answers_http_with_what_the_host_said(bridge: Bridge) -> No
     assert (await bridge.get("/any")).status_code == 204
     assert await http_refusal(bridge, host.said_http) == "bad_proof"
     assert (await bridge.get("/any")).status_code == 204
+
+
+async def test_a_joined_device_can_pass_off_its_own_request_as_replayed(
+    room: Room, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A limit that docs/security.md states. It takes neither a replica nor a partition."""
+    sources: list[Source] = []
+    original = Server.call
+
+    def call(server: Server, message: Any, source: Source, serial: int) -> Any:
+        sources.append(source)
+        return original(server, message, source, serial)
+
+    monkeypatch.setattr(Server, "call", call)
+    await hand_in(await room.attacker(), **invented(room.bridge, {"add": 1}))
+    await eventually(lambda: bool(sources))
+    assert (sources[0].replayed, sources[0].presenter) == (True, False)
