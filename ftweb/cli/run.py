@@ -193,7 +193,7 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
                 break
         else:
             other = 0
-        running = server_on(port)
+        running = _server_on(port)
         if running is not None and running == name:
             said = (
                 f"{name} is running already, on port {port} of this laptop: use that one. For "
@@ -207,7 +207,7 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
         raise FtwebError(said, code="port_in_use") from None
 
 
-def server_on(port: int) -> str | None:
+def _server_on(port: int) -> str | None:
     """The name of the server of ours that listens there on this machine."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=LOOK_SECONDS)
     try:

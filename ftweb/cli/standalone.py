@@ -14,6 +14,7 @@ import multiprocessing
 import os
 import shutil
 import signal
+import sqlite3
 import subprocess
 import sys
 from typing import Final
@@ -90,20 +91,23 @@ def _vote() -> None:
     from ftweb.cli.datadir import default_data_dir
 
     app = built_in_apps()[APP]
-    name = load_app(app).name
-    free = []
-    for port in range(commands.PORT, commands.PORT + run.PORTS_TRIED):
+    data = default_data_dir(app, load_app(app).name)
+    page = f"{run.presenter_page(app)}#presenter={load_identity(data).presenter_token}"
+    # Whatever answers on a port may be another account's program, and must not get the token. So
+    # the running vote holds a lock in its own data directory. SQLite's works on every system.
+    with contextlib.closing(sqlite3.connect(data / "running", timeout=0)) as lock:
         try:
-            run.check_port("0.0.0.0", port)
-            free.append(port)
-        except FtwebError:
-            if run.server_on(port) == name:
-                identity = load_identity(default_data_dir(app, name))
-                page = f"http://localhost:{port}{run.presenter_page(app)}"
-                click.echo("The vote is running already. Opening its page.")
-                run.open_page(f"{page}#presenter={identity.presenter_token}").join()
-                return
-    commands.cli(["run", APP, "--port", str(min(free, default=0))], standalone_mode=False)
+            lock.execute("BEGIN EXCLUSIVE")
+        except sqlite3.OperationalError:
+            click.echo("The vote is running already. Opening its page.")
+            run.open_page(f"http://localhost:{(data / 'port').read_text()}{page}").join()
+            return
+        for port in range(commands.PORT, commands.PORT + run.PORTS_TRIED):
+            with contextlib.suppress(FtwebError):
+                run.check_port("0.0.0.0", port)
+                break
+        (data / "port").write_text(str(port))
+        commands.cli(["run", APP, "--port", str(port)], standalone_mode=False)
 
 
 if __name__ == "__main__":

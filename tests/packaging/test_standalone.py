@@ -8,7 +8,6 @@ import pty
 import select
 import shutil
 import signal
-import socket
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -18,7 +17,7 @@ import psutil  # type: ignore[import-untyped]  # it comes without
 import pytest
 from playwright.async_api import async_playwright
 
-from tests.e2e.classroom import ROOT, Tab, until
+from tests.e2e.classroom import ROOT, VOTING, Bridge, Tab, until
 from tests.lan.browsers import LAPTOP, Device
 from tests.lan.lan import Host
 from tests.lan.one_machine import make_lan
@@ -100,12 +99,11 @@ async def test_a_double_click_starts_the_vote(desktop: Desktop) -> None:
 
     os.killpg(first.pid, signal.SIGHUP)  # its window is closed
     assert first.wait(SECONDS) == 0
-    with desktop.host.new_socket() as other_program:
-        other_program.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        other_program.bind(("0.0.0.0", 8765))
-        other_program.listen()
-        again = desktop.double_click()
-        assert await desktop.given_to("xdg-open") == url.replace(":8765", ":8766"), "the same vote"
+    stranger = Bridge(desktop.host, VOTING)  # of the same name: it must not be given the token
+    await stranger.start()
+    again = desktop.double_click()
+    assert await desktop.given_to("xdg-open") == url.replace(":8765", ":8766"), "the same vote"
+    await stranger.stop()
     os.killpg(again.pid, signal.SIGINT)
     assert again.wait(SECONDS) == 0
     assert len(list((desktop.home / ".local" / "share" / "ftweb").iterdir())) == 1
