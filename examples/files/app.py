@@ -20,6 +20,7 @@ message ``type``   further members                                     reply
 ``remove``         ``file``
 ``restore``        ``file``
 ``delete``         ``file``
+``upgrade``
 ``set_sharing`` ★  ``everybody``: true or false
 =================  ==================================================  =================
 
@@ -125,6 +126,18 @@ def set_sharing(everybody: bool) -> None:
     """Let everybody share files, or presenters only."""
     with server.change() as state:
         state["everybody"] = everybody
+
+
+@server.on("upgrade")
+def upgrade(source: Source) -> None:
+    """Convert the files that an earlier version saved. They count as shared now."""
+    with server.change() as state:
+        for file in state["files"].values():
+            if "id" not in file:
+                new = entry(source, file["manifest"].copy(), "")
+                file.update({name: value for name, value in new.items() if name not in file})
+                file["upload"] = None if file.pop("complete") else {"percent": 0, "at": new["at"]}
+                del file["holders"]
 
 
 def entry(source: Source, manifest: dict[str, Any], name: str) -> dict[str, Any]:

@@ -40,6 +40,17 @@ def about(kind: str, key: str) -> dict[str, Any]:
     return {"type": kind, "file": key, **more.get(kind, {})}
 
 
+def test_what_an_earlier_version_saved_is_taken_up(room: Room) -> None:
+    key = add(room)
+    ada(room).send(about("complete", key))
+    now = room.state["files"][key]
+    old = {name: now[name] for name in ("manifest", "by", "by_presenter", "version")}
+    files = {"f1": {**old, "complete": True, "holders": {}}}
+    with play(EXAMPLES / "files", state={"added": 1, "everybody": True, "files": files}) as later:
+        later.join("ben").send({"type": "upgrade"})
+        assert later.state["files"]["f1"] | {"at": now["at"]} == now
+
+
 def test_everybody_sees_who_shared_what_and_when(room: Room) -> None:
     ada(room).send({"type": "add", "manifest": SLIDES.to_dict(), "name": " Ada\nL. "})
     assert [one.id for one in find_manifests(room.state)] == [SLIDES.id]

@@ -289,6 +289,7 @@ function onState(state) {
   mayShare = state.everybody || connection.presenter;
   if (everybody) everybody.checked = state.everybody;
   const files = Object.entries(state.files);
+  if (files.some(([, { id }]) => !id)) return void connection.send({ type: "upgrade" });
   const changed = files.length !== items.size || files.some(([key, { id }]) => items.get(key)?.file.id !== id);
   if (changed) keep(files.map(([, { manifest }]) => manifest));
   for (const [key, item] of items) {
