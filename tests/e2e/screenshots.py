@@ -145,10 +145,10 @@ async def provisional(made: Classroom) -> None:
 STATES: dict[str, Callable[[Classroom], Awaitable[None]]] = {
     "connected": connected,
     "taking-over": taking_over,
-    "no-quorum": no_quorum,
     "offline": offline,
     "provisional": provisional,
     "no-bridge": no_bridge,
+    "no-quorum": no_quorum,  # last: the class stays provisional after it
 }
 
 

@@ -128,7 +128,7 @@ async def test_a_lesson_by_keyboard_whose_host_is_killed() -> None:
 
 
 async def everybody_joins(teacher: Tab, ada: Tab, layla: Tab) -> None:
-    await register(teacher, "Ms Okafor")
+    await register(teacher, "Teacher")
     await register(ada, "Ada")
     await write(teacher, "Welcome! Here is today’s route.")
     async with teacher.page.expect_file_chooser() as choosing:
