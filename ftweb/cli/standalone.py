@@ -14,7 +14,6 @@ import multiprocessing
 import os
 import shutil
 import signal
-import sqlite3
 import subprocess
 import sys
 from typing import Final
@@ -86,6 +85,7 @@ def _vote() -> None:
     # Here: the process that checks an app must not load the bridge.
     from ftweb.app.loader import load_app
     from ftweb.bridge.base.config import load_identity
+    from ftweb.bridge.base.lock import try_lock
     from ftweb.cli import run
     from ftweb.cli.builtin import built_in_apps
     from ftweb.cli.datadir import default_data_dir
@@ -94,11 +94,9 @@ def _vote() -> None:
     data = default_data_dir(app, load_app(app).name)
     page = f"{run.presenter_page(app)}#presenter={load_identity(data).presenter_token}"
     # Whatever answers on a port may be another account's program, and must not get the token. So
-    # the running vote holds a lock in its own data directory. SQLite's works on every system.
-    with contextlib.closing(sqlite3.connect(data / "running", timeout=0)) as lock:
-        try:
-            lock.execute("BEGIN EXCLUSIVE")
-        except sqlite3.OperationalError:
+    # the running vote holds a lock in its own data directory.
+    with try_lock(data / "running") as first:
+        if not first:
             click.echo("The vote is running already. Opening its page.")
             run.open_page(f"http://localhost:{(data / 'port').read_text()}{page}").join()
             return
