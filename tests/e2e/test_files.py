@@ -262,6 +262,7 @@ async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) 
     assert not (tmp_path.parent / "up.txt").exists()
 
 
+@pytest.mark.rare
 async def test_who_left_half_way_shares_it_again(made: Classroom, tmp_path: Path) -> None:
     """Others wait meanwhile; only what is missing is sent, and there is one file in the list."""
     path = await asyncio.to_thread(content, tmp_path, "photo.raw", 8 << 20, 13)
@@ -288,6 +289,7 @@ async def test_who_left_half_way_shares_it_again(made: Classroom, tmp_path: Path
     assert await one.get("file").count() == 1
 
 
+@pytest.mark.rare
 async def test_curl_goes_on_after_the_bridge_was_killed(made: Classroom, tmp_path: Path) -> None:
     path = await asyncio.to_thread(content, tmp_path, "handout.zip", LARGE, 3)
     one, two = made.phone_tabs
@@ -314,6 +316,7 @@ async def test_curl_goes_on_after_the_bridge_was_killed(made: Classroom, tmp_pat
     assert await asyncio.to_thread(digest, target) == await asyncio.to_thread(digest, path)
 
 
+@pytest.mark.rare
 async def test_tabs_give_a_bridge_back_what_it_lost(made: Classroom, tmp_path: Path) -> None:
     path = await asyncio.to_thread(content, tmp_path, "slides.pdf", 5_000_000, 4)
     one, two = made.phone_tabs
