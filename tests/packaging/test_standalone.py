@@ -82,9 +82,10 @@ async def test_a_double_click_starts_the_vote(desktop: Desktop) -> None:
     first = desktop.double_click()
     url = await desktop.given_to("xdg-open")
     assert url.startswith("http://localhost:8765/presenter.html#presenter=")
-    for process in psutil.Process(first.pid).children(recursive=True):
-        loaded = [one.path for one in process.memory_maps() if "python" in one.path]
-        assert all(path.startswith(str(desktop.home)) for path in loaded), "not its own Python"
+    (unpacked,) = psutil.Process(first.pid).children()
+    loaded = [one.path for one in unpacked.memory_maps() if "python" in one.path]
+    assert loaded
+    assert all(path.startswith(str(desktop.home)) for path in loaded), "not its own Python"
     async with async_playwright() as playwright:
         browser = Device(desktop.host, "laptop", LAPTOP)
         try:
