@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import random
+import string
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any
@@ -31,17 +32,19 @@ def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
     poll = person.state["polls"].get(poll_id)
     if person.presenter and (poll is None or "right" in poll or draw.random() < 0.1):
         return new_poll(person, draw)
-    if "mine" not in person.state["lessons"]["l0"]["names"] and draw.random() < 0.3:
-        return {"type": "set_name", "name": draw.choice("abcdeABCDE")}
+    if "mine" not in person.state["lessons"]["l0"]["names"] and draw.random() < 0.15:
+        return {"type": "set_name", "name": draw.choice(string.ascii_letters)}
     if poll is None:
         return None
-    if person.presenter and draw.random() < 0.3:
+    if person.presenter and poll["status"] == "closed":
+        return {"type": "reopen_poll", "poll_id": poll_id}
+    if person.presenter and draw.random() < 0.2:
         if "commitment" in poll:
             return {"type": "reveal", "poll_id": poll_id, "key": KEY}
         if poll["kind"] in ("cloud", "questions"):
             show = draw.random() < 0.3
             return {"type": "moderate", "poll_id": poll_id, "answer": "rude", "show": show}
-        kind = draw.choice(["close_poll", "reopen_poll", "show_results", "hide_results", "tally"])
+        kind = draw.choice(["close_poll", "show_results", "hide_results", "tally"])
         return {"type": kind, "poll_id": poll_id}
     return {"type": "vote", "poll_id": poll_id, "choice": choose(poll, person, draw)}
 
