@@ -30,15 +30,16 @@ def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
         return None  # the page has not come up yet
     poll_id = person.state["current"]
     poll = person.state["polls"].get(poll_id)
-    if person.presenter and (poll is None or "right" in poll or draw.random() < 0.1):
+    if person.presenter and (poll is None or "right" in poll or draw.random() < 0.03):
         return new_poll(person, draw)
-    if "mine" not in person.state["lessons"]["l0"]["names"] and draw.random() < 0.15:
-        return {"type": "set_name", "name": draw.choice(string.ascii_letters)}
     if poll is None:
         return None
-    if person.presenter and poll["status"] == "closed":
-        return {"type": "reopen_poll", "poll_id": poll_id}
-    if person.presenter and draw.random() < 0.2:
+    named = "mine" in person.state["lessons"]["l0"]["names"]
+    if not named and draw.random() < 0.1:
+        return {"type": "set_name", "name": draw.choice(string.ascii_letters)}
+    if poll["status"] == "closed":  # pages that have not heard so yet still vote
+        return {"type": "reopen_poll" if person.presenter else "tally", "poll_id": poll_id}
+    if person.presenter and draw.random() < 0.4:
         if "commitment" in poll:
             return {"type": "reveal", "poll_id": poll_id, "key": KEY}
         if poll["kind"] in ("cloud", "questions"):
