@@ -234,12 +234,12 @@ def test_what_is_damaged_is_refused(
     read: Callable[[bytes], None], samples: st.SearchStrategy[bytes]
 ) -> None:
     process = psutil.Process()
-    before = process.memory_info().rss
+    grown: list[int] = []  # while reading: in between, Hypothesis remembers all that it has tried
 
     @damaging
     @given(damaged(samples))
     def check(data: bytes) -> None:
-        began = time.thread_time()
+        before, began = process.memory_info().rss, time.thread_time()
         try:
             read(data[:FRAME_BYTES])
         except FtwebError as refused:
@@ -248,9 +248,10 @@ def test_what_is_damaged_is_refused(
         except (msgspec.DecodeError, UnicodeDecodeError, RecursionError):
             assert read in (read_entry, read_manifest, read_kept, read_patch), "not even JSON"
         assert time.thread_time() - began < SECONDS
+        grown.append(process.memory_info().rss - before)
 
     check()
-    assert process.memory_info().rss - before < MEMORY
+    assert sum(grown) < MEMORY
 
 
 # --- a running bridge ---------------------------------------------------------------------------
