@@ -29,6 +29,7 @@ from _losses import BAD, Run, run_of, votes_while
 
 from tests.e2e.classroom import APPS, Classroom, Tab, classroom, until
 from tests.e2e.rooms import Room, close, fill, memory
+from tests.lan.browsers import Device
 
 
 class Cluster:
@@ -143,6 +144,7 @@ def figures(runs: Sequence[Run]) -> dict[str, Any]:
 
 
 if __name__ == "__main__":
+    Device.reports_network = False
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )

@@ -29,9 +29,10 @@ from _common import count, finish, machine, say, summary
 
 from tests.e2e.classroom import VOTING, Classroom, Tab, classroom, until
 from tests.e2e.rooms import Room, close, fill, memory
+from tests.lan.browsers import Device
 from tests.lan.lan import Host
 
-ECHO_PORT = 9009
+BASELINE_PORT = 9009
 VOTE_BYTES = 170
 """A ``request`` frame with a vote in it."""
 
@@ -118,26 +119,33 @@ def seconds_of(pids: list[int]) -> dict[str, float]:
     return found
 
 
-async def baseline(made: Classroom, clients: int) -> dict[str, Any]:
+@contextlib.asynccontextmanager
+async def serving(made: Classroom, script: str, *more: str) -> AsyncIterator[tuple[int, str]]:
+    """Run a baseline's server on the laptop; gives its process id and its address."""
     laptop, crowd = made.bridge.host, made.lan.host("crowd")
     server = laptop.popen(
-        sys.executable, Path(__file__).with_name("_echo.py"), laptop.address, str(ECHO_PORT)
+        sys.executable, Path(__file__).with_name(script), laptop.address, str(BASELINE_PORT), *more
     )
     try:
         async with asyncio.timeout(20):
             while True:
                 try:
-                    (await asyncio.to_thread(crowd.connect, laptop.address, ECHO_PORT)).close()
+                    (await asyncio.to_thread(crowd.connect, laptop.address, BASELINE_PORT)).close()
                     break
                 except OSError:
                     await asyncio.sleep(0.05)
-        url = f"ws://{laptop.address}:{ECHO_PORT}/"
-        return await run_clients(
-            crowd, kind="echo", url=url, count=clients, text="v" * VOTE_BYTES, seed=1
-        )
+        yield server.pid, f"{laptop.address}:{BASELINE_PORT}"
     finally:
         server.kill()
         server.wait()
+
+
+async def baseline(made: Classroom, clients: int) -> dict[str, Any]:
+    async with serving(made, "_echo.py") as (_, address):
+        crowd, url = made.lan.host("crowd"), f"ws://{address}/"
+        return await run_clients(
+            crowd, kind="echo", url=url, count=clients, text="v" * VOTE_BYTES, seed=1
+        )
 
 
 @contextlib.asynccontextmanager
@@ -245,6 +253,7 @@ async def measure(clients: int, tabs: int) -> tuple[dict[str, Any], bool]:
 
 
 if __name__ == "__main__":
+    Device.reports_network = False
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )

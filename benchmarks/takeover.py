@@ -23,6 +23,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from _losses import Run, main, run_of, timeline, votes_while
 
 from tests.e2e.classroom import APPS, Classroom, classroom
+from tests.lan.browsers import Device
 
 
 async def one_run(made: Classroom, mode: str, interval: int) -> Run:
@@ -73,4 +74,5 @@ async def scene(options: argparse.Namespace) -> AsyncIterator[Callable[[], Await
 
 
 if __name__ == "__main__":
+    Device.reports_network = False
     main("takeover", __doc__, scene, modes=("kill", "close", "hide"), interval=100)

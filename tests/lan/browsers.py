@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import json
 import os
 import re
 import shutil
@@ -27,6 +28,7 @@ from pathlib import Path
 
 from playwright import sync_api
 from playwright.async_api import Browser, BrowserContext, ConsoleMessage, Page, Playwright
+from websockets.frames import Frame, Opcode
 
 from tests.lan.device import LAPTOP, PHONE, BrowserProcess
 from tests.lan.lan import Host, LanError, MissingError
@@ -107,6 +109,9 @@ class Watched(BrowserProcess):
 class Device(Watched):
     """A browser on a host: what a person holds in their hands."""
 
+    reports_network = True
+    """Benchmarks that time votes turn this off: users' browsers copy no frames for a debugger."""
+
     def __init__(self, host: Host, name: str, size: tuple[int, int]) -> None:
         super().__init__(host, name, size)
         self._relay: asyncio.Server | None = None
@@ -167,7 +172,8 @@ class Device(Watched):
                 return
             made.setblocking(False)
             far_reader, far_writer = await asyncio.open_connection(sock=made)
-            for pump in (_pump_commands(reader, far_writer), _pump_events(far_reader, writer)):
+            events = _pump_events(far_reader, writer, far_writer)
+            for pump in (_pump_commands(reader, far_writer), events):
                 task = asyncio.create_task(pump)
                 self._pumps.add(task)
                 task.add_done_callback(self._pumps.discard)
@@ -251,15 +257,34 @@ async def _pump_commands(reader: asyncio.StreamReader, writer: asyncio.StreamWri
     with contextlib.suppress(OSError, EOFError, asyncio.CancelledError):
         head = await reader.readuntil(b"\r\n\r\n")
         writer.write(re.sub(rb"(?i)\r\nSec-WebSocket-Extensions:[^\r]*", b"", head))
-        await _pump(reader, writer)
+        if b"websocket" not in head.lower():
+            await _pump(reader, writer)
+        while not reader.at_eof():
+            writer.write(b"".join(await _read_frame(reader)))  # whole: ours may come in between
+            await writer.drain()
     writer.close()
 
 
-async def _pump_events(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+async def _read_frame(reader: asyncio.StreamReader) -> tuple[bytes, bytes]:
+    """Head and payload of a WebSocket frame (RFC 6455, section 5.2)."""
+    head = await reader.readexactly(2)
+    size = head[1] & 0x7F
+    if size > 125:
+        head += await reader.readexactly(2 if size == 126 else 8)
+        size = int.from_bytes(head[2:])
+    if head[1] & 0x80:
+        head += await reader.readexactly(4)
+    return head, await reader.readexactly(size)
+
+
+async def _pump_events(
+    reader: asyncio.StreamReader, writer: asyncio.StreamWriter, browser: asyncio.StreamWriter
+) -> None:
     """The browser's answers and events, but for a copy of every frame on every page's sockets.
 
     Playwright asks for these, and nobody here reads them. While phones vote they are so many that
-    an answer would wait behind them for seconds.
+    an answer would wait behind them for seconds. Without :attr:`Device.reports_network` the first
+    one turns off all network reports of its worker.
     """
     with contextlib.suppress(OSError, EOFError, asyncio.CancelledError):
         head = await reader.readuntil(b"\r\n\r\n")
@@ -267,14 +292,13 @@ async def _pump_events(reader: asyncio.StreamReader, writer: asyncio.StreamWrite
         if not head.startswith(b"HTTP/1.1 101"):
             await _pump(reader, writer)
         while not reader.at_eof():
-            start = await reader.readexactly(2)  # RFC 6455, section 5.2; servers do not mask
-            size = start[1]
-            if size > 125:
-                longer = await reader.readexactly(2 if size == 126 else 8)
-                start += longer
-                size = int.from_bytes(longer)
-            payload = await reader.readexactly(size)
-            if not payload.startswith(b'{"method":"Network.webSocketFrame'):
+            start, payload = await _read_frame(reader)
+            if payload.startswith(b'{"method":"Network.webSocketFrame'):
+                if not Device.reports_network:
+                    session = json.loads(payload)["sessionId"]
+                    stop = json.dumps({"id": 0, "method": "Network.disable", "sessionId": session})
+                    browser.write(Frame(Opcode.TEXT, stop.encode()).serialize(mask=True))
+            elif not payload.startswith(b'{"id":0,'):
                 writer.write(start + payload)
                 await writer.drain()
     writer.close()

@@ -1,0 +1,159 @@
+"""Throughput: how many votes are acknowledged in a second, and what each costs.
+
+The laptop's tab hosts, and the bridge and a phone hold the other replicas. Clients on another host
+each keep some votes under way (a closed loop); then one client votes alone. Afterwards the ledger
+must hold every vote once.
+
+Baseline: the same clients at a plain Starlette app that saves each vote in SQLite.
+
+With ``--tabs 3 9`` a phone's page also sends 100 lines one after another, in classes of that size.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import json
+import random
+import statistics
+import sys
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any
+
+from _common import finish, machine, say, summary
+from load import Cpu, serving
+
+from tests.e2e.classroom import APPS, Classroom, classroom, until
+from tests.e2e.rooms import Room, close, fill
+from tests.lan.browsers import Device
+
+type Figures = dict[str, float]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Load:
+    clients: int
+    depth: int
+    """Votes that each has under way."""
+    votes: int
+    """Of each in one run."""
+
+
+ALONE = Load(clients=1, depth=1, votes=190)
+"""A bridge takes 200 frames in a burst from one client."""
+
+LINES = """async () => {
+    const started = performance.now();
+    for (let n = 1; n <= 100; n++) await connection.send({ type: "vote", n });
+    return performance.now() - started;
+}"""
+
+
+async def run(
+    made: Classroom, load: Load, parts: dict[str, list[int]], *, address: str, token: str = ""
+) -> Figures:
+    """One run of the clients. ``parts`` names the processes whose processor time is wanted."""
+    gate = made.lan.directory / "gate"
+    options = json.dumps({**asdict(load), "address": address, "token": token, "gate": str(gate)})
+    command = sys.executable, Path(__file__).with_name("_closed_loop.py"), options
+    running = asyncio.create_task(
+        asyncio.to_thread(made.lan.host("crowd").run, *command, timeout=180.0)
+    )
+
+    async def joined() -> bool:
+        return gate.exists() or running.done()
+
+    await until(joined, 120, 0.02)
+    with Cpu(parts) as cpu:
+        gate.unlink(missing_ok=True)
+        voted = json.loads(await running)
+    count, latency = len(voted["latencies"]), summary(voted["latencies"])
+    seconds = {name: cpu.used[name]["all"] for name in parts} | {"clients": voted["cpu"]}
+    say(f"{count / voted['seconds']:.0f} a second, {latency['median']} ms each; {cpu.used}")
+    return {
+        "votes_a_second": count / voted["seconds"],
+        "vote_ms": latency["median"],
+        "vote_p95_ms": latency["p95"],
+        **{f"{name}_cpu_ms": used * 1000 / count for name, used in seconds.items()},
+    }
+
+
+async def check_and_clear(made: Classroom, votes: int) -> None:
+    """The ledger holds so many votes, each once and in order."""
+    state = (await made.script())["state"]
+    counts = [count for mine in state["counted"].values() for count in mine.values()]
+    assert counts == [1] * votes, f"{votes} votes were acknowledged, {sum(counts)} counted"
+    assert not state["overtaken"]
+    await made.presenter.send({"type": "clear"})
+
+
+def medians(runs: list[Figures]) -> Figures:
+    return {name: round(statistics.median(run[name] for run in runs), 3) for name in runs[0]}
+
+
+async def compare(made: Classroom, load: Load, runs: int) -> dict[str, Any]:
+    """The same load on ftweb and on the plain server, in turns."""
+    bridge = made.bridge
+    assert bridge.process is not None
+    parts = {
+        "host": [pid for pid in bridge.host.pids() if pid != bridge.process.pid],
+        "bridge": [bridge.process.pid],
+        "phone": made.phones[0].host.pids(),
+    }
+    address, token = f"{bridge.host.address}:{bridge.port}", bridge.info["join_token"]
+    database = bridge.directory / f"plain-{load.clients}.sqlite3"
+    ours, plain = [], []
+    async with serving(made, "_plain.py", str(database)) as (pid, other):
+        for _ in range(runs):
+            ours.append(await run(made, load, parts, address=address, token=token))
+            await check_and_clear(made, load.clients * load.votes)
+            plain.append(await run(made, load, {"server": [pid]}, address=other))
+    found, baseline = medians(ours), medians(plain)
+    ratio = round(found["votes_a_second"] / baseline["votes_a_second"], 2)
+    return {**asdict(load), **found, "baseline": baseline, "ratio": ratio}
+
+
+async def lines(made: Classroom, sizes: list[int], runs: int) -> dict[int, Any]:
+    """Milliseconds for 100 lines, by the number of tabs."""
+    room, found = Room(made, "room"), {}
+    try:
+        await room.start()
+        for tabs in sorted(sizes):
+            await fill([room], [tabs - 2], random.Random(1))
+            await made.can_lose(1 if tabs < 4 else 2)
+            times = []
+            for _ in range(runs):
+                times.append(await made.phone_tabs[0].evaluate(LINES))
+                await check_and_clear(made, 100)
+            found[tabs] = summary(times)
+            say(f"100 lines, {tabs} tabs: {found[tabs]}")
+    finally:
+        await close([room])
+    return found
+
+
+async def measure(options: argparse.Namespace) -> dict[str, Any]:
+    load = Load(clients=options.clients, depth=options.depth, votes=options.votes)
+    result: dict[str, Any] = {"benchmark": "throughput", "machine": machine()}
+    async with classroom(APPS / "ledger", phones=1) as made:
+        await made.can_lose(1)
+        result["loaded"] = await compare(made, load, options.runs)
+        result["alone"] = await compare(made, ALONE, options.runs)
+        if options.tabs:
+            result["lines_ms"] = await lines(made, options.tabs, options.runs)
+        return {**result, "page_problems": made.problems()}
+
+
+if __name__ == "__main__":
+    Device.reports_network = False
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
+    parser.add_argument("--clients", type=int, default=50)
+    parser.add_argument("--depth", type=int, default=4, help="votes that each has under way")
+    parser.add_argument("--votes", type=int, default=160, help="of each client in one run")
+    parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--tabs", type=int, nargs="*", default=[], help="3 or more")
+    found = asyncio.run(measure(parser.parse_args()))
+    finish(found, ok=not found["page_problems"])
