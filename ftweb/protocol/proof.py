@@ -26,8 +26,8 @@ from typing import Any, Final
 
 import msgspec
 import rfc8785
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+from nacl.bindings import crypto_sign_open
+from nacl.exceptions import BadSignatureError
 
 from ftweb.errors import FrameError
 from ftweb.limits import PROOFS_KNOWN
@@ -37,15 +37,6 @@ from ftweb.protocol.types import Source
 _KEY: Final = 32
 _PAGE: Final = 16
 _SIGNATURE: Final = 64
-
-_P: Final = 2**255 - 19
-_OF_ORDER_EIGHT: Final = (
-    2707385501144840649318225287225658788936804267575313519463743609750303402022
-)
-WEAK_KEYS: Final = frozenset({0, 1, _P - 1, _P, _P + 1, _OF_ORDER_EIGHT, _P - _OF_ORDER_EIGHT})
-"""Public keys for which anybody can sign, as numbers without the sign bit: points whose order is at
-most eight. RFC 8032 lets a verifier take them, and OpenSSL does."""
-
 
 _QUICK: Final = msgspec.json.Encoder(order="deterministic")
 """Writes nearly all values as RFC 8785 does, a hundred times faster."""
@@ -150,11 +141,11 @@ class Verifier:
 
 
 def _is_signed(public: bytes, signature: bytes, message: bytes) -> bool:
-    if int.from_bytes(public, "little") % 2**255 in WEAK_KEYS:
-        return False
+    """By libsodium: it takes a third of OpenSSL's time, and refuses the keys for which anybody can
+    sign. The caller checks the lengths of key and signature."""
     try:
-        Ed25519PublicKey.from_public_bytes(public).verify(signature, message)
-    except (InvalidSignature, ValueError):
+        crypto_sign_open(signature + message, public)
+    except BadSignatureError:
         return False
     return True
 

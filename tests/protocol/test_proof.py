@@ -20,7 +20,7 @@ from hypothesis import strategies as st
 from ftweb.errors import FrameError
 from ftweb.limits import PROOF_CHARS
 from ftweb.protocol.frames import Source
-from ftweb.protocol.proof import WEAK_KEYS, Prover, Verifier, canonical
+from ftweb.protocol.proof import Prover, Verifier, canonical
 
 FILE = Path(__file__).parents[1] / "vectors" / "proofs.json"
 GUID = "f" * 32
@@ -103,9 +103,16 @@ def test_nobody_else_makes_it() -> None:
         assert refusal(nonsense) == "bad_proof"
 
 
+_P = 2**255 - 19
+_OF_ORDER_EIGHT = 2707385501144840649318225287225658788936804267575313519463743609750303402022
+WEAK_KEYS = frozenset({0, 1, _P - 1, _P, _P + 1, _OF_ORDER_EIGHT, _P - _OF_ORDER_EIGHT})
+"""Public keys for which anybody can sign, as numbers without the sign bit: points whose order is at
+most eight. RFC 8032 lets a verifier take them, and OpenSSL does."""
+
+
 @pytest.mark.parametrize("weak", sorted(WEAK_KEYS))
 def test_no_device_has_a_key_for_which_anybody_can_sign(weak: int) -> None:
-    """One signature fits every eighth request or more, as far as the library is asked."""
+    """One signature fits every eighth request or more, if OpenSSL is asked."""
     public = weak.to_bytes(32, "little")
     head, signature = public + bytes.fromhex(PAGE), (1).to_bytes(64, "little")
     proof = base64.urlsafe_b64encode(head + signature).decode()
