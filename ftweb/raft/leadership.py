@@ -93,8 +93,7 @@ class Leadership:
         whether this node leads no more (rule 2)."""
         state = self._state
         seen, self._seen_commit = self._seen_commit, state.commit_index
-        turning_point = max(self.replication.term_start, state.log.configuration_index)
-        if not seen < turning_point <= state.commit_index:
+        if not seen < self.replication.turning_point <= state.commit_index:
             return False
         self.replication.say_goodbye()
         if state.node_id not in state.configuration.members:

@@ -310,7 +310,7 @@ class Node:
         """What is to be done; None if nothing. It counts as done (see :class:`Ready`)."""
         state, leadership = self._state, self._leadership
         if leadership is not None:
-            leadership.replication.flush()
+            leadership.replication.flush(self._presence.tabs)
         hard_state: HardState | None = None
         told = self._told_hard_state
         if told is None or told.term != state.term or told.vote != state.vote:

@@ -58,6 +58,7 @@ class Presence:
         self._settings = settings
         self.infos: dict[NodeId, PeerInfo] = {}
         """The directory, less those lost since."""
+        self.tabs: set[NodeId] = set()
         self.known = False
         """Whether there ever was a directory."""
         self.lost_at: dict[NodeId, Milliseconds] = {}
@@ -70,6 +71,7 @@ class Presence:
         """A new directory."""
         self.known = True
         self.infos = self._listed = {info.node_id: info for info in infos}
+        self.tabs = {info.node_id for info in infos if info.kind is NodeKind.TAB}
         before, self._class_since = self._class_since, {}
         for node, info in self.infos.items():
             found = rank_class(info)

@@ -6,8 +6,9 @@ Rules:
    the voters of the configuration in force; its own log counts if it is a voter, and only what
    was handed out to be saved.
 2. Entries are sent when the driver asks for work, so everything proposed in between goes in one
-   batch. A new commit index goes to every member at once, because bridges wait for it to release
-   replies.
+   batch. A new commit index goes to bridges at once, because they wait for it to release replies.
+   Tabs learn it from the next batch or heartbeat, unless it commits a configuration or begins the
+   term.
 3. A leader steps down if a quorum of voters has not answered messages that it sent within the last
    election timeout (CheckQuorum, section 6.2).
 4. The election timeout is ten smoothed round trips of the quorum plus four times their variation. A
@@ -18,7 +19,7 @@ Rules:
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Container, Iterable
 
 from ftweb.errors import FrameError
 from ftweb.raft import quorum
@@ -51,6 +52,11 @@ class Replication:
         self.term_start = self.append(EntryKind.NOOP, None)
         """Committing it commits all before it, and permits configuration changes (4.1)."""
 
+    @property
+    def turning_point(self) -> Index:
+        """The last entry that began this term or changed the configuration."""
+        return max(self.term_start, self._state.log.configuration_index)
+
     # --- proposing ------------------------------------------------------------------------
 
     def append(self, kind: EntryKind, data: Json, size: int = 0) -> Index:
@@ -81,14 +87,22 @@ class Replication:
 
     # --- sending --------------------------------------------------------------------------
 
-    def flush(self) -> None:
-        """Sends what there is to send (rule 2). Mostly there is nothing."""
+    def flush(self, tabs: Container[NodeId] = ()) -> None:
+        """Sends what there is to send (rule 2). Mostly there is nothing.
+
+        Args:
+            tabs: the nodes that are known to be no bridges.
+        """
         last, commit = self._state.log.last_index, self._state.commit_index
         sending: list[tuple[NodeId, Sending]] = []
         for node, progress in self.peers.items():
             if progress.mode is Mode.REPLICATE:
                 next_index, told = progress.next_index, progress.commit_sent
-                if next_index <= last or (told < commit and told < next_index - 1):
+                if next_index <= last or (
+                    told < commit
+                    and told < next_index - 1
+                    and (node not in tabs or told < self.turning_point)
+                ):
                     self._replicate(node, progress)
             elif progress.mode is Mode.PROBE and not progress.waiting:
                 self._send_entries(node, progress)

@@ -40,8 +40,8 @@ class Leader:
         for _ in range(count):
             self.replication.append(EntryKind.COMMAND, text)
 
-    def flush(self) -> list[Message]:
-        self.replication.flush()
+    def flush(self, *tabs: NodeId) -> list[Message]:
+        self.replication.flush(tabs)
         self.state.log.take_unsaved()
         sent, self.state.outbox = self.state.outbox, []
         return sent
@@ -119,6 +119,17 @@ def test_a_lost_batch_is_found_by_the_heartbeat_and_sent_again(
         )
     )
     assert entries_to(leader.flush(), B) == [[3, 4, 5]]
+
+
+def test_tabs_learn_of_a_commit_with_the_next_message(lead: Callable[..., Leader]) -> None:
+    leader = lead()
+    leader.propose(1)
+    leader.flush()
+    leader.answer(B, 3)
+    assert [m.to for m in leader.flush(B, C)] == [D]
+    leader.replication.heartbeat()
+    told = {m.to: m.commit_index for m in leader.flush(B, C) if isinstance(m, AppendEntries)}
+    assert told == {B: 3, C: 3, D: 3}
 
 
 def test_the_commit_index_is_told_once(lead: Callable[..., Leader]) -> None:
