@@ -90,6 +90,9 @@ def decode(data: str | bytes, *, limit: int = FRAME_BYTES) -> frames.Frame:
     field = _PAYLOAD_FIELD.get(type(frame))
     if field is not None:
         check_nesting(getattr(frame, field))
+    elif type(frame) is frames.Forwards:
+        for request in frame.requests:
+            check_nesting(request.payload)
     return frame
 
 

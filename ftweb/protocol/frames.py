@@ -31,6 +31,7 @@ new_app               bridge → node      run this version of the app, which is
 recall                bridge → node      what else did the epoch have that you have left?
 recalled              node → bridge      the requests in it that the bridge does not have
 forward               bridge → host      a request with its source, for (epoch, term) only
+forwards              bridge → host      several of them
 raft                  node → node        consensus, relayed without being looked into
 signal                client → client    half of what opens a data channel between two tabs
 link_hello            bridge → bridge    link up: who asks; both have proved themselves by then
@@ -399,6 +400,12 @@ class Forward(_Frame, frozen=True, tag="forward"):
     """The replayed request before this one, which the host must run first."""
 
 
+class Forwards(_Frame, frozen=True, tag="forwards"):
+    """Requests that reached a bridge together: the same as each ``forward`` by itself."""
+
+    requests: list[Forward]
+
+
 class Raft(_Frame, frozen=True, tag="raft"):
     epoch: Count
     sender: Id
@@ -512,6 +519,6 @@ type Frame = (
     | OpenSession | Session | Request | Reply | Outcome | Message
     | State | Change | Resync | Status
     | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | NewApp | Recall | Recalled
-    | Forward | Raft | Signal
+    | Forward | Forwards | Raft | Signal
     | LinkHello | LinkWelcome | LinkState | Routed
 )  # fmt: skip

@@ -223,6 +223,9 @@ class TabNode(Listener):
         """Take a frame of the wire protocol for this node."""
         if type(frame) is frames.Directory:  # isinstance is slow when it returns False
             self._whereabouts.of_bridge(frame)
+        elif type(frame) is frames.Forwards:
+            for request in frame.requests:
+                self.hear(request)
         elif type(frame) is frames.NewApp:
             self._renew(frame.bundle)
         elif self._loading is not None and type(frame) is frames.Forward:

@@ -121,7 +121,9 @@ class Client:
     async def _read(self) -> None:
         try:
             while True:
-                self.took(await self.link.receive())
+                frame = await self.link.receive()
+                for each in frame.requests if isinstance(frame, frames.Forwards) else [frame]:
+                    self.took(each)
         except SocketClosedError as closed:
             self.closed = closed
         self._news.set()

@@ -227,3 +227,14 @@ async def test_a_node_whose_epoch_is_over_hands_in_what_nobody_else_may_know(
         node.receive(json.dumps({"kind": "frame", "text": codec.encode(request)}))
         await bridge.until(lambda: not bridge.led_by(TAB))
         assert not any(post["kind"] in ("frame", "begin") for post in posts[2:])
+
+
+async def test_runs_a_batch_of_requests_in_order(tmp_path: Path, server: Server) -> None:
+    bridge = Bridge(tmp_path, state={"sum": 0})
+    async with together(bridge, server) as (node, _):
+        node.hear(bridge.forward())
+        await bridge.until(lambda: bridge.session is not None)
+        requests = [bridge.forward(serial=serial, payload={"add": serial}) for serial in (1, 2, 3)]
+        node.hear(frames.Forwards(requests=requests))
+        await bridge.until(lambda: bridge.reply(3) is not None)
+        assert bridge.replica.machine.state == {"sum": 6}

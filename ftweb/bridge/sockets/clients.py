@@ -25,6 +25,7 @@ import msgspec
 
 from ftweb.bridge.base.config import Identity
 from ftweb.bridge.base.security import Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
 from ftweb.limits import (
@@ -116,7 +117,7 @@ class Sockets:
     # --- joining ----------------------------------------------------------------------------
 
     async def _join(
-        self, wire: Wire, scope: Scope, address: str, receive: Receive
+        self, wire: SocketWire, scope: Scope, address: str, receive: Receive
     ) -> tuple[Connection, frames.Hello] | None:
         nonce = challenge(wire)
         try:
@@ -143,7 +144,7 @@ class Sockets:
             return None
         local = self._owns_ip(address)
         connection = Connection(
-            wire=wire,
+            wire=BatchingWire(wire),
             client_id=source.client_id,
             device_id=source.device_id,
             presenter=source.presenter,

@@ -104,10 +104,10 @@ class SocketWire(asyncio.Protocol):
         """Nothing more can be sent."""
         return self._closing or self._transport.is_closing()
 
-    def write(self, prepared: Prepared) -> None:
-        """Queue a prepared frame. Never blocks; dropped when the socket is closing."""
+    def write(self, prepared: Prepared, *more: Prepared) -> None:
+        """Queue prepared frames. Never blocks; dropped when the socket is closing."""
         if not self.closing:
-            self._transport.write(framed(prepared))
+            self._transport.write(b"".join(map(framed, (prepared, *more))))
 
     def write_binary(self, data: bytes) -> None:
         """Queue a binary message. Never blocks; dropped when the socket is closing."""

@@ -280,10 +280,11 @@ export function readStored<T>(item: v.GenericSchema<unknown, T>, text: string): 
 }
 
 /** Bridges put the type first; only then can a frame be routed without parsing it. */
-const NODE_FRAME = /^\s*\{\s*"type"\s*:\s*"(?:raft|forward|directory|lost|enter|new_app|recall)"/;
+const NODE_FRAME = /^\s*\{\s*"type"\s*:\s*"(?:raft|forwards?|directory|lost|enter|new_app|recall)"/;
 const NODE_TYPES: ReadonlySet<unknown> = new Set([
   "raft",
   "forward",
+  "forwards",
   "directory",
   "lost",
   "enter",
