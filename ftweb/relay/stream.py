@@ -5,7 +5,8 @@ Rules:
 1. Only applied entries are released, so nothing is sent before it is committed.
 2. Replies and messages are sent at once. The first change is too, and later ones are combined, at
    most CHANGES_PER_SECOND times a second. With many clients they come less often, so that all
-   frames together stay below CHANGES_IN_ALL_PER_SECOND.
+   frames together stay below CHANGES_IN_ALL_PER_SECOND. A count that a hundred votes have raised
+   is sent once.
 3. A change is encoded once for all clients with the same state, which usually means the whole
    class: 500 clients cost one encoding and 500 writes. Only presenters, and devices whose own part
    has changed, get frames of their own: nobody is sent what is hidden from him
@@ -61,6 +62,8 @@ class _Entry(Record, frozen=True):
     seen: bytes
     """What everybody sees of it: operations in JSON, without the brackets around them."""
     size: int
+    overwrites: tuple[str, ...] | None
+    """The paths in ``seen``, if it does nothing but replace them by numbers."""
     patch: list[dict[str, Any]] | None = None
     """All of it, if something is hidden from somebody."""
     owners: frozenset[str] = frozenset()
@@ -72,7 +75,7 @@ class _News:
 
     def __init__(self, entries: list[_Entry]) -> None:
         self._entries = entries
-        self._seen = [entry.seen for entry in entries]
+        self._seen = _latest(entries)
         self._hiding = [place for place, entry in enumerate(entries) if entry.patch is not None]
         self._of: defaultdict[str, list[int]] = defaultdict(list)
         for place in self._hiding:
@@ -97,6 +100,28 @@ class _News:
             patch = self._entries[place].patch or ()
             seen[place] = _encode(view.see_patch(patch, device_id, presenter=presenter))
         return _patch(seen)
+
+
+def _latest(entries: list[_Entry]) -> list[bytes]:
+    """What everybody sees of each entry; nothing of those that a later one overwrites (rule 2)."""
+    seen: list[bytes] = []
+    later: set[tuple[str, ...]] = set()
+    for entry in reversed(entries):
+        seen.append(b"" if entry.overwrites in later else entry.seen)
+        if entry.overwrites is None:
+            later.clear()  # before this entry the same paths may have meant other places
+        else:
+            later.add(entry.overwrites)
+    return seen[::-1]
+
+
+def _overwrites(operations: Sequence[dict[str, Any]]) -> tuple[str, ...] | None:
+    paths = []
+    for operation in operations:
+        if operation["op"] != "replace" or type(operation["value"]) not in (int, float):
+            return None
+        paths.append(operation["path"])
+    return tuple(paths)
 
 
 def _encode(operations: Sequence[dict[str, Any]]) -> bytes:
@@ -251,11 +276,16 @@ class Stream:
     def _changed(self, effect: Changed) -> None:
         patch = effect.patch
         encoded = _encode(patch)
-        entry = _Entry(index=effect.index, seen=encoded, size=len(encoded))
-        if view.may_hide(encoded):
+        if not view.may_hide(encoded):
+            entry = _Entry(
+                index=effect.index, seen=encoded, size=len(encoded), overwrites=_overwrites(patch)
+            )
+        else:
+            public = view.see_patch(patch)
             entry = _Entry(
                 index=effect.index,
-                seen=_encode(view.see_patch(patch)),
+                seen=_encode(public),
+                overwrites=_overwrites(public),
                 size=2 * len(encoded),
                 patch=patch,
                 owners=frozenset[str]().union(*map(view.owners, patch)),

@@ -207,3 +207,24 @@ def test_a_class_that_answers_at_once() -> None:
         room.flush()
     room.check()
     assert translated.call_count <= 2 * 2 * 500, "each of what is his, the presenter of all"
+
+
+def test_a_count_that_many_votes_raised_is_sent_once() -> None:
+    room = Room({"counts": [0, 0], "_of": {}})
+    for vote in range(1, 101):
+        room.change(
+            {"op": "add", "path": f"/_of/{'ada' if vote == 7 else vote}", "value": vote % 2},
+            {"op": "replace", "path": f"/counts/{vote % 2}", "value": (vote + 1) // 2},
+        )
+    room.flush()
+    ada, ben, *_ = room.pages
+    assert (ada.held, ben.held) == ({"counts": [50, 50], "mine": 1}, {"counts": [50, 50]})
+    assert ben.written[-1].text.count("replace") == 2
+
+
+def test_the_same_path_is_another_place_once_a_list_has_shifted() -> None:
+    room = Room([0])
+    for op, value in (("replace", 1), ("add", 2), ("replace", 3)):
+        room.change({"op": op, "path": "/0", "value": value})
+    room.flush()
+    assert room.pages[0].held == [3, 1]
