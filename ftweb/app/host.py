@@ -47,6 +47,9 @@ _log = logging.getLogger(__name__)
 ERROR_CHARS: Final = 300
 """Longest text of an exception that is sent to a presenter; the whole traceback is in the log."""
 
+_PLAIN: Final = frozenset({dict, list, str, int, bool, type(None)})
+"""What most handlers return. It is slow to find out that something cannot be awaited."""
+
 _OWN_CODES: Final = frozenset({"bad_reply", "bad_change"})
 """Codes that an error of ours keeps when a handler lets it through."""
 
@@ -382,7 +385,7 @@ class Host:
             self._on_begin(forward)
         try:
             result = self._server.call(message, source, forward.serial)
-            if inspect.isawaitable(result):
+            if type(result) not in _PLAIN and inspect.isawaitable(result):
                 limit = asyncio.timeout(self._seconds)
                 try:
                     async with limit:

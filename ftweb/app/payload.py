@@ -18,6 +18,7 @@ from __future__ import annotations
 import hashlib
 import json
 import math
+import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
@@ -35,6 +36,9 @@ _ENCODER: Final = msgspec.json.Encoder()
 _COMPACT: Final = json.JSONEncoder(separators=(",", ":")).encode
 """Made once: ``json.dumps`` with separators makes an encoder for each call, which took half of the
 time, and every replica weighs every reply."""
+
+_ENCODERS_DIFFER: Final = re.compile(rb"[^ -~]|[0-9][.eE]")
+"""Compact JSON has the same length from every encoder, but for floats and what is not ASCII."""
 
 _CANONICAL: Final = json.JSONEncoder(
     sort_keys=True, separators=(",", ":"), ensure_ascii=False
@@ -140,10 +144,8 @@ def weight(value: Json) -> int:
     Replicated decisions (which cached reply goes first) may depend on it; see
     :func:`canonical` for why it is not :func:`size`.
     """
-    kind = type(value)
-    if kind is int:
-        return len(str(value))  # what most handlers answer: their weighing was a twentieth of all
-    return 4 if value is None else len(_COMPACT(value))
+    encoded = _ENCODER.encode(value)
+    return len(_COMPACT(value) if _ENCODERS_DIFFER.search(encoded) else encoded)
 
 
 def digest(value: Json) -> str:
@@ -181,7 +183,14 @@ def _copy_object(value: Mapping[Any, Any], depth: int) -> dict[str, Json]:
     key: Any = None
     try:
         for key, item in value.items():
-            result[check_key(key)] = _copy(item, depth + 1)
+            # Most keys and items are plain text, and a call costs more than this check.
+            kind = type(item)
+            if not (type(key) is str and len(key) <= JSON_KEY_CHARS and key.isascii()):
+                result[check_key(key)] = _copy(item, depth + 1)
+            elif (kind is str and item.isascii()) or (kind is int and 0 <= item <= SAFE_INTEGER):
+                result[key] = item
+            else:
+                result[key] = _copy(item, depth + 1)
     except _Bad as bad:
         bad.path.append(_shown(key))
         raise

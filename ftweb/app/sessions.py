@@ -184,7 +184,7 @@ class Sessions:
         """Whether every request of a client before this one has its reply."""
         found = self._sessions.get(client_id)
         floor, replies = (found.floor, found.replies) if found is not None else (0, {})
-        return all(earlier in replies for earlier in range(max(floor, acknowledged) + 1, serial))
+        return all(map(replies.__contains__, range(max(floor, acknowledged) + 1, serial)))
 
     def kept(self, client_id: str, serial: int) -> Kept:
         """The reply to a request that :meth:`look` says is ``REPLIED``."""
@@ -371,6 +371,10 @@ class Sessions:
     def _raise_floor(self, session: _Session, floor: int) -> None:
         """What has no reply below the new floor was not run here."""
         if floor <= session.floor:
+            return
+        if floor == session.floor + 1 and floor in session.replies:  # as with nearly every request
+            session.floor = floor
+            self._drop(session, floor)
             return
         passed = sorted(serial for serial in session.replies if serial <= floor)
         first = session.floor + 1

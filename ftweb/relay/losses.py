@@ -71,7 +71,7 @@ class Losses:
         if len(self._lost) > LOSSES_KEPT:
             del self._lost[next(iter(self._lost))]
         prepared = Prepared(codec.encode(lost))
-        for member in self._replica.status.members:
+        for member in dict.fromkeys(self._replica.status.members):
             receiver = self._registry.with_node(member)
             if receiver is not None:
                 receiver.send_prepared(prepared)

@@ -20,6 +20,8 @@ import asyncio
 import math
 from typing import Final
 
+import msgspec
+
 from ftweb.app.asked import Verifier, check_appended, check_forwarded
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
@@ -49,6 +51,8 @@ class Witness:
         self._believes_until = math.inf
         self._refused = ""
         """The leader who is not believed all the same (rule 4)."""
+        self._checked = b""
+        """The entries that passed last, as JSON: a leader sends the same to every member."""
 
     def sees(self, *, quorum: bool) -> None:
         """Whether a quorum can be reached now."""
@@ -75,12 +79,15 @@ class Witness:
         assert type(message) is AppendEntries
         committed = self._replica.node.commit_index
         new = [entry for entry in message.entries if entry.index > committed]
+        if not new or (encoded := msgspec.json.encode(new)) == self._checked:
+            return
         try:
             check_appended(new, self._verifier)
         except FrameError:
             if frame.sender == self._replica.status.leader_id:
                 self._believes_until, self._refused = now + CATCH_UP_SECONDS, frame.sender
             raise
+        self._checked = encoded
 
     def check_request(self, forward: frames.Forward) -> None:
         """A request that another bridge passes on.

@@ -42,7 +42,7 @@ class Remembering:
     def compacted(self, entries: Iterable[Entry]) -> None:
         """These are not in the log any more; they follow those that were compacted before."""
         for entry in entries:
-            chars = payload.weight(entry.data)
+            chars = payload.size(entry.data)
             self._compacted.append((entry, chars))
             self._chars += chars
         while self._chars > REMEMBERED_CHARS:

@@ -9,7 +9,8 @@ from collections import OrderedDict
 from typing import Any
 
 import pytest
-from hypothesis import given
+from hypothesis import example, given
+from hypothesis import strategies as st
 
 from ftweb.app import payload
 from ftweb.errors import LimitError
@@ -140,3 +141,12 @@ def test_the_digest_does_not_depend_on_the_order_of_keys(value: Any) -> None:
 def test_digests_of_different_values_differ() -> None:
     assert len({payload.digest(value) for value in (1, 1.0, True, "1", [1], None)}) == 6
     assert payload.digest({}) == "44136fa355b3678a1146ad16f7e8649e94fb4fc21fe77e8310c060f61caaff8a"
+
+
+@given(st.lists(st.none() | st.integers() | st.floats(-1e30, 1e30) | st.text(), max_size=2))
+@example([1e16])
+@example([0.00001])
+@example(["\x7f"])
+@example([chr(code) for code in range(127)])
+def test_a_weight_does_not_depend_on_the_encoder(value: list[Any]) -> None:
+    assert payload.weight(value) == len(json.dumps(value, separators=(",", ":")))

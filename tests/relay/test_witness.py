@@ -97,3 +97,9 @@ def test_what_two_leaders_have_was_not_made_up_by_one(bridge: Bridge) -> None:
     assert bridge.believes("second")
     bridge.now += CATCH_UP_SECONDS
     assert not bridge.believes("second")
+
+
+def test_entries_that_were_refused_are_not_taken_for_checked(bridge: Bridge) -> None:
+    bridge.was_here()
+    assert not bridge.believes("first")
+    assert not bridge.believes("first")
