@@ -47,6 +47,7 @@ from ftweb.raft import NodeId
 from ftweb.replica.replica import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
+from pyodide_app.mailbox import Mailbox
 from pyodide_app.websocket import SendBytes, open_socket
 
 APP_DIR = Path("/app")
@@ -93,20 +94,21 @@ async def start(
         wall=lambda: time.time() * 1000,
         jitter=random.random,
     )
+    mailbox = Mailbox(post)
     node = TabNode(
         node_id=NodeId(secrets.token_hex(16)),
         server=server,
         clock=clock,
         loop=asyncio.get_running_loop(),
         welcome=chosen.welcome,
-        tell=lambda message: post(messages.encode(message)),
+        tell=mailbox.tell,
         http_url=chosen.http_url,
         open_socket=partial(open_socket, send_bytes),
         # Apps are written on this machine only: phones take no other version from anybody.
         load=load if LOCAL.match(chosen.bundle_url) else None,
     )
     node.start()
-    return node.receive
+    return mailbox.receiver(node.receive)
 
 
 async def fetch_app(url: str, sha256: str) -> Server:

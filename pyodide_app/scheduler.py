@@ -1,0 +1,132 @@
+"""Runs the callbacks and timers of Pyodide's event loop with few calls from and to JavaScript.
+
+Pyodide makes a browser task of each callback, and a browser timer of each timer, which fires even
+if it was cancelled. One vote needs about twenty of them, and they cost more than the vote itself.
+So the queues are kept here, as in asyncio's own loop:
+
+1. One browser task runs callbacks until none is left. After SLICE_SECONDS the browser gets a turn.
+2. One browser timer is set, for the timer that is due first.
+3. What a message sets off runs in the task that delivers it. But if messages queue up, all of them
+   are taken first, so that they share one batch.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextvars
+import heapq
+import itertools
+import math
+from collections import deque
+from collections.abc import Callable
+from typing import Any, Final
+
+SLICE_SECONDS: Final = 0.005
+"""Short enough that a task that only ever yields does not delay consensus noticeably."""
+
+QUEUED_SECONDS: Final = 0.0003
+"""A message that comes this soon after the last callback has been waiting for it to end."""
+
+
+class Scheduler:
+    """Replaces how a loop schedules. The loop keeps its tasks, its clock and its error handler.
+
+    Args:
+        loop: Pyodide's.
+        wake: sets the browser's timer to call :meth:`ring` after so many seconds. With 0 it leaves
+            the timer alone, and has :meth:`run` called in a task of its own.
+        after_each: is called after each callback.
+    """
+
+    def __init__(
+        self,
+        loop: asyncio.AbstractEventLoop,
+        *,
+        wake: Callable[[float], None],
+        after_each: Callable[[], None],
+    ) -> None:
+        self._loop = loop
+        self._wake = wake
+        self._after_each = after_each
+        self._ready: deque[asyncio.Handle] = deque()
+        self._timers: list[tuple[float, int, asyncio.Handle]] = []
+        self._order = itertools.count()
+        self._awake = False
+        """:meth:`run` is running, or about to."""
+        self._alarm = math.inf
+        """When the browser's timer fires."""
+        self._ran_at = -math.inf
+        for method in (self.call_soon, self.call_later, self.call_at):
+            setattr(loop, method.__name__, method)
+
+    def call_soon(
+        self, callback: Callable[..., Any], *args: Any, context: contextvars.Context | None = None
+    ) -> asyncio.Handle:
+        handle = asyncio.Handle(callback, args, self._loop, context)
+        self._ready.append(handle)
+        if not self._awake:
+            self._plan()
+        return handle
+
+    def call_later(self, delay: float, *call: Any, **options: Any) -> asyncio.Handle:
+        return self.call_at(self._loop.time() + delay, *call, **options)
+
+    def call_at(
+        self,
+        when: float,
+        callback: Callable[..., Any],
+        *args: Any,
+        context: contextvars.Context | None = None,
+    ) -> asyncio.Handle:
+        handle = asyncio.TimerHandle(when, callback, args, self._loop, context)
+        if when < math.inf:
+            heapq.heappush(self._timers, (when, next(self._order), handle))
+        if not self._awake:
+            self._plan()
+        return handle
+
+    def deliver(self, receive: Callable[[str], None], message: str) -> None:
+        """Pass on a message from the browser (rule 3)."""
+        if self._awake or self._loop.time() - self._ran_at < QUEUED_SECONDS:
+            receive(message)
+            return
+        self._awake = True
+        try:
+            receive(message)
+        finally:
+            self.run()
+
+    def ring(self) -> None:
+        """The browser's timer has fired, perhaps a little early."""
+        self._alarm = math.inf
+        self.run()
+
+    def run(self) -> None:
+        """Run what is due (rule 1)."""
+        self._awake = True
+        ready, timers, started = self._ready, self._timers, self._loop.time()
+        while timers and timers[0][0] <= started:
+            ready.append(heapq.heappop(timers)[2])
+        self._ran_at = started
+        try:
+            while ready and self._ran_at - started < SLICE_SECONDS:
+                for _ in range(len(ready)):
+                    handle = ready.popleft()
+                    if not handle.cancelled():
+                        handle._run()
+                        self._after_each()
+                self._ran_at = self._loop.time()
+        finally:
+            self._plan()
+
+    def _plan(self) -> None:
+        timers, now = self._timers, self._loop.time()
+        while timers and timers[0][2].cancelled():
+            heapq.heappop(timers)
+        due = timers[0][0] if timers else math.inf
+        self._awake = bool(self._ready) or due <= now
+        if self._awake:
+            self._wake(0)
+        elif due < self._alarm:
+            self._alarm = due
+            self._wake(due - now)
