@@ -53,7 +53,8 @@ class Follower:
         elif not log.matches(previous, message.prev_log_term):
             self._refuse(message)
             return
-        log.merge(entries, state.commit_index)
+        if entries:
+            log.merge(entries, state.commit_index)
         match = max(previous + len(entries), state.commit_index)
         state.commit_index = max(state.commit_index, min(message.commit_index, match))
         if message.reply:

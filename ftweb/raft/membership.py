@@ -43,7 +43,7 @@ class Membership:
             return False
         if not self._is_member(message.sender) and not self._is_believed(message):
             return False
-        if state.configuration.voters and message.term > state.term + TERM_LEAP:
+        if message.term > state.term + TERM_LEAP and state.configuration.voters:
             raise FrameError(f"Term {message.term} is further on than any could be.")
         return True
 
@@ -59,7 +59,8 @@ class Membership:
     def _is_member(self, node: NodeId) -> bool:
         """Rule 1."""
         state = self._state
-        if node in state.configuration.members:
+        latest = state.configuration
+        if node in latest.voters or node in latest.learners:
             return True
         known = state.log.configurations_since(state.commit_index)
         return any(node in configuration.members for configuration in known)

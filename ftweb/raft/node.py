@@ -320,16 +320,16 @@ class Node:
         if state.commit_index > state.applied_index:
             committed = state.log.slice(state.applied_index + 1, state.commit_index)
             state.applied_index = state.commit_index
-        messages, state.outbox = tuple(state.outbox), []
         snapshot, state.received_snapshot = state.received_snapshot, None
         picture = self._picture()
         changed = picture != self._told
+        if not (state.outbox or entries or committed or changed or hard_state or snapshot):
+            return None
+        messages, state.outbox = tuple(state.outbox), []
         self._told = picture
         if leadership is not None and entries:
             leadership.replication.advance_commit()  # its own log counts from now on
             self._after_commit(leadership)
-        if not (hard_state or snapshot or entries or messages or committed or changed):
-            return None
         return Ready(
             hard_state=hard_state,
             snapshot=snapshot,

@@ -73,7 +73,7 @@ class MemoryStorage(Storage):
     def save(self, new: Saved) -> None:
         old = self._saved
         if old is None or old.epoch != new.epoch:
-            old = Saved(epoch=new.epoch)
+            old = self._saved = Saved(epoch=new.epoch)
             self._entries.clear()
         if new.snapshot is not None:
             self._entries.clear()
@@ -82,11 +82,12 @@ class MemoryStorage(Storage):
             while self._entries and self._entries[-1].index >= first:
                 self._entries.pop()
             self._entries += new.entries
-        self._saved = Saved(
-            epoch=new.epoch,
-            hard_state=new.hard_state or old.hard_state,
-            snapshot=new.snapshot or old.snapshot,
-        )
+        if new.hard_state is not None or new.snapshot is not None:
+            self._saved = Saved(
+                epoch=new.epoch,
+                hard_state=new.hard_state or old.hard_state,
+                snapshot=new.snapshot or old.snapshot,
+            )
 
     def compact(self, snapshot: Snapshot) -> None:
         assert self._saved is not None
