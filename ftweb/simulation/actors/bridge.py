@@ -332,7 +332,7 @@ class Bridge(Listener, Place):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.relay.applied(index, effects)
-        if any(type(effect) is Changed for effect in effects):
+        if Changed in map(type, effects):
             self._setting.app.watch(self.state())
 
     def restored(self) -> None:
@@ -375,7 +375,7 @@ class Bridge(Listener, Place):
         connection.last_heard = self.process.time()
         try:
             frame = codec.decode(text)
-            if isinstance(frame, frames.Raft) and not socket.link.network.passes(
+            if type(frame) is frames.Raft and not socket.link.network.passes(
                 frame.sender, frame.to
             ):
                 return

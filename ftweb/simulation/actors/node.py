@@ -216,8 +216,6 @@ class Node(Listener):
 
     def _set_alarm(self) -> None:
         """Plan the turn that the replica needs if nothing comes."""
-        if self.replica.status.failed:
-            return
         due = self.replica.next_deadline() + self.process.lag + ROUNDING
         if due < self._alarm:
             self._alarm = due

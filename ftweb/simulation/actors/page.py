@@ -203,30 +203,28 @@ class Page(Client):
         """The node worker has posted something."""
         if node_id != self.node_id:
             return  # an old one
-        match message:
-            case messages.FrameOut(text=text):
-                if self.setting.channels and self._over_channel(text):
-                    return
-                if self._announced and self.socket is not None:
-                    self.socket.to_bridge(text)
-            case messages.Position(left=left):
-                self._position = [left]
-            case messages.Status():
-                self._status = message
-                if self._announced and self._brief() != self._claimed:
-                    self._announce(frames.NodeUpdate)
-            case messages.Begin():
-                self.process.reach("handler begins")
-            case messages.End():
-                self.process.reach("handler has run")
-            case messages.WireOut(links=links, text=text):
-                self.guests.tell(links, text)
-            case messages.WireClose(link=link, code=code):
-                self.guests.end(code, link)
-            case messages.HandedIn():
-                self._renewed()
-            case _:
-                pass
+        # By ``type``: ``match`` is slow with msgspec's classes.
+        if type(message) is messages.FrameOut:
+            if self.setting.channels and self._over_channel(message.text):
+                return
+            if self._announced and self.socket is not None:
+                self.socket.to_bridge(message.text)
+        elif type(message) is messages.Position:
+            self._position = [message.left]
+        elif type(message) is messages.Status:
+            self._status = message
+            if self._announced and self._brief() != self._claimed:
+                self._announce(frames.NodeUpdate)
+        elif type(message) is messages.Begin:
+            self.process.reach("handler begins")
+        elif type(message) is messages.End:
+            self.process.reach("handler has run")
+        elif type(message) is messages.WireOut:
+            self.guests.tell(message.links, message.text)
+        elif type(message) is messages.WireClose:
+            self.guests.end(message.code, message.link)
+        elif type(message) is messages.HandedIn:
+            self._renewed()
 
     def welcomed(self) -> None:
         if self.node is not None and self.session.connected and not self._announced:

@@ -16,6 +16,7 @@ from ftweb.protocol.frames import Source
 from ftweb.simulation.checks.invariants import Violation
 
 _SORTED = msgspec.json.Encoder(order="sorted")
+_SOURCE = msgspec.json.Decoder(Source)
 
 
 class Prover:
@@ -49,7 +50,7 @@ class Verifier:
             if self._lies:
                 raise FrameError("The proof belongs to something else.", code="bad_proof")
             raise Violation("honest words count", f"no proof of {payload} ({session}, {serial})")
-        return msgspec.json.decode(head, type=Source)
+        return _SOURCE.decode(head)
 
 
 def _sum(*words: Any) -> int:

@@ -211,11 +211,10 @@ class Checks:
         epoch = self._epoch if node is None else node.replica.epoch
         if epoch != self._epoch and not self._apart:
             return  # it has not heard yet that its epoch is over
-        changed = [effect for effect in effects if type(effect) is Changed]
         for effect in effects:
             if type(effect) is Replied:
                 branch = epoch if self._apart else 0
-                self._answer(branch, index, effect, data, changes=bool(changed))
+                self._answer(branch, index, effect, data, changes=Changed in map(type, effects))
             elif type(effect) is Sent:
                 places = self._sent.setdefault(msgspec.json.encode(effect.payload), {})
                 places[index, effect.position] = effect.to
@@ -250,11 +249,13 @@ class Checks:
         if replied.error is not None and replied.error.code in _LATE_CODES:
             return  # says nothing about the request's own result
         answer = (replied.payload, replied.error)
-        self._branches[branch] = None
-        if key not in self._answers and not data.get("replay"):
-            self._in_order(branch, replied)
-        known = self._answers.setdefault(key, (index, *answer))
-        if known[1:] != answer:
+        known = self._answers.get(key)
+        if known is None:
+            if not data.get("replay"):
+                self._in_order(branch, replied)
+            self._branches[branch] = None
+            self._answers[key] = (index, replied.payload, replied.error)
+        elif known[1:] != answer:
             raise Violation(
                 "exactly once",
                 f"request {replied.serial} of {replied.client_id} has two results:"
@@ -296,19 +297,17 @@ class Checks:
     def after_turn(self, node: Node) -> None:
         """A replica has had a turn, or crashed in it."""
         replica = node.replica
-        core, epoch = replica.node, replica.epoch
+        state, epoch = replica.node._state, replica.epoch
         if epoch != node.seen_epoch:
             node.seen_epoch, node.applied_upto = epoch, 0
-        if core.role is Role.LEADER:
+        if state.role is Role.LEADER and node.led != (epoch, state.term):
             self._leads(node, epoch)
-        if core.applied_index != node.applied_upto:
+        if state.applied_index != node.applied_upto:
             self._look_at_committed(node, epoch)
 
     def _leads(self, node: Node, epoch: int) -> None:
         core = node.replica.node
         term = core.term
-        if node.led == (epoch, term):
-            return
         node.led = (epoch, term)
         other = self.leaders.setdefault((epoch, term), node.id)
         if other != node.id:
@@ -345,6 +344,8 @@ class Checks:
         that the leader has appended since and has not sent it yet."""
         core = node.replica.node
         epoch = node.replica.epoch
+        if self._majority_has_saved(core._state.log._configurations[-1][1].voters, epoch, entry):
+            return  # as nearly always
         candidates: list[Sequence[str]] = [
             configuration.voters for _, configuration in reversed(core._state.log._configurations)
         ]

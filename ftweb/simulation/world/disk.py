@@ -101,15 +101,16 @@ class Watched(Storage):
         return self._storage.load()
 
     def save(self, new: Saved) -> None:
-        self._change(lambda: self._storage.save(new), lambda: self._saved(self.node, new))
+        self._change(lambda: self._storage.save(new))
+        self._saved(self.node, new)
+        self._reach("saved")
 
     def compact(self, snapshot: Snapshot) -> None:
         self._change(lambda: self._storage.compact(snapshot))
+        self._reach("saved")
 
-    def _change(self, write: Callable[[], None], told: Callable[[], None] = lambda: None) -> None:
+    def _change(self, write: Callable[[], None]) -> None:
         self._reach("save")
         if self.full:
             raise StorageError("The disk is full.")
         self.write(write)
-        told()
-        self._reach("saved")
