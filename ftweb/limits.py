@@ -289,6 +289,12 @@ HANDLER_SECONDS: Final = 1.0
 """Longest a handler may run. Below the election timeout (1.5 s), so that the request that
 stops a host is known before the next host would run it."""
 
+RERUN_SECONDS: Final = 3 * HANDLER_SECONDS
+"""Longest a handler may run when its result is checked. It is traced then, which slows it down."""
+
+ARCHIVE_BYTES: Final = 256 * 1024 * 1024
+"""Log entries that a bridge keeps for an audit, if it is asked to: some 300,000 votes."""
+
 HOST_DEATHS_PER_REQUEST: Final = 2
 """A request that was running on so many hosts that died is refused by the next one."""
 

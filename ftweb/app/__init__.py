@@ -27,6 +27,7 @@ module                        concept
 :mod:`~ftweb.app.effects`     what an applied entry releases
 :mod:`~ftweb.app.machine`     the replicated state machine
 :mod:`~ftweb.app.host`        running handlers on the leader
+:mod:`~ftweb.app.rerun`       running them again, to check a log
 :mod:`~ftweb.app.loader`      importing an app's directory
 ============================  ==============================================================
 """

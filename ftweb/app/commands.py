@@ -71,6 +71,8 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     outbox: list[Outgoing] = []
     reply: Any = None
     error: Failure | None = None
+    seed: Count | None = None
+    """Of ``server.random``, if the handler used that."""
     proof: OwnProof = ""
     """Of who asked, as it came with the request; empty for HTTP (:mod:`ftweb.app.asked`)."""
     device_id: BriefId = ""
@@ -153,6 +155,7 @@ def request(
     outbox: list[Outgoing] | None = None,
     reply: Json = None,
     error: Failure | None = None,
+    seed: int | None = None,
     proof: str = "",
     adopt: bool = False,
     replay: bool = False,
@@ -176,6 +179,7 @@ def request(
                 outbox=outbox or [],
                 reply=reply,
                 error=error,
+                seed=seed,
                 proof=proof,
                 adopt=adopt,
                 replay=replay,

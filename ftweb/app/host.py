@@ -24,6 +24,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 import logging
+import random
 import time
 from collections import deque
 from collections.abc import Callable, Sequence
@@ -36,7 +37,7 @@ from ftweb.app.messages import TYPE, Source
 from ftweb.app.recorder import Recorded
 from ftweb.app.server import HTTP_CLIENT, Server, handler_name
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Kept, Standing
-from ftweb.app.transaction import CURRENT, Transaction
+from ftweb.app.transaction import CURRENT, SEEDS, Transaction
 from ftweb.errors import CODES, FtwebError, LimitError, Refusal
 from ftweb.limits import EARLY_REQUESTS, HANDLER_SECONDS, ID_CHARS, STATE_BYTES
 from ftweb.protocol.frames import Failure, Forward, Left
@@ -56,7 +57,7 @@ _OWN_CODES: Final = frozenset({"bad_reply", "bad_change"})
 _FOR_APPS: Final = frozenset({"bad_message", "presenters_only"})
 """Codes of ours with which an app may refuse a message, too."""
 
-_FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
+FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
 """Codes whose text may quote what is hidden in the state. Others are told what the code means."""
 
 
@@ -84,6 +85,7 @@ class Host:
         server: the app, with a handler.
         machine: this node's replica, with everything applied that its log holds.
         clock: wall clock, milliseconds since 1970.
+        chance: gives numbers in [0, 1), for the seeds of ``server.random``.
         on_begin, on_end: called around each run of the handler, so that somebody outside this
             thread can end a run that never ends.
         seconds: after which an asynchronous handler is cut off. A synchronous one can only be
@@ -97,6 +99,7 @@ class Host:
         machine: Machine,
         *,
         clock: Callable[[], float],
+        chance: Callable[[], float] = random.random,
         on_begin: Callable[[Forward], None] | None = None,
         on_end: Callable[[], None] | None = None,
         seconds: float = HANDLER_SECONDS,
@@ -104,6 +107,7 @@ class Host:
     ) -> None:
         self._machine = machine
         self._clock = clock
+        self._chance = chance
         self._on_begin = on_begin
         self._on_end = on_end
         self._seconds = seconds
@@ -141,6 +145,24 @@ class Host:
             if forward.serial == 0:
                 return self._open(forward.source.client_id)
             return await self._request(forward)
+
+    async def dry_run(self, forward: Forward, *, at: int, seed: int) -> commands.Request:
+        """What a request comes to on the machine's state, which stays as it is.
+
+        For :mod:`ftweb.app.rerun`. A host that does this has no head, and must not handle requests.
+        """
+        state = self._machine.state
+        transaction = Transaction(state, forward.payload, at=at, chance=lambda: seed / SEEDS)
+        try:
+            data = await self._run(forward, at, transaction)
+        except _Failed as failed:
+            data = _refuse(forward, at, self._shown(failed.failure, forward))
+        finally:
+            transaction.recorder.rollback()
+            transaction.close()
+        command = commands.parse(data)
+        assert type(command) is commands.Request
+        return command
 
     def next(self, handled: Forward) -> Forward | None:
         """A request that has waited for this one, to be handled now."""
@@ -247,23 +269,25 @@ class Host:
             if len(self._early) > EARLY_REQUESTS:
                 del self._early[next(iter(self._early))]  # its client repeats it
             return None
-        transaction = Transaction(self._state, forward.payload, at=at)
+        transaction = Transaction(self._state, forward.payload, at=at, chance=self._chance)
         try:
             command = await self._run(forward, at, transaction)
         except _Failed as failed:
             transaction.abandon()
             self._state = transaction.recorder.root
-            failure = failed.failure
-            if failure.code in _FOR_PRESENTERS and not (
-                forward.source.presenter or self._server.shows_errors
-            ):
-                failure = Failure(code=failure.code, message=CODES[failure.code])
-            command = _refuse(forward, at, failure)
+            command = _refuse(forward, at, self._shown(failed.failure, forward), transaction.seed)
         except BaseException:
             transaction.abandon()
             self._state = transaction.recorder.root
             raise
         return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
+
+    def _shown(self, failure: Failure, forward: Forward) -> Failure:
+        """As much of a failure as the sender is told."""
+        details = forward.source.presenter or self._server.shows_errors
+        if failure.code in FOR_PRESENTERS and not details:
+            return Failure(code=failure.code, message=CODES[failure.code])
+        return failure
 
     def _awaited(self, forward: Forward) -> tuple[str, int] | None:
         """Client id and serial of the request that has yet to run before this one (rule 1)."""
@@ -362,6 +386,7 @@ class Host:
                 change=recorded.operations,
                 outbox=transaction.outbox,
                 reply=reply,
+                seed=transaction.seed,
             )
         except FtwebError as error:
             raise _Failed(error.code, f"Handler {name}: {error.message}") from None
@@ -476,11 +501,11 @@ def _differs(forward: Forward, kept: Kept) -> bool:
     return told is not None and (told.payload, told.error) != (kept.payload, kept.error)
 
 
-def _refuse(forward: Forward, at: int, failure: Failure) -> dict[str, Any]:
+def _refuse(forward: Forward, at: int, failure: Failure, seed: int | None = None) -> dict[str, Any]:
     """An error command. It has the request, or nobody would believe the proof. One that came over
     HTTP has no proof, and is left out: it may hold a password."""
     request = None if forward.source.client_id.startswith(HTTP_CLIENT) else forward.payload
-    return commands.request(**_of(forward), at=at, request=request, error=failure)
+    return commands.request(**_of(forward), at=at, request=request, error=failure, seed=seed)
 
 
 def _is_cancelled(error: BaseException) -> bool:

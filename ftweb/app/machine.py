@@ -116,14 +116,7 @@ class Machine:
 
     def _request(self, index: Index, command: commands.Request) -> list[Effect]:
         effects: list[Effect] = []
-        standing = self.sessions.look(
-            command.client_id,
-            command.session,
-            command.serial,
-            at=command.at,
-            adopt=command.adopt,
-            replay=command.replay,
-        )
+        standing = self.standing_of(command)
         if standing is Standing.NEW:
             try:
                 self.state = patch.apply(self.state, command.change)
@@ -164,6 +157,17 @@ class Machine:
         return effects
 
     # --- reading ------------------------------------------------------------------------------
+
+    def standing_of(self, command: commands.Request) -> Standing:
+        """What a logged request is to its session. Only a new one takes effect."""
+        return self.sessions.look(
+            command.client_id,
+            command.session,
+            command.serial,
+            at=command.at,
+            adopt=command.adopt,
+            replay=command.replay,
+        )
 
     def reply_for(self, client_id: str, session: Index, serial: int) -> Replied | None:
         """The answer to a request, if this replica knows it for good.

@@ -25,6 +25,7 @@ import time
 import unicodedata
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
+from random import Random
 from typing import Any, Final, Literal
 
 from ftweb.app import payload
@@ -205,6 +206,18 @@ class Server:
         """
         transaction = self._current()
         return (self._clock() if transaction is None else transaction.at) / 1000
+
+    @property
+    def random(self) -> Random:
+        """Random numbers for the running handler: ``server.random.choice(names)``.
+
+        The seed is logged with the request, so the run can be repeated and checked. Every replica
+        sees it: do not make secrets from it.
+
+        Raises:
+            FtwebError: no handler is running.
+        """
+        return self._transaction("server.random").generator
 
     def public_state(self) -> Any:
         """What everybody may see of :meth:`get_state`: nothing whose name begins with ``_``.

@@ -10,9 +10,11 @@ sent inside it are kept, since ``send`` and ``broadcast`` are not part of the bl
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+import random
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
+from functools import cached_property
 from typing import Any, Final
 
 from ftweb.app import patch, payload
@@ -23,6 +25,9 @@ from ftweb.errors import FtwebError, LimitError
 from ftweb.limits import CHANGE_BYTES, COMMAND_BYTES, ID_CHARS, OUTBOX_MESSAGES
 from ftweb.raft.types import Json
 
+SEEDS: Final = 2**53
+"""As many as JSON has exact whole numbers, and as ``random()`` has results."""
+
 
 class Transaction:
     """One request in the making.
@@ -31,12 +36,22 @@ class Transaction:
         root: the head state; changed in place.
         request: what the log keeps of the request, to run it again when two epochs meet.
         at: its time stamp in the log, milliseconds since 1970.
+        chance: gives a number in [0, 1) for the seed; called only if the handler needs one.
     """
 
-    def __init__(self, root: Json, request: Json = None, *, at: int = 0) -> None:
+    def __init__(
+        self,
+        root: Json,
+        request: Json = None,
+        *,
+        at: int = 0,
+        chance: Callable[[], float] = random.random,
+    ) -> None:
         self.recorder = Recorder(root)
         self.request = request
         self.at = at
+        self.seed: int | None = None
+        self._chance = chance
         self.outbox: list[Outgoing] = []
         self._outbox_bytes = 0
         self._open = False
@@ -45,6 +60,12 @@ class Transaction:
     def running(self) -> bool:
         """Whether the handler has not ended yet."""
         return self.recorder.alive
+
+    @cached_property
+    def generator(self) -> random.Random:
+        """The handler's random numbers. Sets :attr:`seed`."""
+        self.seed = int(self._chance() * SEEDS)
+        return random.Random(self.seed)
 
     @contextmanager
     def change(self) -> Iterator[Any]:

@@ -33,6 +33,7 @@ from ftweb.bridge.member import Member
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
 from ftweb.bridge.pages.join_code import join_code
+from ftweb.bridge.replica.archive import ArchivingStorage
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import Server, listen, uvicorn_config
 from ftweb.bridge.web import Web
@@ -107,7 +108,8 @@ async def serve(
     assets = Assets(runtime_dir=config.runtime_dir or find_runtime(), bundle=bundle)
     make_private(config.data_dir)
     async with contextlib.AsyncExitStack() as stack:
-        storage = stack.enter_context(SqliteStorage(config.data_dir / DATABASE_FILE))
+        open_storage = ArchivingStorage if config.audit else SqliteStorage
+        storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
         listener = stack.enter_context(listen(config.host, config.port))
         port: int = listener.getsockname()[1]
         started = _started(config, port, home=_home(bundle))

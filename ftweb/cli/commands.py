@@ -63,6 +63,7 @@ def cli(context: click.Context) -> None:
       ftweb bridge ADDRESS          on another laptop: nobody depends on the first any more
       ftweb browse                  list the servers on this network
       ftweb check my_app            see whether tabs can run it
+      ftweb audit ./saved           see whether a host has lied
       ftweb simulate                see that no fault loses a vote
 
     FTWEB_DEBUG=1 shows tracebacks and debug logs.
@@ -86,6 +87,11 @@ def cli(context: click.Context) -> None:
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
 @click.option("--no-mdns", is_flag=True, help="Do not publish the server by name.")
 @click.option(
+    "--audit",
+    is_flag=True,
+    help="Keep every request for `ftweb audit`, even what the app deletes later.",
+)
+@click.option(
     "--json",
     "as_json",
     is_flag=True,
@@ -99,6 +105,7 @@ def run(
     data: Path | None,
     no_browser: bool,
     no_mdns: bool,
+    audit: bool,
     as_json: bool,
 ) -> None:
     """Serve the app in APP_DIR on this network until Ctrl-C.
@@ -132,6 +139,7 @@ def run(
             data=data,
             open_browser=not no_browser,
             mdns=not no_mdns,
+            audit=audit,
             as_json=as_json,
         )
     )
@@ -390,6 +398,36 @@ def simulate(
             as_json=as_json,
         )
     )
+    click.get_current_context().exit(status)
+
+
+@cli.command()
+@click.argument("data", metavar="DATA", type=click.Path(path_type=Path, file_okay=False))
+@click.option(
+    "--app",
+    "app_dir",
+    metavar="DIR",
+    type=click.Path(path_type=Path, file_okay=False),
+    help="The app to check against; default: the one that last ran there with --audit.",
+)
+@click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
+def audit(data: Path, app_dir: Path | None, as_json: bool) -> None:
+    """Run the log in the data directory DATA again, and name each false entry.
+
+    It checks who signed each request, and whether the app's code gives the logged result. Only
+    `ftweb run --audit` keeps the whole log. The exit status is 0 if all of it is confirmed, 1 if an
+    entry is wrong, and 3 if none is wrong but something could not be checked.
+
+    \b
+    Examples:
+      ftweb audit ./saved                 after: ftweb run voting --audit --data ./saved
+      ftweb audit ./copy --app voting
+      ftweb audit ./saved --json          confirmed, wrong, not_covered, other_version
+    """
+    from ftweb.cli.audit import run_audit
+    from ftweb.cli.builtin import find_app
+
+    status = run_audit(data, None if app_dir is None else find_app(app_dir), as_json=as_json)
     click.get_current_context().exit(status)
 
 

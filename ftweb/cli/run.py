@@ -14,6 +14,7 @@ import http.client
 import json
 import logging
 import os
+import shlex
 import signal
 import socket
 import threading
@@ -29,6 +30,7 @@ from ftweb.app.server import check_name
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.pages import host_page
 from ftweb.cli import banner
+from ftweb.cli.audit import note_app
 from ftweb.cli.check import check_app
 from ftweb.cli.datadir import default_data_dir
 from ftweb.cli.errors import debugging
@@ -57,6 +59,7 @@ class RunOptions:
     open_browser: bool
     mdns: bool
     as_json: bool
+    audit: bool
 
 
 def run_app(options: RunOptions) -> None:
@@ -91,9 +94,14 @@ def _run(options: RunOptions) -> None:
         host=options.host,
         port=options.port,
         mdns=options.mdns,
+        audit=options.audit,
         serves_http=facts.serves_http,
         helpers=() if facts.options["hosting"] == "trusted" else None,
     )
+    if options.audit:
+        note_app(data_dir, app_dir)
+        command = f"ftweb audit {shlex.quote(str(data_dir))}"
+        click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
     for note in notes(app_dir, facts):
         click.echo(f"Note: {note}", err=True)
     if config.helpers is not None:

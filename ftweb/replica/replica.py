@@ -442,6 +442,7 @@ class Replica:
                 self._server,
                 self.machine,
                 clock=self.clock.wall,
+                chance=self.clock.jitter,
                 on_begin=self._on_begin,
                 on_end=self._on_end,
             )

@@ -21,7 +21,7 @@ def test_version(ftweb: Any) -> None:
 
 
 def test_only_what_works_is_listed() -> None:
-    wanted = ["bridge", "browse", "check", "dev", "new", "run", "simulate"]
+    wanted = ["audit", "bridge", "browse", "check", "dev", "new", "run", "simulate"]
     assert sorted(cli.commands) == wanted
 
 

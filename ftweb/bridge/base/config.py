@@ -78,6 +78,8 @@ class BridgeConfig:
     any device."""
     serves_http: bool = False
     """The app answers HTTP (:mod:`ftweb.flyweb`). Otherwise no tab is asked for anything."""
+    audit: bool = False
+    """Keep the whole log (:mod:`ftweb.bridge.replica.archive`)."""
     mdns: bool = True
     mdns_interfaces: tuple[str, ...] | None = None
     """Addresses of the interfaces to publish on; None for all that reach the LAN."""

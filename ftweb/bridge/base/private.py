@@ -21,6 +21,7 @@ FILE: Final = 0o600
 OURS: Final = (
     ".*.????????",  # left over by write_private
     "app-*.zip",
+    "audit",
     "bridge-id",
     "bridges.json",
     "epoch",

@@ -1,0 +1,171 @@
+"""Runs the requests of a log again, and compares the results with the logged ones.
+
+1. A handler gets what it got on the host: the state before the entry, the request, its sender as
+   the proof names it, and the entry's time and seed. It must give the same change, messages, reply
+   and error.
+2. The entry is then applied as it was logged. So one false entry does not make later ones false.
+3. Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
+   replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
+4. A host may log a request whose handler never returns. So a run is ended after RERUN_SECONDS.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from types import FrameType
+from typing import Any, Final
+
+from ftweb.app import commands, payload, trust
+from ftweb.app.asked import Verifier, who_asked
+from ftweb.app.host import FOR_PRESENTERS, Host
+from ftweb.app.machine import Machine
+from ftweb.app.server import HTTP_CLIENT, Server
+from ftweb.app.sessions import Standing
+from ftweb.app.transaction import CURRENT
+from ftweb.errors import CODES
+from ftweb.limits import RERUN_SECONDS
+from ftweb.protocol.frames import Failure, Forward, Source, Told
+from ftweb.raft.types import Index, Json, Record
+
+_GIVEN_UP: Final = frozenset({"handler_timeout"})
+_FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
+
+
+class Finding(Record, frozen=True, kw_only=True):
+    """A logged request whose result was not confirmed."""
+
+    index: Index
+    command: commands.Request
+    wrong: bool
+    """False: it could not be checked (rule 3)."""
+    reason: str
+    """Quotes nothing of the state, which may be hidden."""
+
+    def __str__(self) -> str:
+        request = self.command.request
+        kind = request.get("type") if isinstance(request, dict) else None
+        named = f" (type {kind!a:.40})" if isinstance(kind, str) else ""
+        return f"entry {self.index}{named}: {self.reason}"
+
+
+class Rerun:
+    """See the rules above.
+
+    Args:
+        server: the app.
+        machine: as it was before the first entry to check; entries are applied to it.
+        verifier: says who has sent a request.
+    """
+
+    def __init__(self, server: Server, machine: Machine, verifier: Verifier) -> None:
+        self._server = server
+        self._machine = machine
+        self._verifier = verifier
+        self._host: Host | None = None
+
+    async def apply(self, index: Index, data: Json) -> Finding | None:
+        """Check a command, then apply it. Suspends only where an asynchronous handler does.
+
+        Raises:
+            FrameError: it is no command, or does not belong there.
+        """
+        command = commands.parse(data)
+        finding = None
+        if type(command) is commands.Request and (found := await self._check(command)):
+            finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
+            self._host = None  # it does not know by how much this entry grows the state
+        self._machine.apply(index, data)
+        return finding
+
+    async def _check(self, command: commands.Request) -> tuple[bool, str] | None:
+        """Whether it is wrong or only unchecked, and why; None if it is right."""
+        machine, error = self._machine, command.error
+        source = who_asked(command, self._verifier)
+        if source is None:
+            return True, "its sender never signed this request"
+        if command.at < machine.clock:
+            return True, "its time goes back"
+        if command.adopt and not machine.lineage.is_foreign(command.session, machine.applied_index):
+            return True, "it reopens a session"
+        if machine.standing_of(command) is not Standing.NEW:
+            return None  # replicas ignore its result
+        if error is not None and (command.change or command.outbox or command.reply is not None):
+            return True, "it failed, and yet has an effect"
+        if error is not None and error.code in _GIVEN_UP:
+            return False, f"the host gave it up ({error.code})"
+        if error == _FULL and trust.read(command.request) is not None:
+            return None  # it depends on how much the host had committed by then
+        if command.client_id.startswith(HTTP_CLIENT) and self._server.web is not None:
+            return False, "it came over HTTP"
+        reason = await self._compare(command, source)
+        if reason is not None and command.replay and error is not None:
+            return False, "it was refused in another epoch"
+        return None if reason is None else (True, reason)
+
+    async def _compare(self, logged: commands.Request, source: Source) -> str | None:
+        """Rule 1: what differs, if anything."""
+        if self._host is None:
+            machine, limit = self._machine, _TimeLimit()
+            self._host = Host(
+                self._server,
+                machine,
+                clock=lambda: machine.clock,
+                on_begin=limit.begin,
+                on_end=limit.end,
+            )
+        forward = Forward(
+            epoch=0,
+            term=0,
+            source=source,
+            session=logged.session,
+            serial=logged.serial,
+            acknowledged=logged.acknowledged,
+            payload=logged.request,
+            proof=logged.proof,
+            replay=Told() if logged.replay else None,
+        )
+        try:
+            own = await self._host.dry_run(forward, at=logged.at, seed=logged.seed or 0)
+        except _TooLong:
+            return f"its handler does not return within {RERUN_SECONDS:g} s"
+        if self._error(None if own.error == _FULL else own.error) != self._error(logged.error):
+            return "its error is not what the app's code gives"
+        for part in ("change", "outbox", "reply"):
+            if payload.encode(getattr(own, part)) != payload.encode(getattr(logged, part)):
+                return f"its {part} is not what the app's code gives"
+        return None
+
+    def _error(self, error: Failure | None) -> Failure | str | None:
+        """What must be equal of it. Python's own error texts change between its versions."""
+        return error.code if error is not None and error.code in FOR_PRESENTERS else error
+
+
+class _TooLong(BaseException):
+    """No ``Exception``, so that handlers do not catch it."""
+
+
+class _TimeLimit:
+    """Rule 4, by a trace function: signals exist neither in tabs nor on Windows."""
+
+    def __init__(self) -> None:
+        self._deadline = 0.0
+        self._before: Any = None
+
+    def begin(self, forward: Forward) -> None:
+        self._deadline = time.monotonic() + RERUN_SECONDS
+        self._before = sys.gettrace()
+        sys.settrace(self._call)
+
+    def end(self) -> None:
+        sys.settrace(self._before)
+
+    def _call(self, frame: FrameType, event: str, argument: Any) -> Any:
+        """Our own code is never interrupted: half a change could not be undone."""
+        ours = frame.f_globals.get("__name__", "").startswith("ftweb.")
+        return None if ours or CURRENT.get() is None else self._line
+
+    def _line(self, frame: FrameType, event: str, argument: Any) -> Any:
+        if time.monotonic() > self._deadline:
+            raise _TooLong
+        return self._line

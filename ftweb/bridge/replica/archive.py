@@ -1,0 +1,95 @@
+"""Keeps for ``ftweb audit`` the log entries that a replica drops. Only with ``ftweb run --audit``:
+entries hold all that was ever sent, even what the app has deleted since.
+
+1. Before a snapshot or a new epoch replaces entries, they are written to a numbered file, with the
+   snapshot that they follow. So each file can be checked by itself.
+2. The oldest files are deleted when all together exceed ARCHIVE_BYTES.
+3. A file that cannot be written does not stop the class. The audit reports the gap.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import logging
+import math
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.errors import StorageError
+from ftweb.limits import ARCHIVE_BYTES
+from ftweb.raft import Snapshot
+from ftweb.replica.storage import Saved
+
+_log = logging.getLogger(__name__)
+
+ARCHIVE: Final = "audit"
+"""The folder, beside the replica."""
+
+
+class ArchivingStorage(SqliteStorage):
+    """See the rules above."""
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(path)
+        self._folder = path.with_name(ARCHIVE)
+        saved = self.load()
+        self._epoch = saved.epoch if saved else 0
+
+    def save(self, new: Saved) -> None:
+        if new.epoch != self._epoch or new.snapshot is not None:
+            self._keep()
+        super().save(new)
+        self._epoch = new.epoch
+
+    def compact(self, snapshot: Snapshot) -> None:
+        self._keep(last=snapshot.last_index)
+        super().compact(snapshot)
+
+    def replace(self, saved: Saved, replays: Sequence[str]) -> None:
+        self._keep()
+        super().replace(saved, replays)
+        self._epoch = saved.epoch
+
+    def _keep(self, *, last: float = math.inf) -> None:
+        saved = self.load()
+        if saved is None:
+            return
+        entries = [entry for entry in saved.entries if entry.index <= last]
+        data = msgspec.json.encode(dataclasses.replace(saved, entries=entries))
+        try:
+            self._folder.mkdir(FOLDER, exist_ok=True)
+            older = _files(self._folder)
+            number = int(older[-1].stem) + 1 if older else 1
+            write_private(self._folder / f"{number:08}.json", data)
+            size = len(data)
+            for path in reversed(older):
+                size += path.stat().st_size
+                if size > ARCHIVE_BYTES:
+                    path.unlink()
+        except OSError as error:
+            _log.warning("Log entries could not be kept for the audit: %s.", error)
+
+
+def archived(data_dir: Path) -> Iterator[Saved]:
+    """The parts of the log that were kept, oldest first.
+
+    Raises:
+        StorageError: ``storage_untrusted``: one cannot be read.
+    """
+    for path in _files(data_dir / ARCHIVE):
+        try:
+            yield msgspec.json.decode(path.read_bytes(), type=Saved)
+        except (OSError, msgspec.MsgspecError) as error:
+            raise StorageError(
+                f"{path} cannot be read: {error}. Move it away to audit the rest.",
+                code="storage_untrusted",
+            ) from error
+
+
+def _files(folder: Path) -> list[Path]:
+    return sorted(folder.glob("[0-9]" * 8 + ".json"))

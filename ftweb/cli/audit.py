@@ -1,0 +1,147 @@
+"""``ftweb audit``: runs a saved log again (:mod:`ftweb.app.rerun`), and reports what differs.
+
+The log comes in parts: the archived ones, then the replica's own. Each must begin where the one
+before it ends. If it does not, nobody can tell how its first state came about, and the report says
+so. The data directory is only read.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import logging
+import os
+import shutil
+import sys
+import tempfile
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, field
+from itertools import chain, pairwise
+from pathlib import Path
+from typing import Final
+
+import click
+
+from ftweb.app import Machine, Server, load_app, payload
+from ftweb.app.rerun import Rerun
+from ftweb.bridge.base.bundle import make_bundle
+from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
+from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.replica.archive import ARCHIVE, archived
+from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
+from ftweb.cli.check import check_app
+from ftweb.errors import AppLoadError, StorageError
+from ftweb.protocol.proof import Verifier
+from ftweb.raft import EntryKind
+from ftweb.replica.storage import Saved
+
+APP_FILE: Final = f"{ARCHIVE}/app"
+"""Holds the path of the app that ran last."""
+
+
+@dataclass(kw_only=True, slots=True)
+class Report:
+    """What an audit has found."""
+
+    confirmed: int = 0
+    wrong: list[str] = field(default_factory=list)
+    not_covered: list[str] = field(default_factory=list)
+    other_version: bool = False
+    """Some of the log was written while the app had other files."""
+
+
+def note_app(data_dir: Path, app_dir: Path) -> None:
+    """Let a later audit find the app."""
+    (data_dir / ARCHIVE).mkdir(FOLDER, exist_ok=True)
+    write_private(data_dir / APP_FILE, os.fsencode(app_dir))
+
+
+def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
+    """Run the command; gives its exit status.
+
+    Raises:
+        FtwebError: the data or the app cannot be used.
+    """
+    if not all((data_dir / name).is_file() for name in (DATABASE_FILE, IDENTITY_FILE)):
+        raise StorageError(f"{data_dir} is no data directory of `ftweb run` or `ftweb bridge`.")
+    if app_dir is None:
+        if not (data_dir / APP_FILE).is_file():
+            raise AppLoadError("Say which app wrote this log: --app APP_DIR.", code="app_missing")
+        app_dir = Path(os.fsdecode((data_dir / APP_FILE).read_bytes()))
+    check_app(app_dir)
+    logging.disable()  # handlers that failed then fail again
+    with contextlib.redirect_stdout(sys.stderr):  # and they may print
+        report = asyncio.run(audit(data_dir, load_app(app_dir), make_bundle(app_dir).sha256))
+    click.echo(json.dumps(asdict(report)) if as_json else "\n".join(_for_people(report, app_dir)))
+    return 1 if report.wrong else 3 if report.not_covered else 0
+
+
+async def audit(data_dir: Path, server: Server, bundle: str) -> Report:
+    """Check all that a data directory has of the log against an app, whose bundle has this hash."""
+    verifier, current = _read(data_dir)
+    report, machine = Report(), Machine()
+    for part, following in pairwise(chain(archived(data_dir), [current, None])):
+        if part is None:
+            continue
+        if following and (following.epoch, following.snapshot) == (part.epoch, part.snapshot):
+            continue  # the bridge stopped between archiving this part and dropping it
+        before, machine = _content(machine), Machine()
+        if part.snapshot is not None:
+            machine.restore(part.snapshot.data)
+            if _content(machine) != before:
+                report.not_covered.append(
+                    f"the state at entry {part.snapshot.last_index}: the entries that led to it "
+                    "are not here"
+                )
+        rerun = Rerun(server, machine, verifier)
+        for entry in part.entries:
+            if entry.kind is not EntryKind.COMMAND:
+                continue
+            finding = await rerun.apply(entry.index, entry.data)
+            if finding is not None:
+                (report.wrong if finding.wrong else report.not_covered).append(str(finding))
+            elif entry.data["kind"] == "request":
+                report.confirmed += 1
+            elif entry.index == 1 and not payload.same(machine.state, server.initial_state):
+                report.wrong.append("entry 1: its initial state is not the app's")
+        report.other_version |= machine.bundle not in ("", bundle)
+    return report
+
+
+def _content(machine: Machine) -> bytes:
+    """What a new epoch leaves as it is."""
+    return payload.encode([machine.state, machine.sessions.to_json(), machine.helpers])
+
+
+def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:
+    """From a copy, since opening a replica writes to it."""
+    with tempfile.TemporaryDirectory() as folder:
+        for name in (IDENTITY_FILE, DATABASE_FILE, f"{DATABASE_FILE}-wal"):
+            with contextlib.suppress(FileNotFoundError):
+                shutil.copyfile(data_dir / name, Path(folder, name))
+        try:
+            identity = load_identity(Path(folder))
+            with SqliteStorage(Path(folder, DATABASE_FILE)) as storage:
+                saved = storage.load()
+        except StorageError as error:
+            raise StorageError(
+                f"The data in {data_dir} is damaged, or its bridge is writing to it. Stop the "
+                "bridge and try again.",
+                code="storage_untrusted",
+            ) from error
+    return Verifier(guid=identity.guid, presenter_token=identity.presenter_token), saved
+
+
+def _for_people(report: Report, app_dir: Path) -> Iterator[str]:
+    yield from (f"WRONG        {line}" for line in report.wrong)
+    yield from (f"not covered  {line}" for line in report.not_covered)
+    yield (
+        f"Checked against {app_dir}: {report.confirmed} confirmed, {len(report.wrong)} wrong, "
+        f"{len(report.not_covered)} not covered."
+    )
+    if report.other_version:
+        yield "The app's files have changed since this log began."
+    if report.wrong:
+        yield "Either a host lied, or a handler is not repeatable (docs/strategies.md)."
+    yield "No audit sees requests that a host ignored, or whether its times and seeds were fair."

@@ -1,0 +1,132 @@
+"""A log is run again: honest entries are confirmed, and each kind of false one is named."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from typing import Any
+
+import pytest
+
+from ftweb import Refusal
+from ftweb.app import Machine, Server, init_server, rerun
+from ftweb.app.rerun import Finding, Rerun
+from ftweb.errors import FtwebError
+from ftweb.simulation.actors.proofs import Prover, Verifier
+from tests.app.rig import Rig, forward
+
+
+def make_server() -> Server:
+    server = init_server("test", state={"drawn": []})
+
+    @server.on("draw")
+    def draw() -> float:
+        with server.change() as state:
+            state["drawn"] += [server.random.random(), server.random.random()]
+        server.broadcast("drawn")
+        return server.time()
+
+    @server.on("refuse")
+    def refuse() -> None:
+        raise Refusal("unlucky", str(server.random.random()))
+
+    @server.on("clear", presenter=True)
+    def clear() -> None:
+        server.commit_state({"drawn": []})
+
+    @server.on("count")
+    async def count() -> int:
+        await asyncio.sleep(0)
+        return len(server.get_state()["drawn"])
+
+    @server.on("hang")
+    def hang() -> None:
+        draw()
+        while True:
+            pass
+
+    return server
+
+
+def signed(serial: int, kind: str) -> dict[str, Any]:
+    said: dict[str, Any] = {"session": 2, "serial": serial, "payload": {"type": kind}}
+    return {**said, "proof": Prover(forward("ann").source).request(guid="", **said)}
+
+
+async def log_of(*kinds: str) -> dict[int, Any]:
+    """Its first request is entry 3."""
+    rig = Rig(make_server())
+    await rig.open("ann")
+    for serial, kind in enumerate(kinds, 1):
+        rig.time += 1000
+        await rig.give(forward("ann", **signed(serial, kind)))
+    rig.commit()
+    return rig.log
+
+
+async def findings(log: dict[int, Any], server: Server | None = None) -> list[Finding]:
+    again = Rerun(server or make_server(), Machine(), Verifier(lies=True))
+    return [found for index, data in log.items() if (found := await again.apply(index, data))]
+
+
+async def test_time_and_chance_are_repeated() -> None:
+    assert await findings(await log_of("draw", "refuse", "count", "clear", "draw", "what")) == []
+
+
+async def test_each_run_that_draws_has_its_own_seed_and_no_other_has_any() -> None:
+    log = await log_of("draw", "draw", "count")
+    assert log[3]["seed"] != log[4]["seed"]
+    assert "seed" not in log[5]
+    with pytest.raises(FtwebError, match="only while the handler"):
+        make_server().random.random()
+
+
+@pytest.mark.parametrize(
+    "lie,reason",
+    [
+        ({"change": []}, "its change"),
+        ({"seed": 1}, "its change"),
+        ({"outbox": []}, "its outbox"),
+        ({"reply": 0}, "its reply"),
+        ({"at": 1}, "goes back"),
+        ({"adopt": True}, "reopens"),
+        ({"request": {"type": "clear"}}, "never signed"),
+        ({"error": {"code": "handler_timeout", "message": ""}}, "has an effect"),
+    ],
+)
+async def test_only_the_false_entry_is_named(lie: dict[str, Any], reason: str) -> None:
+    log = await log_of("draw", "refuse")
+    log[3] |= lie
+    (found,) = await findings(log)
+    assert (found.index, found.wrong) == (3, True)
+    assert reason in str(found)
+
+
+async def test_a_host_cannot_make_a_presenter() -> None:
+    log = await log_of("clear")
+    log[3] |= {"error": None, "presenter": True}
+    assert [found.wrong for found in await findings(log)] == [True]
+
+
+async def test_a_timeout_is_not_confirmed() -> None:
+    log = await log_of("refuse")
+    log[3]["error"]["code"] = "handler_timeout"
+    assert [found.wrong for found in await findings(log)] == [False]
+
+
+async def test_http_is_an_excuse_only_if_the_app_has_routes() -> None:
+    log = await log_of("draw")
+    log[2]["client_id"] = log[3]["client_id"] = "http-1"
+    assert [found.wrong for found in await findings(log)] == [True]
+    server = make_server()
+    server.mount(print)
+    assert [found.wrong for found in await findings(log, server)] == [False]
+
+
+async def test_a_handler_that_hangs_is_ended_and_undone(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(rerun, "RERUN_SECONDS", 0.5)
+    log, tracer = await log_of("count", "count"), sys.gettrace()
+    log[3] |= {"request": {"type": "hang"}, "proof": signed(1, "hang")["proof"]}
+    (found,) = await findings(log)
+    assert "does not return" in found.reason
+    assert sys.gettrace() is tracer
