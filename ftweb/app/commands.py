@@ -84,6 +84,8 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     """It was handled before, in an epoch that has been given up."""
     outcome: bool = False
     """There its client was told something else: tell it what holds now."""
+    early: bool = False
+    """Its reply need not wait for the commit (:mod:`ftweb.relay.early`)."""
 
 
 class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):

@@ -391,6 +391,8 @@ class Host:
         except FtwebError as error:
             raise _Failed(error.code, f"Handler {name}: {error.message}") from None
         self._check_growth(transaction, recorded, name)
+        if self._server.ack == "leader" and forward.replay is None:
+            command["early"] = True
         transaction.close()
         self._state = transaction.recorder.root
         return command

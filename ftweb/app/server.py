@@ -67,13 +67,13 @@ class Server:
         on_quorum_loss: Literal["wait", "continue"] = "wait",
         hosting: Literal["anyone", "trusted"] = "anyone",
         replication: Literal["passive"] = "passive",
-        ack: Literal["quorum"] = "quorum",
+        ack: Literal["quorum", "leader"] = "quorum",
     ) -> None:
         self.name = check_name(name)
         self.on_quorum_loss = _choice("on_quorum_loss", on_quorum_loss, ("wait", "continue"))
         self.hosting = _choice("hosting", hosting, ("anyone", "trusted"))
         self.replication = _choice("replication", replication, ("passive",))
-        self.ack = _choice("ack", ack, ("quorum",))
+        self.ack = _choice("ack", ack, ("quorum", "leader"))
         self.handler: Handler | None = None
         self.web: Any = None
         self.replicates_http = True
@@ -331,7 +331,7 @@ def init_server(
     on_quorum_loss: Literal["wait", "continue"] = "wait",
     hosting: Literal["anyone", "trusted"] = "anyone",
     replication: Literal["passive"] = "passive",
-    ack: Literal["quorum"] = "quorum",
+    ack: Literal["quorum", "leader"] = "quorum",
 ) -> Server:
     """Make the server of an app.
 
@@ -343,7 +343,8 @@ def init_server(
         hosting: who may take over, run the handlers and hold the whole state: ``"anyone"``, or
             with ``"trusted"`` only presenters' pages and phones that a presenter lets in.
         replication: ``"passive"``: the host computes, changes travel.
-        ack: ``"quorum"``: a request is acknowledged when a majority has it.
+        ack: ``"quorum"``: a request is acknowledged when a majority has it. ``"leader"``: as soon
+            as the host has run it; it may be lost with the host (``docs/strategies.md``).
 
     Raises:
         ValueError: a name that cannot be published, or an option that is not supported.

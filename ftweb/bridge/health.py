@@ -17,6 +17,8 @@ field        meaning
 ``storage``  ``ok`` or ``failed``
 ===========  ==================================================================================
 
+A bridge that has answered requests early adds its counts of them (:mod:`ftweb.relay.early`).
+
 The answer is 200, or 503 if ``status`` is ``failed``. Apart from counts it says no more than the
 mDNS record, so it needs no token.
 """

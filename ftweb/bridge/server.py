@@ -247,13 +247,15 @@ class _Bridge:
         self._group.hosting_changed(hosting)
 
     def _report(self) -> dict[str, Any]:
-        return health.report(
+        report = health.report(
             name=self._config.name,
             relay=self._member.relay,
             registry=self._registry,
             failed=self._member.replica.status.failed,
             storage_failed=self._storage.failed,
         )
+        early = self._member.relay.early.report()
+        return report if early is None else {**report, "early": early}
 
 
 @contextlib.contextmanager

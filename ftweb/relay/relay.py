@@ -34,6 +34,7 @@ from ftweb.rejoin.meeting import Meeting, NoMeeting, Relaying
 from ftweb.relay import links, signaling
 from ftweb.relay.balance import Balance
 from ftweb.relay.connection import REPLACED, Connection, Registry
+from ftweb.relay.early import EarlyReplies
 from ftweb.relay.identity import DEVICE_CHARS, Here, Hosting, bridges, participants, welcome
 from ftweb.relay.nodes import Nodes
 from ftweb.relay.reach import Reach
@@ -96,6 +97,7 @@ class Relay(Listener, links.Listener, Relaying):
             meeting=self._meeting,
             verifier=verifier,
         )
+        self.early = EarlyReplies(replica, self._stream, self._requests.inflight)
         self._nodes = Nodes(
             here=here,
             replica=replica,
@@ -198,6 +200,8 @@ class Relay(Listener, links.Listener, Relaying):
 
     def _to_own_node(self, frame: frames.Frame) -> None:
         if not self._replica.status.failed:  # or they would pile up there
+            if type(frame) is frames.Raft:
+                self.early.see(frame)
             self._give_own_node(frame)
 
     def _from_node(self, connection: Connection, frame: frames.Raft, text: str) -> None:
@@ -341,6 +345,7 @@ class Relay(Listener, links.Listener, Relaying):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self._stream.applied(index, effects)
+        self.early.review()
         for effect in effects:
             if type(effect) is Replied:
                 self._requests.answered(effect)

@@ -2,7 +2,8 @@
 
 Rules:
 
-1. Only applied entries are released, so nothing is sent before it is committed.
+1. Only applied entries are released, so nothing is sent before it is committed. Apps can ask for
+   one exception (:mod:`ftweb.relay.early`).
 2. Replies and messages are sent at once. The first change is too, and later ones are combined, at
    most CHANGES_PER_SECOND times a second. With many clients they come less often, so that all
    frames together stay below CHANGES_IN_ALL_PER_SECOND. A count that a hundred votes have raised

@@ -46,7 +46,7 @@ def test_options() -> None:
     assert init_server("a").on_quorum_loss == "wait"
     for option, value, supported in (
         ("replication", "active", "'passive'"),
-        ("ack", "leader", "'quorum'"),
+        ("ack", "nobody", "'quorum' or 'leader'"),
         ("on_quorum_loss", "panic", "'wait' or 'continue'"),
     ):
         with pytest.raises(ValueError, match=f"{option}='{value}' is not supported.*{supported}"):

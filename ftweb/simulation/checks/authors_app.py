@@ -119,6 +119,7 @@ class AuthorsApp:
         # Imported anew, as each tab does: what an app keeps outside of its state shows.
         server = load_app(self._directory)
         server.shows_errors = True
+        server.ack = "quorum"  # the invariants rely on what was acknowledged
         return server
 
     def initial_state(self) -> Any:
