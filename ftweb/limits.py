@@ -99,6 +99,13 @@ HELPERS: Final = 16
 """Devices that the presenter has let in to host, and offers that wait: three times the tabs that
 are members, and few enough to be read on one screen."""
 
+STANDBYS: Final = 12
+"""Devices that load Python unless the app says otherwise: five tabs are members, and each can be
+replaced at once. That is 80 MB over the room's Wi-Fi; 400 phones would take 2.7 GB."""
+
+BOOT_SECONDS: Final = 30.0
+"""An invited page whose node is not up by then is replaced: it loads at less than 2 Mbit/s."""
+
 TERM_LEAP: Final = 2**20
 """Terms that a node may have missed: an election a second for twelve days."""
 

@@ -32,7 +32,7 @@ from ftweb.app.messages import TYPE, MessageHandler, Source
 from ftweb.app.transaction import CURRENT, Transaction
 from ftweb.app.view import view
 from ftweb.errors import FtwebError
-from ftweb.limits import CHANGE_BYTES
+from ftweb.limits import CHANGE_BYTES, CONNECTIONS, STANDBYS
 from ftweb.raft.types import Json
 
 NAME_BYTES: Final = 63
@@ -50,7 +50,7 @@ class Server:
 
     Attributes:
         name: of the server.
-        on_quorum_loss, hosting, replication, ack: as given to :func:`init_server`.
+        on_quorum_loss, hosting, standbys, replication, ack: as given to :func:`init_server`.
         handler: the function that :meth:`on_receive` decorates, if any.
         web: the ASGI application that answers HTTP; None until :meth:`mount` is used.
         replicates_http: whether requests to it go through the log when they may change something.
@@ -65,12 +65,16 @@ class Server:
         state: Any = None,
         on_quorum_loss: Literal["wait", "continue"] = "wait",
         hosting: Literal["anyone", "trusted"] = "anyone",
+        standbys: int = STANDBYS,
         replication: Literal["passive"] = "passive",
         ack: Literal["quorum"] = "quorum",
     ) -> None:
         self.name = check_name(name)
         self.on_quorum_loss = _choice("on_quorum_loss", on_quorum_loss, ("wait", "continue"))
         self.hosting = _choice("hosting", hosting, ("anyone", "trusted"))
+        if type(standbys) is not int or not 1 <= standbys <= CONNECTIONS:
+            raise ValueError(f"standbys is a number from 1 to {CONNECTIONS}, not {standbys!r}.")
+        self.standbys = standbys
         self.replication = _choice("replication", replication, ("passive",))
         self.ack = _choice("ack", ack, ("quorum",))
         self.handler: Handler | None = None
@@ -317,6 +321,7 @@ def init_server(
     state: Any = None,
     on_quorum_loss: Literal["wait", "continue"] = "wait",
     hosting: Literal["anyone", "trusted"] = "anyone",
+    standbys: int = STANDBYS,
     replication: Literal["passive"] = "passive",
     ack: Literal["quorum"] = "quorum",
 ) -> Server:
@@ -329,6 +334,7 @@ def init_server(
             ``"wait"`` for them, or ``"continue"`` with those that are there.
         hosting: who may take over, run the handlers and hold the whole state: ``"anyone"``, or
             with ``"trusted"`` only presenters' pages and phones that a presenter lets in.
+        standbys: how many devices load Python to be able to take over, the host's included.
         replication: ``"passive"``: the host computes, changes travel.
         ack: ``"quorum"``: a request is acknowledged when a majority has it.
 
@@ -342,6 +348,7 @@ def init_server(
         state=state,
         on_quorum_loss=on_quorum_loss,
         hosting=hosting,
+        standbys=standbys,
         replication=replication,
         ack=ack,
     )

@@ -1,21 +1,22 @@
 """``GET /healthz``: the state of this bridge, for scripts and monitors.
 
-===========  ==================================================================================
-field        meaning
-===========  ==================================================================================
-``status``   ``ok``; ``waiting`` without a host; ``no_quorum``; ``failed`` when the bridge's own
-             replica has stopped, as it does when nothing can be saved
-``version``  of ftweb
-``name``     of the server
-``epoch``    and ``term``: of the present host
-``host``     its node id, or null
-``nodes``    replicas that are reachable, this bridge's own included
-``clients``  that have joined, each page or script once
-``quorum``   whether requests can be acknowledged
-``spare``    how many voters may be lost before they cannot; the lost ones are replaced within
-             about a second, and then it counts anew
-``storage``  ``ok`` or ``failed``
-===========  ==================================================================================
+============  ==================================================================================
+field         meaning
+============  ==================================================================================
+``status``    ``ok``; ``waiting`` without a host; ``no_quorum``; ``failed`` when the bridge's own
+              replica has stopped, as it does when nothing can be saved
+``version``   of ftweb
+``name``      of the server
+``epoch``     and ``term``: of the present host
+``host``      its node id, or null
+``nodes``     replicas that are reachable, this bridge's own included
+``standbys``  tabs that could take over from the host, at all bridges
+``clients``   that have joined, each page or script once
+``quorum``    whether requests can be acknowledged
+``spare``     how many voters may be lost before they cannot; the lost ones are replaced within
+              about a second, and then it counts anew
+``storage``   ``ok`` or ``failed``
+============  ==================================================================================
 
 The answer is 200, or 503 if ``status`` is ``failed``. Apart from counts it says no more than the
 mDNS record, so it needs no token.
@@ -61,6 +62,7 @@ def report(
         "term": hosting.term,
         "host": hosting.host,
         "nodes": 1 + len(registry.nodes()),
+        "standbys": relay.reach.standbys(),
         "clients": len(registry),
         "quorum": hosting.quorum,
         "spare": relay.reach.spare(),

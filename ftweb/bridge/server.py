@@ -158,6 +158,7 @@ class _Bridge:
             urls=started.origins,
             start=time.time_ns() // 1_000_000,
             helpers=config.helpers,
+            standbys=config.standbys,
         )
         verifier = Verifier(guid=config.guid, presenter_token=config.identity.presenter_token)
         self._member = Member(

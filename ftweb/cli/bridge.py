@@ -80,6 +80,7 @@ async def _run(options: BridgeOptions) -> None:
         links=known_bridges(data_dir),
         on_quorum_loss=joined.on_quorum_loss,
         serves_http=joined.serves_http,
+        standbys=joined.standbys,
         helpers=joined.helpers,
         host=options.host,
         port=options.port,

@@ -40,6 +40,8 @@ class AppFacts:
     """Before anything happened."""
     options: dict[str, str]
     """``on_quorum_loss``, ``hosting``, ``replication``, ``ack``."""
+    standbys: int
+    """How many devices stand by."""
     messages: str | None
     """The functions that answer messages; None if nothing does."""
     serves_http: bool
@@ -95,6 +97,7 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
                 name=told["name"],
                 state=told["state"],
                 options=told["options"],
+                standbys=told["standbys"],
                 messages=told["messages"],
                 serves_http=told["serves_http"],
                 packages=packages,
@@ -123,6 +126,7 @@ def tell(app_dir: str, runtime: str | None = None) -> int:
         facts: dict[str, Any] = {
             "name": server.name,
             "state": server.initial_state,
+            "standbys": server.standbys,
             "options": {
                 "on_quorum_loss": server.on_quorum_loss,
                 "hosting": server.hosting,

@@ -105,6 +105,7 @@ class _Run:
             data_dir=data_dir,
             initial_state=facts.state if start.state is None else start.state,
             on_quorum_loss=facts.options["on_quorum_loss"],
+            standbys=facts.standbys,
             helpers=() if facts.options["hosting"] == "trusted" else None,
             serves_http=facts.serves_http,
             bundle=self._playground.prepare(bundle),
@@ -193,7 +194,7 @@ class _Run:
 
 def _fixed(facts: AppFacts) -> tuple[Any, ...]:
     """What a running bridge cannot change."""
-    return facts.name, facts.options, facts.serves_http, facts.packages
+    return facts.name, facts.options, facts.standbys, facts.serves_http, facts.packages
 
 
 def _say(text: str) -> None:

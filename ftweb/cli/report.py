@@ -78,7 +78,7 @@ def _for_people(found: dict[str, Any], app_dir: Path) -> str:
         "hidden state": ", ".join(found["hidden"]) or "none: every page gets all of it",
         "too few left": found["on_quorum_loss"],
         "can take over": _HOSTS[found["hosting"]],
-        "every tab loads": f"{found['files']} files, {found['bytes'] / 1000:,.1f} kB",
+        "a host loads": f"{found['files']} files, {found['bytes'] / 1000:,.1f} kB",
         "simulation": f"ftweb simulate --app {typed}" if found["simulation"] else "none",
     }
     return "\n".join(

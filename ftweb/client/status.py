@@ -28,6 +28,8 @@ class ConnectionStatus:
     quorum: bool = False
     provisional: bool = False
     participants: int = 0
+    standbys: int = 0
+    """Tabs that could take over from the host."""
     pending: int = 0
     """Requests of ours without a reply."""
 
@@ -57,5 +59,6 @@ def status_of(session: ClientSession) -> ConnectionStatus:
         quorum=status.quorum if status else False,
         provisional=status.provisional if status else False,
         participants=status.participants if status else 0,
+        standbys=status.standbys if status else 0,
         pending=session.pending,
     )

@@ -22,6 +22,8 @@ message               bridge → client    sent by a handler, after commit
 state / change        bridge → client    whole state; then JSON Patches from index to index
 resync                client → bridge    send the whole state again
 status                bridge → client    who hosts, who succeeds, is there a quorum, head count
+volunteer             client → bridge    this page would stand by
+invite                bridge → client    load Python and start a node
 node_up / node_update client → bridge    a replica runs in this tab / changed
 node_down             client → bridge    it ended; with the request that it was stuck in
 directory             bridge → node      every node that is reachable now (for upkeep)
@@ -48,7 +50,7 @@ import msgspec
 
 from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
-from ftweb.limits import ID_CHARS, SIGNAL_CHARS
+from ftweb.limits import ID_CHARS, SIGNAL_CHARS, STANDBYS
 from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
 from ftweb.protocol.types import Duration as Duration
@@ -252,9 +254,27 @@ class Status(_Frame, frozen=True, tag="status"):
     """This epoch began while others could not be heard: replies may still change."""
     helpers: list[Helper] | None = None
     """Only presenters' pages and trusted devices may run a node; None: all may."""
+    standbys: Count = 0
+    """Tabs that could take over: they run a node, and do not host."""
 
 
 # --- nodes --------------------------------------------------------------------------------
+class Volunteer(_Frame, frozen=True, tag="volunteer"):
+    """This page would stand by. Said to each bridge, and again when the page is hidden or shown."""
+
+    visible: bool
+    invited: bool = False
+    """It was invited over an earlier socket, and keeps its place."""
+    cached: bool = False
+    """It has loaded Python before."""
+    away: bool = False
+    """It came from another bridge, and can load Python only from there."""
+
+
+class Invite(_Frame, frozen=True, tag="invite"):
+    """Load Python and start a node. Holds until the page is closed or frozen."""
+
+
 class Leads(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """A node's own word that it leads."""
 
@@ -461,6 +481,8 @@ class LinkWelcome(_Frame, frozen=True, tag="link_welcome"):
     helpers: list[Helper] | None = None
     """As in ``status``."""
     epoch: Count = 0
+    standbys: Count = STANDBYS
+    """How many devices the app wants to stand by."""
 
 
 class Neighbour(msgspec.Struct, frozen=True, kw_only=True):
@@ -510,7 +532,7 @@ class Routed(_Frame, frozen=True, tag="routed"):
 type Frame = (
     Challenge | Hello | Welcome | Error | Ping | Pong | Bye
     | OpenSession | Session | Request | Reply | Outcome | Message
-    | State | Change | Resync | Status
+    | State | Change | Resync | Status | Volunteer | Invite
     | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | NewApp | Recall | Recalled
     | Forward | Raft | Signal
     | LinkHello | LinkWelcome | LinkState | Routed

@@ -17,6 +17,7 @@ In dependency order::
     requests     passes requests from clients to the host
     losses       tells nodes which others have just gone, the host among them
     directory    tells the leader which nodes can be reached
+    invitations  decides which pages load Python and stand by
     nodes        the nodes at this relay's sockets
     balance      spreads clients evenly over the bridges
     relay        passes each frame on to where it belongs

@@ -14,6 +14,7 @@ from ftweb.limits import (
     PAYLOAD_BYTES,
     PENDING_REQUESTS,
     PING_SECONDS,
+    STANDBYS,
 )
 from ftweb.protocol import frames
 from ftweb.raft.types import Record
@@ -55,6 +56,8 @@ class Here:
     """When it started, in milliseconds since 1970."""
     helpers: Sequence[frames.Helper] | None = None
     """Who may host, as far as it knew then (:mod:`ftweb.relay.trust`); None: any device."""
+    standbys: int = STANDBYS
+    """Devices to invite (:mod:`ftweb.relay.invitations`); with 0 pages are told of none."""
 
 
 class Hosting(Record, frozen=True, kw_only=True):

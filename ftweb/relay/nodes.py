@@ -27,6 +27,7 @@ from ftweb.rejoin.recall import Recalling
 from ftweb.relay.connection import Connection, NodeHere, Registry
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.identity import Here
+from ftweb.relay.invitations import Elsewhere, Invitations
 from ftweb.relay.links import Links
 from ftweb.relay.losses import Losses
 from ftweb.relay.requests import Requests
@@ -101,10 +102,22 @@ class Nodes:
             leavers=self.leavers,
             meeting=meeting,
         )
+        self.invitations = Invitations(
+            places=here.standbys,
+            registry=registry,
+            trust=self.trust,
+            loop=loop,
+            elsewhere=self._elsewhere,
+        )
         self._entered = 0
         """The epoch of which all were told."""
         self._ultimatums: dict[str, asyncio.TimerHandle] = {}
         """Of the nodes that are to leave (rule 5)."""
+
+    def _elsewhere(self) -> Elsewhere:
+        routes = self._links.routes
+        tabs = [info for info in routes.known_in(self._replica.epoch) if info.kind == "tab"]
+        return Elsewhere(bridges=len(routes.bridges), devices=len({tab.device_id for tab in tabs}))
 
     def up(self, connection: Connection, frame: frames.NodeUp) -> None:
         """A node runs behind this connection.
@@ -213,12 +226,14 @@ class Nodes:
         """Stop the timers."""
         self.losses.close()
         self.directory.close()
+        self.invitations.close()
         for ultimatum in self._ultimatums.values():
             ultimatum.cancel()
 
     def told(self, *, at_once: bool = False) -> None:
         """The nodes here have changed: tell the others."""
         self.directory.changed()
+        self.invitations.changed()
         self._links.tell(at_once=at_once)
 
     # --- trust --------------------------------------------------------------------------------
@@ -244,6 +259,7 @@ class Nodes:
         """Who may host, or who is a member, may be different (rule 5)."""
         if self.trust.helpers is None:
             return
+        self.invitations.changed()
         for connection in self._registry.nodes():
             node = connection.node
             if node is None or node.node_id == self._replica.node_id:

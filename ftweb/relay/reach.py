@@ -64,6 +64,13 @@ class Reach:
         urls = next((state.urls for state in states if state.bridge == remote.bridge), [])
         return urls[0] if urls else None
 
+    def standbys(self) -> int:
+        """How many tabs could take over from the host."""
+        tabs = {page.node.node_id for page in self._registry.nodes() if page.node is not None}
+        elsewhere = self._links.routes.known_in(self._replica.epoch)
+        tabs.update(info.node_id for info in elsewhere if info.kind == "tab")
+        return len(tabs - {self._replica.status.leader_id})
+
     def _remote(self, node_id: str | None) -> Remote | None:
         return self._links.routes.node(node_id, epoch=self._replica.epoch)
 

@@ -140,6 +140,7 @@ class Relay(Listener, links.Listener, Relaying):
 
     def leave(self, connection: Connection) -> None:
         """A client's connection has ended."""
+        self._nodes.invitations.leave(connection)
         if not self._registry.remove(connection):
             return  # another one has taken its place
         node = connection.node
@@ -174,6 +175,8 @@ class Relay(Listener, links.Listener, Relaying):
                 pass
             case frames.Resync():
                 self._stream.resync(connection)
+            case frames.Volunteer() if self._here.bridge:  # a tab has no Python to give
+                self._nodes.invitations.volunteer(connection, frame)
             case frames.NodeUp():
                 self._nodes.up(connection, frame)
             case frames.NodeUpdate():
@@ -397,6 +400,7 @@ class Relay(Listener, links.Listener, Relaying):
                 else self._found,
                 provisional=self._provisional,
                 helpers=None if helpers is None else list(helpers),
+                standbys=self.reach.standbys() if self._here.standbys else 0,
             ),
             way=self.reach.way_to_host(),
         )

@@ -452,5 +452,5 @@ def _is_urgent(told: frames.Status, status: frames.Status) -> bool:
 def _urgent_of(status: frames.Status) -> frames.Status:
     bridges = [msgspec.structs.replace(bridge, clients=0) for bridge in status.bridges]
     return msgspec.structs.replace(
-        status, participants=0, presenters=0, bridges=bridges, successors=[]
+        status, participants=0, presenters=0, standbys=0, bridges=bridges, successors=[]
     )

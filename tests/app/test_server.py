@@ -53,6 +53,12 @@ def test_options() -> None:
             init_server("a", **{option: value})  # type: ignore[arg-type]
 
 
+@pytest.mark.parametrize("wrong", [0, 10**6, 2.5, True, "all"])
+def test_standbys_is_a_number_of_devices(wrong: Any) -> None:
+    with pytest.raises(ValueError, match="standbys is a number from 1"):
+        init_server("a", standbys=wrong)
+
+
 def test_the_initial_state_is_checked_and_copied() -> None:
     assert init_server("a").initial_state == {}
     assert init_server("a", state=0).initial_state == 0

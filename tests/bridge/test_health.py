@@ -18,7 +18,7 @@ class Seen:
 
     def __init__(self, host: str | None, quorum: bool) -> None:
         self.hosting = Hosting(epoch=3, term=9, host=host, quorum=quorum)
-        self.reach = SimpleNamespace(spare=lambda: 2)
+        self.reach = SimpleNamespace(spare=lambda: 2, standbys=lambda: 4)
 
 
 @pytest.mark.parametrize(
@@ -46,6 +46,7 @@ def test_status(
     assert (found["epoch"], found["term"], found["host"]) == (3, 9, host)
     assert found["storage"] == ("failed" if storage_failed else "ok")
     assert (found["nodes"], found["clients"], found["spare"]) == (1, 0, 2)
+    assert found["standbys"] == 4
 
 
 def test_the_documented_fields_are_those_that_are_there() -> None:

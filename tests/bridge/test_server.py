@@ -193,6 +193,7 @@ async def test_health(hosted: tuple[Bridge, Tab]) -> None:
         "term": tab.replica.status.term,
         "host": tab.node_id,
         "nodes": 2,
+        "standbys": 0,
         "clients": 2,
         "quorum": True,
         "spare": 0,

@@ -13,7 +13,7 @@ from ftweb.errors import AppLoadError
 
 MAKE = """
 import ftweb
-server = ftweb.init_server("vote", state={"n": [1]}, on_quorum_loss="continue")
+server = ftweb.init_server("vote", state={"n": [1]}, on_quorum_loss="continue", standbys=5)
 server.on_receive(lambda message: None)
 """
 
@@ -24,6 +24,7 @@ def test_a_good_app(make_app: MakeApp) -> None:
     facts = check_app(make_app(MAKE))
     assert facts.name == "vote"
     assert facts.state == {"n": [1]}
+    assert facts.standbys == 5
     assert facts.options == {
         "on_quorum_loss": "continue",
         "hosting": "anyone",

@@ -22,6 +22,7 @@ from typing import Any, Literal
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.private import FILE, FOLDER, write_private
 from ftweb.errors import StorageError
+from ftweb.limits import STANDBYS
 from ftweb.protocol.frames import Helper
 from ftweb.raft import Settings
 
@@ -73,6 +74,8 @@ class BridgeConfig:
     """Another server on this machine may stand in front (:mod:`.security`)."""
     on_quorum_loss: Literal["wait", "continue"] = "wait"
     """What the app wants when a majority of the voters is gone (:mod:`.continuing`)."""
+    standbys: int = STANDBYS
+    """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
     helpers: Sequence[Helper] | None = None
     """Who may host beside presenters' pages, as far as is known (:mod:`ftweb.relay.trust`); None:
     any device."""

@@ -30,7 +30,7 @@ from ftweb.bridge.base.private import FOLDER, write_private
 from ftweb.bridge.group.links import Dialed
 from ftweb.bridge.group.sealed import Seal
 from ftweb.errors import AppLoadError, ConnectError, StorageError
-from ftweb.limits import BUNDLE_BYTES, LINKED_BRIDGES
+from ftweb.limits import BUNDLE_BYTES, LINKED_BRIDGES, STANDBYS
 from ftweb.protocol import frames
 
 _log = logging.getLogger(__name__)
@@ -60,6 +60,7 @@ class Joined:
     presenter_page: str
     on_quorum_loss: Literal["wait", "continue"]
     serves_http: bool
+    standbys: int = STANDBYS
     helpers: list[frames.Helper] | None = None
     """Who might host then (:mod:`ftweb.relay.trust`); None: any device."""
 
@@ -142,6 +143,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
         presenter_page=welcome.presenter_page,
         on_quorum_loss=welcome.on_quorum_loss,
         serves_http=welcome.serves_http,
+        standbys=welcome.standbys,
         helpers=welcome.helpers,
     )
     _write(data_dir / SERVER_FILE, msgspec.json.format(msgspec.json.encode(joined)) + b"\n")

@@ -177,6 +177,7 @@ class Bridge(Listener, Place):
                 bridge=self.device,
                 start=self.starts,
                 helpers=() if setting.trusted else None,
+                standbys=setting.standbys,
             ),
             replica=self.node.replica,
             registry=self.registry,

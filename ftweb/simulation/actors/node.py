@@ -47,6 +47,7 @@ class Setting:
         continues: the app wants to go on without a quorum.
         channels: tabs reach one another without a bridge.
         trusted: the presenter decides who may host, and has let in everybody but the liar.
+        standbys: devices that a bridge invites; 0: every tab starts a node without asking.
         liar: there is one (:mod:`.liar`).
     """
 
@@ -63,6 +64,7 @@ class Setting:
     channels: bool
     trusted: bool
     liar: bool
+    standbys: int
 
 
 class CheckedMachine(Machine):

@@ -142,6 +142,7 @@ class Page(Client):
         self.near = True
         """It is on its bridge's side of the present cut."""
         self._pages = pages
+        self._invited = False
         self._announced = False
         self._status: messages.Status | None = None
         """What the node has said last."""
@@ -155,14 +156,29 @@ class Page(Client):
         self._sought: Page | None = None
         """The tab at which it has last sought to join."""
         random, later = setting.world.random.random, self.process.call_later
-        if replica:
-            later(0.02 + 0.2 * random(), self._boot)
+        if replica and not setting.standbys:
+            self._accept()
         later(0, self.connect)
         later(TICK * random(), self.tick)
         if setting.apart:
             later(LOOK, self._look)
 
     # --- the node (tab/node.ts) ---------------------------------------------------------------
+
+    def _volunteer(self) -> None:
+        at_bridge = self.session.connected and self.place is self.bridge
+        if self.setting.standbys and self.has_replica and at_bridge:
+            self.say(frames.Volunteer(visible=self.visible, invited=self._invited))
+
+    def tick(self) -> None:
+        super().tick()
+        if not self._invited:
+            self._volunteer()  # unlike a real socket, this one loses single frames
+
+    def _accept(self) -> None:
+        if not self._invited:
+            self._invited = True
+            self.process.call_later(0.02 + 0.2 * self.setting.world.random.random(), self._boot)
 
     def _boot(self) -> None:
         setting = self.setting
@@ -229,6 +245,7 @@ class Page(Client):
                 pass
 
     def welcomed(self) -> None:
+        self._volunteer()
         if self.node is not None and self.session.connected and not self._announced:
             self._announced = True
             self._announce(frames.NodeUp)
@@ -322,6 +339,8 @@ class Page(Client):
             self._heard = True
             if 0 < frame.epoch < self.epoch and not self._apart.holds:
                 self._renew()  # it never hears of the bridge's history
+        elif type(frame) is frames.Invite:
+            self._accept()
         elif type(frame) is frames.Error and frame.code == "epoch_over":
             self._renew()
         super().hear(frame)

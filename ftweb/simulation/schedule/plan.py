@@ -149,6 +149,7 @@ class Plan:
         continues: the app wants to go on without a quorum.
         liar: one more page says whatever it likes (:mod:`ftweb.simulation.actors.liar`).
         trusted: the presenter decides who may host, and has let in everybody but the liar.
+        standbys: devices that a bridge invites; 0: every tab starts a node without asking.
     """
 
     seed: int
@@ -179,6 +180,7 @@ class Plan:
     continues: bool = False
     liar: bool = False
     trusted: bool = False
+    standbys: int = 0
     faults: tuple[Fault, ...] = ()
 
     @property
@@ -190,7 +192,7 @@ class Plan:
 def draw_plan(seed: int) -> Plan:
     """The schedule of a seed. A few are of an aimed kind: one in a hundred of :func:`unrest`, one
     of :func:`short_reigns`."""
-    plan = _with_liar(_draw_plan(seed))
+    plan = _with_invitations(_with_liar(_draw_plan(seed)))
     if seed % 100 == 99:
         return unrest(plan)
     return short_reigns(plan) if seed % 100 == 49 else plan
@@ -199,6 +201,11 @@ def draw_plan(seed: int) -> Plan:
 def _with_liar(plan: Plan) -> Plan:
     """A tenth of all schedules have a liar; in half of these it may not host."""
     return replace(plan, liar=plan.seed % 10 == 5, trusted=plan.seed % 20 == 5)
+
+
+def _with_invitations(plan: Plan) -> Plan:
+    """In a tenth of all schedules tabs wait to be invited, and there are two to four places."""
+    return replace(plan, standbys=2 + plan.seed % 3) if plan.seed % 10 == 8 else plan
 
 
 PERIODS: Final = 15
@@ -379,7 +386,7 @@ def _apart(
         faults=tuple(sorted(faults, key=lambda fault: fault.at)),
         **options,
     )
-    return _with_liar(plan)
+    return _with_invitations(_with_liar(plan))
 
 
 def _partings(

@@ -96,6 +96,7 @@ class Room:
             channels=plan.channels,
             trusted=plan.trusted,
             liar=plan.liar,
+            standbys=plan.standbys,
         )
         self.bridges = [
             Bridge(self.setting, number, self._new_disk) for number in range(plan.bridges)

@@ -1,0 +1,216 @@
+"""Decides which pages load Python and stand by. A page volunteers, and the bridge invites it.
+
+An invitation saves traffic; it grants nothing (:mod:`ftweb.relay.trust` does that). It is never
+taken back, and a node that runs counts whether or not this bridge has invited it.
+
+1. The app says how many devices stand by. A device has one place, and all its tabs are invited.
+   Each of several bridges fills an equal share, and the places that the others leave empty.
+2. Presenters' pages, the bridge's own laptop and devices that a presenter has let in are always
+   invited. While the first host boots in such a page, the others wait for HEAD_START_SECONDS.
+3. Free places go to visible pages first, then to addresses with few places, then to pages that
+   load Python most easily, then to those that have waited longest.
+4. One phone can pose as many devices. So a page at a new address is invited for as long as there
+   are fewer addresses than places.
+5. Replacements are invited early: one for each device that is hidden, slow or silent, and one for
+   every two that have just left. That at most doubles the places. A device that is not up after
+   BOOT_SECONDS is always replaced. Only a few replacements load at a time, since a bad network
+   gets worse with every download.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+from collections import Counter
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import IntEnum
+from typing import Final
+
+from ftweb.limits import BOOT_SECONDS, PING_SECONDS
+from ftweb.protocol import frames
+from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.trust import Trust
+
+HEAD_START_SECONDS: Final = 2.0
+"""A laptop boots Python in about a second, unless it also sends it to a dozen phones."""
+
+SLOW_MS: Final = 500.0
+"""Ten times the round trip of a busy Wi-Fi."""
+
+SILENT_SECONDS: Final = 1.5 * PING_SECONDS
+"""A ping is missing. The socket is closed only much later."""
+
+LEFT_SECONDS: Final = 30.0
+"""For so long a device that has left suggests that more will."""
+
+REPLACEMENTS_AT_ONCE: Final = 2
+
+SOONEST_SECONDS: Final = 0.05
+LATEST_SECONDS: Final = 1.0
+"""Bounds of the time between two reviews. There are none while no page waits."""
+
+
+class _Shape(IntEnum):
+    """How a device holds its place, best first."""
+
+    UP = 0
+    DOUBTFUL = 1
+    LOADING = 2
+    OVERDUE = 3
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Elsewhere:
+    """The other bridges, and the devices that stand by there."""
+
+    bridges: int = 0
+    devices: int = 0
+
+
+class Invitations:
+    """See the rules above.
+
+    Args:
+        places: how many devices stand by, at all bridges together.
+        registry: of the connections.
+        trust: knows who may run a node.
+        loop: runs the timer.
+        elsewhere: tells of the other bridges.
+    """
+
+    def __init__(
+        self,
+        *,
+        places: int,
+        registry: Registry,
+        trust: Trust,
+        loop: asyncio.AbstractEventLoop,
+        elsewhere: Callable[[], Elsewhere],
+    ) -> None:
+        self._places = places
+        self._registry = registry
+        self._trust = trust
+        self._loop = loop
+        self._elsewhere = elsewhere
+        self._waiting: dict[Connection, frames.Volunteer] = {}
+        self._invited: dict[Connection, float] = {}
+        """Since when its node is expected."""
+        self._left: dict[str, float] = {}
+        """Devices whose node has just gone with its page, and when."""
+        self._timer: asyncio.TimerHandle | None = None
+        self._due = math.inf
+        self._reviewed_at = -math.inf
+
+    def volunteer(self, connection: Connection, frame: frames.Volunteer) -> None:
+        """A page would stand by, or says what has changed since."""
+        if frame.invited:
+            self._waiting.pop(connection, None)
+            self._invited.setdefault(connection, self._loop.time())
+        elif connection in self._invited:
+            connection.send(frames.Invite())
+        else:
+            self._waiting[connection] = frame
+            self.changed()
+
+    def leave(self, connection: Connection) -> None:
+        """A connection has ended."""
+        self._waiting.pop(connection, None)
+        if self._invited.pop(connection, None) is not None:
+            if self._waiting and connection.nodes_up:
+                self._left[_device(connection)] = self._loop.time()
+            self.changed()
+
+    def changed(self) -> None:
+        """A place may be free."""
+        self._review_at(self._reviewed_at + SOONEST_SECONDS)
+
+    def close(self) -> None:
+        """Stop the timer."""
+        if self._timer is not None:
+            self._timer.cancel()
+
+    def _review_at(self, due: float) -> None:
+        if self._waiting and due < self._due:
+            self.close()
+            self._due = due
+            self._timer = self._loop.call_later(max(0.0, due - self._loop.time()), self._review)
+
+    def _review(self) -> None:
+        now = self._reviewed_at = self._loop.time()
+        self._due = math.inf
+        self._left = {device: at for device, at in self._left.items() if now - at < LEFT_SECONDS}
+        for connection in self._registry.nodes():
+            if connection in self._invited:
+                self._invited[connection] = now  # its next node gets the whole time, too
+        trusted = self._trust.helpers is not None
+        for page in list(self._waiting):
+            if self._trust.admits(page) if trusted else _comes_first(page):
+                self._invite(page)
+        if not trusted and not self._first_host_boots(now):
+            while pages := self._next(now):
+                for page in pages:
+                    self._invite(page)
+        self._review_at(now + LATEST_SECONDS)
+
+    def _invite(self, page: Connection) -> None:
+        del self._waiting[page]
+        self._invited[page] = self._loop.time()
+        page.send(frames.Invite())
+
+    def _first_host_boots(self, now: float) -> bool:
+        if self._registry.nodes() or self._elsewhere().devices:
+            return False
+        since = (at for page, at in self._invited.items() if _comes_first(page))
+        return now - min(since, default=-math.inf) < HEAD_START_SECONDS
+
+    def _next(self, now: float) -> list[Connection]:
+        """The pages to invite next; none if the places are taken."""
+        shapes: dict[str, _Shape] = {}
+        addresses: Counter[str] = Counter()
+        for page in {*self._invited, *self._registry.nodes()}:
+            device, shape = _device(page), self._shape(page, now)
+            shapes[device] = min(shape, shapes.get(device, shape))
+            addresses[device if page.local else page.address] += 1
+        if further_tabs := [page for page in self._waiting if _device(page) in shapes]:
+            return further_tabs
+        others = self._elsewhere()
+        places = max(math.ceil(self._places / (1 + others.bridges)), self._places - others.devices)
+        pages = list(self._waiting)
+        if len(shapes) >= places + self._replacements(shapes, places):
+            if len(addresses) >= places:
+                return []
+            pages = [page for page in pages if page.address not in addresses]  # rule 4
+
+        def rank(page: Connection) -> tuple[int, ...]:
+            said, taken = self._waiting[page], addresses[page.address]
+            return not said.visible, taken, not said.cached, said.away, _is_weak(page, now)
+
+        return [min(pages, key=rank)] if pages else []
+
+    def _replacements(self, shapes: dict[str, _Shape], places: int) -> int:
+        """Rule 5."""
+        count = Counter(shapes.values())
+        if count[_Shape.LOADING] >= REPLACEMENTS_AT_ONCE:
+            return 0
+        left = len(self._left.keys() - shapes.keys())
+        return count[_Shape.OVERDUE] + min(places, count[_Shape.DOUBTFUL] + left // 2)
+
+    def _shape(self, page: Connection, now: float) -> _Shape:
+        if page.node is None:
+            return _Shape.LOADING if now - self._invited[page] < BOOT_SECONDS else _Shape.OVERDUE
+        lasts = page.local or (page.node.visible and not _is_weak(page, now))
+        return _Shape.UP if lasts else _Shape.DOUBTFUL
+
+
+def _device(page: Connection) -> str:
+    """All browsers of the bridge's laptop are one device."""
+    return "here" if page.local else page.device_id
+
+
+def _comes_first(page: Connection) -> bool:
+    return page.local or page.presenter
+
+
+def _is_weak(page: Connection, now: float) -> bool:
+    return page.rtt > SLOW_MS or now - page.last_heard > SILENT_SECONDS
