@@ -7,7 +7,7 @@
  */
 
 import type { HttpAccess, NetToPage, PageToNet } from "./protocol/workers";
-import type { Clock } from "./clock";
+import { Alarm, type Clock } from "./clock";
 import { ReconnectingSocket, type Payload } from "./client/reconnecting-socket";
 import {
   BridgeAddress,
@@ -26,7 +26,7 @@ import { follow, NOWHERE, type Position } from "./client/state";
 import { Heard, Session } from "./client/session";
 import { StatusKeeper } from "./client/status";
 import { Bridges, isTab, type Socket, type Target } from "./client/targets";
-import { LEAP_MS, WATCH_MS } from "./timing";
+import { IDLE_WATCH_MS, LEAP_MS, WATCH_MS } from "./timing";
 import { Unanswered, type Left, type UnansweredEvents } from "./client/unanswered";
 
 /** What the worker gives. */
@@ -38,13 +38,6 @@ export interface World {
   /** Load what only standing by takes; told once, when it is there. */
   loadStandby(loaded: (make: new (page: Page) => Standby) => void): void;
 }
-
-const BARRED = {
-  code: "node_failed",
-  message:
-    "Tabs of this device crashed while they held a replica, perhaps for lack of memory. This one " +
-    "takes part without; after an hour it is tried again.",
-};
 
 type Start = Extract<PageToNet, { kind: "start" }>;
 
@@ -61,7 +54,9 @@ export class Runtime {
   /** The history that the bridge has last told of. */
   private epoch = 0;
   private readonly heard = new Heard();
-  private watchedAt: number;
+  private readonly watch: Alarm;
+  /** The wall clock less the steady one: it changes when the device sleeps. */
+  private offset: number;
   private readonly unanswered: Unanswered;
   private readonly prover: Prover;
 
@@ -92,8 +87,8 @@ export class Runtime {
     };
     this.unanswered = new Unanswered(start.unanswered, clock, theirs, leftEvents, start.page);
     this.visible = start.visible;
-    this.watchedAt = clock.wall();
-    this.watch();
+    this.offset = clock.wall() - clock.now();
+    this.watch = new Alarm(clock, (late) => this.tick(late));
     this.socket.start();
     this.prover = new Prover(start.secrets); // while the socket opens: that takes a phone a while
   }
@@ -102,15 +97,12 @@ export class Runtime {
   hear(message: Exclude<PageToNet, Start>): void {
     switch (message.kind) {
       case "painted":
-        this.world.loadStandby((make) => this.standBy(make));
+        this.world.loadStandby((make) => this.standBy(make, message.barred));
         break;
       case "channel":
       case "described":
       case "undone":
         this.standby?.hear(message);
-        break;
-      case "barred":
-        this.status.learn({ nodeError: BARRED });
         break;
       case "request": {
         const limit = this.status.known.welcome?.limits.pending_requests ?? 0;
@@ -148,7 +140,7 @@ export class Runtime {
     this.flush();
   }
 
-  private standBy(make: new (page: Page) => Standby): void {
+  private standBy(make: new (page: Page) => Standby, barred = false): void {
     const { world, start, bridges, socket, status, visible } = this;
     this.standby = new make({
       clock: world.clock,
@@ -158,6 +150,7 @@ export class Runtime {
       runtime: start.runtime,
       rtc: start.rtc,
       visible,
+      barred,
       spawnNode: (url) => world.spawnNode(url),
       tell: (message) => world.tell(message),
       access: (origin, nonce) => this.access("http", origin, nonce),
@@ -275,6 +268,9 @@ export class Runtime {
         this.goOn();
         this.standby?.followed(frame, !heard);
         break;
+      case "invite":
+        this.standby?.invited();
+        break;
       case "signal":
         this.standby?.signalled(frame);
         break;
@@ -365,9 +361,11 @@ export class Runtime {
     this.socket.resync();
   }
 
-  /** Whether the bridge should have something to say soon. */
+  /** Whether the bridge should have something to say soon, and when to look again. */
   private expect(): void {
     this.socket.expect(this.session.size > 0 || this.standby?.member === true);
+    if (this.session.size > 0 || this.standby?.unsettled === true) this.watch.within(WATCH_MS);
+    else if (this.visible || this.unanswered.comesFirst) this.watch.within(IDLE_WATCH_MS);
   }
 
   /** Send and tell what the session has come up with. */
@@ -401,17 +399,13 @@ export class Runtime {
     this.flush();
   }
 
-  private watch(): void {
-    const { clock } = this.world;
-    clock.after(WATCH_MS, () => {
-      const wall = clock.wall();
-      if (Math.abs(wall - this.watchedAt - WATCH_MS) > LEAP_MS) this.probe();
-      this.watchedAt = wall;
-      this.session.tick(clock.now());
-      this.unanswered.tick();
-      this.standby?.tick();
-      this.flush();
-      this.watch();
-    });
+  private tick(late: number): void {
+    const offset = this.world.clock.wall() - this.now();
+    if (Math.abs(offset - this.offset + late) > LEAP_MS) this.probe();
+    this.offset = offset;
+    this.session.tick(this.now());
+    this.unanswered.tick();
+    this.standby?.tick();
+    this.flush();
   }
 }

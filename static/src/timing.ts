@@ -82,8 +82,14 @@ export const STABLE_MS = 5_000;
 /** Shortest wait after a bridge has said that it is too busy. */
 export const BUSY_MS = 1_000;
 
-/** How often the runtime checks for clock leaps and for requests that have waited too long. */
+/** How often the runtime looks at requests that wait, and at a connection that is not settled. */
 export const WATCH_MS = 1_000;
+
+/** How often an idle page checks for clock leaps. A hidden one does not: it probes when it is shown. */
+export const IDLE_WATCH_MS = 5_000;
+
+/** Within this time all pages are at a bridge that is back: see RETRY_CAP_MS. */
+export const RETURN_MS = 5_000;
 
 /**
  * If the wall clock has moved this far between two checks, the device has slept, or its clock was
@@ -201,8 +207,8 @@ export const CHANNELS_OF_MEMBERS = 5;
 export const CHANNELS_ACCEPTED = 96;
 
 /**
- * How often members send a heartbeat on a channel. A loss is noticed after three missed ones, in
- * 1.2 s.
+ * How often members send a heartbeat on a channel while no bridge is heard. A loss is noticed after
+ * three missed ones, in 1.2 s.
  */
 export const BEAT_MS = 400;
 
@@ -210,8 +216,8 @@ export const BEAT_MS = 400;
 export const STANDBY_BEAT_MS = 1_000;
 
 /**
- * The same on other channels while there is a bridge. Nothing depends on them then, and each
- * message wakes a phone's Wi-Fi. Browsers themselves send something that often.
+ * While a bridge serves, only news is sent, since each message wakes a phone. News that gets no
+ * answer is repeated this often.
  */
 export const IDLE_BEAT_MS = 5_000;
 

@@ -11,7 +11,7 @@ import type { NodeWorker } from "../src/tab/node";
 import { Standby } from "../src/tab/standby";
 import { Runtime, type World } from "../src/runtime";
 import { Bridge, openSocket, pageOf, STATUS, WELCOME, type Peer } from "./support/bridge";
-import { fastClock } from "./support/clock";
+import { fastClock, ManualClock } from "./support/clock";
 import { until } from "./support/until";
 
 const [PAGE, NEXT] = ["0".repeat(32), "1".repeat(32)] as const;
@@ -290,6 +290,27 @@ test("a node boots after the paint, is announced, and answers the bridge", async
   });
 });
 
+test("no node boots before the invitation", async (t) => {
+  const { page, runtime, peer } = await joined(t);
+  peer.invites = false;
+  runtime.hear({ kind: "painted" });
+  await until(() => peer.volunteers.length === 1, "the volunteer");
+  assert.deepEqual([page.status?.standby, page.of("replica")], ["waiting", []]);
+  peer.say({ type: "invite" });
+  await peer.expect("node_up");
+  const seen = new Set(page.of("status").map(({ status }) => status.standby));
+  assert.deepEqual([...seen], ["waiting", "loading", "ready"]);
+});
+
+test("a barred device neither volunteers nor follows an invitation", async (t) => {
+  const { page, runtime, peer } = await joined(t);
+  runtime.hear({ kind: "painted", barred: true });
+  peer.say({ type: "invite" }, { type: "ping", n: 1 });
+  await peer.expect("pong");
+  assert.deepEqual([peer.volunteers, page.of("replica")], [[], []]);
+  assert.deepEqual([page.status?.standby, page.status?.error?.code], ["unable", "node_failed"]);
+});
+
 test("a handler that hangs takes its worker with it, and a new node comes", async (t) => {
   const { page, runtime, peer } = await joined(t);
   runtime.hear({ kind: "painted" });
@@ -397,6 +418,18 @@ test("a page that is shown again, or on another network, probes its link", async
   await until(() => peer.pings === 2, "a ping for being shown");
   runtime.hear({ kind: "probe" });
   await until(() => peer.pings === 3, "a ping for the network");
+});
+
+test("a hidden page that is idle has no timer but that of its next ping", async (t) => {
+  const clock = new ManualClock();
+  const { runtime, peer } = await joined(t, { clock }, QUIET);
+  peer.invites = false;
+  runtime.hear({ kind: "painted" });
+  runtime.hear({ kind: "visible", visible: false });
+  peer.say({ type: "ping", n: 1 });
+  await peer.expect("pong");
+  clock.pass(60_000);
+  assert.equal(clock.wait, QUIET.limits.ping_seconds * 1000 - 60_000);
 });
 
 test("a clock that leaps, as after a sleep, probes the link", async (t) => {

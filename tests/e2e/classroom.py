@@ -15,6 +15,7 @@ import contextlib
 import fcntl
 import json
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -52,6 +53,14 @@ async def until(
     async with asyncio.timeout(timeout):
         while not await condition():  # noqa: ASYNC110 (there is no event, see above)
             await asyncio.sleep(pause)
+
+
+def with_standbys(app: Path, standbys: int, folder: Path) -> Path:
+    """A copy of an app, made in a folder, that wants so many devices to stand by."""
+    copy = shutil.copytree(app, folder / app.name)
+    with (copy / "app.py").open("a", encoding="utf-8") as code:
+        code.write(f"\nserver.standbys = {standbys}\n")
+    return copy
 
 
 class Bridge:

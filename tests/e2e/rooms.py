@@ -1,4 +1,4 @@
-"""Many tabs with Pyodide, a device each, in few browsers: a whole class on one machine.
+"""Many tabs, a device each, in few browsers: a whole class on one machine.
 
 A *room* is one Chromium on one host of the LAN. Each of its tabs has a browser context of its own,
 so storage of its own, so a device id of its own: to ftweb they are as many phones. Chromium gives
@@ -8,8 +8,8 @@ Rules:
 
 1. Tabs are opened by rooms in parallel, one after the other in each: two cores boot 40 in the time
    that 40 take at once, and none has to wait for so long that it gives up.
-2. A tab is there when its replica is (``ready``) and it knows of a host. One that is not there in
-   BOOT_SECONDS is loaded once more.
+2. A tab is there when it knows of a host, and its replica is up or it is not invited. One that is
+   not there in BOOT_SECONDS is loaded once more. For more replicas see ``with_standbys``.
 """
 
 from __future__ import annotations
@@ -50,7 +50,9 @@ class Room:
 
         async def there() -> bool:
             status = await tab.status()
-            return bool(status.get("ready") and status["hostId"])
+            # It volunteers long before it calls other tabs, over the same socket.
+            uninvited = status.get("standby") == "waiting" and status["channels"] > 0
+            return bool((status.get("ready") or uninvited) and status["hostId"])
 
         try:
             await until(there, BOOT_SECONDS, ASK_SECONDS)

@@ -1,7 +1,7 @@
 """``/ftweb/host``: the page of a tab that serves an app which has no pages of its own.
 
 An ASGI application answers every address, so it needs a separate page for the tab that runs it.
-Every tab with this page open can take over.
+Every tab with this page open volunteers to stand by.
 """
 
 from __future__ import annotations
@@ -36,6 +36,12 @@ Keep this tab open: while it is, it can answer for the others.</p>
 """,
     "host.js": """import { connect, qrSvg } from "/ftweb/client.js";
 
+const ROLES = {
+  ready: "This tab is ready to take over.",
+  loading: "This tab is getting ready.",
+  waiting: "This tab will get ready when it is needed.",
+  unable: "This tab cannot take over now.",
+};
 const element = (id) => document.getElementById(id);
 let shown = "";
 async function show(address) {
@@ -53,11 +59,8 @@ try {
     element("other").hidden = connection.joinUrls.length < 2;
     // On the presenter's own machine this page is at an address that only that machine can open.
     void show(new URL("/", connection.joinUrl || location.href).href);
-    element("role").textContent = status.hosting
-      ? "This tab is serving now."
-      : status.ready
-        ? "This tab is ready to take over."
-        : "This tab is getting ready.";
+    const role = status.hosting ? "This tab is serving now." : ROLES[status.standby];
+    element("role").textContent = role;
   });
 } catch (error) {
   element("name").textContent = "Not connected";

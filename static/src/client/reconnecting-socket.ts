@@ -254,6 +254,7 @@ export class ReconnectingSocket {
       case "state":
       case "change":
       case "status":
+      case "invite":
       case "signal":
         if (frame.type === this.loading?.until) this.loading = undefined;
         this.events.received(frame);

@@ -14,7 +14,7 @@
  */
 
 import type { NodeStatus } from "../protocol/workers";
-import type { Condition, FtwebStatus } from "../protocol/page-status";
+import type { Condition, FtwebStatus, Readiness } from "../protocol/page-status";
 import { nothing, type Cancel, type Clock } from "../clock";
 import type { Failure, Status, Welcome } from "../protocol/frames";
 import { isTab } from "./targets";
@@ -36,6 +36,7 @@ export interface Facts {
   hosted: boolean;
   nodeId: string | undefined;
   node: NodeStatus | undefined;
+  standby: Readiness;
   /** How long the node took to boot. */
   bootMilliseconds: number | undefined;
   pending: number;
@@ -59,6 +60,7 @@ export const NOTHING_KNOWN: Facts = {
   hosted: false,
   nodeId: undefined,
   node: undefined,
+  standby: "waiting",
   bootMilliseconds: undefined,
   pending: 0,
   channels: 0,
@@ -107,6 +109,8 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
     role: node?.role ?? "observer",
     hosting: node?.hosting ?? false,
     ready: facts.nodeId !== undefined,
+    standby: facts.standby,
+    standbys: status?.standbys ?? 0,
     bootMilliseconds: facts.bootMilliseconds ?? null,
     epoch: status?.epoch ?? 0,
     term: status?.term ?? 0,

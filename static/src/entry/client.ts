@@ -313,7 +313,7 @@ function followPage(
     const may = await crashes.judge();
     if (signal.aborted) return;
     crashes.show(isVisible() && !gone);
-    post({ kind: may ? "painted" : "barred" });
+    post({ kind: "painted", barred: !may });
   });
   const listen = (target: EventTarget, type: string, listener: (event: Event) => void): void =>
     target.addEventListener(type, listener, { signal });

@@ -59,10 +59,11 @@ export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.hostId === null) return own.hostNone ?? "No host yet";
   if (!status.hosting) return own.hostOther ?? "Safe to close: another tab hosts";
   // Bridges keep copies too, but run no handlers: they cannot take over for long.
-  const others = status.successors.filter(
+  const next = status.successors.filter(
     (id) => id !== status.hostId && !status.bridges.includes(id),
   ).length;
-  if (others === 0) return own.hostAlone ?? "Keep this tab open: nobody else can take over yet";
+  if (next === 0) return own.hostAlone ?? "Keep this tab open: nobody else can take over yet";
+  const others = Math.max(next, status.standbys);
   const safe = own.hostSafe ?? `Safe to close: {} device${others === 1 ? "" : "s"} can take over`;
   return safe.replace("{}", String(others));
 }

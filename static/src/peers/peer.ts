@@ -15,7 +15,8 @@
  *    | `x` | a close code: joining has ended | both ways |
  *
  * 2. A channel counts as open from the first beat on, and as dead after BEATS_MISSED beats without
- *    a word from the other side. Browsers would take 7 to 17 seconds to notice.
+ *    a word from the other side. Browsers would take 7 to 17 seconds to notice. That is soon enough
+ *    for an idle channel, which has no beats once the last one is answered.
  * 3. Pieces are joined up to the size of a frame; only the tab that relays for us may send more. A
  *    guest that does not read is disconnected, as at a bridge, since it would miss messages.
  * 4. If our own timer fired late, this device had stalled, and the other side gets one more beat.
@@ -43,8 +44,6 @@ const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const Beat = v.object({
   /** Its number; answered. */
   n: count,
-  /** Milliseconds until the next. */
-  every: v.pipe(v.number(), v.minValue(50), v.maxValue(10_000)),
   /** The node in that tab. */
   node: v.nullable(v.string()),
   /** (epoch, term) in which it hosts. */
@@ -53,6 +52,14 @@ const Beat = v.object({
 
 export type Beat = v.InferOutput<typeof Beat>;
 export type Hosts = Beat["hosts"];
+
+/** What to tell a peer, and how often. */
+export interface Pace extends Omit<Beat, "n"> {
+  /** Milliseconds of silence before a beat. */
+  readonly every: number;
+  /** Nothing depends on the channel now. */
+  readonly idle: boolean;
+}
 
 export interface PeerEvents {
   /** Whether a node may run there: else its word for one does not count. */
@@ -71,7 +78,8 @@ export class Peer {
   serves = false;
   heardAt: number;
   private said: Pick<Beat, "node" | "hosts">;
-  private theirs = 0;
+  /** When it counts as dead, unless it is heard before. */
+  private deadAt = Infinity;
   private beats = 0;
   private beatAt = -Infinity;
   private readonly pieces = new Map<string, string>();
@@ -105,21 +113,25 @@ export class Peer {
   }
 
   /** Beat if it is time to. Gives in how many milliseconds to call it again; 0: it is dead (rule 2). */
-  tick(beat: Omit<Beat, "n">, late: boolean): number {
+  tick(pace: Pace, late: boolean): number {
     const now = this.now();
-    const every = this.open ? beat.every : BEAT_MS;
-    if (late) this.heardAt = Math.max(this.heardAt, now - beat.every);
-    const { ready } = this.pipe;
-    if (ready && now - this.beatAt >= every) this.beat(beat);
-    if (!this.open) return OPENING_TICK_MS;
-    const dead = this.heardAt + BEATS_MISSED * Math.max(this.theirs, beat.every);
-    return Math.max(0, Math.min(ready ? this.beatAt + every : dead, dead) - now);
+    if (!this.open) {
+      if (this.pipe.ready && now - this.beatAt >= BEAT_MS) this.beat(pace);
+      return OPENING_TICK_MS;
+    }
+    if (pace.idle && this.deadAt === Infinity) return Infinity;
+    if (late) this.deadAt = Infinity;
+    const due = (): number => Math.max(this.beatAt, this.heardAt) + pace.every;
+    if (late || now >= due()) this.beat(pace);
+    return Math.max(0, Math.min(due(), this.deadAt) - now);
   }
 
-  beat(beat: Omit<Beat, "n">): void {
+  beat({ every, node, hosts }: Pace): void {
     this.beatAt = this.now();
     this.beats += 1;
-    this.write("b", JSON.stringify({ n: this.beats, ...beat }));
+    const silentSince = Math.max(this.heardAt, this.beatAt - every);
+    this.deadAt = Math.min(this.deadAt, silentSince + BEATS_MISSED * every);
+    this.write("b", JSON.stringify({ n: this.beats, node, hosts }));
   }
 
   send(letter: Letter, text: string): void {
@@ -151,6 +163,7 @@ export class Peer {
 
   private receive(message: string): void {
     this.heardAt = this.now();
+    this.deadAt = Infinity;
     const first = message.charAt(0);
     const letter = first.toLowerCase();
     let text = message.slice(1);
@@ -184,7 +197,6 @@ export class Peer {
     const { said } = this;
     const same = beat.node === said.node && String(beat.hosts) === String(said.hosts);
     this.open = true;
-    this.theirs = beat.every;
     this.said = beat;
     this.write("a", String(beat.n));
     if (!before.open || !same) this.events.news(this, before);

@@ -17,6 +17,8 @@
  *    laptop's bridge and tab end together, but not in the same instant.
  * 6. Where the presenter decides who may host, what others say of a node in their tab does not count.
  *    One that is being removed counts while it is a member.
+ * 7. Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
+ *    the successors, or it calls again. Members beat as soon as their bridge falls silent.
  */
 
 import * as v from "valibot";
@@ -25,7 +27,7 @@ import type { Channel, FromRtc, ToRtc } from "../protocol/workers";
 import { Alarm, type Clock } from "../clock";
 import { mayHost, type Sent, type Signal, type Source, type Status } from "../protocol/frames";
 import { randomKey } from "../client/keys";
-import { parse, Peer, type Beat, type Hosts, type Letter } from "./peer";
+import { parse, Peer, type Hosts, type Letter, type Pace } from "./peer";
 import { pipeOf } from "./pipe";
 import {
   BEAT_MS,
@@ -58,6 +60,8 @@ export interface Self {
   readonly connected: boolean;
   /** That relay is a bridge. */
   readonly bridge: boolean;
+  /** The host's heartbeats have stopped coming through it. */
+  readonly silent: boolean;
 }
 
 export interface PeersEvents {
@@ -135,6 +139,7 @@ export class Peers {
     helpers: null,
     connected: false,
     bridge: false,
+    silent: false,
   };
 
   constructor(
@@ -181,9 +186,11 @@ export class Peers {
   learn(news: Partial<Self>): void {
     const before = this.self;
     this.self = { ...before, ...news };
-    const { nodeId, hosts, bridge } = this.self;
+    const { nodeId, hosts, bridge, silent, successors } = this.self;
     const told = nodeId === before.nodeId && String(hosts) === String(before.hosts);
     if (!told || bridge !== before.bridge) this.beatAll();
+    for (const node of before.successors) if (!successors.includes(node)) this.doubt(this.to(node));
+    if (this.started && silent && !before.silent) this.alarm.within(0);
     this.lookAgain();
   }
 
@@ -196,7 +203,8 @@ export class Peers {
       case "offer":
         if (link !== undefined || source === null) break;
         this.forgetCallOf(source.client_id);
-        if (!this.started || this.isFull() || this.hasClient(source.client_id)) {
+        if (!this.started || this.isFull() || this.ofClient(source.client_id) !== undefined) {
+          this.doubt(this.ofClient(source.client_id));
           this.events.signal({ type: "signal", to: source.client_id, link: id, kind: "refuse" });
           break;
         }
@@ -270,7 +278,8 @@ export class Peers {
 
   private news(link: Link, peer: Peer, before: { node: string | null; open: boolean }): void {
     this.lookAgain();
-    if (!before.open && link.called !== undefined) this.redials.delete(link.called);
+    if (!before.open) peer.beat(this.beatTo(peer)); // ours may have come before it listened
+    if (!before.open) this.redials.delete(link.called ?? link.node ?? "");
     if (!before.open && peer.open) this.keepOne(peer.source.client_id);
     const { node } = before;
     if (before.open && node !== null && node !== peer.node && this.to(node) === undefined) {
@@ -291,7 +300,8 @@ export class Peers {
   private end(link: Link, failed: boolean): void {
     if (!this.links.delete(link.id)) return;
     this.lookAgain();
-    const { called, peer } = link;
+    const { peer } = link;
+    const called = link.called ?? this.self.successors.find((node) => node === peer?.node);
     this.channels.delete(link.id);
     peer?.close();
     this.events.order({ kind: "rtc", order: "hangup", link: link.id });
@@ -321,7 +331,8 @@ export class Peers {
     for (const node of wanted) {
       if (this.to(node) !== undefined) continue;
       complete = false;
-      if (member && nodeId > node) continue;
+      // After a failure either side calls: the other one may not have noticed it (rule 7).
+      if (member && nodeId > node && !this.redials.has(node)) continue;
       if (now < (this.redials.get(node)?.at ?? 0)) continue;
       const id = randomKey();
       this.add({ id, called: node, source: undefined, node });
@@ -351,8 +362,8 @@ export class Peers {
     return accepted >= CHANNELS_ACCEPTED;
   }
 
-  private hasClient(clientId: string): boolean {
-    return this.open.some(({ source }) => source.client_id === clientId);
+  private ofClient(clientId: string): Peer | undefined {
+    return this.open.find(({ source }) => source.client_id === clientId);
   }
 
   // --- using them ----------------------------------------------------------------------------
@@ -405,11 +416,18 @@ export class Peers {
     if (found.sender === peer.node && this.to(found.sender) === peer) this.events.forNode(text);
   }
 
-  private beatTo(peer: Peer): Omit<Beat, "n"> {
-    const { nodeId, hosts, successors, bridge } = this.self;
+  private beatTo(peer: Peer): Pace {
+    const { nodeId, hosts, successors, bridge, silent } = this.self;
     const members = [nodeId, peer.node].every((node) => successors.includes(node ?? ""));
-    const every = members ? BEAT_MS : bridge ? IDLE_BEAT_MS : STANDBY_BEAT_MS;
-    return { every, node: nodeId ?? null, hosts };
+    const idle = bridge && !(members && silent);
+    const every = idle ? IDLE_BEAT_MS : members ? BEAT_MS : STANDBY_BEAT_MS;
+    return { every, idle, node: nodeId ?? null, hosts };
+  }
+
+  /** Rule 7: its channel ends soon unless it answers. */
+  private doubt(peer: Peer | undefined): void {
+    peer?.beat({ ...this.beatTo(peer), every: STANDBY_BEAT_MS });
+    this.lookAgain();
   }
 
   private beatAll(): void {

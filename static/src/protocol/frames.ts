@@ -121,10 +121,13 @@ const Status = v.object({
   quorum: v.boolean(),
   participants: count,
   presenters: v.optional(count),
+  standbys: v.optional(count),
   bridges: v.optional(v.array(BridgeAddress), []),
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),
 });
+
+const Invite = v.object({ type: v.literal("invite") });
 
 const Source = v.object({
   client_id: v.string(),
@@ -166,6 +169,7 @@ const RECEIVED = [
   State,
   Change,
   Status,
+  Invite,
   Signal,
 ] as const;
 
@@ -249,6 +253,13 @@ export type Sent =
       readonly proof?: string;
     }
   | { readonly type: "resync" }
+  | {
+      readonly type: "volunteer";
+      readonly visible: boolean;
+      readonly invited: boolean;
+      readonly cached: boolean;
+      readonly away: boolean;
+    }
   | {
       readonly type: "node_up" | "node_update";
       readonly node_id: string;

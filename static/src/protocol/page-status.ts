@@ -6,6 +6,9 @@ export type Role = "observer" | "learner" | "follower" | "candidate" | "leader";
 export type Condition =
   "connected" | "provisional" | "no-bridge" | "taking-over" | "offline" | "no-quorum";
 
+/** Whether this tab could take over. */
+export type Readiness = "ready" | "loading" | "waiting" | "unable";
+
 export interface Helper {
   readonly deviceId: string;
   /** Shown on the device and to the presenter, who compares them. */
@@ -25,6 +28,9 @@ export interface FtwebStatus {
   readonly role: Role;
   readonly hosting: boolean;
   readonly ready: boolean;
+  readonly standby: Readiness;
+  /** How many tabs could take over from the host. */
+  readonly standbys: number;
   readonly bootMilliseconds: number | null;
   readonly epoch: number;
   readonly term: number;

@@ -39,10 +39,8 @@ export type PageToNet =
       readonly rtc: boolean;
     }
   | FromRtc
-  /** The first paint is over: now a replica may boot. */
-  | { readonly kind: "painted" }
-  /** This device has crashed too often to hold a replica. */
-  | { readonly kind: "barred" }
+  /** The first paint is over: now a replica may boot, unless this device has crashed too often. */
+  | { readonly kind: "painted"; readonly barred?: boolean }
   | { readonly kind: "request"; readonly id: number; readonly payload: Json }
   /** The page does not wait for this request any more. */
   | { readonly kind: "abort"; readonly id: number }

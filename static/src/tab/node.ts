@@ -1,7 +1,7 @@
 /**
  * Starts and ends the node worker, and tells the bridge about it.
  *
- * 1. It starts after the first welcome and the page's first paint, since voting comes first.
+ * 1. It starts after the page's first paint, since voting comes first, and only by invitation.
  * 2. `node_up` is sent when it has booted, and again on every new socket. If there is no socket
  *    when it ends, the bridge is told on the next one.
  * 3. A handler that hangs ends its worker (watchdog.ts); the bridge learns which request it was,
@@ -148,7 +148,7 @@ export class NodeKeeper {
     return this.status?.role === "leader" && this.status.quorum;
   }
 
-  /** The page has been painted, and this device may host. Said again, it hurries no restart (rule 4). */
+  /** The page has been invited, and this device may host. Said again, it hurries no restart (rule 4). */
   allow(): void {
     if (this.allowed) return;
     this.allowed = true;

@@ -1,12 +1,12 @@
 /**
- * What a tab does for the others: it runs a node, and keeps channels to other tabs for when no bridge
- * is left.
+ * What a tab does for the others: it runs a node if it is invited to. Invited or not, it keeps
+ * channels to other tabs for when no bridge is left.
  *
  * Voting comes first, so a phone loads this after the first paint (entry/standby.ts). It then hears
  * what the runtime has learned before.
  */
 
-import type { Clock } from "../clock";
+import { Alarm, type Clock } from "../clock";
 import type { Payload, ReconnectingSocket } from "../client/reconnecting-socket";
 import type { StatusKeeper } from "../client/status";
 import { isTab, type Bridges, type Target } from "../client/targets";
@@ -15,9 +15,18 @@ import { Joining, OWN_TAB } from "../peers/guests";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
 import { Apart } from "../peers/rejoin";
 import { isRecalled, mayHost, type Signal, type Status, type Welcome } from "../protocol/frames";
+import type { Readiness } from "../protocol/page-status";
 import type { FromRtc, HttpAccess, NetToNode, NetToPage } from "../protocol/workers";
-import { NODE_BACKLOG_BYTES, PEERS_AFTER_MS } from "../timing";
+import { NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
+import { Invitation } from "./invitation";
 import { NodeKeeper, type NodeEvents, type NodeNews, type NodeWorker } from "./node";
+
+const BARRED = {
+  code: "node_failed",
+  message:
+    "Tabs of this device crashed while they held a replica, perhaps for lack of memory. This one " +
+    "takes part without; after an hour it is tried again.",
+};
 
 /** What the rest of the runtime knows and does. */
 export interface Page {
@@ -30,6 +39,8 @@ export interface Page {
   /** The browser can make peer connections. */
   readonly rtc: boolean;
   readonly visible: boolean;
+  /** This device has crashed too often to run a node (crashes.ts). */
+  readonly barred: boolean;
   spawnNode(url: string): NodeWorker;
   tell(message: NetToPage): void;
   /** What a node needs to open a socket for HTTP, with this nonce, to the bridge at an origin. */
@@ -47,6 +58,9 @@ export class Standby {
   private readonly joining: Joining;
   private readonly apart: Apart;
   private readonly bridgeless: Bridgeless;
+  private readonly invitation: Invitation;
+  private readonly silence: Alarm;
+  private silent = false;
 
   constructor(private readonly page: Page) {
     const { clock, socket, status } = page;
@@ -63,7 +77,10 @@ export class Standby {
       toGuests: (links, text) => this.joining.tell(links, text),
       endGuest: (link, code) => this.joining.close(link, code),
       booted: (bootMilliseconds) => status.learn({ bootMilliseconds }),
-      failed: (nodeError) => status.learn({ nodeError }),
+      failed: (nodeError) => {
+        status.learn({ nodeError });
+        this.report();
+      },
       gaveUp: () => page.tell({ kind: "barred" }),
     };
     const home = { origin: new URL(page.runtime).origin, runtime: page.runtime };
@@ -94,12 +111,15 @@ export class Standby {
       received: (frame) => page.received(frame),
       resync: () => page.resync(),
     });
+    this.invitation = new Invitation(clock, (frame) => socket.send(frame), page.visible);
+    this.silence = new Alarm(clock, () => this.listen());
     this.begin();
   }
 
   private begin(): void {
     const { clock, status, visible } = this.page;
     const { connected, heard, welcome, via, status: latest } = status.known;
+    if (this.page.barred) status.learn({ nodeError: BARRED, standby: "unable" });
     this.nodes.show(visible);
     if (connected && welcome !== undefined && via !== undefined) this.welcomed(welcome, via);
     if (heard && latest !== undefined) this.followed(latest, true);
@@ -111,9 +131,17 @@ export class Standby {
     return this.nodes.member;
   }
 
+  /** `tick` may have something to do: no bridge serves this page, or its node is in another epoch. */
+  get unsettled(): boolean {
+    const { via, heard, status } = this.page.status.known;
+    const { epoch } = this.nodes;
+    return !heard || isTab(via) || (epoch > 0 && epoch !== status?.epoch);
+  }
+
   // --- the page ----------------------------------------------------------------------------------
 
   show(visible: boolean): void {
+    this.invitation.show(visible);
     this.nodes.show(visible);
   }
 
@@ -121,6 +149,8 @@ export class Standby {
   leave(): void {
     this.peers.leave();
     this.nodes.leave();
+    this.invitation.leave();
+    this.admit();
   }
 
   /** What the page says of its peer connections. */
@@ -147,10 +177,20 @@ export class Standby {
     this.nodes.connect(welcome, via);
     this.peers.learn({ connected: true, bridge });
     this.nodes.pass({ kind: "linked", bridge });
+    const { barred, runtime } = this.page;
+    if (bridge && !barred) this.invitation.connect(welcome.bridge, via !== new URL(runtime).origin);
+  }
+
+  /** Only a bridge can invite: a tab that relays may be anybody's. */
+  invited(): void {
+    if (this.page.barred || isTab(this.page.status.known.via)) return;
+    this.invitation.held = true;
+    this.admit();
   }
 
   lost(): void {
     this.nodes.disconnect();
+    this.invitation.disconnect();
     this.peers.learn({ connected: false, bridge: false });
     this.bridgeless.lost();
     const { via, welcome } = this.page.status.known;
@@ -176,10 +216,7 @@ export class Standby {
   /** A status counts; `first` is the first over this connection. */
   followed(status: Status, first: boolean): void {
     const { epoch, helpers } = status;
-    const { welcome } = this.page.status.known;
-    // Python is loaded only where it may be used.
-    if (welcome !== undefined && mayHost(welcome, helpers)) this.nodes.allow();
-    else this.nodes.forbid();
+    this.admit();
     // Its node would have to go back: it never hears of the bridge's history (see node.ts).
     if (first && !this.apart.holds && epoch > 0 && this.nodes.epoch > epoch) this.nodes.renew();
     this.peers.learn({ epoch: this.nodes.epoch || epoch, successors: this.tabs(status), helpers });
@@ -192,6 +229,30 @@ export class Standby {
   }
 
   // --- the node ----------------------------------------------------------------------------------
+
+  /** Python is loaded only where it is wanted, and may be used. */
+  private admit(): void {
+    if (this.invitation.held && this.trusted) this.nodes.allow();
+    else this.nodes.forbid();
+    this.report();
+  }
+
+  private get trusted(): boolean {
+    const { welcome, status } = this.page.status.known;
+    return welcome !== undefined && status !== undefined && mayHost(welcome, status.helpers);
+  }
+
+  private readiness({ nodeId, nodeError, via } = this.page.status.known): Readiness {
+    if (nodeId !== undefined) return "ready";
+    if (nodeError !== undefined || isTab(via) || !this.trusted) return "unable";
+    return this.invitation.held ? "loading" : "waiting";
+  }
+
+  private report(): void {
+    const { status } = this.page;
+    const standby = this.readiness();
+    if (standby !== status.known.standby) status.learn({ standby });
+  }
 
   /** A frame that the bridge has for the node in this tab. */
   forNode(text: string): void {
@@ -235,11 +296,23 @@ export class Standby {
       this.page.tell({ kind: "replica", running: false });
     }
     const nodeError = nodeId === undefined ? status.known.nodeError : undefined;
-    status.learn({ nodeId, node, nodeError });
+    const standby = this.readiness({ ...status.known, nodeId, nodeError });
+    status.learn({ nodeId, node, nodeError, standby });
+    this.invitation.cached ||= nodeId !== undefined;
+    this.listen();
     this.page.changed();
   }
 
   // --- other tabs --------------------------------------------------------------------------------
+
+  /** A member hears its bridge all the time. If that stops, the laptop may be gone without a word. */
+  private listen(): void {
+    const left = QUIET_MS - this.page.socket.quiet;
+    const silent = this.member && left <= 0;
+    if (silent !== this.silent) this.peers.learn({ silent });
+    this.silent = silent;
+    if (this.member) this.silence.within(silent ? QUIET_MS : left);
+  }
 
   private channelsChanged(): void {
     this.page.status.learn({ channels: this.peers.open.length });

@@ -95,6 +95,8 @@ test("joining a group that is well goes straight to connected", () => {
     role: "observer",
     hosting: false,
     ready: false,
+    standby: "waiting",
+    standbys: 0,
     bootMilliseconds: null,
     epoch: 1,
     term: 3,

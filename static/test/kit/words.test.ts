@@ -53,6 +53,7 @@ test("whether a tab may be closed", () => {
   assert.match(hostInWords(status("connected")), /another tab hosts/);
   const two = status("connected", { ...hosting, successors: ["n1", "n2", "n3"] });
   assert.equal(hostInWords(two, { hostSafe: "Reserve: {}" }), "Reserve: 2");
+  assert.equal(hostInWords({ ...two, standbys: 11 }), "Safe to close: 11 devices can take over");
   assert.equal(hostInWords(status("offline", hosting)), "");
 });
 

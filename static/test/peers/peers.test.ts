@@ -418,7 +418,7 @@ test("a tab alone does nothing at all", () => {
   assert.equal(room.clock.wait, undefined, "no timer runs");
 });
 
-test("channels that stand by say little while a bridge is there, and are quick without", () => {
+test("channels that stand by say nothing while a bridge is there, and are quick without", () => {
   const room = new Room(["node-a", "node-b", "node-c"]);
   for (const name of ["a", "b", "c", "x"]) room.add(name).learn({ bridge: true });
   const x = room.tabs.at(-1);
@@ -426,9 +426,9 @@ test("channels that stand by say little while a bridge is there, and are quick w
   assert.ok(x !== undefined && a !== undefined);
   room.pass(10_000);
   assert.deepEqual(x.open, ["a", "b", "c"]);
-  x.messages = 0;
+  x.messages = a.messages = 0;
   room.pass(60_000);
-  assert.ok(x.messages <= 60 * 1.5, `${x.messages} messages in a minute`);
+  assert.deepEqual([x.messages, a.messages, room.clock.wait], [0, 0, undefined]);
   assert.deepEqual(x.open, ["a", "b", "c"]);
 
   for (const tab of room.tabs) tab.learn({ bridge: false, connected: false });
@@ -439,6 +439,42 @@ test("channels that stand by say little while a bridge is there, and are quick w
   assert.deepEqual(x.lost, ["node-a"]);
   room.pass(BEATS_MISSED * STANDBY_BEAT_MS);
   assert.deepEqual(x.open, ["b", "c"]);
+});
+
+/** Members whose channels have been idle for a while. */
+function served(): ReturnType<typeof members> {
+  const all = members();
+  for (const tab of all.room.tabs) tab.learn({ bridge: true });
+  all.room.pass(60_000);
+  return all;
+}
+
+test("when the bridge falls silent, a member finds out who has gone with it", () => {
+  const { room, a, c } = served();
+  c.dead = true;
+  a.learn({ silent: true });
+  room.pass((BEATS_MISSED - 1) * BEAT_MS);
+  assert.deepEqual([a.lost, a.open], [["node-c"], ["b"]]);
+});
+
+test("an idle channel to a tab that has left the successors ends if the tab is dead", () => {
+  const { room, a, c } = served();
+  a.dead = true;
+  c.learn({ successors: ["node-c"] });
+  room.pass(BEATS_MISSED * STANDBY_BEAT_MS);
+  assert.deepEqual(c.open, ["b"]);
+});
+
+test("a member that was cut off gets its channels back, though the others noticed nothing", () => {
+  const { room, a, c } = served();
+  c.dead = true;
+  c.learn({ silent: true });
+  room.pass(BEATS_MISSED * BEAT_MS);
+  assert.deepEqual([c.open, a.open], [[], ["b", "c"]]);
+  c.dead = false;
+  c.learn({ silent: false });
+  room.pass(5 * REDIAL_BASE_MS);
+  assert.deepEqual(c.open, ["a", "b"]);
 });
 
 test("who says goodbye is gone at once", () => {

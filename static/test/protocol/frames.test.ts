@@ -20,7 +20,10 @@ const vectors = JSON.parse(
 ) as Vector[];
 
 const RECEIVED = new Set(
-  ["challenge welcome error ping pong session reply outcome message", "state change status signal"]
+  [
+    "challenge welcome error ping pong session reply outcome message",
+    "state change status signal invite",
+  ]
     .join(" ")
     .split(" "),
 );
@@ -118,6 +121,7 @@ const sent: Readonly<Record<string, Sent>> = {
     acknowledged: 2,
     payload: { text: 'Grüße "𝄞" \\ \u2028 <b>', "": [null, true, -0.5, 1e21, []] },
   },
+  volunteer: { type: "volunteer", visible: true, invited: true, cached: true, away: true },
   resync: { type: "resync" },
   node_up: { type: "node_up", node_id: NODE, visible: true },
   node_update: { type: "node_update", node_id: NODE, visible: false },

@@ -54,10 +54,12 @@ export function pageOf(frame: object | undefined): string | undefined {
   return proof && Buffer.from(proof, "base64url").subarray(32, 48).toString("hex");
 }
 
-/** One accepted socket. Pings are answered unless `mute`; all other frames wait to be read. */
+/** One accepted socket. Pings and volunteers are answered; all other frames wait to be read. */
 export class Peer {
   mute = false;
   pings = 0;
+  invites = true;
+  readonly volunteers: Frame[] = [];
   private readonly queue: Frame[] = [];
   private wake: () => void = () => undefined;
   readonly closed: Promise<number>;
@@ -74,6 +76,11 @@ export class Peer {
       if (frame.type === "ping") {
         this.pings += 1;
         if (!this.mute) this.say({ type: "pong", n: frame["n"] ?? 0 });
+        return;
+      }
+      if (frame.type === "volunteer") {
+        this.volunteers.push(frame);
+        if (this.invites) this.say({ type: "invite" });
         return;
       }
       this.queue.push(frame);

@@ -1,0 +1,64 @@
+/**
+ * Volunteers to stand by, and keeps the invitation (ftweb/relay/invitations.py decides).
+ *
+ * 1. The page volunteers at each bridge, and again when it is hidden or shown while it waits.
+ * 2. An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
+ *    does, since another page gets its place then.
+ * 3. A page that one bridge has passed over waits for RETURN_MS at the next. Those that stand by
+ *    are on their way there too, and their places only seem free.
+ */
+
+import { nothing, type Cancel, type Clock } from "../clock";
+import type { Sent } from "../protocol/frames";
+import { RETURN_MS } from "../timing";
+
+export class Invitation {
+  held = false;
+  /** Python has run in this page. */
+  cached = false;
+  private away = false;
+  /** The bridge at which the page has last volunteered. */
+  private bridge: string | undefined;
+  /** It has done so over the present socket. */
+  private asked = false;
+  private cancel: Cancel = nothing;
+
+  constructor(
+    private readonly clock: Clock,
+    private readonly send: (frame: Sent) => void,
+    private visible: boolean,
+  ) {}
+
+  /** A bridge has let us in; `away` if the page came from another. */
+  connect(bridge: string, away: boolean): void {
+    this.away = away;
+    const ask = (): void => {
+      this.bridge = bridge;
+      this.asked = true;
+      this.volunteer();
+    };
+    if (this.held || (this.bridge ?? bridge) === bridge) ask();
+    else this.cancel = this.clock.after(RETURN_MS, ask);
+  }
+
+  disconnect(): void {
+    this.cancel();
+    this.asked = false;
+  }
+
+  show(visible: boolean): void {
+    this.visible = visible;
+    if (this.asked && !this.held) this.volunteer();
+  }
+
+  leave(): void {
+    this.disconnect();
+    this.held = false;
+    this.bridge = undefined;
+  }
+
+  private volunteer(): void {
+    const { visible, held, cached, away } = this;
+    this.send({ type: "volunteer", visible, invited: held, cached, away });
+  }
+}

@@ -1,0 +1,48 @@
+/** When a page volunteers, and what it says. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import type { Sent } from "../../src/protocol/frames";
+import { Invitation } from "../../src/tab/invitation";
+import { RETURN_MS } from "../../src/timing";
+import { ManualClock } from "../support/clock";
+
+const FIRST = { type: "volunteer", visible: true, invited: false, cached: false, away: false };
+
+/** A page that has volunteered at the bridge b1, and lost its socket. */
+function volunteered(): { clock: ManualClock; sent: Sent[]; invitation: Invitation } {
+  const clock = new ManualClock();
+  const sent: Sent[] = [];
+  const invitation = new Invitation(clock, (frame) => sent.push(frame), true);
+  invitation.connect("b1", false);
+  assert.deepEqual(sent.splice(0), [FIRST]);
+  invitation.disconnect();
+  return { clock, sent, invitation };
+}
+
+test("a page that waits tells its bridge when it is hidden", () => {
+  const { sent, invitation } = volunteered();
+  invitation.connect("b1", false);
+  invitation.show(false);
+  assert.deepEqual(sent, [FIRST, { ...FIRST, visible: false }]);
+});
+
+test("at another bridge it lets those that stand by arrive first", () => {
+  const { clock, sent, invitation } = volunteered();
+  invitation.connect("b2", true);
+  invitation.show(true);
+  clock.pass(RETURN_MS - 1);
+  assert.equal(sent.length, 0);
+  clock.pass(1);
+  assert.deepEqual(sent, [{ ...FIRST, away: true }]);
+});
+
+test("an invitation holds at the next bridge, but not after the page has left", () => {
+  const { sent, invitation } = volunteered();
+  invitation.held = true;
+  invitation.connect("b2", false);
+  invitation.leave();
+  invitation.connect("b3", false);
+  assert.deepEqual(sent, [{ ...FIRST, invited: true }, FIRST]);
+});
