@@ -1,4 +1,4 @@
-"""A whole class in one cluster: 41 tabs with Pyodide; its host is killed, then just under half.
+"""A whole class in one cluster: 41 tabs; its host is killed, then just under half.
 
 First a class of three tabs (the laptop's and two more), in which the laptop's browser, that is the
 host, gets SIGKILL ``--runs`` times. Then the same class grows to ``--tabs`` tabs, and the same is
@@ -10,6 +10,8 @@ exact.
 Who is killed together is drawn by chance (``--seed``). There are five voters, the bridge among
 them, so a quorum may be among the killed; then the class begins a new epoch after
 QUORUM_LOSS_SECONDS (ftweb/limits.py), and the result tells that apart (``quorum_lost``).
+
+A dozen tabs stand by, as in any class; the others load no Python.
 
 Baseline: the three tabs.
 """

@@ -3,8 +3,8 @@
 N Python clients on another host of the LAN (one process) join, wait until told who hosts, and cast
 one vote each at a random moment of the same second. Every vote must be acknowledged, and the tally
 must hold every voter once. The bridge's memory is read while all are connected. With ``--tabs``
-there are so many tabs with Pyodide as well, which show every change and vote in the same second:
-all of them on this one machine, where a class has a processor for each.
+there are so many tabs as well, a dozen with Pyodide, which show every change and vote in the same
+second: all of them on this one machine, where a class has a processor for each.
 
 Baseline: as many bare WebSockets send a text of a vote's size to a Starlette echo route, on the
 same hosts, spread in the same way.
@@ -249,7 +249,7 @@ if __name__ == "__main__":
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
     parser.add_argument("--clients", type=int, default=200)
-    parser.add_argument("--tabs", type=int, default=0, help="with Pyodide, beside the clients")
+    parser.add_argument("--tabs", type=int, default=0, help="beside the clients")
     arguments = parser.parse_args()
     result, ok = asyncio.run(measure(arguments.clients, arguments.tabs))
     finish(result, ok=ok)

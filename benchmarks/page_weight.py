@@ -5,6 +5,8 @@ for again with ``Accept-Encoding: gzip`` (all that browsers accept on plain HTTP
 and the bodies' bytes on the wire are counted. What belongs to Pyodide and the node comes in the
 background, after the page can vote, and is counted apart.
 
+A second phone finds all places taken. It loads the code for data channels, and nothing of Python.
+
 Baseline: those background bytes. The times until a vote is possible and until the tab could take
 over are given beside them; the voting page is loaded by the LAN address.
 """
@@ -14,21 +16,24 @@ from __future__ import annotations
 import argparse
 import asyncio
 import http.client
+import tempfile
 import time
+from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
 from _common import finish, machine
 from playwright.async_api import Request, async_playwright
 
-from tests.e2e.classroom import VOTING, Bridge, Tab
+from tests.e2e.classroom import VOTING, Bridge, Tab, with_standbys
 from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.lan import Host, Lan
 
 LIMIT = 45_000
 """Bytes that page, script and style may have together."""
 
-BACKGROUND = ("/standby.js", "/pyodide/", "/ftweb/bundle/", "node-worker", "/rtc.js")
+CHANNELS = ("/standby.js", "/rtc.js")
+BACKGROUND = (*CHANNELS, "/pyodide/", "/ftweb/bundle/", "node-worker")
 
 
 def fetch(host: Host, url: str) -> dict[str, Any]:
@@ -51,23 +56,38 @@ def fetch(host: Host, url: str) -> dict[str, Any]:
     }
 
 
+def watch(phone: Device) -> list[str]:
+    """Fills with the addresses that a phone asks for."""
+    seen: list[str] = []
+
+    def note(request: Request) -> None:
+        if request.url.startswith("http") and request.url not in seen:
+            seen.append(request.url)
+
+    phone.context.on("request", note)
+    return seen
+
+
+async def uninvited(phone: Device, bridge: Bridge) -> list[dict[str, Any]]:
+    """All that it loads until it has its channels."""
+    seen = watch(phone)
+    tab = Tab(phone, await phone.open(bridge.join_url))
+    await tab.until("s.state === 'connected' && s.channels === 2")
+    return [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
+
+
 async def measure() -> tuple[dict[str, Any], bool]:
     before = machine()
-    with Lan() as lan:
-        bridge = Bridge(lan.host("laptop"), VOTING)
+    with Lan() as lan, tempfile.TemporaryDirectory() as folder:
+        bridge = Bridge(lan.host("laptop"), with_standbys(VOTING, 2, Path(folder)))
         laptop = Device(lan.host("laptop"), "laptop", LAPTOP)
         phone = Device(lan.host("phone1"), "phone1", PHONE)
+        second = Device(lan.host("phone2"), "phone2", PHONE)
         async with async_playwright() as playwright:
             await asyncio.gather(bridge.start(), laptop.start(playwright), phone.start(playwright))
             presenter = Tab(laptop, await laptop.open(bridge.presenter_url))
             await presenter.until("s.hosting", 60)
-            seen: list[str] = []
-
-            def note(request: Request) -> None:
-                if request.url.startswith("http") and request.url not in seen:
-                    seen.append(request.url)
-
-            phone.context.on("request", note)
+            seen = watch(phone)
             started = time.perf_counter()
             tab = Tab(phone, await phone.open(bridge.join_url))
             await tab.until("s.state === 'connected' && s.hostId")
@@ -75,18 +95,24 @@ async def measure() -> tuple[dict[str, Any], bool]:
             await tab.until("s.ready", 60)
             ready = time.perf_counter() - started
             files = [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
-            problems = laptop.problems + phone.problems
-            await asyncio.gather(laptop.stop(), phone.stop())
+            await second.start(playwright)
+            light = await uninvited(second, bridge)
+            problems = laptop.problems + phone.problems + second.problems
+            await asyncio.gather(laptop.stop(), phone.stop(), second.stop())
             await bridge.stop()
     early = sum(file["bytes"] for file in files if not file["background"])
     late = sum(file["bytes"] for file in files if file["background"])
     fine = all(file["status"] == 200 for file in files)
+    extra = [file for file in light if file["background"]]
+    fine &= all(file["path"].endswith(CHANNELS) for file in extra)
     result = {
         "benchmark": "page_weight",
         "before_pyodide_bytes": early,
         "limit_bytes": LIMIT,
         "baseline_background_bytes": late,
         "ratio": round(early / late, 4) if late else None,
+        "uninvited_bytes": sum(file["bytes"] for file in light),
+        "uninvited_background_bytes": sum(file["bytes"] for file in extra),
         "vote_possible_ms": round(usable * 1000),
         "ready_ms": round(ready * 1000),
         "files": files,
