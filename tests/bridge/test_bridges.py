@@ -14,7 +14,7 @@ import pytest
 import websockets
 
 from ftweb.client.socket import ClientSocket
-from ftweb.limits import ENVELOPE_BYTES, FRAME_BYTES
+from ftweb.limits import ENVELOPE_BYTES, FRAME_BYTES, STANDBYS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Connection
 
@@ -103,6 +103,23 @@ async def test_the_first_bridge_and_its_host_are_gone_and_votes_go_on(
     assert (await client.request({"add": 1})).payload == {"count": 2}
     newcomer = await second.join()
     assert (await newcomer.request({"add": 1})).payload == {"count": 3}
+
+
+@pytest.mark.usefixtures("on_phones")
+async def test_tabs_at_another_bridge_count_as_standbys(pair: tuple[Bridge, Bridge]) -> None:
+    first, second = pair
+    spare = await first.tab()
+    *invited, last = pages = [await second.join() for _ in range(STANDBYS - 1)]
+    await told(last, lambda s: s.standbys == 1)
+    for page in pages:
+        page.link.send(frames.Volunteer(visible=True))
+        await page.ask(frames.Ping(n=1), frames.Pong)
+    for page in invited:
+        await page.wait(frames.Invite)
+    await last.request({"add": 1})
+    assert not last.of(frames.Invite)
+    await spare.close()
+    await last.wait(frames.Invite)
 
 
 async def test_a_host_that_goes_over_to_another_bridge_goes_on_hosting(
