@@ -299,6 +299,10 @@ stops a host is known before the next host would run it."""
 RERUN_SECONDS: Final = 3 * HANDLER_SECONDS
 """Longest a handler may run when its result is checked. It is traced then, which slows it down."""
 
+BENCH_SECONDS: Final = 600.0
+"""For so long a device whose result differed from the bridge's is no member. Not for ever: the app
+may be at fault."""
+
 ARCHIVE_BYTES: Final = 256 * 1024 * 1024
 """Log entries that a bridge keeps for an audit, if it is asked to: some 300,000 votes."""
 

@@ -35,7 +35,7 @@ from ftweb.app.effects import Replied, SessionOpened
 from ftweb.app.machine import Machine
 from ftweb.app.messages import TYPE, Source
 from ftweb.app.recorder import Recorded
-from ftweb.app.server import HTTP_CLIENT, Server, handler_name
+from ftweb.app.server import HTTP_CLIENT, NOT_ASYNC, Server, handler_name
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Kept, Standing
 from ftweb.app.transaction import CURRENT, SEEDS, Transaction
 from ftweb.errors import CODES, FtwebError, LimitError, Refusal
@@ -285,7 +285,8 @@ class Host:
     def _shown(self, failure: Failure, forward: Forward) -> Failure:
         """As much of a failure as the sender is told."""
         details = forward.source.presenter or self._server.shows_errors
-        if failure.code in FOR_PRESENTERS and not details:
+        # Other replicas could not confirm the details: they vary with the version of Python.
+        if failure.code in FOR_PRESENTERS and (not details or self._server.replication == "active"):
             return Failure(code=failure.code, message=CODES[failure.code])
         return failure
 
@@ -413,6 +414,8 @@ class Host:
         try:
             result = self._server.call(message, source, forward.serial)
             if type(result) not in _PLAIN and inspect.isawaitable(result):
+                if self._server.replication == "active":
+                    raise TypeError(NOT_ASYNC)
                 limit = asyncio.timeout(self._seconds)
                 try:
                     async with limit:

@@ -245,6 +245,12 @@ class Machine:
         self.lineage = lineage
         self.helpers = {one.device_id: one for one in helpers}
 
+    def copy(self) -> Machine:
+        """A machine of its own, with the same content."""
+        other = Machine(sessions=self.sessions.empty(), lineage=self.lineage.empty())
+        other.restore(self.snapshot())
+        return other
+
     def digest(self) -> str:
         """SHA-256 over all content: equal on all replicas that applied the same commands."""
         return payload.digest(self._content())

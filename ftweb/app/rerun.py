@@ -28,7 +28,9 @@ from ftweb.limits import RERUN_SECONDS
 from ftweb.protocol.frames import Failure, Forward, Source, Told
 from ftweb.raft.types import Index, Json, Record
 
-_GIVEN_UP: Final = frozenset({"handler_timeout"})
+GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable"})
+"""Errors with which a host answers instead of the handler."""
+
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
 
 
@@ -92,7 +94,7 @@ class Rerun:
             return None  # replicas ignore its result
         if error is not None and (command.change or command.outbox or command.reply is not None):
             return True, "it failed, and yet has an effect"
-        if error is not None and error.code in _GIVEN_UP:
+        if error is not None and error.code in GIVEN_UP:
             return False, f"the host gave it up ({error.code})"
         if error == _FULL and trust.read(command.request) is not None:
             return None  # it depends on how much the host had committed by then
@@ -138,6 +140,8 @@ class Rerun:
 
     def _error(self, error: Failure | None) -> Failure | str | None:
         """What must be equal of it. Python's own error texts change between its versions."""
+        if self._server.replication == "active":
+            return error  # its hosts give no such texts
         return error.code if error is not None and error.code in FOR_PRESENTERS else error
 
 

@@ -43,6 +43,8 @@ HTTP_CLIENT: Final = "http-"
 """Begin of the client ids under which a host sends HTTP requests to itself. Those of clients are
 hex digits, so nobody else can have such a one."""
 
+NOT_ASYNC: Final = 'With replication="active" a handler cannot be async: consensus waits for it.'
+
 type Handler = Callable[..., Any]
 
 
@@ -67,7 +69,7 @@ class Server:
         on_quorum_loss: Literal["wait", "continue"] = "wait",
         hosting: Literal["anyone", "trusted"] = "anyone",
         standbys: int = STANDBYS,
-        replication: Literal["passive"] = "passive",
+        replication: Literal["passive", "active"] = "passive",
         ack: Literal["quorum", "leader"] = "quorum",
     ) -> None:
         self.name = check_name(name)
@@ -76,8 +78,12 @@ class Server:
         if type(standbys) is not int or not 1 <= standbys <= CONNECTIONS:
             raise ValueError(f"standbys is a number from 1 to {CONNECTIONS}, not {standbys!r}.")
         self.standbys = standbys
-        self.replication = _choice("replication", replication, ("passive",))
+        self.replication = _choice("replication", replication, ("passive", "active"))
         self.ack = _choice("ack", ack, ("quorum", "leader"))
+        if replication == "active" and ack == "leader":
+            raise ValueError(
+                'replication="active" needs ack="quorum": nobody has checked an early reply.'
+            )
         self.handler: Handler | None = None
         self.web: Any = None
         self.replicates_http = True
@@ -118,6 +124,7 @@ class Server:
             raise ValueError(f"Messages of type {message_type!r} are answered by {other} already.")
 
         def decorate(function: F) -> F:
+            self._check_async(function)
             self._handlers[message_type] = MessageHandler(
                 message_type, function, presenter=presenter
             )
@@ -140,6 +147,7 @@ class Server:
                 f"Server {self.name!r} has a handler already, {handler_name(self.handler)}. To "
                 'have a function for each type of message, use @server.on("vote").'
             )
+        self._check_async(handler)
         self._takes_source = _takes_source(handler)
         self.handler = handler
         return handler
@@ -155,12 +163,17 @@ class Server:
 
         Raises:
             TypeError: it cannot be called.
-            ValueError: there is one already.
+            ValueError: there is one already, or replication is active.
         """
         if not callable(app):
             raise TypeError(f"mount() needs an ASGI application, not {app!r}.")
         if self.web is not None:
             raise ValueError(f"Server {self.name!r} has an application for HTTP already.")
+        if self.replication == "active":
+            raise ValueError(
+                'mount() needs replication="passive": nobody can check what a host answers over '
+                "HTTP."
+            )
         self.web = app
 
     def change(self) -> AbstractContextManager[Any]:
@@ -306,6 +319,10 @@ class Server:
         assert self.handler is not None
         return self.handler(message, source) if self._takes_source else self.handler(message)
 
+    def _check_async(self, handler: Handler) -> None:
+        if self.replication == "active" and inspect.iscoroutinefunction(handler):
+            raise TypeError(NOT_ASYNC)
+
     def _handler_of(self, message: Any) -> MessageHandler | None:
         message_type = message.get(TYPE) if type(message) is dict else None
         return self._handlers.get(message_type) if type(message_type) is str else None
@@ -335,7 +352,7 @@ def init_server(
     on_quorum_loss: Literal["wait", "continue"] = "wait",
     hosting: Literal["anyone", "trusted"] = "anyone",
     standbys: int = STANDBYS,
-    replication: Literal["passive"] = "passive",
+    replication: Literal["passive", "active"] = "passive",
     ack: Literal["quorum", "leader"] = "quorum",
 ) -> Server:
     """Make the server of an app.
@@ -348,7 +365,8 @@ def init_server(
         hosting: who may take over, run the handlers and hold the whole state: ``"anyone"``, or
             with ``"trusted"`` only presenters' pages and phones that a presenter lets in.
         standbys: how many devices load Python to be able to take over, the host's included.
-        replication: ``"passive"``: the host computes, changes travel.
+        replication: ``"passive"``: the host computes, changes travel. ``"active"``: the bridge and
+            every voter run each handler too, and accept only the same result.
         ack: ``"quorum"``: a request is acknowledged when a majority has it. ``"leader"``: as soon
             as the host has run it; it may be lost with the host (``docs/strategies.md``).
 

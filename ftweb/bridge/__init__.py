@@ -1,7 +1,7 @@
 """The bridge: the process on a laptop that joins browser tabs into one group.
 
 It serves the pages and the runtime, relays frames between the tabs (:mod:`ftweb.relay`), publishes
-the server over mDNS and keeps a durable replica. It never runs an app's handlers.
+the server over mDNS and keeps a durable replica. It never hosts the app.
 
 In dependency order::
 

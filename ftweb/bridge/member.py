@@ -6,7 +6,7 @@
    replica joins the epoch of the others.
 2. Later it begins a new epoch if the quorum is lost for good and the app wants that
    (:mod:`ftweb.rejoin.quorum_loss`), or if it was moving to other bridges that have gone again
-   (:mod:`ftweb.rejoin.meeting`).
+   (:mod:`ftweb.rejoin.meeting`), or to overrule a host (:mod:`ftweb.relay.referee`).
 """
 
 from __future__ import annotations
@@ -90,6 +90,8 @@ class Member:
             storage=switching,
             clock=_clock_of(loop),
             settings=config.settings,
+            checks=config.checks,
+            verifier=verifier,
         )
         self._meeting = Meeting(
             bridge=config.bridge_id,
@@ -112,6 +114,7 @@ class Member:
             verifier=verifier,
             on_hosting=self._hosting_changed,
             on_links=on_links,
+            begin_epoch=self._go_on,
         )
         if saved is not None and not returns and config.app_dir is not None:
             tell_of_saved(self.replica.machine.state, config)
@@ -120,7 +123,7 @@ class Member:
             self.relay.leavers.ended(earlier, rest_of(saved))
         self._continuing = Continuing(
             loop=loop,
-            begin=lambda: self._go_on(self.replica.node_id),
+            begin=self._go_on,
             may_begin=self._meeting.may_begin,
             why=self.relay.reach.voters_in_words,
         )
@@ -168,10 +171,10 @@ class Member:
     def _new_node(self) -> NodeId:
         return new_node_id(self._config.data_dir)
 
-    def _go_on(self, node_id: NodeId) -> None:
-        """Nobody else does."""
+    def _go_on(self, node_id: NodeId | None = None) -> None:
+        """Begin an epoch, by default as the same node."""
         try:
-            self._begin_epoch(node_id)
+            self._begin_epoch(node_id or self.replica.node_id)
         except FtwebError as error:
             _log.error("No new epoch could begin: %s", error)
 

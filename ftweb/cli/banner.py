@@ -31,7 +31,12 @@ def bridge_command(started: Started) -> str:
 
 
 def for_people(
-    started: Started, *, second: bool = False, serves_http: bool = False, out: TextIO | None = None
+    started: Started,
+    *,
+    second: bool = False,
+    serves_http: bool = False,
+    alone: bool = False,
+    out: TextIO | None = None,
 ) -> str:
     """Name, QR code, addresses, and how to stop.
 
@@ -39,6 +44,7 @@ def for_people(
         started: the bridge.
         second: it has joined another laptop's.
         serves_http: the app answers HTTP, so it has a front page even without page files.
+        alone: no further bridge can join.
         out: where it will be printed.
     """
     out = out or sys.stdout
@@ -73,7 +79,7 @@ def for_people(
             *(f"  {url}{page}" for url in others),
             'For its QR code press "Try another address" on the presenter\'s page.',
         ]
-    if not _only_here(started):
+    if not (alone or _only_here(started)):
         lines += [
             "",
             "On another laptop, so that nobody depends on this one:"

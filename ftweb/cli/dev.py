@@ -28,7 +28,7 @@ from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import default_data_dir
 from ftweb.cli.packages import WANTED
-from ftweb.cli.run import check_port, open_page, presenter_page, set_up_logs
+from ftweb.cli.run import app_to_check, check_port, open_page, presenter_page, set_up_logs
 from ftweb.errors import AppLoadError
 
 HOST = "127.0.0.1"
@@ -108,6 +108,7 @@ class _Run:
             standbys=facts.standbys,
             helpers=() if facts.options["hosting"] == "trusted" else None,
             serves_http=facts.serves_http,
+            checks=app_to_check(self._app_dir, facts),
             bundle=self._playground.prepare(bundle),
             host=HOST,
             port=self._options.port,
@@ -167,6 +168,7 @@ class _Run:
             bundle: that version.
         """
         facts, latest, checked = running, bundle.sha256, server_part(bundle)
+        fixed = _fixed(running, bundle)
         async for changes in awatch(self._app_dir, watch_filter=_SOURCE):
             saved = sorted({Path(path).name for _, path in changes})
             names = ", ".join(saved)
@@ -179,22 +181,23 @@ class _Run:
                     facts = await asyncio.to_thread(check_app, self._app_dir)
                     bundle = make_bundle(self._app_dir)  # with its packages
                     checked = server_part(bundle)
-                if _fixed(facts) == _fixed(running):
+                if _fixed(facts, bundle) == fixed:
                     self._playground.take_up(bundle, names)
             except AppLoadError as error:
                 _say(error.message)
                 self._playground.refuse(error.message)
                 continue
-            if _fixed(facts) != _fixed(running):
+            if _fixed(facts, bundle) != fixed:
                 _say(f"{names}: the bridge starts anew.")
                 self._restart(Start())
                 return
             _say(f"{names} taken up.")
 
 
-def _fixed(facts: AppFacts) -> tuple[Any, ...]:
-    """What a running bridge cannot change."""
-    return facts.name, facts.options, facts.standbys, facts.serves_http, facts.packages
+def _fixed(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
+    """What a running bridge cannot change. With active replication all must run the same code."""
+    code = server_part(bundle) if facts.options["replication"] == "active" else None
+    return code, facts.name, facts.options, facts.standbys, facts.serves_http, facts.packages
 
 
 def _say(text: str) -> None:

@@ -17,6 +17,7 @@ import os
 import shlex
 import signal
 import socket
+import sys
 import threading
 import webbrowser
 from dataclasses import dataclass
@@ -26,12 +27,13 @@ from urllib.parse import urlsplit
 
 import click
 
+from ftweb.app import Server, load_app
 from ftweb.app.server import check_name
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.pages import host_page
 from ftweb.cli import banner
 from ftweb.cli.audit import note_app
-from ftweb.cli.check import check_app
+from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import default_data_dir
 from ftweb.cli.errors import debugging
 from ftweb.cli.narrator import Narrator
@@ -96,6 +98,7 @@ def _run(options: RunOptions) -> None:
         port=options.port,
         mdns=options.mdns,
         audit=options.audit,
+        checks=app_to_check(app_dir, facts),
         serves_http=facts.serves_http,
         helpers=() if facts.options["hosting"] == "trusted" else None,
     )
@@ -112,6 +115,14 @@ def _run(options: RunOptions) -> None:
             err=True,
         )
     asyncio.run(_serve(config, options))
+
+
+def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
+    """The app, if the bridge has to run its handlers. No other app is imported in this process."""
+    if facts.options["replication"] != "active":
+        return None
+    with contextlib.redirect_stdout(sys.stderr):  # scripts read the first line of stdout
+        return load_app(app_dir)
 
 
 async def _serve(config: BridgeConfig, options: RunOptions) -> None:
@@ -143,7 +154,9 @@ async def serve_and_tell(
 
     def for_people(started: Started) -> str:
         second = config.app_dir is None
-        return banner.for_people(started, second=second, serves_http=config.serves_http)
+        return banner.for_people(
+            started, second=second, serves_http=config.serves_http, alone=config.checks is not None
+        )
 
     def moved(started: Started) -> None:
         if not as_json:

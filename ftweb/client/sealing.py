@@ -26,7 +26,8 @@ from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X
 from cryptography.hazmat.primitives.hpke import AEAD, KDF, KEM, Suite
 
 from ftweb.errors import RequestError
-from ftweb.protocol.keys import id_of, key_pair
+from ftweb.protocol.keys import key_pair
+from ftweb.protocol.senders import id_of
 
 _SUITE: Final = Suite(KEM.X25519, KDF.HKDF_SHA256, AEAD.CHACHA20_POLY1305)
 _INFO: Final = b"ftweb sealed value"

@@ -1,4 +1,4 @@
-"""Key pairs and ids that come from secrets: the same wherever the secret is known.
+"""Key pairs that come from secrets: the same wherever the secret is known.
 
 Pages do the same (``static/src/protocol/proof.ts``).
 """
@@ -12,7 +12,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
 SEED_BYTES = 32
 
-type Whose = Literal["presenter", "device", "client", "link"]
+type Whose = Literal["presenter", "device", "link"]
 
 
 def key_pair(whose: Whose, secret: str) -> Ed25519PrivateKey:
@@ -20,8 +20,3 @@ def key_pair(whose: Whose, secret: str) -> Ed25519PrivateKey:
     ``device_key``."""
     seed = hashlib.sha512(f"ftweb {whose}\0{secret}".encode()).digest()[:SEED_BYTES]
     return Ed25519PrivateKey.from_private_bytes(seed)
-
-
-def id_of(whose: Whose, data: bytes) -> str:
-    """A device's id from its public key, a client's from that and its page."""
-    return hashlib.sha512(f"ftweb {whose}\0".encode() + data).hexdigest()[:32]

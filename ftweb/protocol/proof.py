@@ -31,12 +31,9 @@ from nacl.exceptions import BadSignatureError
 
 from ftweb.errors import FrameError
 from ftweb.limits import PROOFS_KNOWN
-from ftweb.protocol.keys import id_of, key_pair
+from ftweb.protocol.keys import key_pair
+from ftweb.protocol.senders import PAGE_BYTES, split
 from ftweb.protocol.types import Source
-
-_KEY: Final = 32
-_PAGE: Final = 16
-_SIGNATURE: Final = 64
 
 _QUICK: Final = msgspec.json.Encoder(order="deterministic")
 """Writes nearly all values as RFC 8785 does, a hundred times faster."""
@@ -54,7 +51,7 @@ class Prover:
     def __init__(self, *, device_key: str, page: str = "", presenter_token: str = "") -> None:
         self._device = key_pair("device", device_key)
         public = self._device.public_key().public_bytes_raw()
-        self._head = public + bytes.fromhex(page or secrets.token_hex(_PAGE))
+        self._head = public + bytes.fromhex(page or secrets.token_hex(PAGE_BYTES))
         if presenter_token:
             self._head += key_pair("presenter", presenter_token).sign(_pass_of(public))
 
@@ -116,15 +113,8 @@ class Verifier:
         return source
 
     def _check(self, proof: str, quick: bytes, words: Any) -> Source:
-        try:
-            raw = base64.b64decode(proof + "=" * (-len(proof) % 4), b"-_", validate=True)
-        except ValueError:
-            raw = b""
-        head, signature = raw[:-_SIGNATURE], raw[-_SIGNATURE:]
-        public, page = head[:_KEY], head[_KEY : _KEY + _PAGE]
-        given = head[_KEY + _PAGE :]
-        if len(page) != _PAGE or len(given) not in (0, _SIGNATURE):
-            raise FrameError("There is no proof of who sent this.", code="bad_proof")
+        public, page, given, signature = parts = split(proof)
+        head = public + page + given
         signed = _is_signed(public, signature, head + quick)
         if not signed:
             with contextlib.suppress(ValueError):
@@ -133,11 +123,7 @@ class Verifier:
             raise FrameError("The proof belongs to something else.", code="bad_proof")
         if given and not _is_signed(self._presenter, given, _pass_of(public)):
             raise FrameError("The presenter token is wrong.", code="bad_token")
-        return Source(
-            client_id=id_of("client", public + page),
-            device_id=id_of("device", public),
-            presenter=bool(given),
-        )
+        return parts.source
 
 
 def _is_signed(public: bytes, signature: bytes, message: bytes) -> bool:

@@ -17,7 +17,8 @@ Rules:
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
+from itertools import dropwhile
 
 from ftweb.raft.messages import (
     AppendEntries,
@@ -28,19 +29,23 @@ from ftweb.raft.messages import (
 )
 from ftweb.raft.snapshot import Assembly
 from ftweb.raft.state import State
-from ftweb.raft.types import Snapshot
+from ftweb.raft.types import Entry, Snapshot
 
 
 class Follower:
     """Changes the log and the commit index as a leader says, and answers it."""
 
-    __slots__ = ("_assembly", "_check_snapshot", "_state")
+    __slots__ = ("_assembly", "_check_entries", "_check_snapshot", "_state")
 
     def __init__(
-        self, state: State, check_snapshot: Callable[[Snapshot], None] = lambda snapshot: None
+        self,
+        state: State,
+        check_snapshot: Callable[[Snapshot], None] = lambda snapshot: None,
+        check_entries: Callable[[Sequence[Entry]], None] | None = None,
     ) -> None:
         self._state = state
         self._check_snapshot = check_snapshot
+        self._check_entries = check_entries
         self._assembly = Assembly()
 
     def append(self, message: AppendEntries) -> None:
@@ -54,6 +59,8 @@ class Follower:
             self._refuse(message)
             return
         if entries:
+            if self._check_entries is not None:
+                self._check_new(entries, self._check_entries)
             log.merge(entries, state.commit_index)
         match = max(previous + len(entries), state.commit_index)
         state.commit_index = max(state.commit_index, min(message.commit_index, match))
@@ -68,6 +75,13 @@ class Follower:
                     sent_at=message.sent_at,
                 )
             )
+
+    def _check_new(
+        self, entries: Sequence[Entry], check: Callable[[Sequence[Entry]], None]
+    ) -> None:
+        log = self._state.log
+        if new := tuple(dropwhile(lambda entry: log.term(entry.index) == entry.term, entries)):
+            check(new)
 
     def _refuse(self, message: AppendEntries) -> None:
         """Rule 2."""

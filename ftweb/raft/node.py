@@ -62,6 +62,7 @@ class Node:
         entries: all that was saved and not truncated since. A first node begins with a
             CONFIGURATION entry (index 1, term 1) whose only voter it is.
         check_snapshot: raises FrameError if the state machine cannot be restored from it.
+        check_entries: given a leader's entries before they enter the log; may raise FrameError.
     """
 
     def __init__(
@@ -75,6 +76,7 @@ class Node:
         snapshot: Snapshot | None = None,
         entries: Sequence[Entry] = (),
         check_snapshot: Callable[[Snapshot], None] = lambda snapshot: None,
+        check_entries: Callable[[Sequence[Entry]], None] | None = None,
     ) -> None:
         self._state = State(
             node_id=node_id,
@@ -89,7 +91,7 @@ class Node:
         self._state.role = self._state.standing()
         self._election = Election(self._state, self._presence.lost_at)
         self.membership = Membership(self._state, self._election)
-        self._follower = Follower(self._state, check_snapshot)
+        self._follower = Follower(self._state, check_snapshot, check_entries)
         self._leadership: Leadership | None = None
         """Exists exactly while this node leads."""
         self._configuration = self._state.configuration

@@ -115,7 +115,7 @@ class Snapshot(Record, frozen=True, kw_only=True):
 
 
 class NodeKind(enum.StrEnum):
-    """Where a node runs. A bridge never runs handlers, so it leads only in passing."""
+    """Where a node runs. A bridge never hosts, so it leads only in passing."""
 
     TAB = "tab"
     BRIDGE = "bridge"

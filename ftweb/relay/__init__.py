@@ -15,10 +15,12 @@ In dependency order::
     signaling    signals that open data channels between tabs
     reach        which nodes can be reached, and which of them hosts
     requests     passes requests from clients to the host
+    early        answers them before they are replicated, if the app wants that
     losses       tells nodes which others have just gone, the host among them
     directory    tells the leader which nodes can be reached
     invitations  decides which pages load Python and stand by
     nodes        the nodes at this relay's sockets
+    referee      overrules a host whose results differ from the bridge's
     balance      spreads clients evenly over the bridges
     relay        passes each frame on to where it belongs
 """

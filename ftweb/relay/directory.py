@@ -8,6 +8,7 @@
    profile, since they end together.
 3. The directory lists the nodes of all bridges that can be reached. Each of the others reports at
    most LINK_NODES nodes: its members, then the best of the rest.
+4. Benched devices (:mod:`ftweb.relay.referee`) are left out, as long as another tab is there.
 """
 
 from __future__ import annotations
@@ -72,11 +73,22 @@ class NodeDirectory:
         self._started_at = loop.time()
         self._timer: asyncio.TimerHandle | None = None
         self._sent_at = float("-inf")
+        self._benched: dict[str, asyncio.TimerHandle] = {}
 
     def close(self) -> None:
-        """Stop the timer."""
-        if self._timer is not None:
-            self._timer.cancel()
+        """Stop the timers."""
+        for timer in (self._timer, *self._benched.values()):
+            if timer is not None:
+                timer.cancel()
+
+    def bench(self, device_id: str, seconds: float) -> None:
+        """Rule 4."""
+        if device_id not in self._benched:
+            self._benched[device_id] = self._loop.call_later(seconds, self._pardon, device_id)
+
+    def _pardon(self, device_id: str) -> None:
+        del self._benched[device_id]
+        self.changed()
 
     def changed(self) -> None:
         """Something about the nodes, or the leader, is different (rule 1)."""
@@ -123,7 +135,10 @@ class NodeDirectory:
         return self._routes.known_in(self._replica.epoch)
 
     def _here(self) -> list[frames.NodeInfo]:
-        tabs = [self._info(c) for c in self._registry.nodes() if not c.wire.closing]
+        pages = [page for page in self._registry.nodes() if not page.wire.closing]
+        if self._benched:
+            pages = [page for page in pages if page.device_id not in self._benched] or pages
+        tabs = [self._info(page) for page in pages]
         return [self._own(), *tabs] if self._bridge else tabs
 
     def _own(self) -> frames.NodeInfo:

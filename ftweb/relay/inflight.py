@@ -45,7 +45,8 @@ class _Tracked:
     host: str | None = None
     """Where it was forwarded to; None while it is nowhere."""
     deaths: int = 0
-    poisonous: bool = False
+    refusal: Failure | None = None
+    """What hosts are to answer, if it is poisonous."""
     reign: tuple[int, int] = (0, 0)
     """The epoch and term for which it was."""
     held: Forward | None = None
@@ -53,7 +54,7 @@ class _Tracked:
 
     @property
     def suspect(self) -> bool:
-        return self.deaths >= HOST_DEATHS_PER_REQUEST and not self.poisonous
+        return self.deaths >= HOST_DEATHS_PER_REQUEST and self.refusal is None
 
 
 @dataclass(kw_only=True, slots=True)
@@ -83,6 +84,11 @@ class InFlight:
         """Whether a request was forwarded before and is unanswered."""
         return key in self._tracked
 
+    def refusal(self, key: Key) -> Failure | None:
+        """What hosts are told to answer, if the request is poisonous."""
+        tracked = self._tracked.get(key)
+        return None if tracked is None else tracked.refusal
+
     def forward(self, key: Key, host: str, frame: Forward) -> Forward | None:
         """A client sent, or repeated, a request while ``host`` leads.
 
@@ -96,9 +102,9 @@ class InFlight:
             self._by_client.setdefault(key[0], set()).add(key)
             if len(self._tracked) > REQUESTS_TRACKED:
                 self._forget(next(iter(self._tracked)))
-        if tracked.poisonous:
+        if tracked.refusal is not None:
             tracked.host = host
-            return msgspec.structs.replace(frame, refuse=POISONOUS)
+            return msgspec.structs.replace(frame, refuse=tracked.refusal)
         others = [self._tracked[other] for other in self._suspects if other != key]
         taken = any((o.host, o.reign) == (host, reign) for o in others)
         if tracked.suspect and taken and tracked.held is None:
@@ -140,7 +146,13 @@ class InFlight:
         """The watchdog of ``host`` had to end the worker that ran this request (rule 2)."""
         tracked = self._tracked.get(key)
         if tracked is not None and tracked.host == host:
-            tracked.poisonous = True
+            self.poison(key, POISONOUS)
+
+    def poison(self, key: Key, refusal: Failure) -> None:
+        """Hosts are to answer a request with this error, without running it."""
+        tracked = self._tracked.get(key)
+        if tracked is not None:
+            tracked.refusal = refusal
             tracked.host = None
             self._suspects.pop(key, None)
 
@@ -154,8 +166,7 @@ class InFlight:
                 if tracked.suspect:
                     suspects.append(key)
         if len(suspects) == 1:
-            self._tracked[suspects[0]].poisonous = True
-            self._suspects.pop(suspects[0], None)
+            self.poison(suspects[0], POISONOUS)
         else:
             self._suspects.update(dict.fromkeys(suspects))
         for key in self._suspects:

@@ -24,6 +24,8 @@ import logging
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
+import msgspec
+
 from ftweb.app import Effect, Replied
 from ftweb.app.asked import Verifier
 from ftweb.epochs import Summary
@@ -38,9 +40,11 @@ from ftweb.relay.early import EarlyReplies
 from ftweb.relay.identity import DEVICE_CHARS, Here, Hosting, bridges, participants, welcome
 from ftweb.relay.nodes import Nodes
 from ftweb.relay.reach import Reach
+from ftweb.relay.referee import Referee
 from ftweb.relay.requests import Requests
 from ftweb.relay.stream import Stream
 from ftweb.relay.witness import Witness
+from ftweb.replica.checker import OBJECTION
 from ftweb.replica.replica import Listener, NodeStatus, Replica
 
 _log = logging.getLogger(__name__)
@@ -63,6 +67,7 @@ class Relay(Listener, links.Listener, Relaying):
         to_own_node: hands a frame to the own node, if that is not just given to the replica.
         on_hosting: told whenever the host, or what is known of the quorum, changes.
         on_links: told when anything about the other bridges is different.
+        begin_epoch: from what the bridge has saved; None in a tab.
     """
 
     def __init__(
@@ -77,6 +82,7 @@ class Relay(Listener, links.Listener, Relaying):
         to_own_node: Callable[[frames.Frame], None] | None = None,
         on_hosting: Callable[[Hosting], None] = lambda hosting: None,
         on_links: Callable[[], None] = lambda: None,
+        begin_epoch: Callable[[], None] | None = None,
     ) -> None:
         self._here = here
         self._replica = replica
@@ -110,6 +116,7 @@ class Relay(Listener, links.Listener, Relaying):
             changed=self._tell_hosting,
         )
         self.leavers, self.trust = self._nodes.leavers, self._nodes.trust
+        self._referee = self._make_referee(loop, begin_epoch)
         self.balance = Balance(
             registry=registry, own=here.bridge, loop=loop, links=self.links, replica=replica
         )
@@ -122,8 +129,27 @@ class Relay(Listener, links.Listener, Relaying):
         self._nodes.directory.changed()
         self._meeting.start(self)
 
+    def _make_referee(
+        self, loop: asyncio.AbstractEventLoop, begin_epoch: Callable[[], None] | None
+    ) -> Referee | None:
+        """Only at a bridge, with active replication."""
+        checker = self._replica.checker
+        if checker is None or begin_epoch is None:
+            return None
+        checker.arbiter = referee = Referee(
+            replica=self._replica,
+            registry=self._registry,
+            directory=self._nodes.directory,
+            inflight=self._requests.inflight,
+            loop=loop,
+            begin_epoch=begin_epoch,
+        )
+        return referee
+
     def close(self) -> None:
         """Stop the timers, close the links."""
+        if self._referee is not None:
+            self._referee.close()
         self._stream.close()
         self._nodes.close()
         self.links.close()
@@ -203,7 +229,7 @@ class Relay(Listener, links.Listener, Relaying):
 
     def _to_own_node(self, frame: frames.Frame) -> None:
         if not self._replica.status.failed:  # or they would pile up there
-            if type(frame) is frames.Raft:
+            if type(frame) is frames.Raft and self._replica.checker is None:
                 self.early.see(frame)
             self._give_own_node(frame)
 
@@ -217,7 +243,9 @@ class Relay(Listener, links.Listener, Relaying):
         if node is None or node.node_id != frame.sender:
             raise FrameError("A node may send consensus frames only after its node_up, as itself.")
         self._witness.check_log(frame)
-        if frame.to == self._replica.node_id:
+        if self._referee is not None and frame.kind == OBJECTION:
+            self._referee.objection(frame.sender)
+        elif frame.to == self._replica.node_id:
             self._to_own_node(frame)
         elif frame.kind not in LEADERS_WORDS or self._may_lead(frame.sender):
             self.reach.send(frame.to, text)
@@ -237,6 +265,8 @@ class Relay(Listener, links.Listener, Relaying):
         return [state.history for state in self.others() if state.history is not None]
 
     def claims(self) -> list[Summary]:
+        if self._referee is not None:
+            return []  # going over would mean believing their state
         leading = [c.node.leads for c in self._registry.nodes() if c.node and c.node.leads]
         return [leads.history for leads in leading if leads.history is not None]
 
@@ -253,6 +283,8 @@ class Relay(Listener, links.Listener, Relaying):
         self._requests.release(self._registry.client)
 
     def replay(self, forward: frames.Forward) -> bool:
+        if self._referee is not None:
+            forward = msgspec.structs.replace(forward, refuse=None)  # only a tab says so
         return self._requests.replay(forward)
 
     # --- links --------------------------------------------------------------------------------

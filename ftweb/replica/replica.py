@@ -33,14 +33,19 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+import msgspec
+
 from ftweb.app import Effect, Host, Machine, Server, commands, trust
+from ftweb.app.asked import Verifier
 from ftweb.errors import FrameError, FtwebError, NotLeaderError
 from ftweb.limits import CONNECTIONS, LEFT_EPOCHS
 from ftweb.protocol import codec, frames
+from ftweb.protocol.senders import Unverified
 from ftweb.raft import Node, Settings
 from ftweb.raft.messages import AppendEntries
 from ftweb.raft.types import Entry, EntryKind, NodeId, Record, Role, Snapshot
 from ftweb.replica import admission
+from ftweb.replica.checker import OBJECTION, Checker, DisputeError
 from ftweb.replica.neighbours import Hearing
 from ftweb.replica.retained_log import Branch, Remembering, branch, hand_in
 from ftweb.replica.storage import Saved, Storage
@@ -122,6 +127,8 @@ class Replica:
             newcomer, which joins whatever epoch speaks to it first.
         clock: see :class:`Clock`.
         server: the app, where its handlers may run; None on a bridge.
+        checks: the app, on a bridge that checks results (:mod:`ftweb.replica.checker`).
+        verifier: says who has sent the requests that are checked; None in a tab.
         settings: the core's times.
         on_begin, on_end: called around each run of a handler, so that somebody outside this
             thread can end a run that never ends.
@@ -138,6 +145,8 @@ class Replica:
         storage: Storage,
         clock: Clock,
         server: Server | None = None,
+        checks: Server | None = None,
+        verifier: Verifier | None = None,
         settings: Settings | None = None,
         on_begin: Callable[[frames.Forward], None] | None = None,
         on_end: Callable[[], None] | None = None,
@@ -151,6 +160,9 @@ class Replica:
         self._storage = storage
         self.clock = clock
         self._server = server
+        if server is not None and server.replication == "active":
+            checks = server
+        self.checker = None if checks is None else Checker(checks, verifier or Unverified())
         self._settings = settings or Settings()
         self._on_begin = on_begin
         self._on_end = on_end
@@ -188,7 +200,10 @@ class Replica:
             snapshot=saved.snapshot,
             entries=saved.entries,
             check_snapshot=self._check_snapshot,
+            check_entries=None if self.checker is None else self._check_entries,
         )
+        if self.checker is not None:
+            self.checker.begin_epoch()
         if saved.snapshot:
             self.machine.restore(saved.snapshot.data)
             self._compacted = saved.snapshot.last_index
@@ -351,15 +366,23 @@ class Replica:
             if frame.epoch < self.epoch:
                 return  # from a history that has been replaced
             self._enter_epoch(frame.epoch)
+        if self.checker is not None and self._is_ignored(frame, self.checker):
+            return
         try:
             message = codec.decode_message(frame)
             if type(message) is AppendEntries:
                 admission.check_entries(message.entries)
             self.node.step(message, self.clock.monotonic())
+        except DisputeError as error:
+            self._dispute(frame.sender, error)
         except FrameError as error:
             self.listener.refused(frame.sender, error)
+        if self.checker is not None and frame.kind == "install_snapshot":
+            self._drain()  # the next entries are checked against it
 
     def _check_snapshot(self, snapshot: Snapshot) -> None:
+        if self.checker is not None:
+            self.checker.check_snapshot()
         admission.check_snapshot(snapshot, after=self.node.last_index, epoch=self.epoch)
 
     def _enter_epoch(self, epoch: int) -> None:
@@ -428,6 +451,37 @@ class Replica:
         self._storage.compact(self.node.compact(self._compacted, self.machine.snapshot()))
         kept = len(self.node.entries_after(0))
         self._remembering.compacted(before[: len(before) - kept])
+
+    # --- active replication ---------------------------------------------------------------
+
+    def _check_entries(self, entries: Sequence[Entry]) -> None:
+        assert self.checker is not None
+        self.checker.check_entries(entries, self.node, self.machine)
+
+    def _dispute(self, sender: str, error: DisputeError) -> None:
+        assert self.checker is not None
+        if self.checker.arbiter is not None:
+            self.checker.arbiter.dispute(sender, error)
+            return
+        _log.warning("Node %s lies, or a handler is not repeatable: %s.", sender, error)
+        self.checker.refused.add(sender)
+        self._object(sender)
+        self.node.lost(NodeId(sender), self.clock.monotonic())
+
+    def _is_ignored(self, frame: frames.Raft, checker: Checker) -> bool:
+        """A refused node may still follow and vote."""
+        if frame.kind == OBJECTION:
+            return True
+        if frame.sender not in checker.refused or frame.kind.endswith("_response"):
+            return False
+        self._object(frame.sender)  # the first one may not have reached a bridge
+        return True
+
+    def _object(self, to: str) -> None:
+        body = msgspec.Raw(b"{}")
+        self.listener.send(
+            frames.Raft(epoch=self.epoch, sender=self.node_id, to=to, kind=OBJECTION, body=body)
+        )
 
     # --- hosting --------------------------------------------------------------------------
 

@@ -45,7 +45,7 @@ def test_options() -> None:
     )  # fmt: skip
     assert init_server("a").on_quorum_loss == "wait"
     for option, value, supported in (
-        ("replication", "active", "'passive'"),
+        ("replication", "lazy", "'passive' or 'active'"),
         ("ack", "nobody", "'quorum' or 'leader'"),
         ("on_quorum_loss", "panic", "'wait' or 'continue'"),
     ):
@@ -57,6 +57,19 @@ def test_options() -> None:
 def test_standbys_is_a_number_of_devices(wrong: Any) -> None:
     with pytest.raises(ValueError, match="standbys is a number from 1"):
         init_server("a", standbys=wrong)
+
+
+def test_active_replication_refuses_what_it_cannot_check() -> None:
+    async def handler(message: str) -> None: ...
+
+    server = init_server("a", replication="active")
+    for decorate in (server.on("vote"), server.on_receive):
+        with pytest.raises(TypeError, match="cannot be async"):
+            decorate(handler)
+    with pytest.raises(ValueError, match="over HTTP"):
+        server.mount(handler)
+    with pytest.raises(ValueError, match="early reply"):
+        init_server("a", replication="active", ack="leader")
 
 
 def test_the_initial_state_is_checked_and_copied() -> None:

@@ -19,6 +19,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any, Literal
 
+from ftweb.app import Server
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.private import FILE, FOLDER, write_private
 from ftweb.errors import StorageError
@@ -81,6 +82,8 @@ class BridgeConfig:
     any device."""
     serves_http: bool = False
     """The app answers HTTP (:mod:`ftweb.flyweb`). Otherwise no tab is asked for anything."""
+    checks: Server | None = None
+    """The app, if its replication is active: the bridge then runs its handlers too."""
     audit: bool = False
     """Keep the whole log (:mod:`ftweb.bridge.replica.archive`)."""
     mdns: bool = True

@@ -31,6 +31,7 @@ from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.group.join import keep_bridges, known_bridges
 from ftweb.bridge.group.links import Dialer, LinkEndpoint
 from ftweb.bridge.group.sealed import Seal
+from ftweb.errors import CODES, FrameError
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.addresses import lan_addresses, url
 from ftweb.mdns.browser import Found, browse
@@ -106,7 +107,7 @@ class Group:
         """Link and publish until cancelled; ends with the mDNS goodbye."""
         async with self._dialer:
             for origin in (*self._config.links, *known_bridges(self._config.data_dir)):
-                self._dialer.add([origin])
+                self._dial([origin])
             if not self._config.mdns:
                 await asyncio.Event().wait()
             async with asyncio.TaskGroup() as tasks:
@@ -145,7 +146,13 @@ class Group:
                 found.add(f"http://{name}" if port == 80 else f"http://{name}:{port}")
         return found
 
+    def _dial(self, origins: list[str]) -> None:
+        if self._config.checks is None:
+            self._dialer.add(origins)
+
     def _welcome(self) -> frames.LinkWelcome:
+        if self._config.checks is not None:  # a further one would get its state from a tab
+            raise FrameError(CODES["one_bridge_only"], code="one_bridge_only")
         config, helpers = self._config, self._relay.trust.helpers
         return frames.LinkWelcome(
             bridge=self._here.bridge,
@@ -191,7 +198,7 @@ class Group:
             self._asked_from = [url(address, self._port, "") for address in addresses]
             self._rivals = self._unlinked(found)
             for rival in self._rivals:
-                self._dialer.add([rival.origin])
+                self._dial([rival.origin])
             self._changed.set()
 
     async def _publish(self) -> None:
@@ -247,6 +254,6 @@ class Group:
         linked = {origin for state in self._links.routes.bridges for origin in state.urls}
         origins = {url(address, found.port, "") for address in found.addresses}
         if not origins & (own | linked):
-            self._dialer.add(sorted(origins))  # at once: whoever answers is dialled anyway
+            self._dial(sorted(origins))  # at once: whoever answers is dialled anyway
         if origins - own - linked:
             self._doubt.set()

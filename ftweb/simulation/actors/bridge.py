@@ -160,8 +160,14 @@ class Bridge(Listener, Place):
             setting.checks.saved(node_id, first)
             self.disk.save(first)
         storage = _Reached(self.disk, process.reach)
+        server = setting.app.server()
         self.node = Node(
-            setting, process, node_id=node_id, storage=storage, clock=clock_of(process)
+            setting,
+            process,
+            node_id=node_id,
+            storage=storage,
+            clock=clock_of(process),
+            checks=server if server.replication == "active" else None,
         )
         self.node.listen(self)
         self.registry = Registry()
@@ -185,6 +191,7 @@ class Bridge(Listener, Place):
             meeting=self.meeting,
             verifier=self._verifier,
             on_hosting=self._on_hosting,
+            begin_epoch=self._overrule,
         )
         if saved is not None:
             self.relay.leavers.ended(self._earlier(), rest_of(saved))
@@ -243,6 +250,13 @@ class Bridge(Listener, Place):
             on_quorum=continuing.quorum,
             continues=self._setting.continues,
         )
+
+    def _overrule(self) -> None:
+        self.world.counts["overruled"] += 1
+        try:
+            self._go_on(self.node.replica.node_id)
+        except StorageError:
+            self.crash()  # the checks count on the new epoch by now
 
     def _go_on(self, node_id: NodeId) -> None:
         self.world.say(f"{self.name} begins an epoch of its own")

@@ -19,6 +19,7 @@ from ftweb.raft import NodeId, Settings
 from ftweb.raft.types import Json
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
 from ftweb.replica.storage import Saved, Storage
+from ftweb.simulation.actors.proofs import Verifier
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
 from ftweb.simulation.checks.workload import App
@@ -128,6 +129,7 @@ class Node(Listener):
         storage: Storage,
         clock: Clock,
         server: Server | None = None,
+        checks: Server | None = None,
         on_begin: Callable[[frames.Forward], None] | None = None,
         on_end: Callable[[], None] | None = None,
     ) -> None:
@@ -148,6 +150,8 @@ class Node(Listener):
             storage=self.storage,
             clock=clock,
             server=server,
+            checks=checks,
+            verifier=Verifier(lies=setting.liar),
             settings=setting.settings,
             on_begin=on_begin,
             on_end=on_end,

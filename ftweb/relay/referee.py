@@ -1,0 +1,116 @@
+"""Active replication: what the bridge does when replicas disagree (:mod:`ftweb.replica.checker`).
+
+Pages get only what the bridge's replica has applied, and that takes only entries that it has run
+itself. So its log is the truth, whatever the tabs say: one phone can pose as a majority of them.
+
+1. The bridge ends every dispute in the same way: it begins a new epoch from its own log. That
+   deposes the host, and undoes any configuration or snapshot that it gave to others. Requests that
+   only tabs have are run again (:mod:`ftweb.rejoin.recall`).
+2. The device that disagreed is no member for BENCH_SECONDS, unless no other tab is there.
+3. A request that is disputed twice is answered ``not_repeatable``. Its handler probably gives
+   another result each time, and would depose one host after another.
+4. The relay does nothing that rests on a tab's word alone. It answers nothing early, never goes
+   over to the tabs' epoch, and runs even those requests again that tabs say were refused.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections import deque
+from collections.abc import Callable
+from typing import Final
+
+from ftweb.app import commands
+from ftweb.errors import CODES
+from ftweb.limits import BENCH_SECONDS, REQUESTS_TRACKED
+from ftweb.protocol.frames import Failure
+from ftweb.relay.connection import Registry
+from ftweb.relay.directory import NodeDirectory
+from ftweb.relay.inflight import InFlight, Key
+from ftweb.replica.checker import Arbiter, DisputeError
+from ftweb.replica.replica import Replica
+
+_log = logging.getLogger(__name__)
+
+NOT_REPEATABLE: Final = Failure(code="not_repeatable", message=CODES["not_repeatable"])
+
+OBJECTION_SECONDS: Final = 0.5
+"""An objection waits so long: the bridge may yet refuse the same entry, and blame the host."""
+
+
+class Referee(Arbiter):
+    """See the rules above.
+
+    Args:
+        replica: the bridge's own.
+        registry: of the connections.
+        directory: tells the leader who may be a member.
+        inflight: tells the host which requests to refuse.
+        loop: runs the timers.
+        begin_epoch: from what the bridge has saved.
+    """
+
+    def __init__(
+        self,
+        *,
+        replica: Replica,
+        registry: Registry,
+        directory: NodeDirectory,
+        inflight: InFlight,
+        loop: asyncio.AbstractEventLoop,
+        begin_epoch: Callable[[], None],
+    ) -> None:
+        self._replica = replica
+        self._registry = registry
+        self._directory = directory
+        self._inflight = inflight
+        self._loop = loop
+        self._begin_epoch = begin_epoch
+        self._disputed: deque[Key] = deque(maxlen=REQUESTS_TRACKED)
+        self._timer: asyncio.TimerHandle | None = None
+
+    def close(self) -> None:
+        """Stop the timer."""
+        if self._timer is not None:
+            self._timer.cancel()
+
+    def ordered(self, command: commands.Request) -> bool:
+        return command.error == self._inflight.refusal(_key(command))
+
+    def dispute(self, node_id: str, error: DisputeError) -> None:
+        self._plan(0.0, node_id, error)  # not in the middle of the replica's turn
+
+    def objection(self, node_id: str) -> None:
+        """A tab has refused an entry. It cannot go on in this epoch."""
+        if node_id in self._replica.node.configuration.members:
+            self._plan(OBJECTION_SECONDS, node_id, DisputeError("it refuses the host's entries"))
+
+    def _plan(self, seconds: float, node_id: str, error: DisputeError) -> None:
+        if self._timer is None or self._loop.time() + seconds < self._timer.when():
+            self.close()
+            epoch = self._replica.epoch
+            self._timer = self._loop.call_later(seconds, self._settle, epoch, node_id, error)
+
+    def _settle(self, epoch: int, node_id: str, error: DisputeError) -> None:
+        self._timer = None
+        if epoch != self._replica.epoch:
+            return
+        _log.warning("Overruled node %a: %s.", node_id[:8], error)
+        connection = self._registry.with_node(node_id)
+        if connection is not None:
+            self._directory.bench(connection.device_id, BENCH_SECONDS)
+        if error.command is not None:
+            key = _key(error.command)
+            if key in self._disputed:
+                _log.error(
+                    "That request is refused: its handler seems not to be repeatable. Use "
+                    "server.time() and server.random, and sort sets (docs/strategies.md)."
+                )
+                self._inflight.poison(key, NOT_REPEATABLE)
+            self._disputed.append(key)
+        self._begin_epoch()
+
+
+def _key(command: commands.Request) -> Key:
+    return command.client_id, command.session, command.serial

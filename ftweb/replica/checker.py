@@ -1,0 +1,122 @@
+"""Active replication: a replica runs each request itself before it accepts the entry.
+
+1. The check (:mod:`ftweb.app.rerun`) comes before the entry is in the log. So it does not matter
+   what the leader calls committed, or whom it calls voters.
+2. Handlers run on the *head*: a second state machine, with the whole log applied. It is built again
+   when the log has changed in another way than by checked entries.
+3. That a host gave a request up cannot be checked. A tab believes it. A bridge believes it only if
+   it told the host to (:mod:`ftweb.relay.referee`).
+4. A tab that has refused an entry neither follows its sender nor votes for it for the rest of the
+   epoch. It answers with an *objection*, which the bridge sees on the way.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, Protocol
+
+from ftweb.app import Machine, Server, commands
+from ftweb.app.asked import Verifier
+from ftweb.app.rerun import GIVEN_UP, Finding, Rerun
+from ftweb.errors import FrameError
+from ftweb.raft import Entry, EntryKind, Node
+
+OBJECTION: Final = "objection"
+"""The kind of a ``raft`` frame that is not for the core (rule 4)."""
+
+
+class DisputeError(FrameError):
+    """A leader has sent what this replica cannot confirm.
+
+    Args:
+        command: the request in question, if it is about one.
+    """
+
+    def __init__(self, message: str, command: commands.Request | None = None) -> None:
+        super().__init__(message)
+        self.command = command
+
+
+class Arbiter(Protocol):
+    """A :class:`ftweb.relay.referee.Referee`."""
+
+    def ordered(self, command: commands.Request) -> bool:
+        """Whether the host was told to answer this request with this error."""
+
+    def dispute(self, node_id: str, error: DisputeError) -> None:
+        """The bridge's replica and that node disagree."""
+
+
+class Checker:
+    """See the rules above.
+
+    Attributes:
+        arbiter: settles disputes; None in a tab.
+        refused: the nodes of rule 4.
+    """
+
+    def __init__(self, server: Server, verifier: Verifier) -> None:
+        self._server = server
+        self.arbiter: Arbiter | None = None
+        self.refused: set[str] = set()
+        self._verifier = verifier
+        self._head: Rerun | None = None
+        self._head_index = 0
+
+    def begin_epoch(self) -> None:
+        """Forget the epoch before."""
+        self._head = None
+        self.refused.clear()
+
+    def check_snapshot(self) -> None:
+        """A snapshot cannot be checked. Tabs need one to join; a bridge never takes any.
+
+        Raises:
+            DisputeError: at a bridge.
+        """
+        if self.arbiter is not None:
+            raise DisputeError("it sent a whole state instead of the entries that led to it")
+        self._head = None
+
+    def check_entries(self, entries: Sequence[Entry], node: Node, machine: Machine) -> None:
+        """Rule 1.
+
+        Args:
+            entries: about to enter the node's log, which has the one before them.
+            machine: has applied what the node has handed out.
+
+        Raises:
+            DisputeError: one of them is not confirmed.
+        """
+        first = entries[0].index
+        if first <= node.commit_index:
+            raise DisputeError(f"entry {first} contradicts what is committed")
+        head, self._head = self._head, None
+        if head is None or self._head_index != first - 1:
+            copy = machine.copy()
+            for entry in node.entries_after(node.applied_index):
+                if entry.index < first and entry.kind is EntryKind.COMMAND:
+                    copy.apply(entry.index, entry.data)
+            head = Rerun(self._server, copy, self._verifier)
+        for entry in entries:
+            finding = _run(head, entry) if entry.kind is EntryKind.COMMAND else None
+            if finding is not None and not self._is_excused(finding):
+                raise DisputeError(str(finding), finding.command)
+        self._head, self._head_index = head, entries[-1].index
+
+    def _is_excused(self, finding: Finding) -> bool:
+        """Rule 3."""
+        error = finding.command.error
+        if finding.wrong or error is None or error.code not in GIVEN_UP:
+            return False
+        return self.arbiter is None or self.arbiter.ordered(finding.command)
+
+
+def _run(head: Rerun, entry: Entry) -> Finding | None:
+    """Within the replica's turn: with active replication no handler is awaited."""
+    try:
+        head.apply(entry.index, entry.data).send(None)
+    except StopIteration as done:
+        finding: Finding | None = done.value
+        return finding
+    raise AssertionError("a handler was awaited")
