@@ -14,11 +14,14 @@ from tests.simulation.planted.every import BUGS
 
 
 def schedules_until_caught(bug: Bug) -> tuple[int, str]:
-    """How many schedules it took, and which invariant noticed."""
+    """How many schedules it took, and which of the bug's invariants noticed.
+
+    Another one may end a schedule first. That does not count.
+    """
     for seed in range(bug.within):
         plan = draw_plan(seed)
         violation = run(plan if bug.aim is None else bug.aim(plan)).violation
-        if violation is not None:
+        if violation is not None and violation.invariant in bug.caught_by:
             return seed + 1, violation.invariant
     pytest.fail(f"not caught within {bug.within} schedules")
 
@@ -34,7 +37,7 @@ def test_planted_bug_is_caught(
     finally:
         logging.disable(logging.NOTSET)
     record_property("schedules", schedules)
-    assert invariant in BUGS[name].caught_by
+    record_property("invariant", invariant)
 
 
 @pytest.mark.parametrize("name", [name for name, bug in BUGS.items() if bug.aim is not None])
