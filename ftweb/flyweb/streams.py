@@ -17,6 +17,7 @@ from typing import Final
 
 from ftweb.flyweb import wire
 from ftweb.flyweb.wire import Kind
+from ftweb.limits import HTTP_FRAME_BYTES
 
 TURN_BYTES: Final = wire.PIECE_BYTES
 """What a socket sends before the event loop gets a turn: in a tab about 2 ms. Consensus runs in the
@@ -159,7 +160,7 @@ class Sender:
             now: nothing worth waiting for follows in this turn.
         """
         size = sum(map(len, parts))
-        if self._size + size > wire.PIECE_BYTES + 1024:
+        if self._size + size > HTTP_FRAME_BYTES:
             self.flush()
         self._parts += parts
         self._size += size

@@ -46,6 +46,8 @@ from ftweb.protocol.frames import Id
 from ftweb.protocol.types import OwnProof
 
 _HEADER: Final = struct.Struct(">BBII")
+_START: Final = struct.Struct(">BBI")
+"""A header without its length."""
 _COUNT: Final = struct.Struct(">I")
 
 END: Final = 1
@@ -167,12 +169,13 @@ def encode_credit(stream: int, count: int) -> bytes:
 
 
 def split(message: bytes) -> Iterator[Frame]:
-    """The frames of one message.
+    """The frames of one message. Adjacent pieces of one body come as one frame, copied once.
 
     Raises:
         FrameError: it does not consist of whole frames.
     """
-    position, size = 0, len(message)
+    view, position, size = memoryview(message), 0, len(message)
+    pieces: list[memoryview] = []
     while position < size:
         start = position + _HEADER.size
         if start > size:
@@ -181,7 +184,11 @@ def split(message: bytes) -> Iterator[Frame]:
         position = start + length
         if position > size:
             raise FrameError("A message of HTTP frames ends within a frame.")
-        yield Frame(kind, flags, stream, message[start:position])
+        pieces.append(view[start:position])
+        unfinished = kind == Kind.DATA and not flags & END
+        if not (unfinished and message.startswith(_START.pack(kind, flags, stream), position)):
+            yield Frame(kind, flags, stream, b"".join(pieces))
+            pieces.clear()
 
 
 def decode_part[P: _Part](frame: Frame, kind: type[P]) -> P:

@@ -41,6 +41,20 @@ def test_what_the_bridge_sends_is_what_the_page_reads() -> None:
     assert wire.encode_part(Kind.OPEN, 7, opened, wire.END).hex() == VECTORS["open"]
 
 
+def test_only_adjacent_pieces_of_one_body_are_joined() -> None:
+    apart = [
+        wire.Frame(Kind.DATA, 0, 2, b"another stream"),
+        wire.Frame(Kind.DATA, wire.END, 2, b"the end of a message"),
+        wire.Frame(Kind.DATA, wire.END, 2, b"the next message"),
+        wire.Frame(Kind.CREDIT, 0, 2, b"1234"),
+        wire.Frame(Kind.CREDIT, 0, 2, b"1234"),
+        wire.Frame(Kind.DATA, 0, 1, b"d"),
+    ]
+    sent = [wire.encode(Kind.DATA, 1, piece) for piece in (b"a", b"", b"bc")]
+    sent += [wire.encode(Kind(one.kind), one.stream, one.payload, one.flags) for one in apart]
+    assert list(wire.split(b"".join(sent))) == [wire.Frame(Kind.DATA, 0, 1, b"abc"), *apart]
+
+
 @pytest.mark.parametrize("cut", [1, 9, 11])
 def test_half_a_frame_is_refused(cut: int) -> None:
     whole = wire.encode(Kind.DATA, 1, b"abc")
