@@ -29,6 +29,7 @@ from playwright.async_api import Playwright, async_playwright
 
 from tests.e2e.classroom import VOTING, Bridge, Tab
 from tests.lan.browsers import PHONE, Device
+from tests.lan.device import AnyDevice
 from tests.lan.lan import Lan
 
 sys.path.insert(0, str(ROOT / "scripts"))
@@ -45,12 +46,24 @@ READY = """() => new Promise((resolve) => {
 })"""
 
 
+def copy_tree(folder: Path, *, without: str) -> Path:
+    """Copy the package and ``static/dist``, less what matches a pattern. Gives the new ``dist``."""
+    shutil.copytree(ROOT / "ftweb", folder / "ftweb")
+    dist = folder / "static" / "dist"
+    shutil.copytree(ROOT / "static" / "dist", dist, ignore=shutil.ignore_patterns(without))
+    return dist
+
+
+def unexpected(device: AnyDevice, *, snapshot: bool) -> list[str]:
+    """What went wrong in its pages. A snapshot must be used; where there is none, 404 is right."""
+    if snapshot:
+        return device.problems + [line for line in device.log if "Python does not start" in line]
+    return [problem for problem in device.problems if "status of 404" not in problem]
+
+
 def stock_tree(folder: Path) -> None:
     """A copy of the package beside a ``static/dist`` in which only Python is another."""
-    shutil.copytree(ROOT / "ftweb", folder / "ftweb", ignore=shutil.ignore_patterns("__pycache__"))
-    dist = folder / "static" / "dist"
-    left_out = shutil.ignore_patterns("pyodide")
-    shutil.copytree(ROOT / "static" / "dist", dist, ignore=left_out)
+    dist = copy_tree(folder, without="pyodide")
     build_pyodide.build_stock(dist / "pyodide")
     for name in ("modules.txt", "more_modules.txt"):
         shutil.copy(ROOT / "static" / "dist" / "pyodide" / name, dist / "pyodide")
@@ -67,14 +80,16 @@ def python_path(folder: Path | None) -> Iterator[None]:
         os.environ.pop("PYTHONPATH", None)
 
 
-async def boot(lan: Lan, playwright: Playwright, bridge: Bridge) -> tuple[dict[str, Any], str]:
+async def boot(
+    lan: Lan, playwright: Playwright, bridge: Bridge, *, snapshot: bool
+) -> tuple[dict[str, Any], str]:
     """One newcomer: its times, and what went wrong in its page."""
     device = Device(lan.host("phone"), "phone", PHONE)
     await device.start(playwright)
     try:
         tab = Tab(device, await device.open(bridge.join_url))
         times: dict[str, Any] = await tab.page.evaluate(READY)
-        return times, "; ".join(device.problems)
+        return times, "; ".join(unexpected(device, snapshot=snapshot))
     finally:
         await device.stop()
         shutil.rmtree(device.profile, ignore_errors=True)
@@ -95,7 +110,7 @@ async def measure(runs: int) -> tuple[dict[str, Any], bool]:
         async with async_playwright() as playwright:
             for number in range(runs + 1):
                 for name, bridge in bridges.items():
-                    got, problem = await boot(lan, playwright, bridge)
+                    got, problem = await boot(lan, playwright, bridge, snapshot=name == "ftweb")
                     if problem:
                         problems.append(problem)
                     if got["secure"]:

@@ -2,7 +2,8 @@
 
 The worker's TypeScript loads Pyodide and calls :func:`pyodide_app.boot.start`. From there::
 
-    boot        download, randomness, messages to and from JavaScript
+    boot        the app, randomness, messages to and from JavaScript
+    snapshot    what is imported at build time, and what a restore renews
     websocket   the browser's WebSocket, for HTTP from this tab
 
 The node itself uses no JavaScript: see :mod:`ftweb.tab`.

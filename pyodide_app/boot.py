@@ -2,8 +2,8 @@
 
 Order matters:
 
-1. Randomness is seeded from the browser before anything uses it. Otherwise a restored interpreter
-   image would repeat its ids and its election jitter in every tab.
+1. Randomness is seeded from the browser before anything uses it. Otherwise the memory snapshot
+   would repeat its election jitter in every tab.
 2. The bundle is downloaded and its hash is checked: two tabs with different code would compute
    different states from one log.
 3. Packages such as Starlette, which the runtime has but does not need, are loaded only if the app
@@ -58,14 +58,18 @@ LOCAL: Final = re.compile(r"http://([\w-]+\.)*localhost:")
 EXTRAS: Final = frozenset({"anyio", "idna", "starlette", "typing_extensions"})
 """Packages that are loaded for apps that import them."""
 
+type Download = Callable[[str], Awaitable[Any]]
+"""Gives the ``ArrayBuffer`` at an address. The worker fetches the bundle while Python loads."""
+
 
 async def start(
-    options: str, post: Callable[[str], None], send_bytes: SendBytes
+    options: str, download: Download, post: Callable[[str], None], send_bytes: SendBytes
 ) -> Callable[[str], None] | None:
     """Boot the app and the node.
 
     Args:
         options: JSON text of :class:`ftweb.tab.messages.Options`.
+        download: see :data:`Download`.
         post: takes each message for the net worker, as JSON text.
         send_bytes: see :data:`pyodide_app.websocket.SendBytes`.
 
@@ -78,7 +82,7 @@ async def start(
     chosen = messages.decode_options(options)
 
     def load(sha256: str) -> Awaitable[Server]:
-        return fetch_app(chosen.bundle_url.replace(chosen.bundle, sha256), sha256)
+        return fetch_app(download, chosen.bundle_url.replace(chosen.bundle, sha256), sha256)
 
     try:
         server = await load(chosen.bundle)
@@ -109,47 +113,54 @@ async def start(
     return node.receive
 
 
-async def fetch_app(url: str, sha256: str) -> Server:
+async def fetch_app(download: Download, url: str, sha256: str) -> Server:
     """Download a version of the app and import it (steps 2 to 4).
 
     Raises:
         OSError, ValueError, BadZipFile: it cannot be had as it should be.
         AppLoadError: it cannot be imported.
     """
-    unpack(await download(url), sha256)
+    try:
+        bundle = await download(url)
+    except Exception as error:  # JavaScript's
+        raise OSError(f"The app could not be downloaded from {url}: {error}") from error
+    unpack(bundle.to_bytes(), sha256)
     await load_packages()
     return load_app(APP_DIR)
 
 
 async def load_packages() -> None:
     """Load what the app's modules import and only the runtime's lock has (step 3)."""
-    if use_packages(APP_DIR):
+    packages = use_packages(APP_DIR)
+    if packages:
         # They import parts of the standard library that apps do without.
         await pyodide_js.loadPackage("more-stdlib")
         http.__path__ = pkgutil.extend_path(http.__path__, "http")
-    missing = sorted(name for name in imported() & EXTRAS if not importlib.util.find_spec(name))
+    missing = sorted(name for name in imported_extras() if not importlib.util.find_spec(name))
     if missing:
         await pyodide_js.loadPackage(to_js(["anyio", *missing]))
-    run_in_place()
+    # A tab has no threads, so functions run where they are called.
+    ThreadPoolExecutor.submit = _submit  # type: ignore[assignment, method-assign]
+    if (packages or missing) and importlib.util.find_spec("anyio"):
+        run_anyio_in_place()
 
 
-def imported() -> set[str]:
-    """Top-level names that the app's modules import."""
+def imported_extras() -> set[str]:
+    """Those of :data:`EXTRAS` that the app's modules import."""
     names: set[str] = set()
     for path in APP_DIR.rglob("*.py"):
         if SITE in path.parts:
             continue
         # What is no Python is told by the import, if it comes to that, with its place.
         with contextlib.suppress(SyntaxError, UnicodeDecodeError):
-            names.update(find_imports(path.read_text(encoding="utf-8")))
-    return names
+            source = path.read_text(encoding="utf-8")
+            if any(name in source for name in EXTRAS - names):  # parsing is slow
+                names.update(find_imports(source))
+    return names & EXTRAS
 
 
-def run_in_place() -> None:
-    """Make thread pools and anyio run functions where they are called: a tab has no threads."""
-    ThreadPoolExecutor.submit = _submit  # type: ignore[assignment, method-assign]
-    if not importlib.util.find_spec("anyio"):
-        return
+def run_anyio_in_place() -> None:
+    """Make anyio call functions itself, instead of in a thread."""
     from anyio._backends import _asyncio
 
     async def call(func: Callable[..., Any], args: tuple[Any, ...], **_: Any) -> Any:
@@ -174,22 +185,6 @@ def seed() -> None:
     """Seed ``random`` with 256 bits from the browser; ``secrets`` asks the browser each time."""
     numbers = js.crypto.getRandomValues(js.Uint8Array.new(32))
     random.seed(numbers.to_bytes())
-
-
-async def download(url: str) -> bytes:
-    """Fetch the bundle.
-
-    Raises:
-        OSError: it cannot be had.
-    """
-    try:
-        response = await js.fetch(url)
-    except Exception as error:  # a JavaScript TypeError: no connection
-        raise OSError(f"The app could not be downloaded from {url}: {error}") from error
-    if not response.ok:
-        raise OSError(f"The app could not be downloaded: {url} answered {response.status}.")
-    content: bytes = (await response.arrayBuffer()).to_bytes()
-    return content
 
 
 def unpack(bundle: bytes, sha256: str) -> None:

@@ -59,6 +59,8 @@ def pyodide_inputs() -> list[Path]:
     return [
         *modules,
         *(ROOT / "scripts" / name for name in scripts),
+        build_pyodide.SNAPSHOT_SCRIPT,
+        *(ROOT / "static" / "src" / "tab" / name for name in ("python.ts", "snapshot.ts")),
         ROOT / "pyproject.toml",
         ROOT / "hatch_build.py",
         build_pyodide.REQUIREMENTS,
@@ -96,7 +98,7 @@ def make_pyodide() -> bool:
     target = DIST / "pyodide"
     if is_current("pyodide", wanted, target):
         return False
-    say("Browser runtime: Pyodide, standard library and wheels as byte code")
+    say("Browser runtime: Pyodide, standard library and wheels as byte code, a snapshot")
     fresh = WORK / "pyodide-fresh"
     shutil.rmtree(fresh, ignore_errors=True)
     build_pyodide.build(fresh)

@@ -13,7 +13,9 @@
    them from the bridge; Pyodide's own lock points to a server on the internet.
 5. ``modules.txt`` names what an app can import in a tab, for ``ftweb check``; ``more_modules.txt``
    what its packages can. No tab loads them.
-6. The same inputs give the same bytes. Nothing here needs a network once the wheels of step 3
+6. ``snapshot.bin`` is Python's memory with ftweb imported, and ``snapshot_stdlib.zip`` the modules
+   that are not in it. Tabs start from these two; the archives above are their fallback.
+7. The same inputs give the same bytes. Nothing here needs a network once the wheels of step 3
    are in ``build/wheels``.
 """
 
@@ -36,6 +38,7 @@ WORK = ROOT / "build"
 STAGE = WORK / "stage"
 NPM = ROOT / "node_modules" / "pyodide"
 REQUIREMENTS = ROOT / "requirements" / "pyodide.txt"
+SNAPSHOT_SCRIPT = ROOT / "static" / "scripts" / "snapshot.ts"
 
 PLATFORM = "pyemscripten_2026_0_wasm32"
 """The platform that PyPI's wheels name for this Pyodide's ABI. Pyodide's lock calls the same
@@ -157,6 +160,7 @@ def build(target: Path) -> None:
     for name, options in (("modules.txt", ()), ("more_modules.txt", ("--more",))):
         script = ("scripts/list_modules.py", _inside(target / name))
         in_pyodide("--runtime", _inside(target), *options, *script)
+    _snapshot(target, [target / lock.packages[name].file_name for name in ("ftweb", "msgspec")])
     for path in target.iterdir():
         path.chmod(0o644)  # Pyodide's file system knows no umask, and one npm file is executable
 
@@ -169,6 +173,25 @@ def build_stock(target: Path) -> None:
     for source in sources:
         shutil.copyfile(source, target / source.name)
     _lock(sources).to_json(target / "ftweb-lock.json", indent=1)
+
+
+def _snapshot(target: Path, wheels: list[Path]) -> None:
+    """Step 6."""
+    site, script, listed = STAGE / "site", STAGE / "snapshot.mjs", STAGE / "imported.txt"
+    for wheel in wheels:
+        shutil.unpack_archive(wheel, site, "zip")
+    esbuild = ROOT / "node_modules" / ".bin" / "esbuild"
+    options = ("--bundle", "--format=esm", "--platform=node", "--log-level=warning")
+    subprocess.run([esbuild, SNAPSHOT_SCRIPT, *options, f"--outfile={script}"], check=True)
+    subprocess.run(["node", script, target, site, listed], check=True)
+    imported = {file.partition(".zip/")[2] for file in listed.read_text("utf-8").splitlines()}
+    with (
+        zipfile.ZipFile(target / "python_stdlib.zip") as whole,
+        zipfile.ZipFile(target / "snapshot_stdlib.zip", "w") as rest,
+    ):
+        for entry in whole.infolist():
+            if entry.filename not in imported:
+                rest.writestr(entry, whole.read(entry))
 
 
 def _copy_runtime(target: Path) -> None:

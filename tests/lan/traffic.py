@@ -29,6 +29,10 @@ class Traffic:
         """Whether a text has come by."""
         return any(text.encode() in stream for stream in list(self._streams.values()))
 
+    def count(self, text: str) -> int:
+        """How often a text has come by."""
+        return sum(stream.count(text.encode()) for stream in list(self._streams.values()))
+
     def _listen(self) -> None:
         while self._open:
             try:

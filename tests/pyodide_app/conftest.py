@@ -66,7 +66,11 @@ class BootWorker(Protocol):
     """Starts a worker with the given app; see :func:`boot_worker`."""
 
     async def __call__(
-        self, files: dict[str, str], *, sha256: str | None = None, stock: bool = False
+        self,
+        files: dict[str, str],
+        *,
+        sha256: str | None = None,
+        changed: dict[str, bytes | None] | None = None,
     ) -> Worker: ...
 
 
@@ -85,12 +89,20 @@ async def _running(*command: str) -> AsyncIterator[Worker]:
 
 
 @pytest.fixture
-async def boot_worker(dist: Path) -> AsyncIterator[BootWorker]:
-    """A function that starts node workers; they are ended after the test."""
+async def boot_worker(
+    dist: Path, tmp_path_factory: pytest.TempPathFactory
+) -> AsyncIterator[BootWorker]:
+    """A function that starts node workers; they are ended after the test.
+
+    ``changed`` gives files of the runtime another content, or removes them (None).
+    """
     async with AsyncExitStack() as stack:
 
         async def start(
-            files: dict[str, str], *, sha256: str | None = None, stock: bool = False
+            files: dict[str, str],
+            *,
+            sha256: str | None = None,
+            changed: dict[str, bytes | None] | None = None,
         ) -> Worker:
             bundle = make_zip(files)
             options = {
@@ -99,12 +111,20 @@ async def boot_worker(dist: Path) -> AsyncIterator[BootWorker]:
                 "bundle": sha256 or hashlib.sha256(bundle).hexdigest(),
                 "welcome": json.loads(codec.encode(WELCOME)),
             }
-            command = ["node", str(HARNESS), str(dist), json.dumps(options)]
-            if stock:
-                command.append("stock")
+            folder = tmp_path_factory.mktemp("runtime")
+            _lay_out(dist, folder, changed or {})
+            command = ["node", str(HARNESS), str(folder), json.dumps(options)]
             return await stack.enter_async_context(_running(*command))
 
         yield start
+
+
+def _lay_out(dist: Path, folder: Path, changed: dict[str, bytes | None]) -> None:
+    for path in dist.iterdir():
+        if path.name not in changed:
+            (folder / path.name).symlink_to(path)
+        elif (content := changed[path.name]) is not None:
+            (folder / path.name).write_bytes(content)
 
 
 def make_zip(files: dict[str, str]) -> bytes:

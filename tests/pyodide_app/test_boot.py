@@ -59,7 +59,9 @@ async def test_hosts_an_app(
 async def test_boots_with_the_stock_library_too(
     boot_worker: BootWorker, counter_app: dict[str, str]
 ) -> None:
-    worker = await boot_worker(counter_app, stock=True)
+    worker = await boot_worker(
+        counter_app, changed={"snapshot.bin": None, "python_stdlib.zip": b""}
+    )
     assert (await worker.next())["kind"] == "up"
 
 

@@ -1,27 +1,35 @@
-// A node worker without a browser: boots static/dist/pyodide under Node just as the tab's worker
-// does and joins pyodide_app to stdin and stdout, one message a line.
+// A node worker without a browser: boots a copy of static/dist/pyodide under Node with the tab's
+// loader, and joins pyodide_app to stdin and stdout, one message a line.
 //
-//     node worker.mjs DIST OPTIONS_JSON [stock]
-//
-// With "stock" the standard library is the one that the worker falls back to.
+//     node worker.mjs DIST OPTIONS_JSON
 
+import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline";
-import { resolve } from "node:path";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 
-const [folder, options, stdlib] = process.argv.slice(2);
-const dist = resolve(folder);
-const { loadPyodide } = await import(pathToFileURL(`${dist}/pyodide.mjs`).href);
-const pyodide = await loadPyodide({
-  indexURL: dist,
-  lockFileURL: `${dist}/ftweb-lock.json`,
-  stdLibURL: `${dist}/python_stdlib${stdlib === "stock" ? "_stock" : ""}.zip`,
-  packages: ["ftweb"],
-  stdout: (line) => console.error(line),
-});
+import { buildSync } from "esbuild";
+
+const [folder, options] = process.argv.slice(2);
+const source = fileURLToPath(new URL("../../static/src/tab/python.ts", import.meta.url));
+const outfile = `${folder}/python.mjs`;
+buildSync({ entryPoints: [source], bundle: true, format: "esm", outfile });
+const { loadPython, prefetch } = await import(outfile);
+
+// Under Node the runtime's addresses are paths.
+const { fetch } = globalThis;
+globalThis.fetch = async (url) =>
+  url.startsWith("/") ? new Response(await readFile(url)) : fetch(url);
+
+// Pyodide looks late at a download that failed. Browsers log that, and Node would end.
+process.on("unhandledRejection", console.error);
+const download = prefetch(JSON.parse(options).bundleUrl);
+const pyodide = await loadPython(`${folder}/`);
+process.off("unhandledRejection", console.error);
+pyodide.setStdout({ batched: (line) => console.error(line) });
 const boot = pyodide.pyimport("pyodide_app.boot");
 const receive = await boot.start(
   options,
+  download,
   (text) => process.stdout.write(`${text}\n`),
   (socket, bytes) => {
     const view = bytes.getBuffer("u8");

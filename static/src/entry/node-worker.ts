@@ -1,15 +1,14 @@
 /**
  * The node worker: loads Pyodide from the bridge, then hands over to Python (pyodide_app.boot).
  *
- * It reads only the first message between the net worker and Python. The compiled standard library
- * halves the boot time, but must match Pyodide exactly. If it does not start, the stock one is
- * tried.
+ * It reads only the first message between the net worker and Python.
  */
 
-import type { PyodideAPI, PyodideConfig } from "pyodide";
+import type { PyodideAPI } from "pyodide";
 import type { PyBuffer, PyCallable } from "pyodide/ffi";
 
 import type { NetToNode, NodeToNet } from "../protocol/workers";
+import { loadPython, prefetch } from "../tab/python";
 import { PING, PONG } from "../tab/watchdog";
 
 type Start = Extract<NetToNode, { kind: "start" }>;
@@ -19,13 +18,11 @@ type Receive = (text: string) => void;
 interface Boot {
   start(
     options: string,
+    download: (url: string) => Promise<ArrayBuffer>,
     post: (text: string) => void,
     sendBytes: (socket: WebSocket, bytes: PyBuffer) => void,
   ): Promise<PyCallable | undefined>;
 }
-
-const PACKAGE = "ftweb";
-const STDLIBS = ["python_stdlib.zip", "python_stdlib_stock.zip"] as const;
 
 function tell(message: NodeToNet): void {
   self.postMessage(JSON.stringify(message));
@@ -44,28 +41,9 @@ function sendBytes(socket: WebSocket, bytes: PyBuffer): void {
   }
 }
 
-async function loadPython(folder: string): Promise<PyodideAPI> {
-  const module = (await import(`${folder}pyodide.mjs`)) as {
-    loadPyodide(config: PyodideConfig & { stdLibURL: string }): Promise<PyodideAPI>;
-  };
-  const load = (stdlib: string): Promise<PyodideAPI> =>
-    module.loadPyodide({
-      indexURL: folder,
-      lockFileURL: `${folder}ftweb-lock.json`,
-      stdLibURL: folder + stdlib,
-      packages: [PACKAGE],
-    });
-  const [compiled, stock] = STDLIBS;
-  try {
-    return await load(compiled);
-  } catch (error) {
-    console.warn(`ftweb: ${compiled} does not start (${String(error)}); trying ${stock}.`);
-    return load(stock);
-  }
-}
-
 async function boot(options: Start): Promise<Receive | undefined> {
   performance.mark("ftweb:start");
+  const download = prefetch(options.bundleUrl);
   let python: PyodideAPI;
   try {
     python = await loadPython(`${options.runtime}pyodide/`);
@@ -78,6 +56,7 @@ async function boot(options: Start): Promise<Receive | undefined> {
     const module = python.pyimport("pyodide_app.boot") as unknown as Boot;
     const receive = await module.start(
       JSON.stringify(options),
+      download,
       (text) => self.postMessage(text),
       sendBytes,
     );

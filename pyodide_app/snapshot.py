@@ -1,0 +1,47 @@
+"""Python's part in the memory snapshot (``static/src/tab/snapshot.ts``).
+
+Every module that :mod:`pyodide_app.boot` imports is imported once, at build time, and not in a tab.
+So no module may keep a random value, a time or a JavaScript object from its import.
+"""
+
+from __future__ import annotations
+
+import gc
+import importlib
+import importlib.util
+import sys
+import time
+from pathlib import Path
+from types import ModuleType
+from typing import Final
+
+IMPORTED: Final = ("pyodide_app.boot", "ftweb.files", "encodings.cp437", "importlib.metadata")
+"""What tabs need. ``zipfile`` and ``invalidate_caches`` import the last two on first use."""
+
+
+def prepare() -> str:
+    """Import what tabs need. Returns the files that they can do without, one a line."""
+    for name in IMPORTED:
+        importlib.import_module(name)
+    importlib.invalidate_caches()  # tabs have a smaller archive in the standard library's place
+    sys.path.remove("")  # Pyodide adds it at every start
+    gc.collect()
+    gc.freeze()  # modules stay for good, so the collector need not visit them
+    modules = (module for module in sys.modules.values() if type(module) is ModuleType)
+    files = {str(vars(module).get("__file__")) for module in modules}
+    return "\n".join(sorted(file for file in files if file.endswith(".pyc")))
+
+
+def resume() -> None:
+    """Finish a restore. :func:`pyodide_app.boot.start` seeds ``random`` afterwards.
+
+    Raises:
+        OSError: the rest of the standard library could not be downloaded. Pyodide only logs that.
+    """
+    next(Path(path) for path in sys.path if path.endswith(".zip")).stat()
+    # The module reads the time zone when it is made, and Pyodide has no time.tzset().
+    assert time.__spec__.loader is not None
+    fresh = importlib.util.module_from_spec(time.__spec__)
+    time.__spec__.loader.exec_module(fresh)
+    for name in ("altzone", "daylight", "timezone", "tzname"):
+        setattr(time, name, getattr(fresh, name))

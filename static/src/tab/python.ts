@@ -1,0 +1,81 @@
+/**
+ * Loads Python with ftweb installed, in the quickest way that works:
+ *
+ * 1. from the memory snapshot, in which ftweb is imported already (snapshot.ts);
+ * 2. by a normal boot, with the standard library as byte code;
+ * 3. by a normal boot, with Pyodide's stock standard library.
+ */
+
+import type { PyodideAPI } from "pyodide";
+
+import { ENVIRONMENT, restore, type Emscripten } from "./snapshot";
+
+async function get(url: string): Promise<Response> {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${url} answered ${response.status}.`);
+  return response;
+}
+
+async function download(url: string): Promise<ArrayBuffer> {
+  return (await get(url)).arrayBuffer();
+}
+
+/** Starts a download now. The function gives it once and forgets it, so that it can be freed. */
+export function prefetch(first: string): (url: string) => Promise<ArrayBuffer> {
+  const started = new Map([[first, download(first)]]);
+  started.get(first)?.catch(() => {}); // whoever asks for it gets the error
+  return (url) => {
+    const content = started.get(url) ?? download(url);
+    started.delete(url);
+    return content;
+  };
+}
+
+export async function loadPyodide(folder: string, config: object): Promise<PyodideAPI> {
+  const loader = (await import(`${folder}pyodide.mjs`)) as {
+    loadPyodide(config: object): Promise<PyodideAPI>;
+  };
+  const lockFileURL = `${folder}ftweb-lock.json`;
+  return loader.loadPyodide({ indexURL: folder, lockFileURL, ...ENVIRONMENT, ...config });
+}
+
+export async function createModule(folder: string, settings: object): Promise<Emscripten> {
+  const script = (await import(`${folder}pyodide.asm.mjs`)) as {
+    default(settings: object): Promise<Emscripten>;
+  };
+  return script.default(settings);
+}
+
+async function fromSnapshot(folder: string): Promise<PyodideAPI> {
+  // Without a snapshot this fails before any work is done.
+  const [response] = await Promise.all([
+    get(`${folder}snapshot.bin`),
+    import(`${folder}pyodide.mjs`),
+  ]);
+  const python = await loadPyodide(folder, {
+    stdLibURL: `${folder}snapshot_stdlib.zip`,
+    // An empty one, or Pyodide would wait for the download before it compiles its binary.
+    _loadSnapshot: new Uint8Array(),
+    async createPyodideModule(settings: object) {
+      const [module, snapshot] = await Promise.all([
+        createModule(folder, settings),
+        response.arrayBuffer(),
+      ]);
+      performance.mark("ftweb:module");
+      restore(module, snapshot);
+      return module;
+    },
+  });
+  (python.pyimport("pyodide_app.snapshot") as { resume(): void }).resume();
+  return python;
+}
+
+export async function loadPython(folder: string): Promise<PyodideAPI> {
+  const instead = (stdlib: string) => (error: unknown) => {
+    console.warn(`ftweb: Python does not start (${String(error)}); trying with ${stdlib}.`);
+    return loadPyodide(folder, { stdLibURL: folder + stdlib, packages: ["ftweb"] });
+  };
+  return fromSnapshot(folder)
+    .catch(instead("python_stdlib.zip"))
+    .catch(instead("python_stdlib_stock.zip"));
+}

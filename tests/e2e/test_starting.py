@@ -1,0 +1,55 @@
+"""Python starts from its snapshot in every browser, and a device downloads it once."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+from collections.abc import AsyncIterator
+
+import pytest
+import pytest_asyncio
+
+from tests.e2e.classroom import APPS, Classroom, Tab
+from tests.e2e.classroom import classroom as make_classroom
+from tests.lan.browsers import PHONE, Device
+from tests.lan.traffic import Traffic
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+ONLY_RESTORED = """
+import sys, time
+assert sys.platform != "emscripten" or "pyodide_app.snapshot" in sys.modules, "a normal boot"
+time.sleep(0.001)  # switches stacks in browsers that can
+"""
+"""With this in the app, a tab gets ready only if its Python came from the snapshot."""
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def classroom(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Classroom]:
+    app = shutil.copytree(APPS / "ledger", tmp_path_factory.mktemp("starting") / "app")
+    (app / "app.py").write_text((app / "app.py").read_text() + ONLY_RESTORED)
+    async with make_classroom(app, phones=0, others=["firefox", "webkit"]) as made:
+        yield made
+
+
+async def test_every_browser_starts_from_the_snapshot(classroom: Classroom) -> None:
+    for tab in classroom.tabs.values():
+        assert (await tab.status())["ready"]
+        assert await tab.send({"type": "vote", "n": 1}) == {"accepted": True}
+    assert classroom.problems() == []
+
+
+async def test_tabs_that_open_together_download_each_file_once(classroom: Classroom) -> None:
+    classroom.lan.demand_hosts()
+    phone = Device(classroom.lan.host("phone"), "phone", PHONE)
+    await phone.start(classroom.playwright)
+    try:
+        with Traffic(classroom.bridge.host) as traffic:
+            pages = await asyncio.gather(*(phone.open(classroom.bridge.join_url) for _ in range(2)))
+            for page in pages:
+                await Tab(phone, page).until("s.ready", 60)
+    finally:
+        await phone.stop()
+    once = ("/ftweb/bundle/", ".asm.mjs ", ".asm.wasm ", "/snapshot.bin ", "/snapshot_stdlib.zip ")
+    assert {name: traffic.count(name) for name in once} == dict.fromkeys(once, 1)
+    assert not traffic.had(".whl ")
