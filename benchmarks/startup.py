@@ -27,6 +27,7 @@ from playwright.async_api import Playwright, async_playwright
 from pyodide_boot import copy_tree, python_path, unexpected
 
 from tests.e2e.classroom import APPS, Classroom, Tab, until
+from tests.lan.browsers import Device
 from tests.lan.lan import Lan
 
 VOTE = """async () => {
@@ -37,9 +38,9 @@ VOTE = """async () => {
 STANDS_BY = "s.ready && s.hostId && s.successors.includes(s.nodeId) && Date.now()"
 
 
-async def calm(made: Classroom) -> None:
+async def calm(devices: list[Device]) -> None:
     """Wait until the browsers have finished their own start: they use under a tenth of a core."""
-    groups = {str(device.process.pid) for device in made.devices if device.process}
+    groups = {str(device.process.pid) for device in devices if device.process}
 
     def ticks() -> int:
         total = 0
@@ -65,12 +66,12 @@ async def run(made: Classroom) -> dict[str, float]:
     devices = [made.laptop, *made.phones]
     await asyncio.gather(made.bridge.start(), *(one.start(made.playwright) for one in devices))
     tabs = [Tab(device, device.context.pages[0]) for device in devices]
-    await calm(made)
+    await calm(devices)
     started = time.time() * 1000
     for tab in tabs:
         await tab.page.goto(f"http://{made.bridge.host.address}:{made.bridge.port}/favicon.ico")
     plain = time.time() * 1000 - started
-    await calm(made)
+    await calm(devices)
 
     started = time.time() * 1000
     await tabs[0].page.goto(made.bridge.presenter_url)
