@@ -310,7 +310,7 @@ class Node:
         """What is to be done; None if nothing. It counts as done (see :class:`Ready`)."""
         state, leadership = self._state, self._leadership
         if leadership is not None:
-            leadership.replication.flush()
+            leadership.replication.flush(self._presence.tabs)
         hard_state: HardState | None = None
         told = self._told_hard_state
         if told is None or told.term != state.term or told.vote != state.vote:
@@ -320,16 +320,16 @@ class Node:
         if state.commit_index > state.applied_index:
             committed = state.log.slice(state.applied_index + 1, state.commit_index)
             state.applied_index = state.commit_index
-        messages, state.outbox = tuple(state.outbox), []
         snapshot, state.received_snapshot = state.received_snapshot, None
         picture = self._picture()
         changed = picture != self._told
+        if not (state.outbox or entries or committed or changed or hard_state or snapshot):
+            return None
+        messages, state.outbox = tuple(state.outbox), []
         self._told = picture
         if leadership is not None and entries:
             leadership.replication.advance_commit()  # its own log counts from now on
             self._after_commit(leadership)
-        if not (hard_state or snapshot or entries or messages or committed or changed):
-            return None
         return Ready(
             hard_state=hard_state,
             snapshot=snapshot,

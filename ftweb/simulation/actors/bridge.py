@@ -177,6 +177,7 @@ class Bridge(Listener, Place):
                 bridge=self.device,
                 start=self.starts,
                 helpers=() if setting.trusted else None,
+                standbys=setting.standbys,
             ),
             replica=self.node.replica,
             registry=self.registry,
@@ -332,7 +333,7 @@ class Bridge(Listener, Place):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.relay.applied(index, effects)
-        if any(type(effect) is Changed for effect in effects):
+        if Changed in map(type, effects):
             self._setting.app.watch(self.state())
 
     def restored(self) -> None:
@@ -375,7 +376,7 @@ class Bridge(Listener, Place):
         connection.last_heard = self.process.time()
         try:
             frame = codec.decode(text)
-            if isinstance(frame, frames.Raft) and not socket.link.network.passes(
+            if type(frame) is frames.Raft and not socket.link.network.passes(
                 frame.sender, frame.to
             ):
                 return

@@ -142,6 +142,7 @@ class Page(Client):
         self.near = True
         """It is on its bridge's side of the present cut."""
         self._pages = pages
+        self._invited = False
         self._announced = False
         self._status: messages.Status | None = None
         """What the node has said last."""
@@ -155,14 +156,29 @@ class Page(Client):
         self._sought: Page | None = None
         """The tab at which it has last sought to join."""
         random, later = setting.world.random.random, self.process.call_later
-        if replica:
-            later(0.02 + 0.2 * random(), self._boot)
+        if replica and not setting.standbys:
+            self._accept()
         later(0, self.connect)
         later(TICK * random(), self.tick)
         if setting.apart:
             later(LOOK, self._look)
 
     # --- the node (tab/node.ts) ---------------------------------------------------------------
+
+    def _volunteer(self) -> None:
+        at_bridge = self.session.connected and self.place is self.bridge
+        if self.setting.standbys and self.has_replica and at_bridge:
+            self.say(frames.Volunteer(visible=self.visible, invited=self._invited))
+
+    def tick(self) -> None:
+        super().tick()
+        if not self._invited:
+            self._volunteer()  # unlike a real socket, this one loses single frames
+
+    def _accept(self) -> None:
+        if not self._invited:
+            self._invited = True
+            self.process.call_later(0.02 + 0.2 * self.setting.world.random.random(), self._boot)
 
     def _boot(self) -> None:
         setting = self.setting
@@ -203,32 +219,31 @@ class Page(Client):
         """The node worker has posted something."""
         if node_id != self.node_id:
             return  # an old one
-        match message:
-            case messages.FrameOut(text=text):
-                if self.setting.channels and self._over_channel(text):
-                    return
-                if self._announced and self.socket is not None:
-                    self.socket.to_bridge(text)
-            case messages.Position(left=left):
-                self._position = [left]
-            case messages.Status():
-                self._status = message
-                if self._announced and self._brief() != self._claimed:
-                    self._announce(frames.NodeUpdate)
-            case messages.Begin():
-                self.process.reach("handler begins")
-            case messages.End():
-                self.process.reach("handler has run")
-            case messages.WireOut(links=links, text=text):
-                self.guests.tell(links, text)
-            case messages.WireClose(link=link, code=code):
-                self.guests.end(code, link)
-            case messages.HandedIn():
-                self._renewed()
-            case _:
-                pass
+        # By ``type``: ``match`` is slow with msgspec's classes.
+        if type(message) is messages.FrameOut:
+            if self.setting.channels and self._over_channel(message.text):
+                return
+            if self._announced and self.socket is not None:
+                self.socket.to_bridge(message.text)
+        elif type(message) is messages.Position:
+            self._position = [message.left]
+        elif type(message) is messages.Status:
+            self._status = message
+            if self._announced and self._brief() != self._claimed:
+                self._announce(frames.NodeUpdate)
+        elif type(message) is messages.Begin:
+            self.process.reach("handler begins")
+        elif type(message) is messages.End:
+            self.process.reach("handler has run")
+        elif type(message) is messages.WireOut:
+            self.guests.tell(message.links, message.text)
+        elif type(message) is messages.WireClose:
+            self.guests.end(message.code, message.link)
+        elif type(message) is messages.HandedIn:
+            self._renewed()
 
     def welcomed(self) -> None:
+        self._volunteer()
         if self.node is not None and self.session.connected and not self._announced:
             self._announced = True
             self._announce(frames.NodeUp)
@@ -322,6 +337,8 @@ class Page(Client):
             self._heard = True
             if 0 < frame.epoch < self.epoch and not self._apart.holds:
                 self._renew()  # it never hears of the bridge's history
+        elif type(frame) is frames.Invite:
+            self._accept()
         elif type(frame) is frames.Error and frame.code == "epoch_over":
             self._renew()
         super().hear(frame)

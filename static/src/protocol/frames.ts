@@ -121,10 +121,13 @@ const Status = v.object({
   quorum: v.boolean(),
   participants: count,
   presenters: v.optional(count),
+  standbys: v.optional(count),
   bridges: v.optional(v.array(BridgeAddress), []),
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),
 });
+
+const Invite = v.object({ type: v.literal("invite") });
 
 const Source = v.object({
   client_id: v.string(),
@@ -166,6 +169,7 @@ const RECEIVED = [
   State,
   Change,
   Status,
+  Invite,
   Signal,
 ] as const;
 
@@ -250,6 +254,13 @@ export type Sent =
     }
   | { readonly type: "resync" }
   | {
+      readonly type: "volunteer";
+      readonly visible: boolean;
+      readonly invited: boolean;
+      readonly cached: boolean;
+      readonly away: boolean;
+    }
+  | {
       readonly type: "node_up" | "node_update";
       readonly node_id: string;
       readonly visible: boolean;
@@ -280,10 +291,11 @@ export function readStored<T>(item: v.GenericSchema<unknown, T>, text: string): 
 }
 
 /** Bridges put the type first; only then can a frame be routed without parsing it. */
-const NODE_FRAME = /^\s*\{\s*"type"\s*:\s*"(?:raft|forward|directory|lost|enter|new_app|recall)"/;
+const NODE_FRAME = /^\s*\{\s*"type"\s*:\s*"(?:raft|forwards?|directory|lost|enter|new_app|recall)"/;
 const NODE_TYPES: ReadonlySet<unknown> = new Set([
   "raft",
   "forward",
+  "forwards",
   "directory",
   "lost",
   "enter",
