@@ -101,7 +101,7 @@ are members, and few enough to be read on one screen."""
 
 STANDBYS: Final = 12
 """Devices that load Python unless the app says otherwise: five tabs are members, and each can be
-replaced at once. That is 80 MB over the room's Wi-Fi; 400 phones would take 2.7 GB."""
+replaced at once. That is 110 MB over the room's Wi-Fi; 400 phones would take 3.7 GB."""
 
 BOOT_SECONDS: Final = 30.0
 """An invited page whose node is not up by then is replaced: it loads at less than 2 Mbit/s."""
