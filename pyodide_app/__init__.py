@@ -2,7 +2,9 @@
 
 The worker's TypeScript loads Pyodide and calls :func:`pyodide_app.boot.start`. From there::
 
-    boot        the app, randomness, messages to and from JavaScript
+    boot        the app, its packages, randomness
+    mailbox     messages to and from JavaScript
+    scheduler   runs the callbacks and timers of asyncio
     snapshot    what is imported at build time, and what a restore renews
     websocket   the browser's WebSocket, for HTTP from this tab
 

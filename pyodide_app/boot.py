@@ -1,4 +1,4 @@
-"""Starts a node in a tab. Only this module and :mod:`pyodide_app.websocket` use JavaScript.
+"""Starts a node in a tab.
 
 Order matters:
 
