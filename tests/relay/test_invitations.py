@@ -39,8 +39,8 @@ class Hall:
     def join(self, said: dict[str, bool] | None = None, **fields: Any) -> Connection:
         self._pages += 1
         names = dict.fromkeys(("client_id", "device_id", "address"), str(self._pages))
-        usual = {**names, "presenter": False, "local": False, "last_heard": float("inf")}
-        page = Connection(wire=cast(Wire, Paper()), **(usual | fields))
+        usual: dict[str, Any] = {"presenter": False, "local": False, "last_heard": float("inf")}
+        page = Connection(wire=cast(Wire, Paper()), **(usual | names | fields))
         self.registry.add(page)
         self.invitations.volunteer(page, frames.Volunteer(**{"visible": True, **(said or {})}))
         return page
