@@ -61,8 +61,7 @@ class Node:
         snapshot: as saved last; the state machine has already been restored from it.
         entries: all that was saved and not truncated since. A first node begins with a
             CONFIGURATION entry (index 1, term 1) whose only voter it is.
-        check_snapshot: raises FrameError if the state machine cannot be restored from it.
-        check_entries: given a leader's entries before they enter the log; may raise FrameError.
+        check_snapshot, check_entries: raise FrameError to keep what a leader sent out of the log.
     """
 
     def __init__(
