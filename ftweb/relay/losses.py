@@ -87,7 +87,6 @@ class Losses:
         older = self._reminders.pop(connection, None)
         if older is not None:
             older.cancel()
-        # Not call_at: Pyodide's loop refuses a time that has passed meanwhile.
         remind = self._loop.call_later(max(0.0, wait), self._remind, connection, list(self._lost))
         self._reminders[connection] = remind
 
