@@ -23,6 +23,7 @@ from load import Cpu
 
 from tests.e2e.classroom import APPS, Tab, classroom
 from tests.e2e.rooms import Room, close, fill
+from tests.lan.browsers import Device
 
 SETTLE_SECONDS = 10.0
 """Browsers collect garbage after a page has loaded, and check new connections more often."""
@@ -109,6 +110,7 @@ async def measure(tabs: int, seconds: float) -> dict[str, Any]:
 
 
 if __name__ == "__main__":
+    Device.reports_network = False
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )

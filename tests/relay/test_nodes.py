@@ -66,7 +66,10 @@ class Bridge:
             status=SimpleNamespace(leader_id=None, members=("phone",)),
         )
         self.nodes = Nodes(
-            here=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop", helpers=None)),
+            here=cast(
+                Any,
+                SimpleNamespace(bridge="a bridge", device_id="laptop", helpers=None, standbys=12),
+            ),
             replica=cast(Any, replica),
             registry=self.registry,
             links=cast(Any, SimpleNamespace(routes=routes, tell=lambda at_once: None)),
