@@ -45,6 +45,7 @@ class Progress:
         "answered_at",
         "commit_sent",
         "heard_at",
+        "joined_index",
         "match_index",
         "mode",
         "next_index",
@@ -58,6 +59,8 @@ class Progress:
         self.mode = Mode.PROBE
         self.match_index: Index = 0
         self.next_index = next_index
+        self.joined_index = next_index - 1
+        """With the log up to here the peer knows that it is a member."""
         self.waiting = False
         """PROBE: a message is under way."""
         self.commit_sent: Index = 0

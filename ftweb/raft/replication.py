@@ -296,6 +296,8 @@ class Replication:
             # What is not committed is under way to everybody: a lot, if the network is slow.
             and progress.match_index >= state.commit_index - state.settings.promotion_lag
             and progress.match_index >= self.term_start
+            # Until it knows that it is a member, it ignores candidates that it has not heard of.
+            and progress.match_index >= progress.joined_index
             and self.is_answering(node)
         )
 

@@ -8,12 +8,13 @@ from typing import TYPE_CHECKING
 import pytest
 
 from ftweb.errors import FrameError
+from ftweb.raft.configuration import to_data
 from ftweb.raft.messages import AppendEntries, AppendEntriesResponse, InstallSnapshot, Message
 from ftweb.raft.progress import Mode
 from ftweb.raft.replication import Replication
 from ftweb.raft.settings import Settings
 from ftweb.raft.state import State
-from ftweb.raft.types import Entry, EntryKind, HardState, NodeId, Role
+from ftweb.raft.types import Configuration, Entry, EntryKind, HardState, NodeId, Role
 
 if TYPE_CHECKING:
     from tests.raft.conftest import Cluster
@@ -244,3 +245,16 @@ def test_two_hundred_a_second_through_five_voters(make_cluster: type[Cluster], l
         assert before <= 13 * sent
         assert all(member.applied == list(range(sent)) for member in cluster.live())
     cluster.check_logs()
+
+
+def test_a_learner_is_not_caught_up_before_it_knows_that_it_is_one(
+    lead: Callable[..., Leader],
+) -> None:
+    leader, new = lead(), NodeId("e")
+    added = Configuration(voters=(A, B, C), learners=(D, new))
+    index = leader.replication.append(EntryKind.CONFIGURATION, to_data(added))
+    leader.replication.configure()
+    leader.answer(new, index - 1)
+    assert not leader.replication.is_caught_up(new)
+    leader.answer(new, index)
+    assert leader.replication.is_caught_up(new)

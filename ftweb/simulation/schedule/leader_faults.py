@@ -29,14 +29,14 @@ def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
 
 
 def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Configuration | None:
-    """A new voter holds a configuration of this epoch already, as with upkeep: a newcomer answers
-    no candidate, so the group could wait for it for ever."""
+    """A new voter knows that it is a member, as with upkeep. Other nodes ignore candidates that
+    they have not heard of, so the group could wait for them for ever."""
     old = leader.replica.node.configuration
     alive = {node.replica.node_id for node in room.nodes()}
     able = {
         node.replica.node_id
         for node in room.nodes()
-        if node.replica.epoch == leader.replica.epoch and node.replica.node.configuration.voters
+        if node.replica.epoch == leader.replica.epoch and node.replica.node.role is not Role.OBSERVER
     }
     others = sorted(able.difference(old.voters))
     if others and (len(old.voters) == 1 or fault.y < 0.5):
