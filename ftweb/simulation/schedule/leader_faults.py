@@ -36,7 +36,8 @@ def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Config
     able = {
         node.replica.node_id
         for node in room.nodes()
-        if node.replica.epoch == leader.replica.epoch and node.replica.node.role is not Role.OBSERVER
+        if node.replica.epoch == leader.replica.epoch
+        and node.replica.node.role is not Role.OBSERVER
     }
     others = sorted(able.difference(old.voters))
     if others and (len(old.voters) == 1 or fault.y < 0.5):

@@ -204,8 +204,8 @@ def _with_liar(plan: Plan) -> Plan:
 
 
 def _with_invitations(plan: Plan) -> Plan:
-    """In a tenth of all schedules tabs wait to be invited, and there are two to four places."""
-    return replace(plan, standbys=2 + plan.seed % 3) if plan.seed % 10 == 8 else plan
+    """In a tenth of all schedules tabs wait to be invited, to four places or now and then two."""
+    return replace(plan, standbys=2 if plan.seed % 200 == 8 else 4) if plan.seed % 10 == 8 else plan
 
 
 PERIODS: Final = 15

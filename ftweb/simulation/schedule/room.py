@@ -348,7 +348,9 @@ class Room:
                 (found.replica.epoch, found.replica.node.term) > led or found is not leader
             )
 
-        if not self._wait(another):
+        # It may have made itself a voter with its last answers. If the others are no majority then,
+        # it can only step down.
+        if not self._wait(another) and (self._quorum_is_here(without=leader) or self.leader()):
             raise Violation("convergence", f"{leader.id} leads on and hears nobody")
         self.network.deaf = None
 
