@@ -77,11 +77,12 @@ class Outcome:
         ]
 
 
-async def report_of(tab: Tab) -> Report:
-    """Stop a page's stream, wait for its last answers, and read it."""
+async def report_of(tab: Tab, *, settled: bool = True) -> Report:
+    """Stop a page's stream and read it. With ``settled``, wait for its last answers first."""
     await tab.evaluate("votes.stop()")
-    async with asyncio.timeout(PATIENCE):
-        await tab.evaluate("votes.settled()")
+    if settled:
+        async with asyncio.timeout(PATIENCE):
+            await tab.evaluate("votes.settled()")
     got: dict[str, Any] = await tab.evaluate("votes.report()")
     return Report(
         client_id=got["clientId"],
