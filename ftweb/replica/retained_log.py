@@ -2,7 +2,7 @@
 
 A bridge that begins an epoch may lack entries that tabs committed without it, and asks for them
 when the tabs follow (:mod:`ftweb.rejoin.recall`). So a node keeps these entries of its present and
-its last epoch, as long as they fit into REMEMBERED_CHARS.
+its last epoch, up to about REMEMBERED_CHARS.
 
 That is enough if the node's epoch is an ancestor of the bridge's. Otherwise a whole branch is
 missing: the journal, and entries that are not applied yet (:func:`branch`). A node that goes to a
@@ -12,14 +12,15 @@ the branch in, since nobody could ask it afterwards.
 
 from __future__ import annotations
 
+import zlib
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import chain
+from itertools import batched, chain
 from typing import Final
 
 import msgspec
 
-from ftweb.app import commands, payload
+from ftweb.app import commands
 from ftweb.app.lineage import Lineage, Replayable
 from ftweb.limits import JOURNAL_CHARS, JOURNAL_REQUESTS, RECALL_CHARS, REMEMBERED_CHARS
 from ftweb.protocol import frames
@@ -30,27 +31,35 @@ type Branch = tuple[list[Replayable], bool]
 
 NO_BRANCH: Final[Branch] = ([], False)
 
+_BATCH_ENTRIES: Final = 32
+
 
 class Remembering:
     """The entries of one node, as described above."""
 
     def __init__(self) -> None:
-        self._compacted: deque[tuple[Entry, int]] = deque()
+        self._compacted: deque[tuple[bytes, int]] = deque()
+        """Compressed batches with their sizes as JSON. They are rarely read, and as objects they
+        would make every replica grow by some 25 MB during a lesson."""
         self._chars = 0
         self._past: tuple[int, Sequence[Entry], Branch] = (0, (), NO_BRANCH)
 
     def compacted(self, entries: Iterable[Entry]) -> None:
         """These are not in the log any more; they follow those that were compacted before."""
-        for entry in entries:
-            chars = payload.size(entry.data)
-            self._compacted.append((entry, chars))
-            self._chars += chars
-        while self._chars > REMEMBERED_CHARS:
+        for batch in batched(entries, _BATCH_ENTRIES):
+            text = msgspec.json.encode(batch)
+            self._compacted.append((zlib.compress(text, 1), len(text)))
+            self._chars += len(text)
+        while self._compacted and self._chars - self._compacted[0][1] > REMEMBERED_CHARS:
             self._chars -= self._compacted.popleft()[1]
 
     def left(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
         """An epoch was left with this in the log; what is compacted from here on is another's."""
-        before = [entry for entry, _ in self._compacted]
+        before = [
+            entry
+            for batch, _ in self._compacted
+            for entry in msgspec.json.decode(zlib.decompress(batch), type=list[Entry])
+        ]
         self._compacted.clear()
         self._chars = 0
         if epoch:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import tracemalloc
 from typing import Any
 
 import pytest
@@ -98,6 +99,17 @@ def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
     kept = serials(list(memory.answer(asked(index=0))))
     assert kept[-1] == 99
     assert 2 <= len(kept) <= 6
+
+
+def test_retained_entries_take_little_memory() -> None:
+    memory = Remembering()
+    tracemalloc.start()
+    memory.compacted(vote(index) for index in range(1, 5001))
+    held, _ = tracemalloc.get_traced_memory()
+    tracemalloc.stop()
+    assert held < 5000 * 100
+    memory.left(7, [])
+    assert serials(list(memory.answer(asked(index=0)))) == list(range(1, 5001))
 
 
 def test_much_comes_in_pieces_that_fit_into_frames() -> None:
