@@ -1,6 +1,6 @@
 """Endurance: a thousand takeovers in one class, with every vote accounted for.
 
-Five phones vote all the time. Whichever hosts is lost, in a way drawn by chance. A takeover counts
+Four phones vote all the time. Whichever hosts is lost, in a way drawn by chance. A takeover counts
 once another tab hosts and has had a new vote acknowledged. The lost phone comes
 back while the next host is already being lost. After every 25 takeovers a newcomer reads the
 ledger: each acknowledged vote must be there once, including those of pages that are gone.
@@ -87,6 +87,9 @@ class Batch:
 
         await until(enough_are_back, 120)
         await self.made.can_lose(2 if both else 1)
+        if both:  # Without a bridge, a phone that was cut off could not renew its channels.
+            for tab in self.made.phone_tabs:
+                await tab.until("s.channels >= 3", 90)
         host = await self.host()
         term = (await host.status())["term"]
         say(f"{time.strftime('%X')} term {term}: {host.device.name} is {loss}")
@@ -167,7 +170,7 @@ async def measure(takeovers: int, seed: int) -> None:
     votes: Counter[str] = Counter()
     problems: list[str] = []
     while waiting and len(problems) < 10:
-        async with classroom(APPS / "ledger", phones=5) as made:
+        async with classroom(APPS / "ledger", phones=4) as made:
             await made.kill_browser(made.presenter)  # or it would take the lead back each time
             try:
                 while losses := waiting[:BATCH]:
