@@ -2,7 +2,7 @@
 # The work is in scripts/, one script a job; this file only names the jobs.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo check test test-more lint docs build standalone bench clean distclean
+.PHONY: help setup demo check test test-more lint docs build standalone bench evaluation clean distclean
 
 help: ## This list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -49,6 +49,10 @@ standalone: ## One file in dist/ that needs no Python: a double click starts the
 bench: ## All benchmarks; each prints JSON (see docs/evaluation.md)
 	@sh scripts/setup test
 	@sh scripts/bench
+
+evaluation: ## Repeat the papers' experiments and redraw docs/evaluation.md (PARTS="…": only these)
+	@sh scripts/setup test
+	@.venv/bin/python benchmarks/evaluation.py $(PARTS)
 
 clean: ## Remove what was built; keeps .venv and node_modules
 	rm -rf static/dist build dist .pytest_cache .mypy_cache .ruff_cache .hypothesis test-results

@@ -4,8 +4,8 @@ The laptop's tab and a phone stay, and vote every second. Each visitor is a new 
 Python, becomes a member, votes and leaves. Memory is the anonymous resident memory of the bridge,
 and of the largest renderer in each browser that stays. No garbage collection is forced.
 
-The hour begins after a warm-up with the same churn, in which Chromium compiles the hot code. Growth
-compares the medians of the last five minutes of the warm-up and of the hour.
+The hour begins after a warm-up with the same churn, in which the log fills and Chromium compiles
+the hot code. Growth compares the medians of the last five minutes of the warm-up and of the hour.
 """
 
 from __future__ import annotations
@@ -89,7 +89,7 @@ async def measure(warm_up: int, minutes: int) -> None:
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
     windows = range(WINDOW_MINUTES, 24 * 60, WINDOW_MINUTES)
-    parser.add_argument("--warm-up", type=int, default=10, choices=windows, metavar="MINUTES")
+    parser.add_argument("--warm-up", type=int, default=20, choices=windows, metavar="MINUTES")
     parser.add_argument("--minutes", type=int, default=60, choices=windows, metavar="MINUTES")
     options = parser.parse_args()
     Device.reports_network = False
