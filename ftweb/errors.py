@@ -89,6 +89,7 @@ CODES: Final[dict[str, str]] = {
     "packages_failed": "What the app asks for in requirements.txt cannot be had for tabs; see why.",
     "port_in_use": "Another program listens on that port.",
     "cannot_listen": "The address or port given to listen on cannot be used on this machine.",
+    "nats_missing": "The NATS client or server is not installed; the message says how to get it.",
     "server_not_found": "No server of that name answers on this network.",
     "connect_failed": "The server could not be reached.",
     "closed": "The connection was closed before the reply came.",

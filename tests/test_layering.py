@@ -29,6 +29,7 @@ ONLY_HERE = {
     "starlette": "ftweb.bridge",
     "uvicorn": "ftweb.bridge",
     "sqlite3": "ftweb.bridge",
+    "nats": "ftweb.bridge.nats.client",
     "click": "ftweb.cli",
 }
 """Packages that belong to one part."""

@@ -19,6 +19,7 @@ field         meaning
 ============  ==================================================================================
 
 A bridge that has answered requests early adds its counts of them (:mod:`ftweb.relay.early`).
+One with ``--nats`` adds ``nats_servers``, and ``nats_connected``: how many of them it can use now.
 
 The answer is 200, or 503 if ``status`` is ``failed``. Apart from counts it says no more than the
 mDNS record, so it needs no token.

@@ -179,6 +179,7 @@ class _Bridge:
             presenter_page=_presenter_page(bundle),
             hosts=self._hosts,
             relay=self._member.relay,
+            bundle=bundle.data,
         )
         self._web = Web(
             config=config,
@@ -255,6 +256,7 @@ class _Bridge:
             failed=self._member.replica.status.failed,
             storage_failed=self._storage.failed,
         )
+        report |= self._group.report()
         early = self._member.relay.early.report()
         return report if early is None else {**report, "early": early}
 

@@ -60,6 +60,7 @@ class Web:
     ) -> None:
         relay, replica = member.relay, member.replica
         self._relay = relay
+        self._balance = not config.nats  # a page may be unable to reach the other rooms
         self._sockets = Sockets(
             registry=registry,
             relay=relay,
@@ -117,7 +118,7 @@ class Web:
     async def run(self) -> None:
         """Look after sockets and files until cancelled."""
         async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self._sockets.watch(), name="watch sockets")
+            tasks.create_task(self._sockets.watch(balance=self._balance), name="watch sockets")
             tasks.create_task(Mirror(self._files, self._others).run(), name="files")
 
     async def close(self) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 import json
 import os
+import shlex
 import shutil
 import sys
 from typing import Any, TextIO
@@ -13,21 +14,24 @@ from urllib.parse import urlsplit
 import click
 
 from ftweb.bridge import Started
+from ftweb.bridge.nats.address import parse
 from ftweb.bridge.pages import host_page
 from ftweb.cli.qr import qr_lines
 
 
-def as_json(started: Started, *, data_dir: str) -> str:
+def as_json(started: Started, *, data_dir: str, nats: str = "") -> str:
     """The one line of ``--json``."""
     facts: dict[str, Any] = dataclasses.asdict(started)
-    return json.dumps({**facts, "data": data_dir, "bridge_command": bridge_command(started)})
+    return json.dumps({**facts, "data": data_dir, "bridge_command": bridge_command(started, nats)})
 
 
-def bridge_command(started: Started) -> str:
+def bridge_command(started: Started, nats: str = "") -> str:
     """What to type on another laptop, so that the server no longer depends on this one."""
     origin = started.join_url.partition("#")[0].rstrip("/")
     parts = urlsplit(origin)
-    return f"ftweb bridge '{parts.scheme}://{parts.netloc}/#presenter={started.presenter_token}'"
+    servers = ",".join(server.url(parts.hostname or "") for server in parse(nats))
+    command = f"ftweb bridge --nats {shlex.quote(servers)}" if servers else "ftweb bridge"
+    return f"{command} '{parts.scheme}://{parts.netloc}/#presenter={started.presenter_token}'"
 
 
 def for_people(
@@ -36,6 +40,7 @@ def for_people(
     second: bool = False,
     serves_http: bool = False,
     alone: bool = False,
+    nats: str = "",
     out: TextIO | None = None,
 ) -> str:
     """Name, QR code, addresses, and how to stop.
@@ -45,6 +50,7 @@ def for_people(
         second: it has joined another laptop's.
         serves_http: the app answers HTTP, so it has a front page even without page files.
         alone: no further bridge can join.
+        nats: the value of ``--nats``.
         out: where it will be printed.
     """
     out = out or sys.stdout
@@ -85,8 +91,10 @@ def for_people(
             "On another laptop, so that nobody depends on this one:"
             if not second
             else "On a third laptop:",
-            f"  {bridge_command(started)}",
+            f"  {bridge_command(started, nats)}",
         ]
+        if any(server.user for server in parse(nats)):
+            lines.append("  Add your NATS credentials to it.")
     lines += ["", _reach(started), "Press Ctrl-C to stop.", ""]
     return "\n".join(lines)
 

@@ -27,9 +27,10 @@ from ftweb.bridge.group.join import (
     known_bridges,
     parse_presenter,
     recall,
+    remember_nats,
 )
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
-from ftweb.cli.run import check_port, serve_and_tell, set_up_logs
+from ftweb.cli.run import check_nats, check_port, serve_and_tell, set_up_logs
 from ftweb.errors import ConnectError
 from ftweb.mdns.browser import Found, browse
 
@@ -47,6 +48,7 @@ class BridgeOptions:
     port: int
     data: Path | None
     mdns: bool
+    nats: str = dataclasses.field(repr=False)
     as_json: bool
 
 
@@ -63,14 +65,17 @@ def run_bridge(options: BridgeOptions) -> None:
 
 
 async def _run(options: BridgeOptions) -> None:
+    check_nats(options.nats)
     check_port(options.host, options.port)
     data_dir, presenter = await _whom_to_join(options)
     if presenter is not None:
-        data_dir = await _join(presenter, data_dir)
+        data_dir = await _join(dataclasses.replace(presenter, nats=options.nats), data_dir)
     assert data_dir is not None, "either is known"
     kept = recall(data_dir)
     assert kept is not None
     joined, bundle = kept
+    nats = remember_nats(data_dir, options.nats)
+    check_nats(nats)
     config = BridgeConfig.create(
         name=joined.name,
         app_dir=None,
@@ -85,6 +90,7 @@ async def _run(options: BridgeOptions) -> None:
         host=options.host,
         port=options.port,
         mdns=options.mdns,
+        nats=nats,
     )
     await serve_and_tell(
         config, presenter_page=joined.presenter_page, as_json=options.as_json, open_browser=False

@@ -47,6 +47,14 @@ _port = click.option(
     show_default=True,
     help="Port to listen on; 0 lets the system choose.",
 )
+_nats = click.option(
+    "--nats",
+    metavar="URL[,URL]",
+    envvar="FTWEB_NATS",
+    default="",
+    help="Link with bridges in other subnets over these NATS servers: nats://HOST[:PORT], "
+    "tls://HOST[:PORT], or embedded[:PORT] to run one here; default: $FTWEB_NATS.",
+)
 
 
 @click.group(invoke_without_command=True, context_settings=_SETTINGS)
@@ -86,6 +94,7 @@ def cli(context: click.Context) -> None:
 )
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
 @click.option("--no-mdns", is_flag=True, help="Do not publish the server by name.")
+@_nats
 @click.option(
     "--audit",
     is_flag=True,
@@ -105,6 +114,7 @@ def run(
     data: Path | None,
     no_browser: bool,
     no_mdns: bool,
+    nats: str,
     audit: bool,
     as_json: bool,
 ) -> None:
@@ -121,6 +131,7 @@ def run(
       ftweb run voting                       a built-in app
       ftweb run voting --name "Physics 101" --port 8000
       ftweb run my_app --data ./saved        keep tokens and state in ./saved
+      ftweb run voting --nats embedded       for rooms in several subnets
       BROWSER=none ftweb run my_app          like --no-browser
       ftweb run my_app --json                for scripts: name, guid, port, urls,
                                              join_url, presenter_url, join_token,
@@ -139,6 +150,7 @@ def run(
             data=data,
             open_browser=not no_browser,
             mdns=not no_mdns,
+            nats=nats,
             audit=audit,
             as_json=as_json,
         )
@@ -247,6 +259,7 @@ def check(app_dir: Path, as_json: bool) -> None:
     "among the user's data.",
 )
 @click.option("--no-mdns", is_flag=True, help="Do not look for or publish the server by name.")
+@_nats
 @click.option(
     "--json",
     "as_json",
@@ -260,6 +273,7 @@ def bridge(
     port: int,
     data: Path | None,
     no_mdns: bool,
+    nats: str,
     as_json: bool,
 ) -> None:
     """Join a running server with this laptop, so that the first one may leave.
@@ -279,6 +293,7 @@ def bridge(
       ftweb bridge 192.0.2.7:8765 --token TOKEN
       ftweb bridge                          find it by name, ask for the token
       ftweb bridge --data ./saved           again, also when no other laptop is left
+      ftweb bridge --nats URL ADDRESS       from another subnet, over NATS
       ftweb bridge ADDRESS --json           for scripts: as ftweb run
     """
     from ftweb.cli.bridge import BridgeOptions, run_bridge
@@ -291,6 +306,7 @@ def bridge(
             port=port,
             data=data,
             mdns=not no_mdns,
+            nats=nats,
             as_json=as_json,
         )
     )

@@ -11,6 +11,7 @@ import contextlib
 import dataclasses
 import errno
 import http.client
+import importlib.util
 import json
 import logging
 import os
@@ -30,6 +31,7 @@ import click
 from ftweb.app import Server, load_app
 from ftweb.app.server import check_name
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.nats import address, embedded
 from ftweb.bridge.pages import host_page
 from ftweb.cli import banner
 from ftweb.cli.audit import note_app
@@ -60,6 +62,7 @@ class RunOptions:
     data: Path | None
     open_browser: bool
     mdns: bool
+    nats: str = dataclasses.field(repr=False)
     as_json: bool
     audit: bool
 
@@ -85,6 +88,12 @@ def _run(options: RunOptions) -> None:
         name = check_name(options.name if options.name is not None else facts.name)
     except ValueError as error:
         raise click.UsageError(f"--name: {error}", click.get_current_context(silent=True)) from None
+    check_nats(options.nats)
+    if options.nats and facts.options["replication"] == "active":
+        raise FtwebError(
+            "An app with active replication runs with one bridge only. Leave out --nats.",
+            code="one_bridge_only",
+        )
     check_port(options.host, options.port, name=name)
     data_dir = options.data.absolute() if options.data else default_data_dir(app_dir, name)
     config = BridgeConfig.create(
@@ -97,6 +106,7 @@ def _run(options: RunOptions) -> None:
         host=options.host,
         port=options.port,
         mdns=options.mdns,
+        nats=options.nats,
         audit=options.audit,
         checks=app_to_check(app_dir, facts),
         serves_http=facts.serves_http,
@@ -155,7 +165,11 @@ async def serve_and_tell(
     def for_people(started: Started) -> str:
         second = config.app_dir is None
         return banner.for_people(
-            started, second=second, serves_http=config.serves_http, alone=config.checks is not None
+            started,
+            second=second,
+            serves_http=config.serves_http,
+            alone=config.checks is not None,
+            nats=config.nats,
         )
 
     def moved(started: Started) -> None:
@@ -166,7 +180,7 @@ async def serve_and_tell(
     def ready(started: Started) -> None:
         started = with_page(started)
         if as_json:
-            click.echo(banner.as_json(started, data_dir=str(config.data_dir)))
+            click.echo(banner.as_json(started, data_dir=str(config.data_dir), nats=config.nats))
         else:
             click.echo(for_people(started))
         if open_browser and os.environ.get("BROWSER", "").lower() != "none":
@@ -187,6 +201,23 @@ def presenter_page(app_dir: Path) -> str:
     if (app_dir / "pages" / "presenter.html").is_file():
         return "/presenter.html"
     return "/" if (app_dir / "pages" / "index.html").is_file() else host_page.PATH
+
+
+def check_nats(given: str) -> None:
+    """Check the value of ``--nats``, and that what it needs is installed.
+
+    Raises:
+        click.UsageError: it is not a list of servers.
+        FtwebError: ``nats_missing``.
+    """
+    try:
+        servers = address.parse(given)
+    except ValueError as error:
+        raise click.UsageError(f"--nats: {error}", click.get_current_context(silent=True)) from None
+    if servers and importlib.util.find_spec("nats") is None:
+        raise FtwebError('--nats needs an extra: pip install "ftweb[campus]".', code="nats_missing")
+    if any(server.embedded for server in servers):
+        embedded.find_program()
 
 
 def check_port(host: str, port: int, *, name: str | None = None) -> None:

@@ -40,6 +40,7 @@ from ftweb.replica.driver import drive
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
 from ftweb.replica.storage import MemoryStorage
 from tests.bridge.binary import open_binary
+from tests.lan.campus import NatsServer
 
 PATIENCE = 10.0
 """How long to wait for what must happen; far more than it takes, since machines are busy."""
@@ -465,6 +466,16 @@ def app_dir(tmp_path: Path) -> Path:
         "<!doctype html><title>vote</title>" + "<p>vote</p>" * 100, encoding="utf-8"
     )
     return folder
+
+
+@pytest.fixture(params=["direct", "nats"])
+async def nats(request: pytest.FixtureRequest) -> AsyncIterator[str]:
+    """The value of ``--nats``, for tests that both kinds of link must pass."""
+    if request.param == "direct":
+        yield ""
+        return
+    async with NatsServer() as one, NatsServer() as other:
+        yield f"{one.url},{other.url}"
 
 
 @pytest.fixture

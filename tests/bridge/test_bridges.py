@@ -1,4 +1,7 @@
-"""Several real bridges of one server on loopback, clients and nodes at each."""
+"""Several real bridges of one server on loopback, clients and nodes at each.
+
+The tests run twice: with direct links, and over NATS.
+"""
 
 from __future__ import annotations
 
@@ -13,12 +16,20 @@ import msgspec
 import pytest
 import websockets
 
+from ftweb.bridge import BridgeConfig
 from ftweb.client.socket import ClientSocket
 from ftweb.limits import ENVELOPE_BYTES, FRAME_BYTES, STANDBYS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Connection
 
 from .conftest import Bridge, Client, Tab, eventually
+
+direct_only = pytest.mark.parametrize("nats", ["direct"], indirect=True)
+
+
+@pytest.fixture
+def config(config: BridgeConfig, nats: str) -> BridgeConfig:
+    return dataclasses.replace(config, nats=nats)
 
 
 async def told(client: Client, test: Callable[[frames.Status], bool]) -> frames.Status:
@@ -206,6 +217,7 @@ async def test_a_page_of_one_bridge_may_come_over_to_another(pair: tuple[Bridge,
     assert await opens(first.origin), "also after it has died"
 
 
+@direct_only  # on NATS they do not even meet: tests/attacks/test_nats.py
 async def test_without_the_token_nothing_is_said(
     hosted: tuple[Bridge, Tab], caplog: pytest.LogCaptureFixture
 ) -> None:
@@ -312,6 +324,7 @@ async def test_signals_go_to_tabs_at_other_bridges_and_back(
 
 
 @pytest.mark.usefixtures("on_phones")
+@direct_only  # with NATS they stay in their rooms
 async def test_clients_are_shared_evenly(
     pair: tuple[Bridge, Bridge], monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -15,6 +15,7 @@ import contextlib
 import fcntl
 import json
 import os
+import shlex
 import shutil
 import signal
 import subprocess
@@ -154,15 +155,15 @@ class Bridge:
 class FurtherBridge(Bridge):
     """``ftweb bridge`` on another laptop, with the command that the first one printed."""
 
-    def __init__(self, host: Host, first: Bridge) -> None:
+    def __init__(self, host: Host, first: Bridge, *, options: Sequence[str] = ()) -> None:
         host.lan.demand_hosts()
-        super().__init__(host, first.app, port=first.port)
+        super().__init__(host, first.app, port=first.port, options=options)
         self.first = first
 
     def command(self) -> list[str | Path]:
         if self.info:
             return ["bridge"]  # it has been here before: --data says it all
-        return ["bridge", str(self.first.info["bridge_command"]).split("'")[1]]
+        return [*shlex.split(self.first.info["bridge_command"])[1:]]
 
     async def takes_part(self) -> None:
         """Wait until its replica has joined the history of the first."""

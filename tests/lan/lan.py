@@ -44,8 +44,8 @@ from types import TracebackType
 from tests.lan.wifi import Wifi
 
 NETWORK = "192.0.2"
-NOBODY = f"{NETWORK}.254"
-"""The default gateway of every host: an address that no host has."""
+NOBODY = 254
+"""The last byte of every host's default gateway: an address that no host has."""
 
 GRACE_SECONDS = 3.0
 """How long processes get between SIGTERM and SIGKILL when a LAN closes."""
@@ -111,11 +111,15 @@ def become_root() -> None:
 class Host:
     """One computer of the LAN. Made by :meth:`Lan.host`."""
 
-    def __init__(self, lan: Lan, name: str, number: int) -> None:
+    def __init__(
+        self, lan: Lan, name: str, number: int, network: str = NETWORK, home: str = "br0"
+    ) -> None:
         self.lan = lan
         self.name = name
         self.namespace = f"{lan.prefix}-{name}"
-        self.address = f"{NETWORK}.{number}"
+        self.address = f"{network}.{number}"
+        self.home = home
+        """The bridge device of its subnet."""
         self.port = f"p{number}"
         """The switch's end of this host's cable."""
         self.plugged = self.port
@@ -127,7 +131,8 @@ class Host:
         """The command line that runs ``command`` on this host."""
         return self.tie("ip", "netns", "exec", self.namespace, *command)
 
-    def tie(self, *command: str | os.PathLike[str]) -> list[str]:
+    @staticmethod
+    def tie(*command: str | os.PathLike[str]) -> list[str]:
         """The same command, which ends with the thread that starts it."""
         tie = ["setpriv", "--pdeathsig", "KILL"] if shutil.which("setpriv") else []
         return [*tie, *(os.fspath(word) for word in command)]
@@ -190,9 +195,9 @@ class Host:
         """Take the cable out of the switch: nothing is told to anybody, frames just vanish."""
         self._cable("-n", self.lan.switch, "link", "set", self.plugged, "nomaster")
 
-    def plug(self, into: str = "br0") -> None:
+    def plug(self, into: str = "") -> None:
         """Put the cable (back) into a bridge device of the switch."""
-        self._cable("-n", self.lan.switch, "link", "set", self.plugged, "master", into)
+        self._cable("-n", self.lan.switch, "link", "set", self.plugged, "master", into or self.home)
 
     def link_down(self) -> None:
         """Take the switch's end of the cable down: this host has no carrier, the others nothing."""
@@ -336,9 +341,10 @@ class Lan:
 
     def host(self, name: str) -> Host:
         """The host of that name, made and plugged in when there is none yet."""
-        if name in self.hosts:
-            return self.hosts[name]
-        host = Host(self, name, len(self.hosts) + 1)
+        return self.hosts.get(name) or self._add(name, NETWORK, "br0")
+
+    def _add(self, name: str, network: str, home: str) -> Host:
+        host = Host(self, name, len(self.hosts) + 1, network, home)
         namespace = host.namespace
         _ip("netns", "add", namespace)
         self.hosts[name] = host
@@ -353,7 +359,7 @@ class Lan:
         _ip("-n", namespace, "addr", "add", f"{host.address}/24", "dev", "eth0")
         _ip("-n", namespace, "link", "set", "eth0", "up")
         _ip("-n", namespace, "route", "add", "224.0.0.0/4", "dev", "eth0")
-        _ip("-n", namespace, "route", "add", "default", "via", NOBODY)
+        _ip("-n", namespace, "route", "add", "default", "via", f"{network}.{NOBODY}")
         return host
 
     def carrier(self) -> Wifi:

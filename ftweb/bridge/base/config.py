@@ -66,6 +66,8 @@ class BridgeConfig:
     """The app as it was fetched from another bridge."""
     links: tuple[str, ...] = ()
     """Origins of other bridges of this server, to link with."""
+    nats: str = field(default="", repr=False)
+    """NATS servers to link over instead, as given to ``--nats``. May hold credentials."""
     host: str = "0.0.0.0"
     port: int = 8765
     """0 lets the system choose."""

@@ -17,7 +17,7 @@ import logging
 import time
 from collections import Counter
 from collections.abc import AsyncIterator, Callable, Iterable
-from itertools import islice
+from itertools import compress, islice
 
 from ftweb.bridge.files.routes import Files
 from ftweb.client.fetch import fetch, get_chunks
@@ -101,7 +101,9 @@ class Mirror:
         """Fetch what is missing. Returns whether all of it came."""
         store = self._files.store
         missing = set(store.missing(manifest))
-        holders = [origin for origin in self._asked if await _gives(origin, manifest, missing)]
+        asked = list(self._asked)  # all at once: on a campus, many may be behind a firewall
+        gives = await asyncio.gather(*(_gives(origin, manifest, missing) for origin in asked))
+        holders = list(compress(asked, gives))
         if not holders:
             return False
         have = set(range(len(manifest.chunks))) - missing

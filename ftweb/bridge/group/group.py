@@ -13,6 +13,8 @@
    keeps asking, since the other may die without a word.
 5. If two bridges publish the same records, a goodbye removes them from every cache. So the other
    bridge announces them again.
+6. With NATS, links go over NATS, and rules 1 and 3 apply only to bridges that were heard over mDNS.
+   So each subnet has its own publisher, and its bridges link directly when NATS is gone.
 """
 
 from __future__ import annotations
@@ -31,6 +33,7 @@ from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.group.join import keep_bridges, known_bridges
 from ftweb.bridge.group.links import Dialer, LinkEndpoint
 from ftweb.bridge.group.sealed import Seal
+from ftweb.bridge.nats.links import NatsLinks
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.addresses import lan_addresses, url
@@ -63,6 +66,7 @@ class Group:
         presenter_page: its path.
         hosts: whose pages may connect.
         relay: has the links.
+        bundle: the app, for newcomers on NATS.
     """
 
     def __init__(
@@ -74,6 +78,7 @@ class Group:
         presenter_page: str,
         hosts: AllowedHosts,
         relay: Relay,
+        bundle: bytes,
     ) -> None:
         self._config = config
         self._here = here
@@ -102,28 +107,48 @@ class Group:
         """There were others: what they published is the group's to claim."""
         self._changed = asyncio.Event()
         self.endpoint = LinkEndpoint(links=relay.links, seal=seal, welcome=self._welcome)
+        self._same_subnet: set[str] = set()
+        """Ids of the bridges that were heard over mDNS."""
+        self._nats: NatsLinks | None = None
+        if config.nats:
+            self._nats = NatsLinks(
+                config=config,
+                relay=relay,
+                seal=seal,
+                hello=hello,
+                answering=self.endpoint,
+                bundle=bundle,
+            )
 
     async def run(self) -> None:
         """Link and publish until cancelled; ends with the mDNS goodbye."""
-        async with self._dialer:
-            for origin in (*self._config.links, *known_bridges(self._config.data_dir)):
-                self._dial([origin])
-            if not self._config.mdns:
-                await asyncio.Event().wait()
-            async with asyncio.TaskGroup() as tasks:
+        async with self._dialer, asyncio.TaskGroup() as tasks:
+            if self._nats is not None:
+                tasks.create_task(self._nats.run(), name="nats")
+            else:
+                for origin in (*self._config.links, *known_bridges(self._config.data_dir)):
+                    self._dial([origin])
+            if self._config.mdns:
                 tasks.create_task(self._browse(), name="browse for bridges")
                 tasks.create_task(self._find_rivals(), name="find rivals")
                 tasks.create_task(self._publish(), name="publish")
+            await asyncio.Event().wait()
+
+    def report(self) -> dict[str, int]:
+        """For ``/healthz``."""
+        return {} if self._nats is None else self._nats.report()
 
     # --- told by the relay --------------------------------------------------------------------
 
     def links_changed(self) -> None:
         """Something about the other bridges is different."""
-        self._dialer.learn()
         known = self._links.routes.ever
+        self._note_subnet({rival.origin for rival in self._rivals})
+        for state in self._nearby(known):
+            self._dialer.add(state.urls, bridge=state.bridge)
         origins = [origin for state in known for origin in state.urls]
         self._hosts.set_linked(self._pages(origins))
-        self._others = self._others or bool(known)
+        self._others = self._others or bool(self._nearby(known))
         kept = tuple(origins[: 4 * LINKED_BRIDGES])
         if kept and set(kept) != set(self._kept):
             self._kept = kept
@@ -136,6 +161,20 @@ class Group:
         if self._publisher is not None:
             self._publisher.update(epoch=hosting.epoch, term=hosting.term, node=hosting.host)
         self._changed.set()
+
+    def _nearby(self, states: Iterable[frames.LinkState]) -> list[frames.LinkState]:
+        """Rule 6."""
+        return [each for each in states if self._nats is None or each.bridge in self._same_subnet]
+
+    def _note_subnet(self, heard: set[str]) -> None:
+        """These origins were heard over mDNS (rule 6)."""
+        if self._nats is None or not heard:
+            return
+        for state in self._links.routes.bridges:
+            if heard.intersection(state.urls):
+                self._same_subnet.add(state.bridge)
+                self._dialer.add(state.urls, bridge=state.bridge)
+                self._changed.set()
 
     def _pages(self, origins: list[str]) -> set[str]:
         """Origins that pages of other bridges may have (rule 2)."""
@@ -175,7 +214,7 @@ class Group:
         hosting = self._relay.hosting
         return should_publish(
             own=(self._here.start, self._here.bridge),
-            linked=[(state.start, state.bridge) for state in self._links.routes.bridges],
+            linked=[(each.start, each.bridge) for each in self._nearby(self._links.routes.bridges)],
             rank=(hosting.epoch, hosting.term),
             origins=self._asked_from,
             rivals=self._rivals,
@@ -196,6 +235,7 @@ class Group:
                 self._config.name, self._config.guid, port=self._port, interfaces=addresses
             )
             self._asked_from = [url(address, self._port, "") for address in addresses]
+            self._note_subnet({rival.origin for rival in found})
             self._rivals = self._unlinked(found)
             for rival in self._rivals:
                 self._dial([rival.origin])
@@ -253,6 +293,7 @@ class Group:
         own = set(self._relay.urls)
         linked = {origin for state in self._links.routes.bridges for origin in state.urls}
         origins = {url(address, found.port, "") for address in found.addresses}
+        self._note_subnet(origins - own)
         if not origins & (own | linked):
             self._dial(sorted(origins))  # at once: whoever answers is dialled anyway
         if origins - own - linked:

@@ -7,6 +7,7 @@
    needs no other bridge. Only the owner can read the tokens. The replica follows by itself, since
    upkeep makes every bridge a member.
 4. A data directory always belongs to the same server.
+5. With NATS, the link and the bundle both come over NATS, from any bridge of the server.
 """
 
 from __future__ import annotations
@@ -27,8 +28,10 @@ import msgspec
 from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, Identity, keep_identity, load_identity
 from ftweb.bridge.base.private import FOLDER, write_private
-from ftweb.bridge.group.links import Dialed
-from ftweb.bridge.group.sealed import Seal
+from ftweb.bridge.group.links import Dialed, greet
+from ftweb.bridge.group.sealed import Seal, SealedWire
+from ftweb.bridge.nats.address import Address, parse
+from ftweb.bridge.nats.links import visit
 from ftweb.errors import AppLoadError, ConnectError, StorageError
 from ftweb.limits import BUNDLE_BYTES, LINKED_BRIDGES, STANDBYS
 from ftweb.protocol import frames
@@ -37,6 +40,7 @@ _log = logging.getLogger(__name__)
 
 SERVER_FILE: Final = "server.json"
 BRIDGES_FILE: Final = "bridges.json"
+NATS_FILE: Final = "nats-servers"
 
 FETCH_SECONDS: Final = 30.0
 """How long the bundle may take: 16 MiB over a bad Wi-Fi."""
@@ -48,6 +52,13 @@ class Presenter:
 
     origin: str
     token: str = field(repr=False)
+    nats: str = field(default="", repr=False)
+    """As given to ``--nats``."""
+
+    @property
+    def servers(self) -> list[Address]:
+        """The NATS servers to join over. Our own embedded one does not run yet."""
+        return [server for server in parse(self.nats) if not server.embedded]
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -111,7 +122,11 @@ async def ask(presenter: Presenter) -> frames.LinkWelcome:
         start=0,
         guid="",
     )
-    async with Dialed(presenter.origin, Seal(presenter.token), hello) as dialed:
+    seal = Seal(presenter.token)
+    if servers := presenter.servers:
+        async with visit(servers, presenter.token, "link", prefer=presenter.origin) as stream:
+            return await greet(SealedWire(stream, stream.receive, seal.asking), hello, "on NATS")
+    async with Dialed(presenter.origin, seal, hello) as dialed:
         return dialed.welcome
 
 
@@ -134,7 +149,10 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     keep_identity(data_dir, identity)
     bundle = _kept_bundle(data_dir, welcome.bundle)
     if bundle is None:
-        data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle)
+        if presenter.servers:
+            data = await _fetch_over_nats(presenter)
+        else:
+            data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle)
         bundle = read_bundle(data, sha256=welcome.bundle)
         _write(_bundle_file(data_dir, welcome.bundle), data)
     joined = Joined(
@@ -196,6 +214,14 @@ def keep_bridges(data_dir: Path, origins: tuple[str, ...]) -> None:
         _log.warning("The addresses of the other bridges could not be kept: %s", error)
 
 
+def remember_nats(data_dir: Path, given: str) -> str:
+    """Save the value of ``--nats``. Returns it, or the saved one if none is given."""
+    path = data_dir / NATS_FILE
+    if given:
+        _write(path, given.encode())
+    return path.read_text(encoding="utf-8").strip() if path.exists() else ""
+
+
 def _bundle_file(data_dir: Path, sha256: str) -> Path:
     return data_dir / f"app-{sha256[:16]}.zip"
 
@@ -220,6 +246,23 @@ def _fetch(origin: str, sha256: str) -> bytes:
             code="app_missing",
         ) from error
     return data
+
+
+async def _fetch_over_nats(presenter: Presenter) -> bytes:
+    data = bytearray()
+    servers = presenter.servers
+    async with visit(servers, presenter.token, "bundle", prefer=presenter.origin) as stream:
+        stream.write_binary(b"?")
+        try:
+            while len(data) <= BUNDLE_BYTES and (
+                more := await asyncio.wait_for(stream.receive(), FETCH_SECONDS)
+            ):
+                data += more
+        except TimeoutError:
+            raise AppLoadError(
+                "The download of the app over NATS has stalled. Start again.", code="app_missing"
+            ) from None
+    return bytes(data)
 
 
 def _write(path: Path, data: bytes) -> None:

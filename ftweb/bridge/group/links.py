@@ -1,5 +1,7 @@
 """Links to other bridges over WebSockets: ``/ftweb/link`` here, and the sockets opened to others.
 
+Links over NATS begin and are read by the same code (:mod:`ftweb.bridge.nats.links`).
+
 Rules:
 
 1. Both sides prove that they know the presenter token before anything else is said, and everything
@@ -22,7 +24,7 @@ import asyncio
 import logging
 import os
 import random
-from collections.abc import Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
 from typing import Final
 
@@ -100,11 +102,20 @@ class LinkEndpoint:
             data: bytes | str | None = message.get("bytes", message.get("text"))
             return data
 
+        await self.answer(socket, read, proven=lambda: socket.joined(size=SEALED_BYTES))
+
+    async def answer(
+        self,
+        socket: Socket,
+        read: Callable[[], Awaitable[bytes | str | None]],
+        proven: Callable[[], None] = lambda: None,
+    ) -> None:
+        """Carry a link that another bridge has opened, until it ends."""
         wire = SealedWire(socket, read, self._seal.answering)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
                 await wire.prove()
-                socket.joined(size=SEALED_BYTES)
+                proven()
                 hello = codec.decode(await wire.read())
             welcome = self._welcome()
             peer = _admit(hello, welcome)
@@ -149,6 +160,39 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
 
 
 # --- asking -----------------------------------------------------------------------------------
+
+
+async def greet(wire: SealedWire, hello: frames.LinkHello, where: str) -> frames.LinkWelcome:
+    """Begin a link that we have opened (rule 1).
+
+    Raises:
+        ConnectError: ``connect_failed``, or the code of a refusal.
+    """
+    try:
+        async with asyncio.timeout(HELLO_SECONDS):
+            await wire.prove()
+            _write(wire, hello)
+            answer = codec.decode(await wire.read())
+    except FrameError as error:
+        raise ConnectError(error.message, code=error.code) from None
+    except (EndedError, TimeoutError):
+        raise ConnectError(f"The bridge {where} did not link up.") from None
+    if isinstance(answer, frames.Error):
+        raise ConnectError(answer.message, code=answer.code)
+    if not isinstance(answer, frames.LinkWelcome):
+        raise ConnectError("A link goes on with link_welcome.", code="bad_frame")
+    return answer
+
+
+async def carry_dialed(links: Links, there: frames.LinkWelcome, wire: SealedWire) -> None:
+    """Carry a link after :func:`greet`, until it ends."""
+    peer = Peer(bridge=there.bridge, start=there.start, initiator=links.bridge)
+    try:
+        await _carry(links, peer, wire)
+    except EndedError:
+        pass
+    except FrameError as error:
+        _log.info("A link broke the protocol: %a", error.message)
 
 
 class _Connect(connect):
@@ -197,21 +241,9 @@ class Dialed:
             ) from error
         self.wire = SealedWire(DialedSocket(socket), self._read, self._seal.asking)
         try:
-            async with asyncio.timeout(HELLO_SECONDS):
-                await self.wire.prove()
-                _write(self.wire, self._hello)
-                answer = codec.decode(await self.wire.read())
-            if isinstance(answer, frames.Error):
-                raise FrameError(answer.message, code=answer.code)
-            if not isinstance(answer, frames.LinkWelcome):
-                raise FrameError("A link goes on with link_welcome.")
-            self.welcome = answer
-        except BaseException as error:
+            self.welcome = await greet(self.wire, self._hello, f"at {self._origin}")
+        except BaseException:
             socket.transport.abort()
-            if isinstance(error, FrameError):
-                raise ConnectError(error.message, code=error.code) from None
-            if isinstance(error, (EndedError, TimeoutError)):
-                raise ConnectError(f"The bridge at {self._origin} did not link up.") from None
             raise
         return self
 
@@ -318,11 +350,6 @@ class Dialer:
         self._tasks.add(target.task)
         target.task.add_done_callback(self._tasks.discard)
 
-    def learn(self) -> None:
-        """Look for bridges that linked ones tell of."""
-        for state in self._links.routes.ever:
-            self.add(state.urls, bridge=state.bridge)
-
     async def _keep(self, target: _Target) -> None:
         if target.bridge is not None and target.bridge < self._links.bridge:
             await asyncio.sleep(YIELD_SECONDS)
@@ -351,15 +378,8 @@ class Dialer:
 
     async def _dial(self, target: _Target, origin: str) -> None:
         async with Dialed(origin, self._seal, self._hello) as dialed:
-            there = dialed.welcome
-            target.bridge = there.bridge
-            peer = Peer(bridge=there.bridge, start=there.start, initiator=self._hello.bridge)
-            try:
-                await _carry(self._links, peer, dialed.wire)
-            except EndedError:
-                pass
-            except FrameError as error:
-                _log.info("A link broke the protocol: %a", error.message)
+            target.bridge = dialed.welcome.bridge
+            await carry_dialed(self._links, dialed.welcome, dialed.wire)
 
 
 # --- both ---------------------------------------------------------------------------------------

@@ -1,4 +1,4 @@
-"""Seals the links between bridges: TLS 1.3 inside the binary messages of their WebSocket.
+"""Seals the links between bridges: TLS 1.3 inside their WebSocket or NATS stream.
 
 Rules:
 
@@ -100,7 +100,7 @@ class EndedError(Exception):
 
 
 class Socket(Protocol):
-    """The WebSocket below the seal: a :class:`~ftweb.relay.wire.Wire` for binary messages."""
+    """What carries a link below the seal: a WebSocket, or a stream over NATS."""
 
     @property
     def backlog(self) -> int: ...

@@ -203,15 +203,16 @@ class Sockets:
 
     # --- ending -----------------------------------------------------------------------------
 
-    async def watch(self) -> None:
-        """Close silent sockets, and have bridges share clients evenly, until cancelled (rule 3)."""
+    async def watch(self, *, balance: bool) -> None:
+        """Close silent sockets until cancelled (rule 3). With ``balance``, share clients evenly."""
         while True:
             due = _now() + 1
             await asyncio.sleep(1)
             now = _now()
             if now - due < LATE_SECONDS:  # else what came while we stood still is yet to be read
                 self._close_silent(now - SILENCE_SECONDS)
-            self._relay.balance.consider()
+            if balance:
+                self._relay.balance.consider()
 
     def _close_silent(self, deadline: float) -> None:
         for connection in self._registry:

@@ -1,0 +1,166 @@
+"""Links with the bridges that announce themselves on NATS.
+
+1. Of two bridges without a link, the one with the lower id opens a stream when it hears the other's
+   beacon. The higher one answers a beacon with its own, so that nobody waits for the next.
+2. The stream carries exactly what a WebSocket would (:mod:`ftweb.bridge.group.links`).
+3. A newcomer has the lowest id of all, so every bridge answers it. It prefers the bridge whose
+   address it was given, since others may have an older version of the app.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+from collections.abc import AsyncIterator, Callable, Coroutine, Sequence
+from typing import Final
+
+from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.group.links import REFUSED_SECONDS, LinkEndpoint, carry_dialed, greet
+from ftweb.bridge.group.sealed import Seal, SealedWire
+from ftweb.bridge.nats.address import Address, derive, parse
+from ftweb.bridge.nats.embedded import run_server
+from ftweb.bridge.nats.endpoint import EVERYBODY, Beacon, Endpoint, Service
+from ftweb.bridge.nats.stream import Stream
+from ftweb.errors import ConnectError
+from ftweb.protocol import frames
+from ftweb.relay.relay import Relay
+
+_log = logging.getLogger(__name__)
+
+FIND_SECONDS: Final = 5.0
+"""How long a newcomer waits for any bridge."""
+
+PREFER_SECONDS: Final = 1.0
+"""How much longer it waits for the one that it prefers."""
+
+
+class NatsLinks:
+    """See the rules above.
+
+    Args:
+        config: of this bridge.
+        relay: has the links.
+        seal: of this server.
+        hello: what this bridge says of itself.
+        answering: takes the links that others open.
+        bundle: the app, for newcomers.
+    """
+
+    def __init__(
+        self,
+        *,
+        config: BridgeConfig,
+        relay: Relay,
+        seal: Seal,
+        hello: frames.LinkHello,
+        answering: LinkEndpoint,
+        bundle: bytes,
+    ) -> None:
+        self._config = config
+        self._links = relay.links
+        self._seal = seal
+        self._hello = hello
+        self._answering = answering
+        self._bundle = bundle
+        self._servers = parse(config.nats)
+        self._dialed: set[str] = set()
+        self._tasks: set[asyncio.Task[None]] = set()
+        self._endpoint = Endpoint(
+            self._servers,
+            config.identity.presenter_token,
+            heard=self._heard,
+            accept=self._accept,
+            bridge=config.bridge_id,
+            urls=lambda: relay.urls,
+            here="127.0.0.1" if config.host in ("", "0.0.0.0", "::") else config.host,
+        )
+
+    def report(self) -> dict[str, int]:
+        """For ``/healthz``."""
+        return {"nats_servers": len(self._servers), "nats_connected": self._endpoint.connected}
+
+    async def run(self) -> None:
+        """Link until cancelled."""
+        host, data_dir = self._config.host, self._config.data_dir
+        login = derive("login", self._config.identity.presenter_token).hex()
+        for port in {server.port for server in self._servers if server.embedded}:
+            self._start(run_server(host=host, port=port, login=login, data_dir=data_dir))
+        try:
+            async with self._endpoint:
+                await asyncio.Event().wait()
+        finally:
+            for task in self._tasks:
+                task.cancel()
+            await asyncio.gather(*self._tasks, return_exceptions=True)
+
+    def _start(self, job: Coroutine[None, None, None]) -> None:
+        task = asyncio.create_task(job, name="nats link")
+        self._tasks.add(task)
+        task.add_done_callback(self._tasks.discard)
+
+    def _heard(self, beacon: Beacon) -> None:
+        if self._links.linked(beacon.bridge) or beacon.sender in self._dialed:
+            return
+        if self._links.bridge < beacon.bridge:
+            self._dialed.add(beacon.sender)
+            self._start(self._dial(beacon))
+        elif beacon.to == EVERYBODY:
+            self._endpoint.announce(beacon.sender)
+
+    async def _dial(self, beacon: Beacon) -> None:
+        try:
+            with contextlib.closing(self._endpoint.open(beacon.sender, "link")) as stream:
+                wire = SealedWire(stream, stream.receive, self._seal.asking)
+                await carry_dialed(self._links, await greet(wire, self._hello, "on NATS"), wire)
+        except ConnectError as error:
+            if error.code != "connect_failed":
+                _log.warning("No link with bridge %s: %s", beacon.bridge, error)
+                await asyncio.sleep(REFUSED_SECONDS)
+        finally:
+            self._dialed.discard(beacon.sender)
+
+    def _accept(self, service: Service, stream: Stream) -> None:
+        self._start(self._answer(service, stream))
+
+    async def _answer(self, service: Service, stream: Stream) -> None:
+        with contextlib.closing(stream):
+            if service == "link":
+                await self._answering.answer(stream, stream.receive)
+            elif await stream.receive():
+                stream.write_binary(self._bundle)
+
+
+@contextlib.asynccontextmanager
+async def visit(
+    servers: Sequence[Address], presenter_token: str, service: Service, *, prefer: str
+) -> AsyncIterator[Stream]:
+    """A newcomer's stream to a bridge (rule 3).
+
+    Raises:
+        ConnectError: ``connect_failed``.
+    """
+    beacons: asyncio.Queue[Beacon] = asyncio.Queue()
+
+    async def find(seconds: float, wanted: Callable[[Beacon], bool]) -> Beacon | None:
+        with contextlib.suppress(TimeoutError):
+            async with asyncio.timeout(seconds):
+                while True:
+                    beacon = await beacons.get()
+                    if beacon.to != EVERYBODY and wanted(beacon):  # an answer cannot be a replay
+                        return beacon
+        return None
+
+    async with Endpoint(servers, presenter_token, heard=beacons.put_nowait) as endpoint:
+        found = await find(FIND_SECONDS, lambda _: True)
+        if found is None:
+            raise ConnectError(
+                "No bridge answers on NATS. Is `ftweb run` running with the same --nats, and is"
+                " the presenter token right?"
+                if endpoint.connected
+                else "No NATS server can be used. Check --nats and the firewall. An embedded"
+                " server also needs the right presenter token."
+            )
+        if prefer not in found.urls:
+            found = await find(PREFER_SECONDS, lambda beacon: prefer in beacon.urls) or found
+        yield endpoint.open(found.sender, service)
