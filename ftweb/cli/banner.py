@@ -94,7 +94,7 @@ def for_people(
             f"  {bridge_command(started, nats)}",
         ]
         if any(server.user for server in parse(nats)):
-            lines.append("  Add your NATS credentials to it.")
+            lines.append("  Add your NATS credentials, or leave out --nats and set FTWEB_NATS.")
     lines += ["", _reach(started), "Press Ctrl-C to stop.", ""]
     return "\n".join(lines)
 

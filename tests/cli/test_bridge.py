@@ -85,3 +85,10 @@ def test_what_it_says_when_it_cannot(ftweb: Ftweb, app: Path) -> None:
     refused(
         origin, "--token", token, "--data", "other", code="storage_untrusted", says="another server"
     )
+
+
+def test_a_wrong_nats_url_is_refused_without_repeating_it(ftweb: Ftweb) -> None:
+    done = ftweb("bridge", "127.0.0.1:1", FTWEB_NATS="http://me:secret@host")
+    assert done.returncode == 2
+    assert "--nats: Give nats://" in done.stderr
+    assert "secret" not in done.stderr + done.stdout

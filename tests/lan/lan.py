@@ -40,6 +40,7 @@ import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 from types import TracebackType
+from typing import Self
 
 from tests.lan.wifi import Wifi
 
@@ -407,7 +408,7 @@ class Lan:
         for name in ours:
             _ip("netns", "delete", name)
 
-    def __enter__(self) -> Lan:
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(

@@ -1,43 +1,62 @@
-"""Which bridges may link, and what the others are told."""
+"""Which bridges may link, and what the others are told: directly, and over NATS."""
 
 from __future__ import annotations
 
+import contextlib
+import dataclasses
 import hashlib
 import secrets
+from collections.abc import AsyncIterator
 from typing import Any
 
 import pytest
 
-from ftweb.bridge.group.links import Dialed
-from ftweb.bridge.group.sealed import Seal
+from ftweb.bridge import BridgeConfig
+from ftweb.bridge.group.links import Dialed, greet
+from ftweb.bridge.group.sealed import Seal, SealedWire
+from ftweb.bridge.nats.address import parse
+from ftweb.bridge.nats.links import visit
 from ftweb.errors import ConnectError
 from ftweb.limits import FRAME_BYTES
 from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
-from tests.bridge.conftest import Bridge, app_dir, bridge, config, runtime_dir
+from tests.bridge.conftest import Bridge
 
-__all__ = ["app_dir", "bridge", "config", "runtime_dir"]
+type Opened = tuple[frames.LinkWelcome, SealedWire]
 
 
-def dial(at: Bridge, token: str = "", **changes: Any) -> Dialed:
+@pytest.fixture
+def config(config: BridgeConfig, nats: str) -> BridgeConfig:
+    return dataclasses.replace(config, nats=nats)
+
+
+@contextlib.asynccontextmanager
+async def dial(at: Bridge, token: str = "", **changes: Any) -> AsyncIterator[Opened]:
     fields: dict[str, Any] = {
         "version": frames.PROTOCOL_VERSION,
         "bridge": secrets.token_hex(16),
         "start": 1,
         "guid": at.config.guid,
     }
-    seal = Seal(token or at.config.identity.presenter_token)
-    return Dialed(at.origin, seal, frames.LinkHello(**fields | changes))
+    own = at.config.identity.presenter_token
+    seal, hello = Seal(token or own), frames.LinkHello(**fields | changes)
+    if at.config.nats:
+        async with visit(parse(at.config.nats), own, "link", prefer=at.origin) as stream:
+            wire = SealedWire(stream, stream.receive, seal.asking)
+            yield await greet(wire, hello, "on NATS"), wire
+    else:
+        async with Dialed(at.origin, seal, hello) as dialed:
+            yield dialed.welcome, dialed.wire
 
 
 async def test_bridges_of_the_server_and_newcomers_are_welcome(bridge: Bridge) -> None:
     for guid in (bridge.config.guid, ""):
-        async with dial(bridge, guid=guid) as dialed:
-            assert dialed.welcome.bridge == bridge.config.bridge_id
-            assert dialed.welcome.join_token == bridge.config.identity.join_token
+        async with dial(bridge, guid=guid) as (welcome, _):
+            assert welcome.bridge == bridge.config.bridge_id
+            assert welcome.join_token == bridge.config.identity.join_token
 
 
-async def refusal(dialed: Dialed) -> tuple[str, str]:
+async def refusal(dialed: contextlib.AbstractAsyncContextManager[Opened]) -> tuple[str, str]:
     with pytest.raises(ConnectError) as refused:
         async with dialed:
             pass
@@ -59,14 +78,14 @@ async def test_others_are_told_why_not(bridge: Bridge) -> None:
 
 
 async def test_frames_of_any_size_pass_and_too_large_ones_end_the_link(bridge: Bridge) -> None:
-    async with dial(bridge) as dialed:
+    async with dial(bridge) as (_, wire):
 
         def ping(n: int, size: int) -> None:
             text = codec.encode(frames.Ping(n=n))
-            dialed.wire.write(Prepared(text + " " * (size - len(text))))
+            wire.write(Prepared(text + " " * (size - len(text))))
 
         async def wait[F](kind: type[F]) -> F:
-            while not isinstance(frame := codec.decode(await dialed.wire.read()), kind):
+            while not isinstance(frame := codec.decode(await wire.read()), kind):
                 pass
             return frame
 
