@@ -59,13 +59,14 @@ SNAPSHOT_CHUNK_CHARS: Final = 48 * 1024
 """Snapshot text per InstallSnapshot. Escaped as JSON in JSON (at most doubled for quotes)
 and as UTF-8 it stays below FRAME_BYTES."""
 
-SNAPSHOT_CHARS: Final = 4 * STATE_BYTES
+SNAPSHOT_CHARS: Final = 6 * STATE_BYTES
 """Largest snapshot that a replica puts together. State, replies and journal may have
-``STATE_BYTES`` each; the rest is 2 MB at most."""
+``STATE_BYTES`` each; a full table of sessions takes 10 MB."""
 
-SESSIONS: Final = 8_000
-"""Client sessions kept. One per page load: 500 phones reloading fifteen times. The one
-silent for longest goes first, by log order."""
+SESSIONS: Final = 50_000
+"""Client sessions kept. One per page load: 10,000 phones that load a page five times. The one
+silent for longest goes first, by log order. All replicas must drop the same one, so this number
+cannot depend on the machine, and a phone must be able to hold them all."""
 
 SESSION_SECONDS: Final = 12 * 3600
 """A session expires after this long without a request, by leader-stamped time: a school
@@ -115,8 +116,8 @@ LINEAGE: Final = 256
 """Ancestors of an epoch that are known by name; the oldest is forgotten first. One per restart of
 a bridge: years of lessons, and 20 kB in a snapshot."""
 
-KNOWN_BRIDGES: Final = 64
-"""Bridges that ever belonged to one history: as many laptops as a school puts into one room."""
+KNOWN_BRIDGES: Final = 256
+"""Bridges that ever belonged to one history: the largest group, and a replacement for each."""
 
 RESTS: Final = 16
 """Epochs that are remembered as ones in which voters may go on by themselves: one for each time
@@ -188,6 +189,9 @@ NEW_SESSIONS: Final = 3_000
 """Client sessions that one address may open at once: 500 phones behind a router, and each reloads
 five times. More would drive out the sessions of others."""
 
+NEW_SESSIONS_IN_ALL: Final = SESSIONS // 2
+"""The same at all bridges together. Each bridge grants an equal share of it."""
+
 NEW_SESSIONS_SECONDS: Final = 3600.0
 """After which it may open as many again."""
 
@@ -214,7 +218,12 @@ RATE_BURST_SECONDS: Final = 2.0
 """How long a socket may exceed its rate before it is closed."""
 
 CONNECTIONS: Final = 1_000
-"""Sockets per bridge: a lecture hall of 500, twice. About 100 kB each."""
+"""Sockets that any bridge takes: a lecture hall of 500, twice. It takes more if its machine has the
+memory and the open files (:mod:`ftweb.bridge.base.capacity`)."""
+
+CONNECTION_BYTES: Final = 1024 * 1024
+"""Memory that the machine must have for each socket. One takes about 100 kB, more while it is slow
+to read."""
 
 CONNECTIONS_PER_ADDRESS: Final = 600
 """Sockets from one address: below CONNECTIONS so that one host cannot take every place,
@@ -249,7 +258,7 @@ is bounded, and with it their number."""
 
 REQUESTS_TRACKED: Final = 16 * CONNECTIONS
 """Unanswered requests that a bridge keeps in mind to find those that kill hosts: 16 for each
-client of a full bridge. The oldest is forgotten first."""
+of a thousand clients. The oldest is forgotten first."""
 
 CHANGES_PER_SECOND: Final = 20
 """State frames a second to one client. More cannot be seen; replies never wait for it."""
@@ -266,6 +275,10 @@ was lost, which is rare."""
 
 STATUS_PER_SECOND: Final = 4
 """Status frames a second for mere head counts. A change of host is told at once."""
+
+HEAD_COUNTS_PER_SECOND: Final = 2_000
+"""Such frames a second to all clients of all bridges. In a crowd somebody is always coming or
+going: 500 clients hear of it four times a second, 10,000 every five seconds."""
 
 HOSTLESS_SECONDS: Final = 0.1
 """How long pages are not told that nobody hosts: after a loss the next host is there within 60 ms,
@@ -331,8 +344,27 @@ SIGNAL_ADDRESSES: Final = 4
 
 # --- links between bridges ------------------------------------------------------------------
 
+FEW_BRIDGES: Final = 4
+"""A laptop in each corner of a hall. A larger group collects news and requests before it sends
+them, since each message costs every bridge something."""
+
 LINKED_BRIDGES: Final = 16
-"""Bridges of one server: a laptop in each corner of a hall is four. What each tells goes to all."""
+"""Bridges that dial one another on one LAN, and bridges that a page is told of."""
+
+GROUP_BRIDGES: Final = 128
+"""Bridges of one server. The host sends each a heartbeat seven times a second, and the directory of
+their nodes must fit in a frame."""
+
+GROUP_NODES: Final = 4 * GROUP_BRIDGES
+"""Nodes in that directory, apart from members: 130 kB. Each bridge reports an equal share."""
+
+ROUND_MS_PER_BRIDGE: Final = 4.0
+"""With more than ``FEW_BRIDGES`` the host handles requests in rounds, so far apart for each bridge.
+A round costs it three messages a bridge, however many requests it holds: 750 a second at most."""
+
+LINK_DEVICES: Final = 1_000
+"""Devices that a bridge names to the others, so that none is counted twice: 15 kB. If it has more,
+they count each of its clients as a device."""
 
 LINK_HOPS: Final = 8
 """Links that a frame may pass. Routes are short; while two bridges do not agree yet about who is
@@ -535,7 +567,7 @@ HTTP_REPLY_BYTES: Final = 60 * 1024
 """Largest response, as JSON, that is kept with an ``Idempotency-Key``: a reply like any other
 (PAYLOAD_BYTES)."""
 
-HTTP_KEYS_PER_HOUR: Final = SESSIONS // 4
+HTTP_KEYS_PER_HOUR: Final = 2_000
 """New idempotency keys that a host takes in an hour (429 beyond). Each has a client session: more
 would drive out those of pages."""
 

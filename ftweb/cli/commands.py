@@ -12,6 +12,7 @@ import click
 import ftweb
 from ftweb.cli import errors
 from ftweb.cli.errors import debugging
+from ftweb.limits import GROUP_BRIDGES, SESSIONS
 
 PORT = 8765
 
@@ -360,6 +361,12 @@ def browse(timeout: float, as_json: bool) -> None:
     metavar="SEED",
     help="Run this one schedule and tell what happens; also a file with a smallest schedule.",
 )
+@click.option(
+    "--campus",
+    metavar="BRIDGES CLIENTS",
+    type=(click.IntRange(3, GROUP_BRIDGES), click.IntRange(1, SESSIONS // 2)),
+    help="Run one large schedule instead: every client votes, and the host is killed meanwhile.",
+)
 @click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
 def simulate(
     schedules: int,
@@ -367,6 +374,7 @@ def simulate(
     jobs: int | None,
     app_dir: Path | None,
     replay: str | None,
+    campus: tuple[int, int] | None,
     as_json: bool,
 ) -> None:
     """Run many fault schedules on virtual time, each from a seed.
@@ -382,12 +390,17 @@ def simulate(
       ftweb simulate --schedules 100000 --seed 7
       ftweb simulate --replay 42                    what happens in schedule 42
       ftweb simulate --app my_app                   your own handlers and invariants
+      ftweb simulate --campus 100 10000             100 bridges, 10,000 clients
       ftweb simulate --json                         for scripts
     """
     from ftweb.cli.builtin import find_app
-    from ftweb.cli.simulate import SimulateOptions
+    from ftweb.cli.simulate import SimulateOptions, simulate_campus
     from ftweb.cli.simulate import simulate as run_simulation
 
+    if campus is not None:
+        if app_dir is not None or replay is not None:
+            raise click.UsageError("--campus cannot be combined with --app or --replay.")
+        raise click.exceptions.Exit(simulate_campus(*campus, seed=seed, as_json=as_json))
     status = run_simulation(
         SimulateOptions(
             schedules=schedules,

@@ -9,6 +9,7 @@
 
 from __future__ import annotations
 
+import gc
 import json
 import logging
 import os
@@ -25,6 +26,7 @@ from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, T
 from ftweb.cli.packages import prepare
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.schedule import shrink
+from ftweb.simulation.schedule.campus import Campus
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.schedule.run import Result, run
 from ftweb.simulation.schedule.runner import Summary, load_app, plan_for, run_many
@@ -75,6 +77,23 @@ def simulate(options: SimulateOptions) -> int:
         )
         return VIOLATED
     return VIOLATED if summary.violations else 0
+
+
+def simulate_campus(bridges: int, clients: int, *, seed: int, as_json: bool) -> int:
+    """Run ``--campus``; returns the exit status."""
+    campus = Campus(bridges=bridges, clients=clients, seed=seed)
+    gc.disable()  # it would walk through millions of objects that stay to the end
+    try:
+        report = campus.report(progress=lambda line: click.echo(line, err=True))
+    finally:
+        gc.enable()
+    report["cpu_seconds"] = round(time.process_time(), 1)
+    if as_json:
+        click.echo(json.dumps(report))
+    else:
+        for name, value in report.items():
+            click.echo(f"{name.replace('_', ' '):<22}{'none' if value is None else value}")
+    return VIOLATED if report["violation"] else 0
 
 
 def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Summary:

@@ -18,6 +18,7 @@ documented code; nothing else escapes.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import Any, Final
 
 import msgspec
@@ -26,6 +27,9 @@ from ftweb.errors import FrameError, LimitError
 from ftweb.limits import FRAME_BYTES, JSON_DEPTH, JSON_KEY_CHARS, PAYLOAD_BYTES
 from ftweb.protocol import frames
 from ftweb.raft import messages
+
+FORWARD: Final = '{"type":"forward"'
+"""How an encoded ``forward`` begins."""
 
 _ENCODER: Final = msgspec.json.Encoder()
 _FRAME_DECODER: Final[msgspec.json.Decoder[frames.Frame]] = msgspec.json.Decoder(
@@ -59,6 +63,11 @@ def encode(frame: frames.Frame) -> str:
             has checked with :func:`check_payload`.
     """
     return _ENCODER.encode(frame).decode()
+
+
+def join_forwards(texts: Iterable[str]) -> str:
+    """Make one ``forwards`` of encoded ``forward`` frames."""
+    return f'{{"type":"forwards","requests":[{",".join(texts)}]}}'
 
 
 def decode(data: str | bytes, *, limit: int = FRAME_BYTES) -> frames.Frame:

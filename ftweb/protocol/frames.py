@@ -250,7 +250,7 @@ class Status(_Frame, frozen=True, tag="status"):
     presenters: Count = 0
     """How many of them have a presenter's page open."""
     bridges: list[BridgeAddress] = []
-    """All bridges of the group that can be reached now, the telling one included."""
+    """The bridges that can be reached now, the telling one included; at most 16."""
     provisional: bool = False
     """This epoch began while others could not be heard: replies may still change."""
     helpers: list[Helper] | None = None
@@ -518,7 +518,7 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     """Origins at which pages reach it, best first."""
     clients: Count = 0
     devices: list[Annotated[str, msgspec.Meta(max_length=16)]] = []
-    """The beginnings of the ids of the devices at it: to count each once."""
+    """The beginnings of the ids of the devices at it: to count each once. At most 1,000."""
     presenters: Count = 0
     """How many of them have a presenter's page open."""
     history: Summary | None = None

@@ -9,6 +9,8 @@ A difference of two clients or more is evened out.
    the way, and nobody should be interrupted twice.
 3. It asks the clients that cost least to move: first those without a replica, then those whose
    replica is not a member. Members, which include the host, and this laptop's own tabs stay.
+4. Nobody is moved in a group of more than LINKED_BRIDGES. It spans many rooms, and pages are not
+   told of all its bridges.
 """
 
 from __future__ import annotations
@@ -17,6 +19,7 @@ import asyncio
 from collections.abc import Collection, Mapping
 from typing import Final
 
+from ftweb.limits import LINKED_BRIDGES
 from ftweb.relay.connection import MOVE, Connection, Registry
 from ftweb.relay.links import Links
 from ftweb.replica.replica import Replica
@@ -83,7 +86,7 @@ def movers(
         others: the other bridges that can be reached, each with its number of clients.
         members: nodes that take part.
     """
-    if not others:
+    if not 0 < len(others) < LINKED_BRIDGES:
         return []
     mine = len(registry)
     most = max(others.values())

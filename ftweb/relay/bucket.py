@@ -24,7 +24,7 @@ class TokenBucket:
         self._tokens = burst
         self._at = now
 
-    def take(self, now: float, *, cost: int = 1) -> bool:
+    def take(self, now: float, *, cost: float = 1) -> bool:
         """Take a token, or as many as ``cost`` says: False when there is none. What is taken beyond
         the last one has to come back first; 0 only asks."""
         self._tokens = min(self._burst, self._tokens + (now - self._at) * self._rate)
@@ -52,6 +52,8 @@ class TokenBuckets:
         self._rate = rate
         self._burst = burst
         self._buckets: OrderedDict[str, TokenBucket] = OrderedDict()
+        self.price = 1.0
+        """Every cost is multiplied by this."""
 
     def take(self, address: str, now: float, *, cost: int = 1) -> bool:
         """The same as :meth:`TokenBucket.take`, for an address."""
@@ -61,4 +63,4 @@ class TokenBuckets:
         self._buckets[address] = bucket
         if len(self._buckets) > BUCKETS_KEPT:
             self._buckets.popitem(last=False)
-        return bucket.take(now, cost=cost)
+        return bucket.take(now, cost=cost * self.price)

@@ -11,7 +11,8 @@ Rules:
 3. A node id belongs to one connection at a time; only its own client may take it over.
 4. Participants are counted as devices, since two tabs of one browser are one person.
 5. When there are too many client sessions, a new one drives out the one that has been silent the
-   longest. So each address may open only NEW_SESSIONS in an hour.
+   longest. So each address may open only NEW_SESSIONS in an hour, and NEW_SESSIONS_IN_ALL at all
+   bridges together.
 """
 
 from __future__ import annotations
@@ -25,6 +26,7 @@ from ftweb.limits import (
     CONNECTIONS,
     CONNECTIONS_PER_ADDRESS,
     NEW_SESSIONS,
+    NEW_SESSIONS_IN_ALL,
     NEW_SESSIONS_SECONDS,
     NODES_PER_MINUTE,
     SLOW_READER_BYTES,
@@ -174,9 +176,14 @@ def fail(wire: Wire, code: str, message: str) -> None:
 
 
 class Registry:
-    """All sockets of a bridge: counted from the moment they open, found once they have joined."""
+    """All sockets of a bridge: counted from the moment they open, found once they have joined.
 
-    def __init__(self) -> None:
+    Args:
+        places: how many it admits.
+    """
+
+    def __init__(self, places: int = CONNECTIONS) -> None:
+        self.places = places
         self._open: Counter[str] = Counter()
         self._clients: dict[str, Connection] = {}
         self._nodes: dict[str, Connection] = {}
@@ -188,7 +195,7 @@ class Registry:
 
     def admit(self, address: str) -> bool:
         """Count a new socket from an address; False if there are too many."""
-        if self._open.total() >= CONNECTIONS or self._open[address] >= CONNECTIONS_PER_ADDRESS:
+        if self._open.total() >= self.places or self._open[address] >= CONNECTIONS_PER_ADDRESS:
             return False
         self._open[address] += 1
         return True
@@ -198,6 +205,10 @@ class Registry:
         self._open[address] -= 1
         if not self._open[address]:
             del self._open[address]
+
+    def share_sessions(self, *, bridges: int) -> None:
+        """An address can open sessions at so many bridges (rule 5)."""
+        self._sessions.price = max(1.0, bridges * NEW_SESSIONS / NEW_SESSIONS_IN_ALL)
 
     # --- clients ----------------------------------------------------------------------------
 

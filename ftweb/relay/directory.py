@@ -7,7 +7,7 @@
 2. A tab on the bridge's machine counts as the same device as the bridge, whatever its browser
    profile, since they end together.
 3. The directory lists the nodes of all bridges that can be reached. Each of the others reports at
-   most LINK_NODES nodes: its members, then the best of the rest.
+   most LINK_NODES nodes: its members, then the best of the rest. Many bridges share GROUP_NODES.
 4. Benched devices (:mod:`ftweb.relay.referee`) are left out, as long as another tab is there.
 """
 
@@ -17,7 +17,7 @@ import asyncio
 from collections.abc import Callable, Collection
 from typing import Final
 
-from ftweb.limits import LINK_NODES
+from ftweb.limits import GROUP_NODES, LINK_NODES
 from ftweb.protocol import frames
 from ftweb.rejoin.leavers import Leavers
 from ftweb.rejoin.meeting import Meeting, NoMeeting
@@ -125,7 +125,8 @@ class NodeDirectory:
                 info.since,
             )
         )
-        return [own, *tabs[: LINK_NODES - 1]]
+        share = max(GROUP_NODES // self._routes.size, 1 + sum(t.node_id in members for t in tabs))
+        return [own, *tabs][: min(LINK_NODES, share)]
 
     def now(self) -> float:
         """The clock of ``since``, in milliseconds."""

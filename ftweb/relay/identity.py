@@ -11,6 +11,8 @@ from ftweb.limits import (
     HANDLER_SECONDS,
     JSON_DEPTH,
     JSON_KEY_CHARS,
+    LINK_DEVICES,
+    LINKED_BRIDGES,
     PAYLOAD_BYTES,
     PENDING_REQUESTS,
     PING_SECONDS,
@@ -96,13 +98,21 @@ def participants(registry: Registry, others: Sequence[frames.LinkState]) -> int:
     devices = {device[:DEVICE_CHARS] for device in registry.devices}
     for state in others:
         devices.update(state.devices)
-    return len(devices)
+    full = (state for state in others if len(state.devices) == LINK_DEVICES)
+    return len(devices) + sum(max(0, state.clients - LINK_DEVICES) for state in full)
 
 
 def bridges(
     here: Here, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
 ) -> list[frames.BridgeAddress]:
-    """What clients are told of the bridges that can be reached, this one first."""
+    """What clients are told of the bridges that can be reached, this one first.
+
+    Of more than LINKED_BRIDGES they hear of those whose ids follow this one's, in a ring. So each
+    bridge is the fallback of equally many others.
+    """
+    if len(others) >= LINKED_BRIDGES:
+        ring = sorted(others, key=lambda state: (state.bridge < here.bridge, state.bridge))
+        others = ring[: LINKED_BRIDGES - 1]
     own = frames.BridgeAddress(node_id=node_id, urls=list(here.urls), clients=len(registry))
     return [
         own,

@@ -21,6 +21,7 @@ bridge sees hosts die, so it keeps count:
 from __future__ import annotations
 
 from collections import OrderedDict
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
 import msgspec
@@ -42,6 +43,7 @@ POISONOUS = Failure(
 
 @dataclass(kw_only=True, slots=True)
 class _Tracked:
+    stop_watch: Callable[[], None]
     host: str | None = None
     """Where it was forwarded to; None while it is nowhere."""
     deaths: int = 0
@@ -61,6 +63,8 @@ class _Tracked:
 class InFlight:
     """The bookkeeping of rules 1 to 5. Knows nothing of sockets."""
 
+    start_watch: Callable[[], Callable[[], None]] = lambda: lambda: None
+    """Called for each new request. What it returns is called when the reply is applied."""
     _tracked: OrderedDict[Key, _Tracked] = field(default_factory=OrderedDict)
     _by_client: dict[str, set[Key]] = field(default_factory=dict)
     _suspects: dict[Key, None] = field(default_factory=dict)
@@ -98,7 +102,7 @@ class InFlight:
         reign = self._reign = (frame.epoch, frame.term)
         tracked = self._tracked.get(key)
         if tracked is None:
-            tracked = self._tracked[key] = _Tracked()
+            tracked = self._tracked[key] = _Tracked(stop_watch=self.start_watch())
             self._by_client.setdefault(key[0], set()).add(key)
             if len(self._tracked) > REQUESTS_TRACKED:
                 self._forget(next(iter(self._tracked)))
@@ -123,6 +127,7 @@ class InFlight:
         tracked = self._tracked.get(key)
         if tracked is None:
             return None
+        tracked.stop_watch()
         host = tracked.host
         was_suspect = key in self._suspects
         self._forget(key)

@@ -20,6 +20,16 @@ Rules:
 5. If a node disappears from a bridge that can still be reached, it has died, unless that bridge
    sent ``node_down`` before. If it disappears together with its bridge, the request that it was
    handling is not to blame.
+
+A hundred bridges have 4,950 links. So a group of more than FEW_BRIDGES saves messages:
+
+6. A report is passed on only to bridges that have no link with its author. While links are coming
+   up, that waits for SETTLE_SECONDS: by then it is rarely needed.
+7. Paths are chosen by their number of links. Round trips vary with load, and would all be reported.
+8. Head counts are reported so that each bridge hears LINK_STATES_PER_SECOND of them in all.
+9. Requests that arrive in one turn of the loop go to the host in one frame.
+10. With more than LINKED_BRIDGES only links in use are watched as closely as rule 3 says. Idle ones
+    take turns, and are pinged at once when there is a sign of trouble.
 """
 
 from __future__ import annotations
@@ -27,20 +37,23 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import OrderedDict
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
 from typing import Final, Protocol
 
 import msgspec
 
 from ftweb.errors import FrameError
 from ftweb.limits import (
+    BATCH_BYTES,
     ENVELOPE_BYTES,
+    FEW_BRIDGES,
     FRAME_BYTES,
     LINK_HOPS,
     LINK_PING_SECONDS,
     LINK_SILENCE_SECONDS,
     LINK_STATES_PER_SECOND,
+    LINKED_BRIDGES,
     SLOW_READER_BYTES,
 )
 from ftweb.protocol import codec, frames
@@ -49,6 +62,9 @@ from ftweb.relay.routes import Remote, Routes
 from ftweb.relay.wire import Prepared, Wire
 
 _log = logging.getLogger(__name__)
+
+SETTLE_SECONDS: Final = 1.0
+"""A new bridge has linked with all that it can reach by then."""
 
 _SLOW: Final = 1013
 _RTT_STEP: Final = 2.0
@@ -80,6 +96,19 @@ class Link:
     """What the routes go by."""
     pinged_at: float = 0.0
     pings: int = 0
+    asked: bool = False
+    """Nothing has come since the last ping."""
+    used_at: float = float("-inf")
+    """When it last carried a routed frame."""
+    owed: set[str] = field(default_factory=set)
+    """Bridges whose reports wait to be passed on over it (rule 6)."""
+    owed_since: float = 0.0
+
+    def owe(self, bridges: Iterable[str], now: float) -> None:
+        """Pass the reports of these bridges on later, if that is still needed then."""
+        if not self.owed:
+            self.owed_since = now
+        self.owed.update(bridges)
 
     def write(self, prepared: Prepared) -> None:
         """Queue a frame; a peer that does not read is cut off."""
@@ -139,7 +168,15 @@ class Links:
         self._beat: asyncio.TimerHandle | None = None
         self._beat_due = 0.0
         self._left: OrderedDict[str, None] = OrderedDict()
+        self._requests: dict[str, list[str]] = {}
+        """Encoded requests that wait for the end of this turn, by host (rule 9)."""
+        self._request_bytes = 0
         self._closed = False
+
+    @property
+    def many(self) -> bool:
+        """Whether the group is large enough for rules 6 to 9."""
+        return self.routes.size > FEW_BRIDGES
 
     # --- links ------------------------------------------------------------------------------
 
@@ -162,11 +199,17 @@ class Links:
             link.rtt = older.rtt
         _log.debug("Linked with bridge %s.", peer.bridge)
         self._ping(link)
-        for state in self.routes.ever:
-            link.write(Prepared(codec.encode(state)))
+        if self.many:
+            link.owe((state.bridge for state in self.routes.ever), link.heard_at)
+        else:
+            for state in self.routes.ever:
+                link.write(Prepared(codec.encode(state)))
         self._rewire()
         self._told = None  # the new neighbour has to be told in any case
-        self._tell()
+        if self.many:
+            self.tell()
+        else:
+            self._tell()
         if self._beat is None:
             self._beat_later()
         return link
@@ -174,6 +217,8 @@ class Links:
     def down(self, link: Link) -> None:
         """A link's wire has ended."""
         if self._links.get(link.peer.bridge) is link:
+            if len(self._links) == LINKED_BRIDGES:
+                self._doubt(self._links)  # rule 10 ends here, and idle links were silent for long
             del self._links[link.peer.bridge]
             _log.debug("The link with bridge %s is down.", link.peer.bridge)
             self._rewire()
@@ -199,10 +244,10 @@ class Links:
         return bridge in self._links
 
     def _rewire(self) -> None:
-        before = self.routes.nodes
+        before, many = self.routes.nodes, self.many
         for link in self._links.values():
-            link.routed_rtt = link.rtt
-        self.routes.links({bridge: link.rtt for bridge, link in self._links.items()})
+            link.routed_rtt = 0.0 if many else link.rtt
+        self.routes.links({bridge: link.routed_rtt for bridge, link in self._links.items()})
         self._compare(before, died_at=None)
 
     # --- heartbeats -------------------------------------------------------------------------
@@ -217,8 +262,16 @@ class Links:
         stood_still = max(0.0, now - self._beat_due)
         for link in list(self._links.values()):
             link.heard_at = min(now, link.heard_at + stood_still)
-            if now - link.heard_at > LINK_SILENCE_SECONDS:
+            if link.owed and now - link.owed_since >= SETTLE_SECONDS:
+                self._catch_up(link)
+            in_use = now - link.used_at < 2 * LINK_SILENCE_SECONDS
+            if not link.asked and self._takes_turns:
+                if now - link.heard_at > LINK_PING_SECONDS * (1 if in_use else len(self._links)):
+                    self._probe(link)
+            elif now - link.heard_at > LINK_SILENCE_SECONDS:
                 _log.info("Bridge %s has fallen silent.", link.peer.bridge)
+                if in_use:
+                    self._doubt(self._links)  # it may be this bridge that is cut off
                 link.wire.close(SILENT, "nothing heard")
                 self.down(link)
             else:
@@ -226,7 +279,25 @@ class Links:
         if self._links:
             self._beat_later()
 
+    @property
+    def _takes_turns(self) -> bool:
+        """Rule 10."""
+        return len(self._links) >= LINKED_BRIDGES
+
+    def _doubt(self, bridges: Iterable[str]) -> None:
+        if self._takes_turns:
+            for bridge in list(bridges):
+                link = self._links.get(bridge)
+                if link is not None and not link.asked:
+                    self._probe(link)
+
+    def _probe(self, link: Link) -> None:
+        """Ping a link that had no reason to speak: its silence until now does not count."""
+        link.heard_at = max(link.heard_at, self._loop.time() - LINK_PING_SECONDS)
+        self._ping(link)
+
     def _ping(self, link: Link) -> None:
+        link.asked = True
         link.pings += 1
         link.pinged_at = self._loop.time()
         link.write(Prepared(codec.encode(frames.Ping(n=link.pings, rtt=link.rtt))))
@@ -236,7 +307,7 @@ class Links:
             return
         measured = (self._loop.time() - link.pinged_at) * 1000
         link.rtt = measured if link.rtt == 0 else link.rtt * 0.8 + measured * 0.2
-        if abs(link.rtt - link.routed_rtt) > max(_RTT_STEP, link.routed_rtt / 2):
+        if not self.many and abs(link.rtt - link.routed_rtt) > max(_RTT_STEP, link.routed_rtt / 2):
             self._rewire()
             self.tell()
 
@@ -248,9 +319,10 @@ class Links:
         Raises:
             FrameError: no link carries that.
         """
-        link.heard_at = self._loop.time()
+        link.heard_at, link.asked = self._loop.time(), False
         match frame:
             case frames.Routed():
+                link.used_at = link.heard_at
                 self._routed(frame)
             case frames.Ping():
                 link.write(Prepared(codec.encode(frames.Pong(n=frame.n))))
@@ -263,30 +335,51 @@ class Links:
                 raise FrameError(f"A link does not carry a {tag} frame.")
 
     def _state(self, link: Link, state: frames.LinkState, text: str) -> None:
-        before = self.routes.nodes
+        before, had = self.routes.nodes, self.routes.neighbours_of(state.bridge)
         if not self.routes.told(state, self._listener.clock()):
             return
-        prepared = Prepared(text)
-        for other in list(self._links.values()):
-            if other is not link:
-                other.write(prepared)
+        has = self.routes.neighbours_of(state.bridge)
+        self._spread(state.bridge, Prepared(text), came_by=link, settled=has <= had)
+        self._doubt(sorted(had - has))
+        if self.routes.nodes is before:  # as with most reports
+            self._listener.changed()
+            return
         for node_id, remote in self.routes.nodes.items():
             was = before.get(node_id)
             if was is None or was.bridge != remote.bridge:
                 self._listener.moved(node_id)
         self._compare(before, died_at=state.bridge)
 
+    def _spread(self, author: str, report: Prepared, *, came_by: Link, settled: bool) -> None:
+        """Rules 1 and 6."""
+        many = self.many
+        have_it = {author, *self.routes.neighbours_of(author)} if many else ()
+        for link in [link for bridge, link in self._links.items() if bridge not in have_it]:
+            if link is came_by:
+                continue
+            if many and (author in link.owed or not settled):
+                link.owe([author], came_by.heard_at)
+            else:
+                link.write(report)
+
+    def _catch_up(self, link: Link) -> None:
+        owed, link.owed = link.owed - {link.peer.bridge}, set()
+        for author in sorted(owed):
+            state = self.routes.state_of(author)
+            if state is not None and link.peer.bridge not in self.routes.neighbours_of(author):
+                link.write(Prepared(codec.encode(state)))
+
     def _compare(self, before: Mapping[str, Remote], *, died_at: str | None) -> None:
         """Tell what is different; what is gone from ``died_at`` without a word has died."""
         nodes = self.routes.nodes
-        reachable = {state.bridge for state in self.routes.bridges}
+        reachable = died_at is not None and self.routes.next_hop(died_at) is not None
         gone: dict[str, bool] = {}
         for node_id, remote in before.items():
             if node_id in nodes:
                 continue
             left = node_id in self._left
             self._left.pop(node_id, None)
-            gone[node_id] = remote.bridge == died_at and died_at in reachable and not left
+            gone[node_id] = remote.bridge == died_at and reachable and not left
         if gone:
             self._listener.lost(gone)
         self._listener.changed()
@@ -301,10 +394,17 @@ class Links:
 
     def tell(self, *, at_once: bool = False) -> None:
         """Something about this bridge is different: tell the others (rule 1)."""
+        self._tell_after(0.0 if at_once else 1 / LINK_STATES_PER_SECOND)
+
+    def tell_head_count(self) -> None:
+        """A client has come or gone (rule 8)."""
+        self._tell_after((self.routes.size if self.many else 1) / LINK_STATES_PER_SECOND)
+
+    def _tell_after(self, pause: float) -> None:
         if self._closed or not self._links:
             return  # who links up later is told then
         now = self._loop.time()
-        at = now if at_once else max(now, self._told_at + 1 / LINK_STATES_PER_SECOND)
+        at = max(now, self._told_at + pause)
         if self._telling is not None:
             if self._telling_at <= at:
                 return
@@ -352,7 +452,20 @@ class Links:
         encoded = text.encode()
         if len(encoded) > FRAME_BYTES - ENVELOPE_BYTES:
             return False
-        return self._pass_on(frames.Routed(to=to, hops=1, frame=msgspec.Raw(encoded)))
+        if not (self.many and text.startswith(codec.FORWARD)):
+            return self._pass_on(frames.Routed(to=to, hops=1, frame=msgspec.Raw(encoded)))
+        if self._request_bytes + len(encoded) > BATCH_BYTES:
+            self._send_requests()
+        if not self._requests:
+            self._loop.call_soon(self._send_requests)
+        self._requests.setdefault(to, []).append(text)
+        self._request_bytes += len(encoded)
+        return self.routes.next_hop(to) is not None
+
+    def _send_requests(self) -> None:
+        waiting, self._requests, self._request_bytes = self._requests, {}, 0
+        for to, texts in waiting.items():
+            self.send(to, codec.join_forwards(texts))
 
     def broadcast(self, frame: frames.Frame) -> None:
         """Send a frame to every other bridge that can be reached."""
@@ -373,5 +486,6 @@ class Links:
         link = None if hop is None else self._links.get(hop)
         if link is None:
             return False
+        link.used_at = self._loop.time()
         link.write(Prepared(codec.encode(routed)))
         return True

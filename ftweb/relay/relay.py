@@ -14,6 +14,8 @@
    arrives twice, its session makes sure that it takes effect once.
 7. Nodes at bridges in another epoch cannot be reached, since they belong to another history.
    :mod:`ftweb.rejoin.meeting` deals with that (:meth:`Relay.meet`).
+8. Counting heads takes time in proportion to all clients. So in a crowd it is done at most
+   STATUS_PER_SECOND times a second, not for each client and each report. Losses do not wait.
 """
 
 from __future__ import annotations
@@ -30,6 +32,7 @@ from ftweb.app import Effect, Replied
 from ftweb.app.asked import Verifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
+from ftweb.limits import LINK_DEVICES, STATUS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin.meeting import Meeting, NoMeeting, Relaying
@@ -52,6 +55,9 @@ _log = logging.getLogger(__name__)
 
 LEADERS_WORDS: Final = ("append_entries", "install_snapshot")
 """Kinds of consensus messages that a newcomer has to believe: it does not know who is a member."""
+
+CROWD: Final = 100
+"""Clients at one bridge from which on rule 8 applies. It always does with many bridges."""
 
 
 class Relay(Listener, links.Listener, Relaying):
@@ -92,6 +98,8 @@ class Relay(Listener, links.Listener, Relaying):
         self._give_own_node = to_own_node or replica.receive
         self._on_hosting = on_hosting
         self._on_links = on_links
+        self._loop = loop
+        self._review_timer: asyncio.TimerHandle | None = None
         self._stream = Stream(registry=registry, loop=loop)
         self.links = links.Links(bridge=here.bridge, start=here.start, loop=loop, listener=self)
         self.reach = Reach(replica=replica, registry=registry, links=self.links)
@@ -103,7 +111,8 @@ class Relay(Listener, links.Listener, Relaying):
             meeting=self._meeting,
             verifier=verifier,
         )
-        self.early = EarlyReplies(replica, self._stream, self._requests.inflight)
+        self.inflight = self._requests.inflight
+        self.early = EarlyReplies(replica, self._stream, self.inflight)
         self._nodes = Nodes(
             here=here,
             replica=replica,
@@ -140,7 +149,7 @@ class Relay(Listener, links.Listener, Relaying):
             replica=self._replica,
             registry=self._registry,
             directory=self._nodes.directory,
-            inflight=self._requests.inflight,
+            inflight=self.inflight,
             loop=loop,
             begin_epoch=begin_epoch,
         )
@@ -150,6 +159,8 @@ class Relay(Listener, links.Listener, Relaying):
         """Stop the timers, close the links."""
         if self._referee is not None:
             self._referee.close()
+        if self._review_timer is not None:
+            self._review_timer.cancel()
         self._stream.close()
         self._nodes.close()
         self.links.close()
@@ -163,8 +174,7 @@ class Relay(Listener, links.Listener, Relaying):
             older.wire.close(REPLACED, "replaced by a newer connection")
         connection.send(welcome(self._here, connection, node_id=self._replica.node_id))
         self._stream.join(connection, hello)
-        self._tell_hosting()
-        self.links.tell()
+        self._came_or_went(connection)
 
     def leave(self, connection: Connection) -> None:
         """A client's connection has ended."""
@@ -177,8 +187,16 @@ class Relay(Listener, links.Listener, Relaying):
                 self.links.broadcast(frames.NodeDown(node_id=node.node_id, reason="leaving"))
             died = not (connection.leaving or connection.gave_up)
             self._nodes.gone(node.node_id, died=died)
-        self._tell_hosting()
-        self.links.tell()
+        self._came_or_went(connection)
+
+    def _came_or_went(self, connection: Connection) -> None:
+        crowd = self.links.many or (self.links.routes.size > 1 and len(self._registry) > CROWD)
+        if crowd and connection.node is None:
+            self._review_soon()
+            self.links.tell_head_count()
+        else:
+            self._tell_hosting()
+            self.links.tell()
 
     def received(self, connection: Connection, frame: frames.Frame, text: str) -> None:
         """A client that has joined sent a frame.
@@ -290,6 +308,7 @@ class Relay(Listener, links.Listener, Relaying):
     # --- links --------------------------------------------------------------------------------
 
     def describe(self) -> frames.LinkState:
+        devices = sorted(device[:DEVICE_CHARS] for device in self._registry.devices)
         return frames.LinkState(
             bridge=self._here.bridge,
             start=self._here.start,
@@ -302,7 +321,7 @@ class Relay(Listener, links.Listener, Relaying):
             urls=list(self._here.urls),
             clients=len(self._registry),
             presenters=self._registry.presenters,
-            devices=sorted(device[:DEVICE_CHARS] for device in self._registry.devices),
+            devices=devices[:LINK_DEVICES],
             history=self._meeting.summary(),
             left=self.leavers.told(),
         )
@@ -326,6 +345,9 @@ class Relay(Listener, links.Listener, Relaying):
                 else:
                     self._nodes.asked(frame.source, frame)
                     self.reach.send_here(to, text)
+            case frames.Forwards():
+                for request in frame.requests:
+                    self.arrived(to, request, codec.encode(request))
             case frames.NodeDown():
                 self.links.left(frame.node_id)
                 if frame.request is not None:
@@ -349,6 +371,20 @@ class Relay(Listener, links.Listener, Relaying):
         self._nodes.told(at_once=True)
 
     def changed(self) -> None:
+        if self.links.many and self.reach.host() == self.hosting.host:
+            self._review_soon()
+        else:
+            self._review()
+
+    def _review_soon(self) -> None:
+        if self._review_timer is None:
+            self._review_timer = self._loop.call_later(1 / STATUS_PER_SECOND, self._review)
+
+    def _review(self) -> None:
+        if self._review_timer is not None:
+            self._review_timer.cancel()
+            self._review_timer = None
+        self._registry.share_sessions(bridges=self.links.routes.size)
         self._nodes.directory.changed()
         self._tell_hosting()
         self._on_links()

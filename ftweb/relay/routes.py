@@ -15,13 +15,13 @@ No clock and no I/O. Times are milliseconds of the caller's clock.
 from __future__ import annotations
 
 import heapq
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, KeysView, Mapping
 from dataclasses import dataclass
 from typing import Final
 
 import msgspec
 
-from ftweb.limits import LINKED_BRIDGES
+from ftweb.limits import GROUP_BRIDGES
 from ftweb.protocol import frames
 
 HOP_COST: Final = 1.0
@@ -42,6 +42,8 @@ class _Known:
     state: frames.LinkState
     offset: float
     """What its clock is behind ours, as of the first word of this start."""
+    neighbours: dict[str, float]
+    """Their round trips."""
 
 
 class Routes:
@@ -74,18 +76,22 @@ class Routes:
                 return False
             offset = known.offset if state.start == before.start else now - state.now
         else:
-            if len(self._known) >= LINKED_BRIDGES and not self._forget_one():
+            if len(self._known) >= GROUP_BRIDGES and not self._forget_one():
                 return False
             offset = now - state.now
-        self._known[state.bridge] = _Known(state=state, offset=offset)
-        self._claim(state)
-        self._recompute()
+        neighbours = {each.bridge: each.rtt for each in state.neighbours}
+        self._known[state.bridge] = _Known(state=state, offset=offset, neighbours=neighbours)
+        if known is None or (known.state.nodes, known.offset) != (state.nodes, offset):
+            self._claim(state)
+            self._recompute()
+        elif known.neighbours != neighbours:
+            self._reroute()
         return True
 
     def links(self, direct: Mapping[str, float]) -> None:
         """The direct links that are up: bridge → round trip."""
         self._direct = dict(direct)
-        self._recompute()
+        self._reroute()
 
     def claimed_here(self, node_id: str) -> None:
         """A node is behind our own bridge from now on (rule 4)."""
@@ -120,6 +126,21 @@ class Routes:
         """Whether a node is elsewhere, and behind another client than this one."""
         remote = self._nodes.get(node_id)
         return remote is not None and remote.info.client != client_id
+
+    def state_of(self, bridge: str) -> frames.LinkState | None:
+        """A bridge's latest report."""
+        known = self._known.get(bridge)
+        return None if known is None else known.state
+
+    def neighbours_of(self, bridge: str) -> KeysView[str]:
+        """The bridges with which it has a link, by that report."""
+        known = self._known.get(bridge)
+        return ({} if known is None else known.neighbours).keys()
+
+    @property
+    def size(self) -> int:
+        """How many bridges can be reached or are linked, this one included."""
+        return 1 + max(len(self._cost), len(self._direct))
 
     def epoch_of(self, bridge: str) -> int | None:
         """The epoch in which a bridge said that it is."""
@@ -176,8 +197,17 @@ class Routes:
                 if not claims:
                     del self._claims[node_id]
 
+    def _reroute(self) -> None:
+        before = self._cost
+        self._shortest_paths()
+        if self._cost != before:
+            self._place_nodes()
+
     def _recompute(self) -> None:
         self._shortest_paths()
+        self._place_nodes()
+
+    def _place_nodes(self) -> None:
         nodes: dict[str, Remote] = {}
         for bridge, cost in self._cost.items():
             known = self._known[bridge]
@@ -202,16 +232,18 @@ class Routes:
             # Our own word is the newest about our own links; the peer's follows in a moment.
             if bridge in self._known:
                 heapq.heappush(queue, (rtt + HOP_COST, bridge, bridge))
+        # No detour beats a link that is cheaper than any two. That is nearly all of a full mesh.
+        near = {bridge for cost, bridge, _ in queue if cost < queue[0][0] + HOP_COST}
+        far = [bridge for bridge in self._known if bridge not in near]
         while queue:
             cost, bridge, first = heapq.heappop(queue)
             if bridge in self._cost:
                 continue
             self._cost[bridge] = cost
             self._next[bridge] = first
-            for neighbour in self._known[bridge].state.neighbours:
-                further = self._known.get(neighbour.bridge)
-                if further is None or neighbour.bridge in self._cost:
+            neighbours = self._known[bridge].neighbours
+            for further in far:
+                if further in self._cost or further not in neighbours:
                     continue
-                if any(back.bridge == bridge for back in further.state.neighbours):
-                    step = cost + neighbour.rtt + HOP_COST
-                    heapq.heappush(queue, (step, neighbour.bridge, first))
+                if bridge in self._known[further].neighbours:
+                    heapq.heappush(queue, (cost + neighbours[further] + HOP_COST, further, first))

@@ -25,7 +25,7 @@ Rules:
    only after HOSTLESS_SECONDS, unless there is a new one by then. So a hand-over wakes each page
    once, not three times, while waiting votes need the air. If the same host returns, or
    is reached over another socket, its absence is reported first: requests were lost meanwhile, and
-   pages repeat them when they see a change.
+   pages repeat them when they see a change. A crowd hears head counts less often.
 """
 
 from __future__ import annotations
@@ -42,6 +42,7 @@ from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
     CHANGES_PER_SECOND,
+    HEAD_COUNTS_PER_SECOND,
     HOSTLESS_SECONDS,
     OUTBOX_BYTES,
     OUTBOX_REPLAY,
@@ -442,7 +443,9 @@ class Stream:
         if status.host is None and told.host is not None:
             due = now + HOSTLESS_SECONDS
         else:
-            due = max(now, self._status_at + 1 / STATUS_PER_SECOND)
+            crowd = status.participants if status.successors == told.successors else 0
+            pause = max(1 / STATUS_PER_SECOND, crowd / HEAD_COUNTS_PER_SECOND)
+            due = max(now, self._status_at + pause)
         if self._status_timer is not None:
             if self._status_due <= due:
                 return

@@ -41,6 +41,11 @@ class Hearing:
         if frame.epoch == epoch:  # else it tells who was there before
             self._bridges = {info.bridge: info.replaying for info in frame.nodes if info.bridge}
 
+    @property
+    def bridges(self) -> int:
+        """How many are in the directory."""
+        return len(self._bridges)
+
     def begin_anew(self) -> None:
         """The replica is in another epoch: whoever is there has yet to be told of."""
         self._bridges = {}

@@ -21,7 +21,8 @@ A bridge becomes a member only after a log entry has added it to this history
 before it gets entries.
 
 The app's handlers run while this node leads, once its whole log is applied. They take one request
-at a time (:meth:`Replica.serve_one`). During a hand-over requests wait.
+at a time (:meth:`Replica.serve_one`). During a hand-over requests wait. With many bridges they
+run in rounds, so that requests share their messages (ROUND_MS_PER_BRIDGE).
 """
 
 from __future__ import annotations
@@ -38,7 +39,7 @@ import msgspec
 from ftweb.app import Effect, Host, Machine, Server, commands, trust
 from ftweb.app.asked import Verifier
 from ftweb.errors import FrameError, FtwebError, NotLeaderError
-from ftweb.limits import CONNECTIONS, LEFT_EPOCHS
+from ftweb.limits import CONNECTIONS, FEW_BRIDGES, LEFT_EPOCHS, ROUND_MS_PER_BRIDGE
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
 from ftweb.raft import Node, Settings
@@ -57,7 +58,8 @@ COMPACT_ENTRIES = 1_000
 snapshot of a class of 500 (100 kB) takes about a millisecond."""
 
 WAITING_REQUESTS = 4 * CONNECTIONS
-"""Requests that wait for the handlers; more are dropped, and repeated by their clients."""
+"""Requests that wait for the handlers, or one for each session if that is more. Further ones are
+dropped, and repeated by their clients."""
 
 
 class NodeStatus(Record, frozen=True, kw_only=True):
@@ -168,6 +170,8 @@ class Replica:
         self._on_end = on_end
         self._inbox: list[frames.Frame] = []
         self._requests: deque[frames.Forward] = deque()
+        self._round_at = -math.inf
+        self._round_due = math.inf
         self.wake: Callable[[], None] = lambda: None
         """Called when :meth:`turn` is needed."""
         self.work: Callable[[], None] = lambda: None
@@ -290,7 +294,7 @@ class Replica:
 
     def next_deadline(self) -> float:
         """When a turn is needed even if nothing comes, in the clock's milliseconds."""
-        return math.inf if self._failed else self.node.next_deadline()
+        return math.inf if self._failed else min(self.node.next_deadline(), self._round_due)
 
     # --- consensus ------------------------------------------------------------------------
 
@@ -305,6 +309,9 @@ class Replica:
             now = self.clock.monotonic()
             if now >= self.node.next_deadline():
                 self.node.tick(now)
+            if now >= self._round_due:
+                self._round_at, self._round_due = now, math.inf
+                self.work()
             self._drain()
             if self._consider_bridges():
                 self._drain()
@@ -321,9 +328,7 @@ class Replica:
             case frames.Raft():
                 self._take_message(frame)
             case frames.Forward():
-                if len(self._requests) < WAITING_REQUESTS:
-                    self._requests.append(frame)
-                    self.work()
+                self._take_request(frame)
             case frames.Directory():
                 self._hearing.directory(frame, epoch=self.epoch)
                 self._tell_peers()
@@ -337,6 +342,15 @@ class Replica:
                 self.node.lost(NodeId(frame.node_id), self.clock.monotonic())
             case _:
                 _log.warning("A %s frame is not for a node; dropped.", type(frame).__name__)
+
+    def _take_request(self, forward: frames.Forward) -> None:
+        if len(self._requests) >= max(WAITING_REQUESTS, len(self.machine.sessions)):
+            return
+        self._requests.append(forward)
+        if (bridges := self._hearing.bridges) > FEW_BRIDGES:
+            self._round_due = self._round_at + bridges * ROUND_MS_PER_BRIDGE
+        else:
+            self.work()
 
     def _tell_peers(self) -> None:
         self.node.peers(self._hearing.peers(self.machine.lineage), self.clock.monotonic())

@@ -141,3 +141,16 @@ def test_people_can_try_a_bug_over_the_command_line() -> None:
     assert done.returncode == 1, done.stderr
     found = json.loads(done.stdout)["violations"][0]["invariant"]
     assert found in BUGS["applies_before_commit"].caught_by
+
+
+def test_a_campus() -> None:
+    done = simulate("--campus", "5", "20", "--json")
+    assert done.exit_code == 0, done.output
+    assert json.loads(done.stdout)["votes_acknowledged"] == 20
+
+
+def test_a_campus_shows_a_planted_bug(monkeypatch: pytest.MonkeyPatch) -> None:
+    BUGS["applies_before_commit"].plant(monkeypatch)
+    done = simulate("--campus", "5", "20")
+    assert done.exit_code == 1, done.output
+    assert "commit needs a quorum" in done.stdout

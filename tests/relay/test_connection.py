@@ -122,9 +122,8 @@ def test_what_left_still_knows_its_node() -> None:
 
 
 def test_counting(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(module, "CONNECTIONS", 3)
     monkeypatch.setattr(module, "CONNECTIONS_PER_ADDRESS", 2)
-    registry = Registry()
+    registry = Registry(places=3)
     assert [registry.admit(a) for a in ("x", "x", "x", "y", "z")] == [
         True,
         True,

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 
 import msgspec
 
-from ftweb.limits import LINKED_BRIDGES
+from ftweb.limits import GROUP_BRIDGES
 from ftweb.protocol import codec, frames
 from ftweb.relay.routes import HOP_COST, Routes
 
@@ -123,13 +123,13 @@ def test_times_are_in_our_clock_and_steady() -> None:
 
 def test_no_more_bridges_than_allowed_but_the_gone_make_room() -> None:
     routes = Routes("a")
-    for number in range(LINKED_BRIDGES):
+    for number in range(GROUP_BRIDGES):
         assert routes.told(state(f"b{number}", {"a": 1.0}), 0.0)
-    routes.links({f"b{number}": 1.0 for number in range(LINKED_BRIDGES)})
+    routes.links({f"b{number}": 1.0 for number in range(GROUP_BRIDGES)})
     assert not routes.told(state("one too many", {}), 0.0)
     routes.links({"b0": 1.0})
     assert routes.told(state("one too many", {}), 0.0)
-    assert len(routes.ever) == LINKED_BRIDGES
+    assert len(routes.ever) == GROUP_BRIDGES
 
 
 def test_paths_against_plain_search() -> None:

@@ -13,10 +13,10 @@ from typing import Final
 
 from ftweb.bridge.sockets.websocket import SocketWire
 from ftweb.limits import BATCH_BYTES
+from ftweb.protocol.codec import FORWARD, join_forwards
 from ftweb.relay.wire import Prepared, Wire
 
-_FORWARD: Final = '{"type":"forward"'
-_WAITING: Final = (_FORWARD, '{"type":"reply"')
+_WAITING: Final = (FORWARD, '{"type":"reply"')
 
 
 class BatchingWire(Wire):
@@ -60,10 +60,9 @@ class BatchingWire(Wire):
 def _joined(waiting: list[Prepared]) -> list[Prepared]:
     """The same frames, with one ``forwards`` for each run of ``forward``."""
     joined: list[Prepared] = []
-    for forward, group in itertools.groupby(waiting, lambda one: one.text.startswith(_FORWARD)):
+    for forward, group in itertools.groupby(waiting, lambda one: one.text.startswith(FORWARD)):
         run = list(group)
         if forward and len(run) > 1:
-            requests = ",".join(one.text for one in run)
-            run = [Prepared(f'{{"type":"forwards","requests":[{requests}]}}')]
+            run = [Prepared(join_forwards(one.text for one in run))]
         joined += run
     return joined

@@ -110,6 +110,7 @@ class Checks:
     def __init__(self, history: History, *, apart: bool = False) -> None:
         self.history = history
         self._apart = apart
+        self.digest_every = DIGEST_EVERY
         self.committed: dict[int, dict[int, tuple[Entry, int]]] = {}
         """By epoch and index: the entry, and the term by which it was committed."""
         self.leaders: dict[tuple[int, int], str] = {}
@@ -218,7 +219,7 @@ class Checks:
             elif type(effect) is Sent:
                 places = self._sent.setdefault(msgspec.json.encode(effect.payload), {})
                 places[index, effect.position] = effect.to
-        if node is not None and index % DIGEST_EVERY == 0:
+        if node is not None and index % self.digest_every == 0:
             self.digest(node, machine)
 
     def _answer(

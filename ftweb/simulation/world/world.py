@@ -84,6 +84,7 @@ class World:
         self.random = random.Random(seed)
         self.narrate = narrate
         self.events = 0
+        self.most_events = MOST_EVENTS
         self.mute: Callable[[Any], bool] | None = None
         """Whether what a node wants to send is lost: asked while leaders' reigns are cut short."""
         self.counts: Counter[str] = Counter()
@@ -128,8 +129,8 @@ class World:
             when, _, callback, arguments = heappop(heap)
             self.now = when
             self.events += 1
-            if self.events > MOST_EVENTS:
-                raise EndlessError(f"{MOST_EVENTS} events within {self.now:.0f} ms")
+            if self.events > self.most_events:
+                raise EndlessError(f"{self.most_events} events within {self.now:.0f} ms")
             callback(*arguments)
         self.now = max(self.now, until)
         return enough is not None and enough()
