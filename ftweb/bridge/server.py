@@ -25,6 +25,7 @@ from typing import Any
 from ftweb.app import Machine
 from ftweb.bridge import health
 from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.bridge.base.capacity import make_room
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.security import AllowedHosts, App
@@ -38,7 +39,6 @@ from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import Server, listen, uvicorn_config
 from ftweb.bridge.web import Web
 from ftweb.client.sealing import KeyPair
-from ftweb.limits import HTTP_CONCURRENCY
 from ftweb.mdns.address_watch import AddressWatch
 from ftweb.mdns.addresses import shown_addresses, url
 from ftweb.mdns.publisher import host_name
@@ -47,9 +47,6 @@ from ftweb.relay.connection import Registry
 from ftweb.relay.identity import Here, Hosting
 
 _log = logging.getLogger(__name__)
-
-DESCRIPTORS = 2 * HTTP_CONCURRENCY
-"""Open files wanted: one per connection, and some. Many systems allow only 1,024 at first."""
 
 
 type Around = Callable[[App, Assets, Machine], App]
@@ -121,7 +118,6 @@ async def serve(
             storage=storage,
             around=around,
         )
-        _raise_descriptor_limit()
         await bridge.run(listener, on_ready, on_moved, stop or asyncio.Event())
 
 
@@ -141,7 +137,7 @@ class _Bridge:
         self._config = config
         self._started = started
         self._storage = storage
-        self._registry = Registry()
+        self._registry = Registry(make_room())
         self._hosts = AllowedHosts(
             port=started.port,
             names=[host_name(config.name).rstrip("."), *_names(config.host), *config.names],
@@ -311,15 +307,3 @@ def _started(config: BridgeConfig, port: int, *, home: str) -> Started:
 def _names(host: str) -> list[str]:
     """A listening address that is a name is one by which the bridge may be addressed."""
     return [host] if host and not host[0].isdigit() and ":" not in host else []
-
-
-def _raise_descriptor_limit() -> None:
-    try:
-        import resource
-    except ImportError:  # Windows has no such limit
-        return
-    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    wanted = DESCRIPTORS if hard == resource.RLIM_INFINITY else min(DESCRIPTORS, hard)
-    if soft != resource.RLIM_INFINITY and soft < wanted:
-        with contextlib.suppress(OSError, ValueError):
-            resource.setrlimit(resource.RLIMIT_NOFILE, (wanted, hard))

@@ -21,6 +21,7 @@ from ftweb.bridge.http.page_servers import PageServers
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.member import Member
+from ftweb.bridge.metrics import Metrics
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.sockets.clients import Sockets
@@ -92,6 +93,7 @@ class Web:
         own = Starlette(
             routes=[
                 Route("/healthz", health.endpoint(report), methods=["GET"]),
+                *Metrics(member, registry).routes(assets),
                 Route(
                     "/ftweb/join",
                     JoinCodes(config.identity, now=time.monotonic).answer,

@@ -15,6 +15,7 @@ from ftweb.limits import (
     JOIN_CODE_GUESSES,
     JOIN_CODE_SECONDS,
     NEW_SESSIONS,
+    NEW_SESSIONS_IN_ALL,
 )
 
 ROOT = Path(__file__).parents[2]
@@ -35,8 +36,8 @@ def test_limits_are_the_real_ones() -> None:
         f"once, for {ARRIVE_SECONDS:g} s",
         f"{JOIN_CODE_FIRST} wrong ones whatever others do, then {JOIN_CODE_GUESSES} at once, "
         f"then one every {JOIN_CODE_SECONDS:g} s.",
-        f"{CONNECTIONS_PER_ADDRESS} that have joined, of {CONNECTIONS:,} in all",
-        f"**New pages**: {NEW_SESSIONS:,} an hour",
+        f"{CONNECTIONS_PER_ADDRESS} that have joined, of at least {CONNECTIONS:,} in all",
+        f"**New pages**: {NEW_SESSIONS:,} an hour at a bridge, {NEW_SESSIONS_IN_ALL:,} at all",
         f"{HTTP_STREAMS_PER_ADDRESS} at once, of {HTTP_STREAMS:,} in all",
     ):
         assert limit in text, limit

@@ -6,7 +6,6 @@ import asyncio
 import contextlib
 import dataclasses
 import gzip
-import os
 import secrets
 import signal
 import socket
@@ -438,22 +437,6 @@ async def test_with_a_full_disk_nothing_is_acknowledged_and_everybody_is_told(
     late = await bridge.join()
     assert len((await late.wait(frames.State)).value["seen"]) >= acknowledged
     await bridge.stop()
-
-
-def test_descriptors_are_raised() -> None:
-    """A bridge that may open only 64 files raises the limit as far as it may."""
-    code = (
-        "import resource\n"
-        "soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)\n"
-        "resource.setrlimit(resource.RLIMIT_NOFILE, (64, hard))\n"
-        "from ftweb.bridge.server import _raise_descriptor_limit\n"
-        "_raise_descriptor_limit()\n"
-        "print(resource.getrlimit(resource.RLIMIT_NOFILE)[0] > 64)\n"
-    )
-    done = subprocess.run(
-        [sys.executable, "-c", code], capture_output=True, text=True, check=True, env=os.environ
-    )
-    assert done.stdout.strip() == "True"
 
 
 async def test_small_frames_are_sent_at_once() -> None:

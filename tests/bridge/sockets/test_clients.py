@@ -297,12 +297,15 @@ async def test_too_many_sockets_from_one_address(
             assert json.loads(await again.recv())["type"] == "welcome"
 
 
-@pytest.mark.usefixtures("bystander")
 async def test_too_many_sockets_in_all(bridge: Bridge, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(connection_module, "CONNECTIONS", 1)
+    await bridge.stop()
+    monkeypatch.setattr("ftweb.bridge.server.make_room", lambda: 1)
+    await bridge.start()
+    first = await bridge.join()
     async with raw(bridge) as late:
         await late.send(await bridge.answer(late))
         assert await outcome(late) == ("too_many_connections", 4503)
+    await first.ask(frames.Ping(n=1), frames.Pong)
 
 
 # --- too slow ---------------------------------------------------------------------------------
