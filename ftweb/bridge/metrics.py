@@ -12,7 +12,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator
-from typing import Final
+from typing import Any, Final
 
 from prometheus_client import CollectorRegistry, Histogram, ProcessCollector, generate_latest
 from prometheus_client.core import GaugeMetricFamily
@@ -32,7 +32,10 @@ FRESH_SECONDS: Final = 1.0
 class Metrics(Collector):
     """See the rules above."""
 
-    def __init__(self, member: Member, registry: Registry) -> None:
+    def __init__(
+        self, member: Member, registry: Registry, health: Callable[[], dict[str, Any]]
+    ) -> None:
+        self._health = health
         self._member = member
         self._registry = registry
         self._collectors = CollectorRegistry()
@@ -54,12 +57,14 @@ class Metrics(Collector):
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         relay, replica = self._member.relay, self._member.replica
-        hosting, machine = relay.hosting, replica.machine
+        hosting, machine, health = relay.hosting, replica.machine, self._health()
         for name, meaning, value in (
             ("clients", "Pages and scripts at this bridge.", len(self._registry)),
             ("clients_limit", "Clients that this machine has room for.", self._registry.places),
             ("sessions", "Client sessions of the whole group.", len(machine.sessions)),
             ("bridges", "Bridges in reach, this one included.", relay.links.routes.size),
+            ("nats_servers", "NATS servers that were named.", health.get("nats_servers", 0)),
+            ("nats_connected", "NATS servers in use.", health.get("nats_connected", 0)),
             ("has_host", "1 if a tab hosts and is in reach.", hosting.host is not None),
             ("spare_voters", "Voters that may be lost; below 0: no quorum.", relay.reach.spare()),
             ("standbys", "Tabs that could take over.", relay.reach.standbys()),

@@ -94,7 +94,7 @@ class Web:
         own = Starlette(
             routes=[
                 Route("/healthz", health.endpoint(report), methods=["GET"]),
-                *Metrics(member, registry).routes(assets),
+                *Metrics(member, registry, report).routes(assets),
                 Route(
                     "/ftweb/join",
                     JoinCodes(config.identity, now=time.monotonic).answer,

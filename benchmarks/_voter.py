@@ -1,0 +1,87 @@
+"""A light client, so that thousands fit in one process beside what they measure.
+
+It has its own socket and key, and the real client session, which signs and repeats requests. Unlike
+a page it applies no state changes, pings only every five seconds, and never reconnects.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+import socket
+import time
+from typing import Any
+
+from websockets.asyncio.client import connect
+
+from ftweb.client.events import Replied
+from ftweb.client.session import ClientSession
+from ftweb.limits import PING_SECONDS, STREAM_BYTES
+from ftweb.protocol import codec, frames
+from ftweb.protocol.proof import Prover
+
+
+class _Session(ClientSession):
+    ping_seconds = PING_SECONDS
+
+
+class Voter:
+    """See the module."""
+
+    def __init__(self, token: str) -> None:
+        self._prover = Prover(device_key=secrets.token_hex(16))
+        self._session = _Session(prover=self._prover, token=token)
+        self._replies: dict[int, asyncio.Future[Replied]] = {}
+        self.votes = 0
+
+    async def join(self, opened: socket.socket, address: str) -> None:
+        """Join over a connected socket."""
+        self._socket = await connect(
+            f"ws://{address}/ftweb/socket", sock=opened, compression=None, ping_interval=None
+        )
+        challenge = codec.decode(await self._socket.recv())
+        assert isinstance(challenge, frames.Challenge)
+        proof = self._prover.hello("socket", address, challenge.nonce)
+        self._session.opened(time.monotonic(), proof)
+        await self._flush()
+        while self._session.welcome is None:
+            await self._receive()
+        self.client_id = self._session.welcome.client_id
+
+    async def listen(self) -> None:
+        """Read until cancelled. Raises if the socket closes."""
+        try:
+            while True:
+                await self._receive()
+        finally:
+            self._socket.transport.abort()
+
+    async def ping(self) -> None:
+        """Ping, and repeat what is unanswered, until cancelled."""
+        while True:
+            await asyncio.sleep(PING_SECONDS)
+            self._session.tick(time.monotonic())
+            await self._flush()
+
+    async def vote(self, payload: Any) -> None:
+        """Vote, and check that the app has counted as many of this client's votes as it cast."""
+        self.votes += 1
+        serial = self._session.request(payload, time.monotonic())
+        answer = self._replies[serial] = asyncio.get_running_loop().create_future()
+        await self._flush()
+        replied = await asyncio.shield(answer)
+        assert replied.payload == serial, replied
+
+    async def _receive(self) -> None:
+        data = await self._socket.recv(decode=False)
+        if data.startswith((b'{"type":"change"', b'{"type":"state"')):
+            return
+        self._session.receive(codec.decode(data, limit=STREAM_BYTES), time.monotonic())
+        for event in self._session.events():
+            if isinstance(event, Replied):
+                self._replies.pop(event.serial).set_result(event)
+        await self._flush()
+
+    async def _flush(self) -> None:
+        for frame in self._session.frames_to_send():
+            await self._socket.send(codec.encode(frame))

@@ -1,0 +1,244 @@
+"""A campus: 20 bridges over two NATS servers, 3,000 clients, and a host in Chromium.
+
+Each bridge has a subnet of its own, with its share of the clients (``_voter.py``). The subnets
+reach the NATS servers, but not one another. Votes are cast on a fixed schedule, and a wait counts
+from the scheduled moment. So it includes any delay of this script.
+
+1. Every client votes three times: first with no session yet, then in secret, then with a total
+   that every client is sent as it changes.
+2. At 100 votes a second, one NATS server is killed and started again, several times in turn.
+
+Baseline: 100 votes a second while both servers run. In the end every bridge's replica must hold
+every vote once.
+"""
+
+from __future__ import annotations
+
+import argparse
+import asyncio
+import contextlib
+import gc
+import itertools
+import json
+import os
+import sys
+import time
+from collections.abc import AsyncIterator
+from typing import Any
+
+from _common import finish, machine, percentile, say
+from _figures import Figure, Measurements
+from _voter import Voter
+from load import Cpu
+from playwright.async_api import async_playwright
+
+from ftweb.bridge.base.capacity import make_room
+from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, only_class, until
+from tests.lan.browsers import Device
+from tests.lan.campus import SERVERS, Campus, NatsServer
+
+FIGURES = {
+    "wait": Figure("From a vote to its acknowledgement", "ms"),
+    "processor": Figure("Processor time of each part, for one vote", "ms", plot="bars"),
+    "server_lost": Figure("Waits in three seconds at 100 votes a second", "ms"),
+}
+
+STEADY_RATE = 100
+STEADY_VOTES = 300
+
+
+class Experiment:
+    """The campus, and what was measured on it."""
+
+    def __init__(self, options: argparse.Namespace) -> None:
+        self.options = options
+        self.measurements = Measurements()
+        self.problems: list[str] = []
+        self.acknowledged = 0
+        self.bridges: list[Bridge] = []
+        self.voters: list[Voter] = []
+        self.tasks: list[asyncio.Task[None]] = []
+
+    @contextlib.asynccontextmanager
+    async def scene(self, name: str, seconds: float = 45) -> AsyncIterator[None]:
+        """Bound a part of the experiment, and note its failure."""
+        started = time.monotonic()
+        try:
+            async with asyncio.timeout(seconds):
+                yield
+        except Exception as error:
+            self.problems.append(f"{name}: {error!r}"[:500])
+            say(self.problems[-1])
+        say(f"{name}: {time.monotonic() - started:.0f} s")
+
+    async def run(self) -> None:
+        async with self.scene("the whole", 400), contextlib.AsyncExitStack() as stack:
+            async with asyncio.timeout(180):
+                await self.build(stack)
+                await self.fill()
+            gc.freeze()  # collecting among thousands of clients would be timed as their wait
+            await self.all_vote("first vote", public=False)
+            await self.all_vote("secret vote", public=False)
+            await self.lose_servers()
+            await self.all_vote("vote with a live total", public=True)
+            async with self.scene("the count"):
+                await self.check()
+            self.problems += self.room.problems()
+
+    # --- setting up ---------------------------------------------------------------------------
+
+    async def build(self, stack: contextlib.AsyncExitStack) -> None:
+        stack.enter_context(only_class())
+        lan = self.lan = stack.enter_context(Campus())
+        self.servers = [
+            await stack.enter_async_context(NatsServer(lan.host(name, SERVERS)))
+            for name in ("nats1", "nats2")
+        ]
+        options = ("--nats", ",".join(server.url for server in self.servers))
+        playwright = await stack.enter_async_context(async_playwright())
+        room = self.room = Classroom(lan, playwright, APPS / "tally", phones=0, options=options)
+        await stack.enter_async_context(room)
+        stack.push_async_callback(self.close)
+        others = [
+            FurtherBridge(lan.host(f"laptop{number}", f"room{number}"), room.bridge)
+            for number in range(2, self.options.bridges + 1)
+        ]
+        self.bridges = [room.bridge, *others]
+        for some in itertools.batched(others, 5):
+            await asyncio.gather(*(bridge.start() for bridge in some))
+        await room.presenter.until("s.hosting && s.successors.length > x", 60, len(self.bridges))
+        say(f"{len(self.bridges)} bridges are members")
+
+    async def fill(self) -> None:
+        token, rooms = self.room.bridge.info["join_token"], len(self.bridges)
+        self.voters = [Voter(token) for _ in range(self.options.clients)]
+        self.turns = itertools.cycle(self.voters)
+        hosts = [self.lan.host(f"phones{n}", f"room{n}") for n in range(1, rooms + 1)]
+
+        async def fill_room(number: int) -> None:
+            address, port = self.bridges[number].host.address, self.bridges[number].port
+            for voter in self.voters[number::rooms]:
+                opened = await asyncio.to_thread(hosts[number].connect, address, port)
+                await voter.join(opened, f"{address}:{port}")
+                self.tasks += map(asyncio.create_task, (voter.listen(), voter.ping()))
+
+        await asyncio.gather(*map(fill_room, range(rooms)))
+        await self.room.presenter.until("s.participants > x", 30, len(self.voters))
+        say(f"{len(self.voters)} clients have joined")
+
+    async def close(self) -> None:
+        if ended := [task for task in self.tasks if task.done()]:
+            self.problems.append(f"clients lost their sockets: {ended[0].exception()!r}")
+        for task in self.tasks:
+            task.cancel()
+        for bridge in self.bridges:
+            if bridge.process is not None:
+                bridge.kill()
+                if "Traceback" in (log := bridge.log.read_text()):
+                    self.problems.append(log[log.index("Traceback") :][:2_000])
+        await asyncio.gather(*self.tasks, return_exceptions=True)
+
+    # --- the scenes ---------------------------------------------------------------------------
+
+    async def cast(self, votes: int, rate: float, *, public: bool = False) -> list[float]:
+        """Clients vote in turn. Returns their waits in milliseconds."""
+        waits: list[float] = []
+
+        async def vote(voter: Voter, due: float) -> None:
+            await voter.vote({"public": public})
+            waits.append((time.monotonic() - due) * 1000)
+            self.acknowledged += 1
+
+        started = time.monotonic()
+        async with asyncio.TaskGroup() as tasks:
+            for number in range(votes):
+                due = started + number / rate
+                if due > time.monotonic():
+                    await asyncio.sleep(due - time.monotonic())
+                tasks.create_task(vote(next(self.turns), due))
+        return waits
+
+    def note(self, figure: str, series: str, waits: list[float]) -> None:
+        for name, percent in (("median", 50), ("p95", 95), ("longest", 100)):
+            self.measurements.add(figure, series, name, percentile(waits, percent))
+
+    async def all_vote(self, name: str, *, public: bool) -> None:
+        votes, rate = len(self.voters), self.options.rate
+        first, *others = (bridge.process.pid for bridge in self.bridges if bridge.process)
+        parts = {
+            "host's browser": [pid for pid in self.room.bridge.host.pids() if pid != first],
+            "its bridge": [first],
+            "all other bridges": others,
+            "NATS servers": [server.process.pid for server in self.servers],
+            "clients": [os.getpid()],
+        }
+        async with self.scene(name, votes / rate + 30):
+            with Cpu(parts) as cpu:
+                waits = await self.cast(votes, rate, public=public)
+            self.note("wait", name, waits)
+            for part in parts:
+                self.measurements.add("processor", name, part, cpu.used[part]["all"] * 1000 / votes)
+
+    async def lose_servers(self) -> None:
+        async def all_have_both() -> bool:
+            return all([(await each.healthz())["nats_connected"] == 2 for each in self.bridges])
+
+        for server in itertools.islice(itertools.cycle(self.servers), self.options.kills):
+            async with self.scene("a server is killed", 30):
+                await until(all_have_both, pause=0.5)
+                self.note("server_lost", "both run", await self.cast(STEADY_VOTES, STEADY_RATE))
+                asyncio.get_running_loop().call_later(1, server.process.kill)
+                waits = await self.cast(STEADY_VOTES, STEADY_RATE)
+                self.note("server_lost", "one is killed", waits)
+            if server.process.poll() is not None:
+                await server.start()
+
+    async def check(self) -> None:
+        cast = {voter.client_id: voter.votes for voter in self.voters}
+        assert self.acknowledged == sum(cast.values()), "not all votes were acknowledged"
+        token = self.room.bridge.info["presenter_token"]
+        urls = [f"http://{b.host.address}:{b.port}/#presenter={token}" for b in self.bridges]
+        auditor = self.lan.host("auditor", SERVERS)
+        command = sys.executable, "-c", READ_COUNTS, *urls
+        said = await asyncio.to_thread(auditor.run, *command, timeout=40.0)
+        for bridge, counted in zip(self.bridges, said.splitlines(), strict=True):
+            assert json.loads(counted) == cast, f"votes are lost or doubled at {bridge.host.name}"
+
+
+READ_COUNTS = """
+import asyncio, json, sys, ftweb
+
+async def read(url):
+    async with ftweb.connect(url) as connection:
+        print(json.dumps((await connection.wait_for(bool, timeout=20))["_counts"]))
+
+for url in sys.argv[1:]:
+    asyncio.run(read(url))
+"""
+
+
+def main() -> None:
+    Device.reports_network = False
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawTextHelpFormatter
+    )
+    parser.add_argument("--bridges", type=int, default=20)
+    parser.add_argument("--clients", type=int, default=3_000)
+    parser.add_argument("--rate", type=float, default=200, help="votes a second while all vote")
+    parser.add_argument("--kills", type=int, default=5)
+    experiment, before = Experiment(parser.parse_args()), machine()
+    make_room()
+    asyncio.run(experiment.run())
+    result: dict[str, Any] = {
+        "benchmark": "campus",
+        **vars(experiment.options),
+        "acknowledged": experiment.acknowledged,
+        "figures": experiment.measurements,
+        "problems": experiment.problems,
+        "machine": before,
+    }
+    finish(result, ok=not experiment.problems)
+
+
+if __name__ == "__main__":
+    main()
