@@ -21,6 +21,7 @@ from ftweb.bridge.http.page_servers import PageServers
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.member import Member
+from ftweb.bridge.metrics import Metrics
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.sockets.clients import Sockets
@@ -60,6 +61,7 @@ class Web:
     ) -> None:
         relay, replica = member.relay, member.replica
         self._relay = relay
+        self._balance = not config.nats  # a page may be unable to reach the other rooms
         self._sockets = Sockets(
             registry=registry,
             relay=relay,
@@ -92,6 +94,7 @@ class Web:
         own = Starlette(
             routes=[
                 Route("/healthz", health.endpoint(report), methods=["GET"]),
+                *Metrics(member, registry, report).routes(assets),
                 Route(
                     "/ftweb/join",
                     JoinCodes(config.identity, now=time.monotonic).answer,
@@ -117,7 +120,7 @@ class Web:
     async def run(self) -> None:
         """Look after sockets and files until cancelled."""
         async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self._sockets.watch(), name="watch sockets")
+            tasks.create_task(self._sockets.watch(balance=self._balance), name="watch sockets")
             tasks.create_task(Mirror(self._files, self._others).run(), name="files")
 
     async def close(self) -> None:

@@ -12,6 +12,7 @@ import click
 import ftweb
 from ftweb.cli import errors
 from ftweb.cli.errors import debugging
+from ftweb.limits import GROUP_BRIDGES, SESSIONS
 
 PORT = 8765
 
@@ -46,6 +47,14 @@ _port = click.option(
     default=PORT,
     show_default=True,
     help="Port to listen on; 0 lets the system choose.",
+)
+_nats = click.option(
+    "--nats",
+    metavar="URL[,URL]",
+    envvar="FTWEB_NATS",
+    default="",
+    help="Link with bridges in other subnets over these NATS servers: nats://HOST[:PORT], "
+    "tls://HOST[:PORT], or embedded[:PORT] to run one here; default: $FTWEB_NATS.",
 )
 
 
@@ -86,6 +95,7 @@ def cli(context: click.Context) -> None:
 )
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
 @click.option("--no-mdns", is_flag=True, help="Do not publish the server by name.")
+@_nats
 @click.option(
     "--audit",
     is_flag=True,
@@ -105,6 +115,7 @@ def run(
     data: Path | None,
     no_browser: bool,
     no_mdns: bool,
+    nats: str,
     audit: bool,
     as_json: bool,
 ) -> None:
@@ -121,6 +132,7 @@ def run(
       ftweb run voting                       a built-in app
       ftweb run voting --name "Physics 101" --port 8000
       ftweb run my_app --data ./saved        keep tokens and state in ./saved
+      ftweb run voting --nats embedded       for rooms in several subnets
       BROWSER=none ftweb run my_app          like --no-browser
       ftweb run my_app --json                for scripts: name, guid, port, urls,
                                              join_url, presenter_url, join_token,
@@ -139,6 +151,7 @@ def run(
             data=data,
             open_browser=not no_browser,
             mdns=not no_mdns,
+            nats=nats,
             audit=audit,
             as_json=as_json,
         )
@@ -247,6 +260,7 @@ def check(app_dir: Path, as_json: bool) -> None:
     "among the user's data.",
 )
 @click.option("--no-mdns", is_flag=True, help="Do not look for or publish the server by name.")
+@_nats
 @click.option(
     "--json",
     "as_json",
@@ -260,6 +274,7 @@ def bridge(
     port: int,
     data: Path | None,
     no_mdns: bool,
+    nats: str,
     as_json: bool,
 ) -> None:
     """Join a running server with this laptop, so that the first one may leave.
@@ -279,6 +294,7 @@ def bridge(
       ftweb bridge 192.0.2.7:8765 --token TOKEN
       ftweb bridge                          find it by name, ask for the token
       ftweb bridge --data ./saved           again, also when no other laptop is left
+      ftweb bridge --nats URL ADDRESS       from another subnet, over NATS
       ftweb bridge ADDRESS --json           for scripts: as ftweb run
     """
     from ftweb.cli.bridge import BridgeOptions, run_bridge
@@ -291,6 +307,7 @@ def bridge(
             port=port,
             data=data,
             mdns=not no_mdns,
+            nats=nats,
             as_json=as_json,
         )
     )
@@ -360,6 +377,12 @@ def browse(timeout: float, as_json: bool) -> None:
     metavar="SEED",
     help="Run this one schedule and tell what happens; also a file with a smallest schedule.",
 )
+@click.option(
+    "--campus",
+    metavar="BRIDGES CLIENTS",
+    type=(click.IntRange(3, GROUP_BRIDGES), click.IntRange(1, SESSIONS // 2)),
+    help="Run one large schedule instead: every client votes, and the host is killed meanwhile.",
+)
 @click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
 def simulate(
     schedules: int,
@@ -367,6 +390,7 @@ def simulate(
     jobs: int | None,
     app_dir: Path | None,
     replay: str | None,
+    campus: tuple[int, int] | None,
     as_json: bool,
 ) -> None:
     """Run many fault schedules on virtual time, each from a seed.
@@ -382,12 +406,17 @@ def simulate(
       ftweb simulate --schedules 100000 --seed 7
       ftweb simulate --replay 42                    what happens in schedule 42
       ftweb simulate --app my_app                   your own handlers and invariants
+      ftweb simulate --campus 100 10000             100 bridges, 10,000 clients
       ftweb simulate --json                         for scripts
     """
     from ftweb.cli.builtin import find_app
-    from ftweb.cli.simulate import SimulateOptions
+    from ftweb.cli.simulate import SimulateOptions, simulate_campus
     from ftweb.cli.simulate import simulate as run_simulation
 
+    if campus is not None:
+        if app_dir is not None or replay is not None:
+            raise click.UsageError("--campus cannot be combined with --app or --replay.")
+        raise click.exceptions.Exit(simulate_campus(*campus, seed=seed, as_json=as_json))
     status = run_simulation(
         SimulateOptions(
             schedules=schedules,
