@@ -6,7 +6,8 @@
    Full jitter spreads the return of a whole lecture hall over seconds. The last bridge is tried
    first, unless it was silent or asked the client to move. The others follow, one every
    NEXT_SECONDS, and the first to answer is taken. If all stay silent, a server given by name is
-   looked up again, since another bridge may have its name.
+   looked up again, since another bridge may have its name. A client that was asked to move begins
+   with the bridge that has the fewest clients, as :mod:`ftweb.relay.balance` expects.
 3. An error that reconnecting cannot fix ends the connection. It cancels the body of the ``async
    with``, as a task group would, and is raised from it as :class:`ConnectError`.
 4. Leaving the block says goodbye, closes the socket, fails the requests that still wait with
@@ -20,6 +21,7 @@ import logging
 import random
 from collections.abc import Awaitable, Callable
 from types import TracebackType
+from typing import Literal
 
 from websockets.exceptions import InvalidStatus
 
@@ -88,7 +90,7 @@ class ReconnectingSocket:
         self._open_timeout = open_timeout
         self._find = find
         self._url = target.url
-        self._present_last = False
+        self._left_because: Literal["silent", "move"] | None = None
         """The bridge that was used is silent, or asked us to move."""
 
     async def __aenter__(self) -> Connection:
@@ -193,15 +195,13 @@ class ReconnectingSocket:
     def _candidates(self, present: str) -> list[str]:
         """Where to connect to, in order (rule 2)."""
         bridges = self._connection.session.elsewhere
+        if bridges and self._left_because != "move":
+            # Everybody who lost the same bridge chooses in this moment, by the same counts.
+            bridges.insert(0, random.choice(bridges))
         others = [socket_url(origin) for bridge in bridges for origin in bridge.urls]
         others = [url for url in dict.fromkeys(others) if url != present]
-        if others:
-            # Everybody who lost the same bridge chooses in this moment, by the same counts.
-            first = random.choice(others[: max(1, len(bridges))])
-            others.remove(first)
-            others.insert(0, first)
-        last, self._present_last = self._present_last, False
-        return [*others, present] if last else [present, *others]
+        because, self._left_because = self._left_because, None
+        return [*others, present] if because else [present, *others]
 
     async def _serve(self, socket: ClientSocket) -> ConnectError:
         """Exchange frames until the socket is closed; returns why it was."""
@@ -227,7 +227,8 @@ class ReconnectingSocket:
                 if self._connection.session.connected:
                     self._welcomed.set()
         except SocketClosedError as closed:
-            self._present_last = self._present_last or closed.close_code == MOVE
+            if closed.close_code == MOVE:
+                self._left_because = "move"
             if refused is not None:
                 return ConnectError(refused.message, code=refused.code)
             return ConnectError(
@@ -245,7 +246,7 @@ class ReconnectingSocket:
             await asyncio.sleep(wait)
             wait = session.ping_seconds
             if not session.tick(asyncio.get_running_loop().time()):
-                self._present_last = True
+                self._left_because = "silent"
                 await socket.close()
                 return
             self._connection.flush()

@@ -7,11 +7,12 @@ import time
 from collections.abc import Callable
 from typing import Any
 
+import msgspec
 import pytest
 
 from ftweb.client import connect
 from ftweb.client.address import Target
-from ftweb.client.reconnecting_socket import ReconnectingSocket
+from ftweb.client.reconnecting_socket import MOVE, ReconnectingSocket
 from ftweb.errors import ConnectError, RequestError
 from ftweb.protocol import codec, frames
 
@@ -308,3 +309,29 @@ async def test_many_clients_in_one_process(bridge: Bridge) -> None:
 
     assert sorted(await asyncio.gather(*map(vote, range(100)))) == list(range(100))
     assert sorted(bridge.handled) == list(range(100))
+
+
+async def test_asked_to_move_it_takes_the_bridge_with_the_fewest_clients(
+    bridge: Bridge, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("ftweb.client.reconnecting_socket.NEXT_SECONDS", 30.0)
+    monkeypatch.setattr("ftweb.client.session.MISSED_PINGS", 100)
+    monkeypatch.setattr("random.choice", lambda choices: choices[-1])
+    others = {6: type(bridge)(), 5: type(bridge)()}
+    for other in others.values():
+        await other.start()
+    listed = [
+        frames.BridgeAddress(node_id=f"b{n}", urls=[f"http://127.0.0.1:{other.port}"], clients=n)
+        for n, other in others.items()
+    ]
+    try:
+        async with connect(bridge.url) as connection:
+            await connection.wait_for_status(lambda status: status.host_id)
+            await bridge.say(msgspec.structs.replace(bridge._status(), bridges=listed))
+            (socket,) = bridge.sockets
+            await socket.close(MOVE)
+            await connection.send("moved")
+            assert others[5].handled == ["moved"]
+    finally:
+        for other in others.values():
+            await other.stop()

@@ -11,8 +11,9 @@
  * 3. After a loss the last bridge is tried first, once, since usually only the socket was lost.
  *    Then come the others. A bridge that is silent, or asked the page to move, is tried last. The
  *    socket to a silent one is still open, in case it answers.
- * 4. A page that must move chooses at random, weighted so that all bridges get equally many
+ * 4. A page that lost its bridge chooses at random, weighted so that all bridges get equally many
  *    clients: everybody who lost the same bridge chooses from the same list at the same moment.
+ *    A page that is asked to move takes the one with the fewest: its bridge counts on that.
  * 5. A bridge may have several addresses; each round tries the next one of each.
  * 6. Other ways (`add`) come after all bridges, since they are for when there is none. They are left
  *    out as long as the bridge may only be silent because this phone roams.
@@ -170,7 +171,7 @@ export class Bridges implements Targets {
     const further = occasion === "silent" ? [] : this.ways.flatMap((way) => way());
     const elsewhere = present !== undefined && !(present instanceof Origin);
     const last = present === undefined || elsewhere ? this.home : present.name;
-    const others = this.others(last);
+    const others = this.others(last, occasion);
     if (last !== this.home) others.push(this.home);
     const elsewhereFirst = ["move", "silent", "gone"].includes(occasion);
     const origins = elsewhereFirst ? [...others, last] : [last, ...others];
@@ -198,13 +199,13 @@ export class Bridges implements Targets {
   }
 
   /** Origins of the bridges but for the one at `last`, the first by rule 4. */
-  private others(last: string): string[] {
+  private others(last: string, occasion: Occasion): string[] {
     const is = ({ node_id, urls }: BridgeAddress): boolean =>
       node_id === this.met.get(last) || urls.includes(last);
     const left = this.listed.filter((bridge) => !is(bridge));
     const lost = this.listed.find(is)?.clients ?? 1;
     left.sort((one, other) => one.clients - other.clients);
-    const first = this.draw(left, lost);
+    const first = occasion === "move" ? 0 : this.draw(left, lost);
     if (first > 0) left.unshift(...left.splice(first, 1));
     return left.flatMap((bridge) => this.addresses(bridge));
   }

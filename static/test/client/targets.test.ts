@@ -107,6 +107,14 @@ test("elsewhere, home is still known", () => {
   assert.deepEqual(names("lost", there), [B.urls[0], HOME]);
 });
 
+test("a page that is sent away takes the bridge with the fewest clients", () => {
+  const { clock, names, home } = atHome({ ...A, clients: 7 }, C, { ...B, clients: 5 });
+  for (const chance of [0, 0.5, 0.999]) {
+    clock.chance = chance;
+    assert.equal(names("move", home)[0], B.urls[0]);
+  }
+});
+
 test("who must move chooses so that all have as many in the end", () => {
   // A's 4 are to be shared by B with 2 and C with 6: all 4 must go to B.
   const { clock, names, home } = atHome(A, B, C);
