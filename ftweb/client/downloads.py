@@ -64,13 +64,15 @@ def _present(part: Path, manifest: Manifest) -> list[int]:
     with part.open("a+b") as file:
         before = file.tell()
         file.truncate(manifest.size)
+        if not before:
+            return []
         file.seek(0)
         have = [
             index
             for index, sha256 in enumerate(manifest.chunks)
             if hashlib.sha256(file.read(manifest.chunk_size(index))).hexdigest() == sha256
         ]
-    if before and not have and manifest.chunks:
+    if not have and manifest.chunks:
         _LOG.warning("%s held another file, which was replaced: it begins anew.", part.name)
     return have
 
