@@ -4,7 +4,8 @@
 2. The holder with the fewest open requests is asked, and among equals the one that has waited
    longest. So the busiest comes last, and new ones are tried at once.
 3. A holder that fails gets a pause, which doubles with each failure in a row up to a limit. After
-   it the holder is asked like any other. One success clears its failures.
+   it the holder is asked like any other. One success clears its failures. Failures during a pause
+   do not count: a holder that dies ends all its open requests at once.
 4. If all holders fail, the next request waits for the first pause to end. When to give up is
    decided elsewhere.
 
@@ -89,7 +90,7 @@ class Holders:
 
     def distrust(self, name: str, now: float) -> None:
         """It had a part in something wrong, whatever it is asked for just now: let it alone."""
-        if holder := self._all.get(name):
+        if (holder := self._all.get(name)) and holder.free_at <= now:
             pause = min(FILE_PAUSE_SECONDS * 2**holder.failures, FILE_PAUSE_SECONDS_MOST)
             holder.free_at = now + pause
             holder.failures = min(holder.failures + 1, 16)

@@ -83,7 +83,7 @@ export class Holders {
   /** It had a part in something wrong: let it alone for a while. */
   distrust(name: string, now: number): void {
     const holder = this.all.get(name);
-    if (holder === undefined) return;
+    if (holder === undefined || holder.freeAt > now) return;
     const pause = Math.min(FILE_PAUSE_SECONDS * 2 ** holder.failures, FILE_PAUSE_SECONDS_MOST);
     holder.freeAt = now + pause;
     holder.failures = Math.min(holder.failures + 1, 16);
