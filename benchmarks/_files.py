@@ -1,4 +1,4 @@
-"""What the benchmarks of files share: bridges on loopback, the baseline's server, content."""
+"""What the benchmarks of files share: a bridge on loopback, uploads, content."""
 
 from __future__ import annotations
 
@@ -9,7 +9,6 @@ import random
 import signal
 import subprocess
 import sys
-import time
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -63,36 +62,27 @@ class Bridge:
         assert self.process is not None
         return memory.peaks(self.process.pid)["browser"]
 
-    def put(self, manifest: Manifest, path: Path) -> None:
-        """Upload a file."""
-        connection = http.client.HTTPConnection("127.0.0.1", self.port)
-        token = {"Authorization": f"Bearer {self.info['join_token']}"}
 
-        def send(to: str, body: bytes) -> None:
-            connection.request("PUT", f"/ftweb/files/{manifest.id}{to}", body, token)
-            answer = connection.getresponse()
-            said = answer.read()
-            assert answer.status < 300, said
+def put(origin: str, join_token: str, manifest: Manifest, path: Path) -> None:
+    """Upload a file."""
+    connection = http.client.HTTPConnection(origin.removeprefix("http://"), timeout=60)
+    token = {"Authorization": f"Bearer {join_token}"}
 
-        send("", json.dumps(manifest.to_dict()).encode())
-        with path.open("rb") as file:
-            for index in range(len(manifest.chunks)):
-                send(f"/chunks/{index}", file.read(manifest.chunk_bytes))
-        connection.close()
+    def send(to: str, body: bytes) -> None:
+        connection.request("PUT", f"/ftweb/files/{manifest.id}{to}", body, token)
+        answer = connection.getresponse()
+        said = answer.read()
+        assert answer.status < 300, said
 
-
-def start_static(folder: Path) -> subprocess.Popen[str]:
-    """The baseline's server; it prints its port."""
-    return subprocess.Popen(
-        [sys.executable, str(ROOT / "benchmarks" / "_static.py"), str(folder)],
-        stdout=subprocess.PIPE,
-        text=True,
-    )
+    send("", json.dumps(manifest.to_dict()).encode())
+    with path.open("rb") as file:
+        for index in range(len(manifest.chunks)):
+            send(f"/chunks/{index}", file.read(manifest.chunk_bytes))
+    connection.close()
 
 
-def get(port: int, path: str, target: Path) -> float:
-    """One plain GET into a file; milliseconds."""
-    begin = time.perf_counter()
+def get(port: int, path: str, target: Path) -> None:
+    """One plain GET into a file."""
     connection = http.client.HTTPConnection("127.0.0.1", port)
     connection.request("GET", path)
     answer = connection.getresponse()
@@ -101,7 +91,6 @@ def get(port: int, path: str, target: Path) -> float:
         while piece := answer.read1(256 * 1024):
             file.write(piece)
     connection.close()
-    return (time.perf_counter() - begin) * 1000
 
 
 def right(path: Path, manifest: Manifest) -> bool:
