@@ -43,14 +43,17 @@ class Reach:
         remote = self._remote(leader)
         return leader if remote is not None and remote.info.kind == "tab" else None
 
-    def way_to_host(self) -> tuple[str, int] | None:
-        """The bridge behind which the host is (empty for this one), and how often its client has
-        changed sockets there. When that changes, what was on its way may have been lost."""
+    def way_to_host(self) -> tuple[str, int, bool] | None:
+        """The bridge behind which the host is (empty for this one), how often its client has
+        changed sockets there, and whether that bridge is reached directly. When that changes, what
+        was on its way may have been lost."""
         host = self.host()
         connection, remote = self._registry.with_node(host), self._remote(host)
         if connection is not None and connection.node is not None:
-            return "", connection.node.sockets
-        return None if remote is None else (remote.bridge, remote.info.sockets)
+            return "", connection.node.sockets, True
+        if remote is None:
+            return None
+        return remote.bridge, remote.info.sockets, self._links.linked(remote.bridge)
 
     def host_elsewhere(self) -> str | None:
         """The origin of the bridge behind which the host is; None if it is this one, or unknown."""

@@ -16,7 +16,9 @@ import websockets
 from ftweb.client.socket import ClientSocket
 from ftweb.limits import ENVELOPE_BYTES, FRAME_BYTES, STANDBYS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection
+from ftweb.relay.connection import SILENT, Connection
+from ftweb.relay.links import Link, Links, Peer
+from ftweb.relay.wire import Wire
 
 from .conftest import Bridge, Client, Tab, eventually
 
@@ -177,6 +179,39 @@ async def test_three_bridges_find_one_another_through_one(pair: tuple[Bridge, Br
         assert (await client.request({"add": 1})).payload == {"count": 1}
         await second.end()  # the one through which they met
         await told(client, lambda s: len(s.bridges) == 2)
+        assert (await client.request({"add": 1})).payload == {"count": 2}
+    finally:
+        await third.stop()
+
+
+async def test_clients_are_told_to_repeat_when_the_link_to_the_host_breaks(
+    pair: tuple[Bridge, Bridge], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The host stays within reach through a third bridge, but requests under way are lost."""
+    first, second = pair
+    third = first.another("third", second)
+    ends = {first.config.bridge_id, third.config.bridge_id}
+    bridges: set[Links] = set()
+    link_up, broken = Links.up, False
+
+    def up(links: Links, peer: Peer, wire: Wire) -> Link | None:
+        bridges.add(links)
+        return None if broken else link_up(links, peer, wire)
+
+    monkeypatch.setattr(Links, "up", up)
+    await third.start()
+    try:
+        await eventually(lambda: sum(len(links.direct) for links in bridges) == 6)
+        client = await third.join()
+        await told(client, lambda s: len(s.bridges) == 3 and s.host is not None)
+        await client.request({"add": 1})
+        before, broken = len(client.of(frames.Status)), True
+        for links in bridges:
+            for link in links.direct:
+                if {links.bridge, link.peer.bridge} == ends:
+                    link.wire.close(SILENT, "broken")
+        await eventually(lambda: any(s.host is None for s in client.of(frames.Status)[before:]))
+        await told(client, lambda s: s.host is not None)
         assert (await client.request({"add": 1})).payload == {"count": 2}
     finally:
         await third.stop()
