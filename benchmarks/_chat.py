@@ -172,7 +172,7 @@ class Chat:
 
     async def suffer(self, *faults: Callable[[], object]) -> list[float]:
         """Cause faults while posts are under way. Gives each client's wait for its next post."""
-        under_way = [asyncio.create_task(self.post(client)) for client in self.clients]
+        under_way = [asyncio.create_task(self.post(client)) for client in self.clients[::4]]
         await asyncio.wait(under_way, return_when=asyncio.FIRST_COMPLETED)
         since = time.perf_counter()
         for fault in faults:

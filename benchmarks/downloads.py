@@ -277,7 +277,7 @@ class Downloads:
 async def play(lan: Lan, experiment: Experiment, parts: Sequence[str], runs: int) -> None:
     downloads = Downloads(lan, experiment.figures, runs)
     for name in SIZES if "sizes" in parts else ():
-        async with experiment.scene(name, 40 * (runs + 1)):
+        async with experiment.scene(name, 30 * (runs + 4)):
             await downloads.size(name)
     for scene in (downloads.deaths, downloads.load, downloads.video):
         if scene.__name__ in parts:

@@ -105,7 +105,7 @@ async def partition(chat: Chat, figures: Measurements) -> None:
         assert len(set(epochs)) == 2, f"each side should have an epoch of its own: {epochs}"
         for epoch, side in ((min(epochs), "with"), (max(epochs), "without")):
             seconds = [ms / 1000 for ms, own in zip(waits, epochs, strict=True) if own == epoch]
-            figures.add("partition", "ftweb", f"first message {side} the majority", *seconds)
+            figures.add("partition", "ftweb", f"longest wait {side} the majority", max(seconds))
         for number in range(NAMES):
             pair = [await chat.connect(near, six), await chat.connect(far, four)]
             pairs.append(pair[::-1] if number % 2 else pair)  # the sides take turns to be first
