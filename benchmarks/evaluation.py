@@ -88,7 +88,7 @@ def block(part: str, key: str) -> str:
     """The Markdown of one figure: plot, table and command."""
     figure, latest, earlier = figure_of(part, key)
     heading = f"**{figure.title}**" + (f" ({figure.unit})" if figure.unit else "")
-    # GitHub and docs/theme.css both show only the picture for the reader's theme.
+    # GitHub and the documentation site both show only the picture for the reader's theme.
     plots = "\n".join(
         f"![{figure.title}](evaluation/{part}-{key}-{theme}.svg#gh-{theme}-mode-only)"
         for theme in THEMES
