@@ -91,7 +91,10 @@ STABLE = """async ([formerHost, state]) => {
     }
 }"""
 
-CAST_AT = "moments => moments.forEach(at => setTimeout(() => votes.cast(), at - Date.now()))"
+CAST_AT = """moments => {
+    const cast = at => new Promise(done => setTimeout(() => done(votes.cast()), at - Date.now()));
+    globalThis.allCast = Promise.all(moments.map(cast));
+}"""
 CAST_NOW = "async () => { votes.cast(); await votes.settled(); return votes.acknowledged.at(-1); }"
 
 LEAVE = "setTimeout(() => location.replace('about:blank'), 100)"
@@ -279,6 +282,7 @@ class Lesson:
         before = self.sent()
         await asyncio.sleep(VOTES * VOTE_EVERY_MS / 1000)
         kilobytes = self.sent() - before
+        await self.everywhere("globalThis.allCast")
         outcome = await self.ledger()
         votes = [vote for report in outcome.reports for vote in report.acknowledged]
         times = [vote.done - vote.sent for vote in votes if vote.sent > start - VOTE_EVERY_MS]
