@@ -5,8 +5,6 @@ each keep some votes under way (a closed loop); then one client votes alone. Aft
 must hold every vote once.
 
 Baseline: the same clients at a plain Starlette app that saves each vote in SQLite.
-
-With ``--tabs 3 9`` a phone's page also sends 100 lines one after another, in classes of that size.
 """
 
 from __future__ import annotations
@@ -14,7 +12,6 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import random
 import statistics
 import sys
 from dataclasses import asdict, dataclass
@@ -25,7 +22,6 @@ from _common import finish, machine, say, summary
 from load import Cpu, serving
 
 from tests.e2e.classroom import APPS, Classroom, classroom, until
-from tests.e2e.rooms import Room, close, fill
 from tests.lan.browsers import Device
 
 type Figures = dict[str, float]
@@ -42,12 +38,6 @@ class Load:
 
 ALONE = Load(clients=1, depth=1, votes=190)
 """A bridge takes 200 frames in a burst from one client."""
-
-LINES = """async () => {
-    const started = performance.now();
-    for (let n = 1; n <= 100; n++) await connection.send({ type: "vote", n });
-    return performance.now() - started;
-}"""
 
 
 async def run(
@@ -114,25 +104,6 @@ async def compare(made: Classroom, load: Load, runs: int) -> dict[str, Any]:
     return {**asdict(load), **found, "baseline": baseline, "ratio": ratio}
 
 
-async def lines(made: Classroom, sizes: list[int], runs: int) -> dict[int, Any]:
-    """Milliseconds for 100 lines, by the number of tabs."""
-    room, found = Room(made, "room"), {}
-    try:
-        await room.start()
-        for tabs in sorted(sizes):
-            await fill([room], [tabs - 2], random.Random(1))
-            await made.can_lose(1 if tabs < 4 else 2)
-            times = []
-            for _ in range(runs):
-                times.append(await made.phone_tabs[0].evaluate(LINES))
-                await check_and_clear(made, 100)
-            found[tabs] = summary(times)
-            say(f"100 lines, {tabs} tabs: {found[tabs]}")
-    finally:
-        await close([room])
-    return found
-
-
 async def measure(options: argparse.Namespace) -> dict[str, Any]:
     load = Load(clients=options.clients, depth=options.depth, votes=options.votes)
     result: dict[str, Any] = {"benchmark": "throughput", "machine": machine()}
@@ -140,8 +111,6 @@ async def measure(options: argparse.Namespace) -> dict[str, Any]:
         await made.can_lose(1)
         result["loaded"] = await compare(made, load, options.runs)
         result["alone"] = await compare(made, ALONE, options.runs)
-        if options.tabs:
-            result["lines_ms"] = await lines(made, options.tabs, options.runs)
         return {**result, "page_problems": made.problems()}
 
 
@@ -154,6 +123,5 @@ if __name__ == "__main__":
     parser.add_argument("--depth", type=int, default=4, help="votes that each has under way")
     parser.add_argument("--votes", type=int, default=160, help="of each client in one run")
     parser.add_argument("--runs", type=int, default=3)
-    parser.add_argument("--tabs", type=int, nargs="*", default=[], help="3 or more")
     found = asyncio.run(measure(parser.parse_args()))
     finish(found, ok=not found["page_problems"])

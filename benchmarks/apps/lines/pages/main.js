@@ -1,0 +1,60 @@
+// The page joins when it is told to, as the paper's do. It takes its own times, so nothing polls it
+// during a measurement. Moments are in ms on the clock that all processes of the machine share.
+import { connect } from "/ftweb/client.js";
+
+let connection;
+let timer;
+/** For each line sent since the last `clear`: a promise of when it was sent and acknowledged. */
+let said = [];
+
+/** The first moment at which a subscription reports a value that passes the test. */
+async function when(subscription, passes) {
+  const { promise, resolve } = Promise.withResolvers();
+  const end = connection[subscription]((value) => passes(value) && resolve(Date.now()));
+  return promise.finally(end);
+}
+
+globalThis.chat = {
+  async join() {
+    connection = await connect();
+  },
+  /** When there is a host, the list of members is full, and none of the dead is on it. */
+  up: (members, dead) =>
+    when(
+      "onStatus",
+      ({ hostId, quorum, successors }) =>
+        quorum &&
+        successors.includes(hostId) &&
+        successors.length >= members &&
+        !dead.some((node) => successors.includes(node)),
+    ),
+  replaced: (host) => when("onStatus", ({ hostId }) => hostId !== null && hostId !== host),
+  holds: (count) => when("onState", ({ lines }) => lines.length >= count),
+  emptied: () => when("onState", ({ lines }) => lines.length === 0),
+  lines: () => connection.state.lines,
+
+  clear() {
+    said = [];
+    return connection.send({ type: "clear" });
+  },
+  say() {
+    const sent = Date.now();
+    const reply = connection.send({ type: "say", line: said.length });
+    said.push(reply.then(() => [sent, Date.now()]));
+    return said.at(-1);
+  },
+  /** Send each line when the one before is acknowledged. Gives the moment of the first. */
+  async sayInTurn(count) {
+    const started = Date.now();
+    for (let line = 0; line < count; line++) await this.say();
+    return started;
+  },
+  /** Send lines at an interval, but stay below the limit on unanswered requests. */
+  start(interval) {
+    timer = setInterval(() => connection.status().pending < 40 && this.say(), interval);
+  },
+  stop() {
+    clearInterval(timer);
+    return Promise.all(said);
+  },
+};
