@@ -83,7 +83,8 @@ class Cluster:
         devices = made.phones if self.setup.apart else made.phones * self.setup.tabs
         self.tabs = [await self._open(device) for device in devices]
         started = now()
-        self.start_ms = max(await self.ask(f"chat.join().then(() => {self.up()})")) - started
+        up = await self.ask(f"chat.join().then(() => chat.up({self._members()}))")
+        self.start_ms = max(up) - started
 
     async def _open(self, device: Device) -> Tab:
         if self.setup.apart:
@@ -129,10 +130,6 @@ class Cluster:
     def _members(self) -> int:
         return min(len(self.tabs), Settings().max_tabs) + 1  # and the bridge
 
-    def up(self, dead: Sequence[str] = ()) -> str:
-        """JavaScript for the moment at which a tab sees the cluster up, by the paper's measure."""
-        return f"chat.up({self._members()}, {json.dumps(dead)})"
-
     async def ask(self, expression: str) -> list[Any]:
         """Its value in each tab."""
         return await asyncio.gather(*(tab.evaluate(expression) for tab in self.tabs))
@@ -165,24 +162,27 @@ class Cluster:
 
     async def lose(
         self, victims: Sequence[Tab], how: signal.Signals, sender: Tab
-    ) -> tuple[float, float]:
+    ) -> tuple[float, float] | None:
         """Signal the victims' processes while another tab sends ten lines a second.
 
         Returns:
-            the ms until a line sent afterwards is acknowledged, and until the cluster is up again.
+            the ms until a line sent afterwards is acknowledged, and until the dead are evicted.
+            None, with no signal sent, if the first victim has lost the lead in the meantime.
         """
         if not self._pids.keys() >= set(victims):
             await self._find_processes(victims[0].device)
         dead = [(await tab.status())["nodeId"] for tab in victims]
-        self.tabs = [tab for tab in self.tabs if tab not in victims]
         async with self.chatting(sender):
-            await self.expect(self.up(dead))
+            await self.expect(f"chat.evicted({json.dumps(dead)})")
             await sender.evaluate("chat.start(100)")
             await asyncio.sleep(REST_SECONDS / 2)
+            if not (await victims[0].status())["hosting"]:
+                return None
             gone = now()
             for tab in victims:
                 os.kill(self._pids[tab], how)
                 self._away[tab] = how
+                self.tabs.remove(tab)
             _, served = await sender.evaluate("chat.say()")
             await sender.evaluate("expected")  # asking all tabs sooner would slow them down
             return served - gone, await self.reached() - gone

@@ -1,7 +1,8 @@
 """Figures 3 to 7 of the Raft over WebRTC paper: propagation, start and recovery, by cluster size.
 
-The measures are the paper's. A cluster is *up* when every tab knows a leader and a full list of
-members with none of the dead on it. Lines have *propagated* when every tab holds them.
+The measures are the paper's. A cluster has *started* when every tab knows a leader and the full
+list of members. It has *recovered* when every tab knows a new leader and a list without the dead.
+Lines have *propagated* when every tab holds them.
 
 Tabs are lost in two ways. SIGKILL closes their sockets, which the bridge reports at once. SIGSTOP
 is silent, so the others wait for the election timeout, as the paper's nodes do.
@@ -96,19 +97,22 @@ async def recover(
 ) -> None:
     """Lose the leader, or just under half of the tabs with it."""
     size, timeout = cluster.setup.tabs, cluster.setup.timeout
-    leader, voters, rest = await cluster.roles()
     spared = 2 if quorum else 1  # the bridge and two tabs are a majority of five voters
-    order = [leader, *voters[spared:], *rest[1::2]]
-    victims = order[: (size - 1) // 2 if half else 1]
     before = await cluster.made.bridge.healthz()
-    served, up = await cluster.lose(victims, how, voters[0])
+    while True:
+        leader, voters, rest = await cluster.roles()
+        victims = [leader, *voters[spared:], *rest[1::2]][: (size - 1) // 2 if half else 1]
+        if times := await cluster.lose(victims, how, voters[0]):
+            break
+        await cluster.restore()
+    served, evicted = times
     kept = (await cluster.made.bridge.healthz())["epoch"] == before["epoch"]
     assert kept == quorum, "a new epoch must begin if and only if the quorum is lost"
     who, fate = "half" if half else "leader", "killed" if how is SIGKILL else "silent"
     series = f"timeout {timeout} ms" if quorum else "quorum lost"
-    found.add(f"{who}_{fate}", series, size, up)
+    found.add(f"{who}_{fate}", series, size, evicted)
     if size < 5:  # the leader alone is just under half
-        found.add(f"half_{fate}", series, size, up)
+        found.add(f"half_{fate}", series, size, evicted)
     if timeout == DEFAULT_TIMEOUT or not half:
         found.add("pause", f"{who} {fate}, {series}", size, served)
 
@@ -143,7 +147,7 @@ def scenes(setup: Setup, runs: int) -> list[Scene]:
         chosen += [*[leader_silent] * runs, leader_killed]
     if setup.tabs >= 5:
         chosen += [half_silent, half_killed]
-    if setup.tabs >= 9 and setup.timeout == DEFAULT_TIMEOUT:
+    if setup.tabs == 9 and setup.timeout == DEFAULT_TIMEOUT:  # a fixed wait, so one size will do
         chosen.append(quorum_killed)
     return chosen
 
@@ -158,7 +162,7 @@ def main() -> None:
     options = parser.parse_args()
     plan: Plan = []
     for timeout in options.timeouts:
-        for tabs in options.tabs or ((3, 9, 21, 41) if timeout == DEFAULT_TIMEOUT else (3, 9)):
+        for tabs in options.tabs or ((3, 9, 41) if timeout == DEFAULT_TIMEOUT else (3, 9)):
             setup = Setup(tabs=tabs, timeout=timeout)
             plan.append((setup, scenes(setup, options.runs)))
     run("raft_paper", plan)

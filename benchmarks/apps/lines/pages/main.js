@@ -14,20 +14,15 @@ async function when(subscription, passes) {
   return promise.finally(end);
 }
 
+const led = ({ quorum, successors, hostId }) => quorum && successors.includes(hostId);
+
 globalThis.chat = {
   async join() {
     connection = await connect();
   },
-  /** When there is a host, the list of members is full, and none of the dead is on it. */
-  up: (members, dead) =>
-    when(
-      "onStatus",
-      ({ hostId, quorum, successors }) =>
-        quorum &&
-        successors.includes(hostId) &&
-        successors.length >= members &&
-        !dead.some((node) => successors.includes(node)),
-    ),
+  up: (members) => when("onStatus", (status) => led(status) && status.successors.length >= members),
+  evicted: (dead) =>
+    when("onStatus", (status) => led(status) && !dead.some((id) => status.successors.includes(id))),
   replaced: (host) => when("onStatus", ({ hostId }) => hostId !== null && hostId !== host),
   holds: (count) => when("onState", ({ lines }) => lines.length >= count),
   emptied: () => when("onState", ({ lines }) => lines.length === 0),
