@@ -21,7 +21,7 @@ from tests.lan.lan import Host
 
 FIGURES: dict[str, Figure] = {
     "timeouts": Figure(
-        "Acknowledged of ten lines a second, with an election timeout of 250 ms",
+        "Lines acknowledged with an election timeout of 250 ms",
         "lines a second",
         x="ms of delay each way",
     ),
@@ -39,7 +39,7 @@ DELAYS = (25, 75, 150)
 """In ms. With the last one a round trip to the bridge takes longer than the timeout."""
 
 WINDOW_SECONDS = 3.0
-LOSSY_SECONDS = 8.0
+LOSSY_SECONDS = 10.0
 SLOW_SECONDS = 0.2
 
 
@@ -75,8 +75,8 @@ async def lossy_channels(cluster: Cluster, found: Measurements) -> None:
     await asyncio.sleep(REST_SECONDS)
     leader, _, _ = await cluster.roles()
     async with cluster.chatting(leader):
-        set_wifi(cluster, delay=0.01, loss=0.03)
-        await leader.evaluate("chat.start(25)")
+        set_wifi(cluster, delay=0.01, loss=0.01)
+        await leader.evaluate("chat.start(50)")
         await asyncio.sleep(LOSSY_SECONDS)
         times = [done - sent for sent, done in await leader.evaluate("chat.stop()")]
         set_wifi(cluster)
