@@ -15,6 +15,7 @@ import json
 import os
 import shutil
 import signal
+import sys
 import time
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
@@ -34,6 +35,13 @@ DEFAULT_TIMEOUT = int(Settings().election_timeout)
 
 REST_SECONDS = 1.0
 """A browser goes on compiling for a moment after Python has started."""
+
+FTWEB_WITH_APP = """
+import runpy, sys, ftweb.app
+ftweb.app.load_app(sys.argv[2])
+runpy.run_module("ftweb", run_name="__main__")
+"""
+"""A bridge does not import the app by itself, but its node needs the same timeout as the tabs."""
 
 CHANNEL_OPTIONS = """{
     const create = RTCPeerConnection.prototype.createDataChannel;
@@ -206,6 +214,7 @@ class Cluster:
 async def running(setup: Setup, problems: list[str]) -> AsyncIterator[Cluster]:
     """A cluster at rest on a LAN of its own. Errors in its pages are added to the problems."""
     with Lan() as lan:
+        lan.ftweb = (sys.executable, "-c", FTWEB_WITH_APP)
         app = shutil.copytree(ROOT / "benchmarks" / "apps" / "lines", lan.directory / "lines")
         with (app / "app.py").open("a", encoding="utf-8") as code:
             code.write(f"\nuse_timeout({setup.timeout}, adaptive={setup.adaptive})\n")
