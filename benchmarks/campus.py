@@ -4,11 +4,13 @@ Each bridge has a subnet of its own, with its share of the clients (``_voter.py`
 reach the NATS servers, but not one another. Votes are cast on a fixed schedule, and a wait counts
 from the scheduled moment. So it includes any delay of this script.
 
-1. Every client votes three times: first with no session yet, then in secret, then with a total
-   that every client is sent as it changes.
-2. At 100 votes a second, one NATS server is killed and started again, several times in turn.
+All scenes run at 100 votes a second:
 
-Baseline: 100 votes a second while both servers run. In the end every bridge's replica must hold
+1. Every client casts its first vote, which also opens its session. Some vote again.
+2. One NATS server is killed and started again, several times in turn.
+3. Votes change a total that is sent to every client.
+
+Baseline: the same votes while both servers run. In the end every bridge's replica must hold
 every vote once.
 """
 
@@ -43,8 +45,17 @@ FIGURES = {
     "server_lost": Figure("Waits in three seconds at 100 votes a second", "ms"),
 }
 
-STEADY_RATE = 100
-STEADY_VOTES = 300
+RATE = 100
+VOTES_PER_KILL = 3 * RATE
+
+
+async def start(bridge: Bridge) -> None:
+    """Start one of many at once. On few cores it may give up before another one has answered."""
+    try:
+        await bridge.start(patience=120)
+    except RuntimeError as error:
+        say(f"{bridge.host.name} starts again: {error}")
+        await bridge.start(patience=120)
 
 
 class Experiment:
@@ -77,10 +88,10 @@ class Experiment:
                 await self.build(stack)
                 await self.fill()
             gc.freeze()  # collecting among thousands of clients would be timed as their wait
-            await self.all_vote("first vote", public=False)
-            await self.all_vote("secret vote", public=False)
+            await self.measure("first vote", len(self.voters))
+            await self.measure("later vote", self.options.sample)
             await self.lose_servers()
-            await self.all_vote("vote with a live total", public=True)
+            await self.measure("with a live total", self.options.sample, public=True)
             async with self.scene("the count"):
                 await self.check()
             self.problems += self.room.problems()
@@ -90,6 +101,8 @@ class Experiment:
     async def build(self, stack: contextlib.AsyncExitStack) -> None:
         stack.enter_context(only_class())
         lan = self.lan = stack.enter_context(Campus())
+        # Compile ftweb once, not in each of twenty bridges.
+        os.environ.update(PYTHONDONTWRITEBYTECODE="", PYTHONPYCACHEPREFIX=f"{lan.directory}/pyc")
         self.servers = [
             await stack.enter_async_context(NatsServer(lan.host(name, SERVERS)))
             for name in ("nats1", "nats2")
@@ -104,8 +117,9 @@ class Experiment:
             for number in range(2, self.options.bridges + 1)
         ]
         self.bridges = [room.bridge, *others]
-        for some in itertools.batched(others, 5):
-            await asyncio.gather(*(bridge.start() for bridge in some))
+        async with asyncio.TaskGroup() as tasks:
+            for bridge in others:
+                tasks.create_task(start(bridge))
         await room.presenter.until("s.hosting && s.successors.length > x", 60, len(self.bridges))
         say(f"{len(self.bridges)} bridges are members")
 
@@ -140,7 +154,7 @@ class Experiment:
 
     # --- the scenes ---------------------------------------------------------------------------
 
-    async def cast(self, votes: int, rate: float, *, public: bool = False) -> list[float]:
+    async def cast(self, votes: int, *, public: bool = False) -> list[float]:
         """Clients vote in turn. Returns their waits in milliseconds."""
         waits: list[float] = []
 
@@ -152,7 +166,7 @@ class Experiment:
         started = time.monotonic()
         async with asyncio.TaskGroup() as tasks:
             for number in range(votes):
-                due = started + number / rate
+                due = started + number / RATE
                 if due > time.monotonic():
                     await asyncio.sleep(due - time.monotonic())
                 tasks.create_task(vote(next(self.turns), due))
@@ -162,8 +176,7 @@ class Experiment:
         for name, percent in (("median", 50), ("p95", 95), ("longest", 100)):
             self.measurements.add(figure, series, name, percentile(waits, percent))
 
-    async def all_vote(self, name: str, *, public: bool) -> None:
-        votes, rate = len(self.voters), self.options.rate
+    async def measure(self, name: str, votes: int, *, public: bool = False) -> None:
         first, *others = (bridge.process.pid for bridge in self.bridges if bridge.process)
         parts = {
             "host's browser": [pid for pid in self.room.bridge.host.pids() if pid != first],
@@ -172,9 +185,9 @@ class Experiment:
             "NATS servers": [server.process.pid for server in self.servers],
             "clients": [os.getpid()],
         }
-        async with self.scene(name, votes / rate + 30):
+        async with self.scene(name, votes / RATE + 30):
             with Cpu(parts) as cpu:
-                waits = await self.cast(votes, rate, public=public)
+                waits = await self.cast(votes, public=public)
             self.note("wait", name, waits)
             for part in parts:
                 self.measurements.add("processor", name, part, cpu.used[part]["all"] * 1000 / votes)
@@ -186,9 +199,9 @@ class Experiment:
         for server in itertools.islice(itertools.cycle(self.servers), self.options.kills):
             async with self.scene("a server is killed", 30):
                 await until(all_have_both, pause=0.5)
-                self.note("server_lost", "both run", await self.cast(STEADY_VOTES, STEADY_RATE))
+                self.note("server_lost", "both run", await self.cast(VOTES_PER_KILL))
                 asyncio.get_running_loop().call_later(1, server.process.kill)
-                waits = await self.cast(STEADY_VOTES, STEADY_RATE)
+                waits = await self.cast(VOTES_PER_KILL)
                 self.note("server_lost", "one is killed", waits)
             if server.process.poll() is not None:
                 await server.start()
@@ -224,7 +237,7 @@ def main() -> None:
     )
     parser.add_argument("--bridges", type=int, default=20)
     parser.add_argument("--clients", type=int, default=3_000)
-    parser.add_argument("--rate", type=float, default=200, help="votes a second while all vote")
+    parser.add_argument("--sample", type=int, default=1_000, help="votes of the later scenes")
     parser.add_argument("--kills", type=int, default=5)
     experiment, before = Experiment(parser.parse_args()), machine()
     make_room()

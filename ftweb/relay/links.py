@@ -366,7 +366,8 @@ class Links:
         owed, link.owed = link.owed - {link.peer.bridge}, set()
         for author in sorted(owed):
             state = self.routes.state_of(author)
-            if state is not None and link.peer.bridge not in self.routes.neighbours_of(author):
+            linked = link.peer.bridge in self.routes.neighbours_of(author)
+            if state is not None and not (linked and self.routes.next_hop(author)):
                 link.write(Prepared(codec.encode(state)))
 
     def _compare(self, before: Mapping[str, Remote], *, died_at: str | None) -> None:

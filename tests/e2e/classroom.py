@@ -82,7 +82,7 @@ class Bridge:
         """What is run on the host."""
         return ["run", self.app, "--no-browser"]
 
-    async def start(self) -> None:
+    async def start(self, patience: float = PATIENCE) -> None:
         """Start it (again, on the same data) and read the line of ``--json``."""
         out = self.directory / "out"
         with out.open("w") as stdout, self.log.open("a") as stderr:
@@ -95,7 +95,7 @@ class Bridge:
                 env={"BROWSER": "none"},
                 cwd=self.directory,
             )
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(patience):
             while "\n" not in (text := await asyncio.to_thread(out.read_text)):
                 if self.process.poll() is not None:
                     said = await asyncio.to_thread(self.log.read_text)
