@@ -1,7 +1,8 @@
 """A light client, so that thousands fit in one process beside what they measure.
 
 It has its own socket and key, and the real client session, which signs and repeats requests. Unlike
-a page it applies no state changes, pings only every five seconds, and never reconnects.
+a page it ignores state changes and head counts, pings only every five seconds, and never
+reconnects.
 """
 
 from __future__ import annotations
@@ -32,6 +33,7 @@ class Voter:
         self._prover = Prover(device_key=secrets.token_hex(16))
         self._session = _Session(prover=self._prover, token=token)
         self._replies: dict[int, asyncio.Future[Replied]] = {}
+        self._hosting = b""
         self.votes = 0
 
     async def join(self, opened: socket.socket, address: str) -> None:
@@ -76,6 +78,10 @@ class Voter:
         data = await self._socket.recv(decode=False)
         if data.startswith((b'{"type":"change"', b'{"type":"state"')):
             return
+        if data.startswith(b'{"type":"status"'):
+            before, self._hosting = self._hosting, data.partition(b'"successors"')[0]
+            if before == self._hosting:
+                return
         self._session.receive(codec.decode(data, limit=STREAM_BYTES), time.monotonic())
         for event in self._session.events():
             if isinstance(event, Replied):

@@ -87,7 +87,6 @@ class Experiment:
             async with asyncio.timeout(180):
                 await self.build(stack)
                 await self.fill()
-            gc.freeze()  # collecting among thousands of clients would be timed as their wait
             await self.measure("first vote", len(self.voters))
             await self.measure("later vote", self.options.sample)
             await self.lose_servers()
@@ -129,16 +128,19 @@ class Experiment:
         self.turns = itertools.cycle(self.voters)
         hosts = [self.lan.host(f"phones{n}", f"room{n}") for n in range(1, rooms + 1)]
 
-        async def fill_room(number: int) -> None:
+        doors = 5 * rooms
+
+        async def let_in(door: int) -> None:
+            number = door % rooms
             address, port = self.bridges[number].host.address, self.bridges[number].port
-            for voter in self.voters[number::rooms]:
-                opened = await asyncio.to_thread(hosts[number].connect, address, port)
+            for voter in self.voters[door::doors]:
+                opened = hosts[number].connect(address, port)
                 await voter.join(opened, f"{address}:{port}")
                 self.tasks += map(asyncio.create_task, (voter.listen(), voter.ping()))
 
-        await asyncio.gather(*map(fill_room, range(rooms)))
-        await self.room.presenter.until("s.participants > x", 30, len(self.voters))
+        await asyncio.gather(*map(let_in, range(doors)))
         say(f"{len(self.voters)} clients have joined")
+        await self.room.presenter.until("s.participants > x", 30, len(self.voters))
 
     async def close(self) -> None:
         if ended := [task for task in self.tasks if task.done()]:
@@ -241,6 +243,7 @@ def main() -> None:
     parser.add_argument("--kills", type=int, default=5)
     experiment, before = Experiment(parser.parse_args()), machine()
     make_room()
+    gc.disable()  # collecting among thousands of clients would be timed as their wait
     asyncio.run(experiment.run())
     result: dict[str, Any] = {
         "benchmark": "campus",

@@ -278,7 +278,10 @@ STATUS_PER_SECOND: Final = 4
 
 HEAD_COUNTS_PER_SECOND: Final = 2_000
 """Such frames a second to all clients of all bridges. In a crowd somebody is always coming or
-going: 500 clients hear of it four times a second, 10,000 every five seconds."""
+going: 500 clients hear of it four times a second, 2,000 once."""
+
+HEAD_COUNT_SECONDS: Final = 5.0
+"""The longest that a new head count is held back, however large the crowd."""
 
 HOSTLESS_SECONDS: Final = 0.1
 """How long pages are not told that nobody hosts: after a loss the next host is there within 60 ms,

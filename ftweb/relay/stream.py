@@ -42,6 +42,8 @@ from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
     CHANGES_PER_SECOND,
+    FEW_BRIDGES,
+    HEAD_COUNT_SECONDS,
     HEAD_COUNTS_PER_SECOND,
     HOSTLESS_SECONDS,
     OUTBOX_BYTES,
@@ -443,9 +445,7 @@ class Stream:
         if status.host is None and told.host is not None:
             due = now + HOSTLESS_SECONDS
         else:
-            crowd = status.participants if status.successors == told.successors else 0
-            pause = max(1 / STATUS_PER_SECOND, crowd / HEAD_COUNTS_PER_SECOND)
-            due = max(now, self._status_at + pause)
+            due = max(now, self._status_at + _pause(told, status))
         if self._status_timer is not None:
             if self._status_due <= due:
                 return
@@ -475,6 +475,14 @@ def _size(prepared: Prepared) -> int:
 def _route(status: frames.Status) -> tuple[int, int, str | None]:
     """What clients look at to repeat their requests."""
     return status.epoch, status.term, status.host
+
+
+def _pause(told: frames.Status, status: frames.Status) -> float:
+    """Rule 7: the seconds between two that are not urgent. Many bridges make a status long."""
+    if (status.successors, status.presenters) != (told.successors, told.presenters):
+        return 1 / STATUS_PER_SECOND
+    cost = status.participants * max(1, len(status.bridges) / FEW_BRIDGES)
+    return max(1 / STATUS_PER_SECOND, min(HEAD_COUNT_SECONDS, cost / HEAD_COUNTS_PER_SECOND))
 
 
 def _is_urgent(told: frames.Status, status: frames.Status) -> bool:
