@@ -83,7 +83,8 @@ def is_current(name: str, wanted: str, made: Path) -> bool:
 
 
 def mark_current(name: str, wanted: str) -> None:
-    """Remember what was built."""
+    """Remember what was built. Step 3 is then due, even if this run is interrupted."""
+    (DIST / "manifest.json").unlink(missing_ok=True)
     (WORK / f"{name}.stamp").write_text(wanted, encoding="ascii")
 
 
