@@ -210,15 +210,17 @@ class _Bridge:
                 http = tasks.create_task(server.serve(sockets=[listener]), name="http")
                 web = tasks.create_task(self._web.run(), name="web")
                 moving = tasks.create_task(addresses.run(), name="watch addresses")
-                group = tasks.create_task(self._group.run(), name="group")
+                links = tasks.create_task(self._group.run_links(), name="links")
+                mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
                 try:
                     on_ready(self._started)
                     await stop.wait()
                     _log.info("Stopping.")
                 finally:
-                    group.cancel()
-                    await asyncio.wait([group])  # the mDNS goodbye
+                    mdns.cancel()
+                    await asyncio.wait([mdns])  # the goodbye
                     await self._web.close()
+                    links.cancel()  # not earlier, or pages would hear that no other bridge is left
                     web.cancel()
                     moving.cancel()
                     replica.cancel()

@@ -407,3 +407,14 @@ async def test_scripts_go_to_another_bridge_when_theirs_is_gone(
         async with asyncio.timeout(10):
             assert await script.send({"add": 1}) == {"count": 2}
         assert script.status.bridge == second.origin
+
+
+@pytest.mark.parametrize("which", [0, 1])
+async def test_a_bridge_that_stops_leaves_its_pages_the_list_of_the_others(
+    pair: tuple[Bridge, Bridge], which: int
+) -> None:
+    client = await pair[which].join()
+    await told(client, lambda s: len(s.bridges) == 2)
+    await pair[which].end()
+    await client.wait_closed()
+    assert len(client.of(frames.Status)[-1].bridges) == 2

@@ -120,19 +120,23 @@ class Group:
                 bundle=bundle,
             )
 
-    async def run(self) -> None:
-        """Link and publish until cancelled; ends with the mDNS goodbye."""
-        async with self._dialer, asyncio.TaskGroup() as tasks:
+    async def run_links(self) -> None:
+        """Link until cancelled."""
+        async with self._dialer:
             if self._nats is not None:
-                tasks.create_task(self._nats.run(), name="nats")
+                await self._nats.run()
             else:
                 for origin in (*self._config.links, *known_bridges(self._config.data_dir)):
                     self._dial([origin])
-            if self._config.mdns:
+                await asyncio.Event().wait()
+
+    async def run_mdns(self) -> None:
+        """Browse and publish until cancelled; ends with the mDNS goodbye."""
+        if self._config.mdns:
+            async with asyncio.TaskGroup() as tasks:
                 tasks.create_task(self._browse(), name="browse for bridges")
                 tasks.create_task(self._find_rivals(), name="find rivals")
                 tasks.create_task(self._publish(), name="publish")
-            await asyncio.Event().wait()
 
     def report(self) -> dict[str, int]:
         """For ``/healthz``."""
