@@ -30,7 +30,7 @@ class Figure:
     log: bool = False
     """Whether the plot's scale is logarithmic."""
     paper: Mapping[str, Mapping[str | int, float]] = field(default_factory=dict)
-    """What the paper reports, by series and then by x, in the same unit."""
+    """What the paper reports, by series and then by x, in the same unit. A lone series is ""."""
 
 
 class Measurements(dict[str, Series]):

@@ -65,17 +65,13 @@ async def votes_while(
     *,
     interval: int,
     reader: Tab | None = None,
-    phones: Sequence[Tab] | None = None,
 ) -> tuple[Outcome, float]:
     """Phones vote, ``lose`` strikes and says when, each of them gets a later vote through.
-
-    Args:
-        phones: who votes; all that the class has if not given.
 
     Returns:
         what became of the votes, and when it struck (ms since 1970).
     """
-    phones = made.phone_tabs if phones is None else phones
+    phones = made.phone_tabs
     for tab in phones:
         await tab.evaluate(FORGET)
         await tab.evaluate(WATCH)

@@ -71,8 +71,9 @@ def draw(figure: Figure, series: Series, theme: str, path: Path) -> None:
 
 def _cells(figure: Figure, series: Series) -> tuple[Medians, list[str]]:
     """All rows, the paper's last, and the columns in their order."""
-    paper = {name: {str(x): y for x, y in row.items()} for name, row in figure.paper.items()}
-    rows = medians(series) | paper
+    rows = medians(series)
+    for name, row in figure.paper.items():
+        rows[f"paper, {name}" if name else "paper"] = {str(x): y for x, y in row.items()}
     columns = list(dict.fromkeys(x for row in rows.values() for x in row))
     return rows, sorted(columns, key=int) if all(map(str.isdigit, columns)) else columns
 

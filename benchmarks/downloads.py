@@ -53,7 +53,7 @@ FIGURES = {
         x="file",
         plot="bars",
         log=True,
-        paper={"paper": dict(zip(SIZES, (1228.8, 69.051, 1.767, 1.291), strict=True))},
+        paper={"": dict(zip(SIZES, (1228.8, 69.051, 1.767, 1.291), strict=True))},
     ),
     "failure": Figure(
         "A download whose server is killed",
@@ -61,7 +61,7 @@ FIGURES = {
         x="file",
         plot="bars",
         log=True,
-        paper={"paper": dict(zip(SIZES, (144.3, 124.53, 4.940, 2.117), strict=True))},
+        paper={"": dict(zip(SIZES, (144.3, 124.53, 4.940, 2.117), strict=True))},
     ),
     "deaths": Figure("Three bridges die in turn, and the first is restarted", "s", x="file"),
     "load": Figure("48 MB from three bridges with 200 Mbit/s each", ""),

@@ -20,7 +20,16 @@ from _common import ROOT, say
 from _figures import Figure, Series
 from _plots import THEMES, draw, medians, number, table
 
-PARTS = ("traffic", "raft_paper", "downloads", "server_tree", "two_faults", "peers", "campus")
+PARTS = (
+    "traffic",
+    "raft_paper",
+    "raft_future",
+    "downloads",
+    "server_tree",
+    "two_faults",
+    "peers",
+    "campus",
+)
 LONG_PARTS = ("endurance", "churn")
 """These take an hour each, so they run only when they are named."""
 

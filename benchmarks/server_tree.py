@@ -31,7 +31,7 @@ FIGURES = {
         x="what is lost",
         plot="bars",
         log=True,
-        paper={"paper: two attempts, 6 s apart": dict.fromkeys(("a link", *LOSSES), 12_000)},
+        paper={"two attempts 6 s apart": dict.fromkeys(("a link", *LOSSES), 12_000)},
     ),
     "spread": Figure("Clients at each bridge, the laptops' own tabs included", ""),
     "partition": Figure("A partition into three and three servers", "s"),

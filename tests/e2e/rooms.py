@@ -63,12 +63,6 @@ class Room:
         self.made.tabs[f"{self.device.name} {len(self.tabs)}"] = tab
         return tab
 
-    def kill(self) -> None:
-        """SIGKILL, with all its tabs."""
-        self.device.kill()
-        for number in range(len(self.tabs)):
-            del self.made.tabs[f"{self.device.name} {number + 1}"]
-
 
 async def fill(
     rooms: Sequence[Room],
