@@ -9,7 +9,7 @@ Order matters:
 3. Packages such as Starlette, which the runtime has but does not need, are loaded only if the app
    imports them and has not brought its own.
 4. The app is imported. A failure up to this point is caused by the app or the network, and is
-   reported with its stage (``failed``). The page goes on as a client without a node.
+   reported with its stage (``failed``). The page continues as a client without a node.
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ EXTRAS: Final = frozenset({"anyio", "idna", "starlette", "typing_extensions"})
 """Packages that are loaded for apps that import them."""
 
 type Download = Callable[[str], Awaitable[Any]]
-"""Gives the ``ArrayBuffer`` at an address. The worker fetches the bundle while Python loads."""
+"""Downloads a URL as an ``ArrayBuffer``. The worker prefetches the bundle while Python loads."""
 
 
 async def start(
@@ -71,11 +71,11 @@ async def start(
     Args:
         options: JSON text of :class:`ftweb.tab.messages.Options`.
         download: see :data:`Download`.
-        post: takes each message for the net worker, as JSON text.
+        post: posts a message to the net worker, as JSON text.
         send_bytes: see :data:`pyodide_app.websocket.SendBytes`.
 
     Returns:
-        What takes each message of the net worker, as JSON text; None if the start failed, in
+        The handler for the net worker's JSON messages; None if the start failed, in
         which case ``failed`` has been posted.
     """
     logging.basicConfig(level=logging.WARNING, format="%(name)s: %(message)s", stream=sys.stderr)
@@ -108,7 +108,7 @@ async def start(
         tell=mailbox.tell,
         http_url=chosen.http_url,
         open_socket=partial(open_socket, send_bytes),
-        # Apps are written on this machine only: phones take no other version from anybody.
+        # Live reload is for localhost only: phones never accept a new version.
         load=load if LOCAL.match(chosen.bundle_url) else None,
     )
     node.start()
@@ -119,12 +119,12 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
     """Download a version of the app and import it (steps 2 to 4).
 
     Raises:
-        OSError, ValueError, BadZipFile: it cannot be had as it should be.
+        OSError, ValueError, BadZipFile: the download failed or is corrupt.
         AppLoadError: it cannot be imported.
     """
     try:
         bundle = await download(url)
-    except Exception as error:  # JavaScript's
+    except Exception as error:  # a JavaScript error
         raise OSError(f"The app could not be downloaded from {url}: {error}") from error
     unpack(bundle.to_bytes(), sha256)
     await load_packages()
@@ -132,10 +132,10 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
 
 
 async def load_packages() -> None:
-    """Load what the app's modules import and only the runtime's lock has (step 3)."""
+    """Load the runtime's optional packages that the app needs (step 3)."""
     packages = use_packages(APP_DIR)
     if packages:
-        # They import parts of the standard library that apps do without.
+        # Third-party packages need more of the standard library than apps do.
         await pyodide_js.loadPackage("more-stdlib")
         http.__path__ = pkgutil.extend_path(http.__path__, "http")
     missing = sorted(name for name in imported_extras() if not importlib.util.find_spec(name))
@@ -148,12 +148,12 @@ async def load_packages() -> None:
 
 
 def imported_extras() -> set[str]:
-    """Those of :data:`EXTRAS` that the app's modules import."""
+    """Return the :data:`EXTRAS` that the app's modules import."""
     names: set[str] = set()
     for path in APP_DIR.rglob("*.py"):
         if SITE in path.parts:
             continue
-        # What is no Python is told by the import, if it comes to that, with its place.
+        # If a broken file is imported, the import reports the error and its location.
         with contextlib.suppress(SyntaxError, UnicodeDecodeError):
             source = path.read_text(encoding="utf-8")
             if any(name in source for name in EXTRAS - names):  # parsing is slow
@@ -190,7 +190,7 @@ def seed() -> None:
 
 
 def unpack(bundle: bytes, sha256: str) -> None:
-    """Check the bundle and lay it out in :data:`APP_DIR`.
+    """Verify the bundle and extract it into :data:`APP_DIR`.
 
     Raises:
         ValueError: it is not the bundle that was asked for.
@@ -199,7 +199,7 @@ def unpack(bundle: bytes, sha256: str) -> None:
     if actual != sha256:
         raise ValueError(f"The app that was downloaded has the hash {actual}, not {sha256}.")
     packages = APP_DIR / SITE
-    kept = packages.is_dir()  # with other packages `ftweb dev` has every tab begin anew
+    kept = packages.is_dir()  # `ftweb dev` restarts every tab if the packages change
     for path in APP_DIR.glob("*"):  # another version may have had other files
         if path.is_file():
             path.unlink()

@@ -23,7 +23,7 @@ class Mailbox:
     """Takes over the scheduling of the running loop, for the rest of the worker's life.
 
     Args:
-        post: takes each message for the net worker, as JSON text.
+        post: posts a message to the net worker, as JSON text.
     """
 
     def __init__(self, post: Callable[[str], None]) -> None:
@@ -36,11 +36,11 @@ class Mailbox:
         self._timer: Any = None
 
     def receiver(self, receive: Callable[[str], None]) -> Callable[[str], None]:
-        """What the worker calls to have ``receive`` take a message."""
+        """Wrap ``receive`` so that the worker can call it from JavaScript."""
         return partial(self._enter, self._scheduler.deliver, receive)
 
     def tell(self, message: messages.Outgoing) -> None:
-        """Post a message. In a batch, a handler's ``begin`` stands for the last one's ``end``."""
+        """Post a message. In a batch, a handler's ``begin`` implies the previous ``end``."""
         if type(message) is messages.End:
             self._ended = True
             return

@@ -6,7 +6,7 @@ So the queues are kept here, as in asyncio's own loop:
 
 1. One browser task runs callbacks until none is left. After SLICE_SECONDS the browser gets a turn.
 2. One browser timer is set, for the timer that is due first.
-3. What a message sets off runs in the task that delivers it. But if messages queue up, all of them
+3. A message's callbacks run in the task that delivers it. But if messages queue up, all of them
    are taken first, so that they share one batch.
 """
 
@@ -32,10 +32,11 @@ class Scheduler:
     """Replaces how a loop schedules. The loop keeps its tasks, its clock and its error handler.
 
     Args:
-        loop: Pyodide's.
-        wake: sets the browser's timer to call :meth:`ring` after so many seconds. With 0 it leaves
+        loop: Pyodide's event loop.
+        wake: sets the browser's timer to call :meth:`ring` after this many seconds. With 0 it
+        leaves
             the timer alone, and has :meth:`run` called in a task of its own.
-        after_each: is called after each callback.
+        after_each: called after each callback.
     """
 
     def __init__(

@@ -20,10 +20,10 @@ IMPORTED: Final = ("pyodide_app.boot", "ftweb.files", "encodings.cp437", "import
 
 
 def prepare() -> str:
-    """Import what tabs need. Returns the files that they can do without, one a line."""
+    """Import what tabs need. Return the files that the snapshot replaces, one per line."""
     for name in IMPORTED:
         importlib.import_module(name)
-    importlib.invalidate_caches()  # tabs have a smaller archive in the standard library's place
+    importlib.invalidate_caches()  # tabs get a smaller archive of the standard library
     sys.path.remove("")  # Pyodide adds it at every start
     gc.collect()
     gc.freeze()  # modules stay for good, so the collector need not visit them

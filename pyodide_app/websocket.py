@@ -13,7 +13,7 @@ from ftweb.flyweb.port import Socket
 from ftweb.flyweb.streams import Inbox
 
 type SendBytes = Callable[[Any, bytes], None]
-"""The worker's: sends bytes on a WebSocket from where they lie."""
+"""The worker's function that sends bytes on a WebSocket without copying them first."""
 
 SMALL_BYTES: Final = 8192
 """Up to this size a copy is cheaper than a view of Python's memory (measured: 5 and 12 µs)."""
@@ -27,7 +27,7 @@ class BrowserSocket(Socket):
         self._send_bytes = send_bytes
         self._came: Inbox[bytes | None] = Inbox()
         self.opened: asyncio.Future[bool] = asyncio.get_running_loop().create_future()
-        # At once: the first message may come before whoever waits for the opening goes on.
+        # Set all handlers now: a message may arrive before the task that awaits `opened` resumes.
         handlers = self._opened, self._message, self._closed
         self._proxies = [create_proxy(handler) for handler in handlers]
         socket.onopen, socket.onmessage, socket.onclose = self._proxies

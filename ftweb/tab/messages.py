@@ -30,32 +30,31 @@ class FrameIn(_Message, frozen=True, tag="frame"):
 
 
 class Visible(_Message, frozen=True, tag="visible"):
-    """The page was shown or hidden. The bridge hears it from the net worker and the host from
-    the bridge's directory, so that one place decides who hosts; here it changes nothing."""
+    """The page was shown or hidden. Ignored: the host learns it from the bridge's directory."""
 
     visible: bool
 
 
 class Stop(_Message, frozen=True, tag="stop"):
-    """The page is leaving: give the lead away, if this node has it, while there is time."""
+    """The page is leaving: hand over leadership while there is time."""
 
 
 class Over(_Message, frozen=True, tag="over"):
-    """The node's epoch has been replaced: it ends, and hands in what only it may know."""
+    """The node's epoch was replaced: hand in what others may not know, and stop."""
 
 
 class Bridge(_Message, frozen=True, tag="bridge"):
     """The main socket has been opened, perhaps to another bridge."""
 
     http_url: str
-    """The WebSocket through which that one has HTTP answered."""
+    """That bridge's WebSocket for HTTP requests."""
 
 
 class Access(_Message, frozen=True, tag="access"):
     """The answer to :class:`Challenged`."""
 
     proof: str
-    """Of whose node this is: good for that socket only."""
+    """Proves who owns this node; valid for that socket only."""
     token: str
 
 
@@ -75,21 +74,21 @@ class WireOpen(_Message, frozen=True, tag="wire_open"):
 
 
 class WireIn(_Message, frozen=True, tag="wire_in"):
-    """A frame of its."""
+    """A frame from a guest."""
 
     link: str
     text: str
 
 
 class WireClosed(_Message, frozen=True, tag="wire_closed"):
-    """It is gone, or (``lost`` false) has gone elsewhere."""
+    """A guest was lost or, if ``lost`` is false, has moved elsewhere."""
 
     link: str
     lost: bool
 
 
 class Bridges(_Message, frozen=True, tag="bridges"):
-    """Bridges that have been found: those who joined here are sent there."""
+    """Bridges were found: send the guests there."""
 
     bridges: list[frames.BridgeAddress]
 
@@ -101,14 +100,14 @@ type Incoming = (
 
 
 class Options(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What the net worker says at the start."""
+    """The net worker's first message."""
 
     bundle_url: str
     """Where the app bundle is, absolute or relative to the worker's own address."""
     bundle: str
     """Its SHA-256 in hex digits: what was downloaded must be what the cluster runs."""
     welcome: frames.Welcome
-    """What the bridge told: of the server, should this tab have to stand in for a bridge."""
+    """The bridge's welcome, in case this tab has to stand in for it."""
     http_url: str = ""
     """As in :class:`Bridge`."""
 
@@ -139,21 +138,20 @@ class Status(_Message, frozen=True, tag="status"):
     hosting: bool
     quorum: bool
     left: list[frames.Left] = []
-    """Where the node left the epochs in which it was before, the latest last."""
+    """The node's last positions in its earlier epochs, oldest first."""
     history: Any = None
-    """Of a leader: the summary of its lineage, for a bridge that was away."""
+    """Leader only: a summary of its lineage, for a bridge that was away."""
 
 
 class Position(_Message, frozen=True, tag="position"):
-    """The end of this node's log (:class:`ftweb.protocol.frames.Left`, should the node end). Told
-    before others hear that it has got so far: so whoever knows the last one told knows all that
-    this node has accepted."""
+    """The end of this node's log. Posted before any other node learns of a new entry, so the latest
+    position covers everything that this node has acknowledged."""
 
     left: frames.Left
 
 
 class Challenged(_Message, frozen=True, tag="challenged"):
-    """The bridge wants to know who opens a socket for HTTP. Only the net worker has the keys."""
+    """The bridge's challenge on the socket for HTTP. Only the net worker has the keys."""
 
     nonce: str
 
@@ -167,11 +165,11 @@ class Begin(_Message, frozen=True, tag="begin"):
 
 
 class End(_Message, frozen=True, tag="end"):
-    """The handler has come back."""
+    """The handler has returned."""
 
 
 class Failed(_Message, frozen=True, tag="failed"):
-    """This worker is of no more use."""
+    """This worker has failed for good."""
 
     stage: Literal["bundle", "app", "node"]
     """Downloading the bundle; importing the app; driving the node."""
@@ -186,14 +184,14 @@ class WireOut(_Message, frozen=True, tag="wire_out"):
 
 
 class WireClose(_Message, frozen=True, tag="wire_close"):
-    """End what a tab has here."""
+    """Disconnect a guest."""
 
     link: str
     code: int
 
 
 class HandedIn(_Message, frozen=True, tag="handed_in"):
-    """The node has ended (:class:`Over`), and what it had to hand in was in the frames before."""
+    """The answer to :class:`Over`: the node has handed everything in and stopped."""
 
 
 type Outgoing = (
@@ -212,7 +210,7 @@ def encode(message: Outgoing) -> str:
 
 
 def decode(text: str) -> Incoming:
-    """What the net worker said.
+    """Decode a message from the net worker.
 
     Raises:
         msgspec.ValidationError: it is none of :data:`Incoming`: page and worker are not of the
@@ -222,5 +220,5 @@ def decode(text: str) -> Incoming:
 
 
 def decode_options(text: str) -> Options:
-    """The options of the start, see :func:`decode`."""
+    """Decode the first message. Raises like :func:`decode`."""
     return _OPTIONS.decode(text)

@@ -46,10 +46,9 @@ NOBODY: Final = frames.Directory(nodes=[])
 
 
 class Whereabouts:
-    """Who can be reached, by the bridge's word and by that of a relay in this tab.
+    """Merges the bridge's directory with that of the relay in this tab.
 
-    A node counts as there if either lists it: while a bridge comes back, some are at it already and
-    some still here.
+    A node is reachable if either lists it: when a bridge returns, nodes move to it one by one.
     """
 
     def __init__(self, receive: Callable[[frames.Frame], None]) -> None:
@@ -57,16 +56,16 @@ class Whereabouts:
         self._bridge = NOBODY
         self._relay = NOBODY
         self.settled = False
-        """The relay's list counts (:mod:`ftweb.tab.relay`, rule 5)."""
+        """The relay's directory can be trusted (:mod:`ftweb.tab.relay`, rule 5)."""
 
     def of_bridge(self, directory: frames.Directory) -> None:
-        """A bridge has told; ``NOBODY`` if there is no bridge any more."""
+        """Set the bridge's directory; ``NOBODY`` if the bridge is gone."""
         self._bridge = directory
         if directory.nodes or self.settled:
             self.tell()
 
     def of_relay(self, frame: frames.Frame) -> None:
-        """The relay has something for the node."""
+        """Handle a frame from the relay."""
         if not isinstance(frame, frames.Directory):
             self._receive(frame)
             return
@@ -75,7 +74,7 @@ class Whereabouts:
             self.tell()
 
     def tell(self) -> None:
-        """Tell the node of all."""
+        """Send the merged directory to the node."""
         known = {info.node_id for info in self._bridge.nodes}
         others = [info for info in self._relay.nodes if info.node_id not in known]
         # The epoch is that of the bridges in the list, and a relay in a tab lists none.
@@ -85,19 +84,19 @@ class Whereabouts:
 
 
 class TabNode(Listener):
-    """One life of a tab as a node. Runs in the current event loop from :meth:`start` on.
+    """A tab's node. It runs in the event loop once :meth:`start` is called.
 
     Args:
         node_id: 32 random hex digits.
         server: the app.
-        clock: time and chance.
+        clock: time and randomness.
         loop: runs the timers.
-        welcome: what the bridge told.
-        tell: takes each message for the net worker; must not block.
+        welcome: the bridge's welcome.
+        tell: posts a message to the net worker; must not block.
         http_url: the WebSocket through which HTTP is answered.
-        open_socket: opens one; None if that is not wanted.
+        open_socket: opens that socket; None turns HTTP off.
         load: loads another version of the app, by the hash of its bundle.
-        make_replica: the simulator has small limits, and watches what is saved.
+        make_replica: lets the simulator set small limits and observe storage.
     """
 
     def __init__(
@@ -154,14 +153,14 @@ class TabNode(Listener):
             self._port.at(http_url)
 
     def start(self) -> None:
-        """Say that the node is up, and drive it from now on."""
+        """Announce the node and start its tasks."""
         self._tell(messages.Up(node_id=self._replica.node_id))
         self._task = self._loop.create_task(self._run())
         if self._port is not None:
             self._serving = self._loop.create_task(self._port.run())
 
     async def stop(self) -> None:
-        """Drive it no more."""
+        """Cancel the node's tasks and wait for them."""
         tasks = [task for task in (self._task, self._serving) if task is not None]
         for task in tasks:
             task.cancel()
@@ -169,11 +168,11 @@ class TabNode(Listener):
             await asyncio.wait(tasks)
 
     def receive(self, text: str) -> None:
-        """Take one message of the net worker, as JSON text."""
+        """Handle a message from the net worker, given as JSON text."""
         self.take(messages.decode(text))
 
     def take(self, message: messages.Incoming) -> None:
-        """Take one message of the net worker."""
+        """Handle a message from the net worker."""
         match message:
             case messages.FrameIn(text=text):
                 self._frame(text)
@@ -220,7 +219,7 @@ class TabNode(Listener):
             self.hear(frame)
 
     def hear(self, frame: frames.Frame) -> None:
-        """Take a frame of the wire protocol for this node."""
+        """Handle a frame of the wire protocol."""
         if type(frame) is frames.Directory:  # isinstance is slow when it returns False
             self._whereabouts.of_bridge(frame)
         elif type(frame) is frames.Forwards:
@@ -238,7 +237,7 @@ class TabNode(Listener):
     def _renew(self, bundle: str) -> None:
         """Run this version of the app, unless another one comes before it is loaded.
 
-        It answers whatever is asked from now on: authors want to see what they have just saved.
+        New requests wait for it: authors want to see what they have just saved.
         """
         if self._loading is not None:
             self._loading.cancel()
@@ -248,14 +247,14 @@ class TabNode(Listener):
     async def _take_up(self, bundle: str, load: Callable[[str], Awaitable[Server]]) -> None:
         try:
             if bundle != self._bundle:
-                self._bundle = ""  # until all of it is here
+                self._bundle = ""  # until loading has succeeded
                 server = await load(bundle)
                 if self._port is not None and server.web is not None:
                     self._web.take_up(server)
                     await self._service.restart()
                 self._replica.take_up(server)
                 self._server, self._bundle = server, bundle
-        except Exception as error:  # whatever it was, what waits must be answered
+        except Exception as error:  # the waiting requests must be answered in any case
             _log.error("The new app does not run in this tab, the old one goes on: %s", error)
         self._server.shows_errors = True
         self._loading = None
@@ -266,7 +265,7 @@ class TabNode(Listener):
     # --- with no bridge left -------------------------------------------------------------------
 
     def _standing_in(self) -> TabRelay:
-        """The relay here; it exists while anybody has joined."""
+        """Return this tab's relay, creating it for the first client."""
         if self._relay is None:
             self._relay = TabRelay(
                 replica=self._replica,
@@ -305,7 +304,7 @@ class TabNode(Listener):
     # --- what the replica tells -----------------------------------------------------------------
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        """Only this tab's own HTTP requests wait for it, and who has joined here (rule 3)."""
+        """Pass the effects to this tab's HTTP requests and to its guests (rule 3)."""
         self._submitter.applied(effects)
         if self._relay is not None:
             self._relay.relay.applied(index, effects)
@@ -315,7 +314,7 @@ class TabNode(Listener):
             self._relay.relay.restored()
 
     def status(self, status: NodeStatus) -> None:
-        """Pass it on to the page; a replica that has stopped is of no more use to it."""
+        """Report the status, or the replica's failure, to the net worker."""
         if self._relay is not None:
             self._relay.relay.status(status)
         if status.failed:

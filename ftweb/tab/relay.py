@@ -1,4 +1,5 @@
-"""Lets other tabs join at this one when no bridge is left: the bridge's relay over data channels.
+"""Lets other tabs connect to this one when no bridge is left: the bridge's relay over data
+channels.
 
 1. It is the same :class:`ftweb.relay.relay.Relay` with other wires. Frames pass through the net
    worker, which has the data channels.
@@ -38,7 +39,7 @@ from ftweb.tab import messages
 _log = logging.getLogger(__name__)
 
 SETTLE_SECONDS: Final = 1.5
-"""Rule 5: finding out that the bridge is gone and joining here takes a page half a second."""
+"""Rule 5. A page needs half a second to notice that the bridge is gone and to join here."""
 
 
 class Outbox:
@@ -52,7 +53,7 @@ class Outbox:
         self._waiting: list[tuple[Prepared, list[str]]] = []
 
     def add(self, prepared: Prepared, link: str) -> None:
-        """Send a text to one more link; the order of texts to each is kept."""
+        """Queue a text for a link, keeping each link's order."""
         if self._waiting and self._waiting[-1][0] is prepared:
             self._waiting[-1][1].append(link)
             return
@@ -61,15 +62,14 @@ class Outbox:
         self._waiting.append((prepared, [link]))
 
     def flush(self) -> None:
-        """Post what has gathered."""
+        """Post the queued texts."""
         waiting, self._waiting = self._waiting, []
         for prepared, links in waiting:
             self._tell(messages.WireOut(links=links, text=prepared.text))
 
 
 class TabWire:
-    """One client's data channel: a :class:`ftweb.relay.wire.Wire`. Its queue is bounded where the
-    channel is, in the net worker, which ends a channel that is read too slowly."""
+    """A guest's :class:`ftweb.relay.wire.Wire`. The net worker bounds its backlog."""
 
     backlog = 0
 
@@ -85,7 +85,7 @@ class TabWire:
             self._outbox.add(prepared, self._link)
 
     def close(self, code: int, reason: str = "") -> None:
-        """End it, once what was written is on its way."""
+        """Flush the queued frames, then close."""
         if not self.closing:
             self.closing = True
             self._outbox.flush()
@@ -93,7 +93,7 @@ class TabWire:
 
 
 class OwnWire:
-    """Ends in the tab's own node (rule 3), which takes requests only: it has a replica."""
+    """The wire to the tab's own node (rule 3), which needs only forwarded requests."""
 
     backlog = 0
     closing = False
@@ -102,23 +102,23 @@ class OwnWire:
         self._replica = replica
 
     def write(self, prepared: Prepared) -> None:
-        """Take a request."""
+        """Pass on a request; drop other frames."""
         if prepared.text.startswith('{"type":"forward"'):
             self._replica.receive(codec.decode(prepared.text))
 
     def close(self, code: int, reason: str = "") -> None:
-        """Nobody is too slow here."""
+        """Do nothing: this wire never closes."""
 
 
 class TabRelay:
-    """See the module.
+    """Serves guests over data channels.
 
     Args:
-        replica: of the tab's own node.
-        to_own_node: takes what the relay has for it.
+        replica: the tab's own replica.
+        to_own_node: receives the relay's frames for that replica.
         loop: runs the timers.
-        welcome: what a bridge told of the server, and of this tab's client.
-        tell: takes each message for the net worker.
+        welcome: a bridge's welcome, which describes the server and this tab's client.
+        tell: posts a message to the net worker.
         trusted: the presenter decides which devices may run a node.
     """
 
@@ -140,7 +140,7 @@ class TabRelay:
         self._opened: dict[str, messages.WireOpen] = {}
         self._joined: dict[str, Connection] = {}
         self._buckets: dict[str, tuple[bool, TokenBucket]] = {}
-        """Of each channel, with whether there is a replica behind it (rule 7)."""
+        """By link: whether the client runs a replica, and its rate limit (rule 7)."""
         self.relay = Relay(
             here=Here(
                 bridge="",
@@ -171,7 +171,7 @@ class TabRelay:
 
     @property
     def empty(self) -> bool:
-        """Nobody is here."""
+        """The relay has no clients."""
         return not self._opened
 
     def close(self) -> None:
@@ -219,7 +219,7 @@ class TabRelay:
 
         Args:
             link: names the channel.
-            lost: the channel has died, so the tab is gone as far as can be told.
+            lost: the channel has died, so the tab is presumed gone.
         """
         self._opened.pop(link, None)
         if lost:
@@ -233,7 +233,7 @@ class TabRelay:
         self.relay.leave(connection)
 
     def bridges(self, found: list[frames.BridgeAddress]) -> None:
-        """Bridges that the net worker has reached: clients go there."""
+        """Send the clients to the bridges that the net worker has found."""
         self.relay.tell_bridges(found)
 
     def _join(self, opened: messages.WireOpen, frame: frames.Frame) -> None:
@@ -255,11 +255,11 @@ class TabRelay:
 
     def _end(self, link: str, code: int) -> None:
         self._tell(messages.WireClose(link=link, code=code))
-        # Later: the relay may be in the middle of telling all of something.
+        # Deferred: the relay may be in the middle of a broadcast.
         self._loop.call_soon(lambda: self.closed(link, lost=True))
 
     def _of_own_node(self, connection: Connection, frame: frames.Frame) -> bool:
-        """This tab's page speaks of this node, which is entered already."""
+        """Intercept our page's frames about our node, which is already registered."""
         if connection.client_id != self._own_client:
             return False
         match frame:

@@ -20,9 +20,8 @@ const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const dist = join(root, "static", "dist");
 
 /**
- * Module workers are the newest thing that a page needs; Pyodide needs newer browsers itself. Phones
- * load all this before they can vote, so nothing is written out that these browsers understand:
- * Chrome 90 has a fault in `?.`, and would cost 400 bytes.
+ * The targets are the oldest browsers with module workers (Pyodide needs newer ones). Phones load
+ * this before they can vote, so avoid transpiling: Chrome 90's `?.` bug would cost 400 bytes.
  */
 /** @satisfies {import("esbuild").BuildOptions} */
 const options = {
@@ -31,22 +30,19 @@ const options = {
   minify: true,
   format: /** @type {const} */ ("esm"),
   target: ["chrome91", "firefox114", "safari15"],
-  /** Else esbuild rewrites a long one of valibot's, and then cannot leave it out. */
+  /** Otherwise esbuild rewrites a long regex in valibot, and then cannot tree-shake it. */
   supported: { "regexp-unicode-property-escapes": true },
   loader: { ".woff2": "file" },
   assetNames: "[name]",
   charset: "utf8",
   legalComments: /** @type {const} */ ("none"),
-  /** What a page has at these addresses already. */
+  /** The bridge serves these separately. */
   external: ["/ftweb/client.js", "/icon.svg"],
   write: /** @type {const} */ (false),
   logLevel: /** @type {const} */ ("warning"),
 };
 
-/**
- * What pages import has a source map, for whoever writes them. The scripts do not name it, since
- * phones would load that: `ftweb dev` does.
- */
+/** These get source maps. Only `ftweb dev` links to them, which saves phones the bytes. */
 const WITH_MAP = new Set(["client.ts", "files.ts", "helpers.ts", "kit.ts", "optimistic.ts"]);
 
 /** @type {(name: string, define?: Record<string, string>, format?: "esm" | "iife") => Promise<{file: string, contents: Uint8Array}[]>} */
@@ -94,7 +90,7 @@ const entries = await Promise.all([
   bundle("page.css"),
   // Only `ftweb dev` uses these.
   ...["dev-page.ts", "playground.ts", "playground.css"].map((name) => bundle(name)),
-  // FlyWeb's pages have it in a plain script tag, so that it is there before their own scripts run.
+  // FlyWeb pages load this with a classic script tag, so that it runs before their own scripts.
   bundle("flyweb.ts", {}, "iife"),
 ]);
 

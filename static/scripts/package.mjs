@@ -2,7 +2,7 @@
  * Makes the npm package: build/npm, and as one file static/dist/ftweb.tgz, which the wheel carries.
  *
  * It holds no copy of what bridges serve. Its modules load that from the page's own bridge, so the two
- * are always of one version. Declarations come from the same sources.
+ * are always the same version. Declarations come from the same sources.
  */
 
 import { execFileSync } from "node:child_process";
@@ -53,7 +53,7 @@ const { metafile } = await build({
 });
 for (const [file, { exports }] of Object.entries(metafile.outputs)) {
   const address = `location.origin + "/ftweb/${file.slice(file.lastIndexOf("/") + 1)}"`;
-  // An address that is computed: bundlers would look for the file of a constant one.
+  // Compute the URL, or bundlers would try to resolve it.
   const module = `import(/* @vite-ignore */ /* webpackIgnore: true */ ${address})`;
   writeFileSync(join(root, file), `export const { ${exports.join(", ")} } = await ${module};\n`);
 }
@@ -71,7 +71,7 @@ run(join(root, "node_modules", ".bin", "tsc"), "-p", "tsconfig.types.json", "--o
 /** @type {Set<string>} */
 const taken = new Set();
 
-/** Take a declaration and those that it names, in the form that all settings of tsc understand.
+/** Copy a declaration file and its imports, in a form that all settings of tsc understand.
  * @type {(path: string) => void} */
 function take(path) {
   if (taken.has(path)) return;

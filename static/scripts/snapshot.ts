@@ -42,7 +42,7 @@ const files = new Map<string, Uint8Array>();
 let start:
   { module: Emscripten; library: Library; memory: Int32Array; functions: number } | undefined;
 
-/** So many entries of the function table come with Pyodide's binary: the same in every engine. */
+/** The number of function table entries in Pyodide's binary, the same in every engine. */
 let fixedFunctions = 0;
 
 type Instantiate = (

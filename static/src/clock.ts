@@ -1,14 +1,12 @@
-/**
- * Time and chance as a parameter, so that everything that uses them can be tested without waiting.
- */
+/** Injectable time and randomness, so that tests need not wait. */
 
-/** Undoes an `after`; harmless when it has already run. */
+/** Cancels a timer; harmless if it has already fired. */
 export type Cancel = () => void;
 
 export interface Clock {
-  /** Milliseconds, steady: never jumps, may stand still while the device sleeps. */
+  /** Monotonic milliseconds. May stand still while the device sleeps. */
   now(): number;
-  /** Milliseconds since 1970: jumps, which is how a sleep is noticed. */
+  /** Milliseconds since 1970. A jump reveals that the device has slept. */
   wall(): number;
   /** In [0, 1). */
   random(): number;
@@ -27,18 +25,17 @@ export const realClock: Clock = {
 
 export const nothing: Cancel = () => undefined;
 
-/** Something to be done soon. Asked for several times, it is done once, at the earliest of them. */
+/** A timer that may be set several times and fires once, at the earliest deadline. */
 export class Alarm {
   private due = Infinity;
   private cancel = nothing;
 
   constructor(
     private readonly clock: Clock,
-    /** Is told by how many milliseconds it is late. */
+    /** `late` is the delay past the deadline, in milliseconds. */
     private readonly run: (late: number) => void,
   ) {}
 
-  /** Let it be done within so many milliseconds. */
   within(milliseconds: number): void {
     const due = this.clock.now() + milliseconds;
     if (due >= this.due) return;

@@ -1,12 +1,8 @@
-/** Loads scripts of this build that come later, or only for some pages. */
+/** Loads this build's scripts on demand. */
 
-/** How often each could not be loaded. */
 const failedLoads = new Map<string, number>();
 
-/**
- * Load one. Browsers older than 2026 remember for as long as the page lives that a module did not come
- * from an address, so the next attempt has another one.
- */
+/** Retries use a new URL, since browsers before 2026 cache a failed import until a reload. */
 export async function loadModule<T>(script: string, folder: string | URL): Promise<T> {
   const url = new URL(script, folder);
   const failed = failedLoads.get(script) ?? 0;

@@ -29,13 +29,13 @@ import { Bridges, isTab, type Socket, type Target } from "./client/targets";
 import { IDLE_WATCH_MS, LEAP_MS, WATCH_MS } from "./timing";
 import { Unanswered, type Left, type UnansweredEvents } from "./client/unanswered";
 
-/** What the worker gives. */
+/** Supplied by the worker. */
 export interface World {
   readonly clock: Clock;
   openSocket(url: string): Socket;
   spawnNode(url: string): NodeWorker;
   tell(message: NetToPage): void;
-  /** Load what only standing by takes; told once, when it is there. */
+  /** Load the standby code, and call `loaded` once it is there. */
   loadStandby(loaded: (make: new (page: Page) => Standby) => void): void;
 }
 
@@ -51,11 +51,11 @@ export class Runtime {
   private visible: boolean;
   private stream: Position = NOWHERE;
   private resyncing = false;
-  /** The history that the bridge has last told of. */
+  /** The epoch that the bridge last reported. */
   private epoch = 0;
   private readonly heard = new Heard();
   private readonly watch: Alarm;
-  /** The wall clock less the steady one: it changes when the device sleeps. */
+  /** The wall clock minus the monotonic one. It changes when the device sleeps. */
   private offset: number;
   private readonly unanswered: Unanswered;
   private readonly prover: Prover;
@@ -90,10 +90,10 @@ export class Runtime {
     this.offset = clock.wall() - clock.now();
     this.watch = new Alarm(clock, (late) => this.tick(late));
     this.socket.start();
-    this.prover = new Prover(start.secrets); // while the socket opens: that takes a phone a while
+    this.prover = new Prover(start.secrets); // slow on a phone, so do it while the socket opens
   }
 
-  /** Take what the page says. */
+  /** Handle a message from the page. */
   hear(message: Exclude<PageToNet, Start>): void {
     switch (message.kind) {
       case "painted":
@@ -111,7 +111,7 @@ export class Runtime {
       }
       case "abort":
         this.session.abort(message.id);
-        this.unanswered.note(); // before the page is told: the next one must not send it either
+        this.unanswered.note(); // before the page is told, so that a reload cannot send it
         break;
       case "visible":
         this.show(message.visible);
@@ -180,7 +180,7 @@ export class Runtime {
     return this.world.clock.now();
   }
 
-  /** What a bridge wants to know of who opens a socket with this nonce. */
+  /** The credentials that answer a bridge's challenge. */
   private access(
     endpoint: "socket" | "http",
     origin: string,
@@ -208,7 +208,7 @@ export class Runtime {
     this.resyncing = false;
     this.standby?.arrived(target);
     if (isTab(target.name) && before !== undefined) {
-      // What only a bridge can tell stays as it was.
+      // Keep the fields that only a bridge can supply.
       const { join_url, join_code, runtime, local } = before;
       welcome = { ...welcome, join_url, join_code, runtime, local };
     }
@@ -233,8 +233,8 @@ export class Runtime {
   }
 
   /**
-   * To which this page seals: what the first bridge said, whoever says otherwise later. Only at the
-   * page's own origin may another server answer with its own, as the page's scripts come from there.
+   * The presenters' sealing key is pinned to the first welcome. Only a new server at the page's own
+   * origin may replace it, since the page's scripts come from there too.
    */
   private sealingKey({ guid, sealing_key }: Welcome, target: Target): string {
     const before = this.status.known.welcome;
@@ -293,9 +293,9 @@ export class Runtime {
     this.flush();
   }
 
-  /** Another history has begun: its log indexes say nothing about those seen before. */
+  /** Enter an epoch. Log indexes from different epochs cannot be compared. */
   private enter(epoch: number): void {
-    // 0 is none: the bridge has just been started, and hears of the group's in a moment.
+    // 0 means that the bridge has just started and does not know the epoch yet.
     if (epoch === this.epoch || epoch === 0) return;
     if (this.epoch > 0) this.heard.forget();
     this.epoch = epoch;
@@ -310,10 +310,7 @@ export class Runtime {
     this.world.tell({ kind: "bridges", bridges: text });
   }
 
-  /**
-   * The bridge's laptop may have got another address: what phones open goes with it. A bridge tells
-   * of itself first.
-   */
+  /** Update the join URL if the laptop's address has changed. A bridge lists itself first. */
   private readdress({ bridges: [own] }: Status): void {
     const { welcome, via } = this.status.known;
     if (!welcome?.join_url || isTab(via) || own === undefined) return;
@@ -353,7 +350,7 @@ export class Runtime {
     this.standby?.lost();
   }
 
-  /** Ask for the whole state, once until it comes. */
+  /** Ask for the whole state, unless we are already waiting for it. */
   private resync(): void {
     this.stream = NOWHERE;
     if (this.resyncing) return;
@@ -361,21 +358,21 @@ export class Runtime {
     this.socket.resync();
   }
 
-  /** Whether the bridge should have something to say soon, and when to look again. */
+  /** Tell the socket whether to expect frames, and schedule the next tick. */
   private expect(): void {
     this.socket.expect(this.session.size > 0 || this.standby?.member === true);
     if (this.session.size > 0 || this.standby?.unsettled === true) this.watch.within(WATCH_MS);
     else if (this.visible || this.unanswered.comesFirst) this.watch.within(IDLE_WATCH_MS);
   }
 
-  /** Send and tell what the session has come up with. */
+  /** Send the session's frames, and pass its results to the page. */
   private flush(): void {
     const { frames, results, turned } = this.session.drain();
     const { page } = this.start;
     const guid = this.status.known.welcome?.guid ?? "";
     for (const frame of frames) this.socket.send(this.prover.sign(page, guid, frame));
     this.expect();
-    // Of each frame of the stream: the status is put together only if it can be another one.
+    // This runs for every frame, so rebuild the status only if the count has changed.
     const pending = this.session.size;
     if (pending !== this.status.known.pending) this.status.learn({ pending });
     this.unanswered.noteSoon(pending);
@@ -391,7 +388,7 @@ export class Runtime {
     return { page, guid: welcome.guid, nodeId, ...this.session.unanswered };
   }
 
-  /** Let requests go to the host, once those of the page before have had their time. */
+  /** Release requests to the host, unless those of an earlier page load come first. */
   private goOn(): void {
     const { heard, status } = this.status.known;
     if (this.unanswered.comesFirst || !heard || status === undefined) return;

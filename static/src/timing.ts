@@ -47,15 +47,15 @@ export const QUIET_MS = 400;
 export const SUSPECT_MS = 500;
 
 /**
- * The same before a page goes over to a tab. A phone that roams to another access point hears nothing
- * for up to two seconds, and its bridge is there all the time.
+ * Like SUSPECT_MS, before a page switches to a tab. A phone that roams to another access point
+ * receives nothing for up to two seconds, although its bridge is fine.
  */
 export const ROAM_MS = 2_500;
 
 /**
- * The same while a whole state is on its way. It is one message of up to 4 MiB, and a page sees
- * nothing of it until the last byte. If a hundred phones join at once, each has its state within
- * half a minute.
+ * Replaces PONG_MS while a whole state is on its way. It is one message of up to 4 MiB, and a page
+ * sees nothing of it until the last byte. If a hundred phones join at once, each has its state
+ * within half a minute.
  */
 export const LOADING_MS = 45_000;
 
@@ -74,41 +74,33 @@ export const RETRY_BASE_MS = 500;
 /** Longest wait between two attempts: a bridge that is back has all its clients within 5 s. */
 export const RETRY_CAP_MS = 4_000;
 
-/**
- * A socket that has lasted this long was a good one, and the next retry counts as the first again.
- */
+/** A socket that lasts this long resets the retry backoff. */
 export const STABLE_MS = 5_000;
 
 /** Shortest wait after a bridge has said that it is too busy. */
 export const BUSY_MS = 1_000;
 
-/** How often the runtime looks at requests that wait, and at a connection that is not settled. */
+/** How often the runtime checks pending requests and an unsettled connection. */
 export const WATCH_MS = 1_000;
 
-/** How often an idle page checks for clock leaps. A hidden one does not: it probes when it is shown. */
+/** How often an idle page checks for clock jumps. A hidden one probes when it is shown instead. */
 export const IDLE_WATCH_MS = 5_000;
 
-/** Within this time all pages are at a bridge that is back: see RETRY_CAP_MS. */
+/** All pages reconnect to a restarted bridge within this time: see RETRY_CAP_MS. */
 export const RETURN_MS = 5_000;
 
-/**
- * If the wall clock has moved this far between two checks, the device has slept, or its clock was
- * set.
- */
+/** A wall clock jump this large means that the device has slept, or its clock was set. */
 export const LEAP_MS = 3_000;
 
 /** A request that has waited this long is repeated, even if nothing suggests that it was lost. */
 export const REPEAT_MS = 5_000;
 
-/**
- * A request that has had no answer for this long is noted in the tab's storage. Most have theirs by
- * then.
- */
+/** A request is saved in the tab's storage after this long. Most are answered by then. */
 export const NOTE_MS = 200;
 
 /**
- * While there is a host, a page's requests wait this long for those of the page before it, which
- * need one round trip. If those cannot get through, the new ones must not wait for ever.
+ * While there is a host, a page's requests wait this long for those of the previous page load,
+ * which need one round trip. If those cannot get through, the new ones must not wait for ever.
  */
 export const ORDER_MS = 5_000;
 
@@ -124,31 +116,25 @@ export const TAKING_OVER_MS = 150;
 /** How long there may be no bridge before the page says so: moving to another bridge is quicker. */
 export const NO_BRIDGE_MS = 500;
 
-/** A bridge with another history comes over within this time, if it does at all. */
+/** A bridge with another history adopts ours within this time, if at all. */
 export const MEET_MS = 3_000;
 
-/**
- * How long a node that ends may take to hand in what it knows. It needs a few milliseconds, unless
- * it hangs.
- */
+/** How long a stopping node may take to hand in. It needs a few milliseconds, unless it hangs. */
 export const HAND_IN_MS = 2_000;
 
 /**
- * What was handed in is also told to the next bridge for this long. Perhaps nobody else knows it
- * any more, and a dead socket is noticed only after seconds.
+ * For this long, a hand-in is also sent to the next bridge. It may be the only copy, and a dead
+ * socket takes seconds to notice.
  */
 export const HANDED_MS = 30_000;
 
 /**
- * How long a member does not follow another history after its group was seen to go on without a
+ * How long a member does not follow another history after its group was last seen working without a
  * bridge. An election without one takes two or three seconds, also when a laptop vanishes.
  */
 export const HOLD_MS = 10_000;
 
-/**
- * How long there may be no quorum before the page says so: during a takeover there is none for a
- * moment.
- */
+/** How long there may be no quorum before the page says so: every takeover has a short gap. */
 export const NO_QUORUM_MS = 3_000;
 
 /** A node worker that has ended is replaced after this, doubled each time up to the cap. */
@@ -168,19 +154,13 @@ export const CRASHES_MS = 60_000;
 /** If more bytes than this wait in the socket, consensus frames are dropped: Raft repeats them. */
 export const NODE_BACKLOG_BYTES = 4 * 1024 * 1024;
 
-/**
- * How many provisional replies are kept in case they change: about as many as a person remembers.
- */
+/** How many provisional replies are kept in case they change: about what a person remembers. */
 export const PROVISIONAL_KEPT = 256;
 
-/**
- * Data channels to other tabs are opened this long after the first paint, since voting comes first.
- */
+/** Data channels open this long after the first paint, since voting comes first. */
 export const PEERS_AFTER_MS = 1_500;
 
-/**
- * Gathering candidates on a LAN takes 10 to 100 ms; those that are missing after this are left out.
- */
+/** The limit for gathering ICE candidates, which takes 10 to 100 ms on a LAN. */
 export const GATHER_MS = 1_000;
 
 /**
@@ -241,7 +221,7 @@ export const OPENING_TICK_MS = 100;
 
 /**
  * A bridge that has been silent for this long may have gone. Consensus frames, which normally come
- * through it every 150 ms, then take the direct way as well.
+ * through it every 150 ms, then use data channels as well.
  */
 export const BRIDGE_QUIET_MS = 600;
 
@@ -251,9 +231,7 @@ export const BRIDGE_QUIET_MS = 600;
  */
 export const PIECE_CHARS = 60_000;
 
-/**
- * Longest text that is put together from pieces: a whole state (STREAM_BYTES in ftweb/limits.py).
- */
+/** The longest reassembled text: a whole state (STREAM_BYTES in ftweb/limits.py). */
 export const PIECES_CHARS = 8 * 1024 * 1024;
 
 /** The same for anything else: FRAME_BYTES in ftweb/limits.py. */

@@ -1,4 +1,4 @@
-/** files.js in a page whose worker is played. */
+/** files.js with a fake worker. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";

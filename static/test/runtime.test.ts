@@ -1,4 +1,4 @@
-/** The net worker's whole over real sockets, and a real thread in the node worker's place. */
+/** The whole net worker, over real sockets and with a real thread as the node worker. */
 
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
@@ -466,7 +466,7 @@ test("consensus frames are dropped while the socket is choked, requests are not"
   const source = { client_id: "c9", device_id: "d9" };
   const forward = { type: "forward", epoch: 1, term: 1, source, session: 8, payload: "run" };
   peer.say({ ...forward, serial: 1 });
-  // The node answers one message after the other: with this result the first has been dropped.
+  // The node works in order, so once this one hangs, the first one's frame has been dropped.
   peer.say({ ...forward, serial: 2, payload: "hang" });
   const down = await peer.expect("node_down");
   assert.equal(down["reason"], "stuck");

@@ -1,5 +1,6 @@
 /**
- * The page's side of a connection: promises and callbacks over the net worker's messages.
+ * This folder is the client: what a page needs to send requests and follow the state. This file is
+ * its public side, which turns the net worker's messages into promises and callbacks.
  *
  * Subscribers are called in the order in which they subscribed. If one throws, the others are still
  * called.
@@ -16,9 +17,9 @@ import { StateCopy } from "./state";
 export type Unsubscribe = () => void;
 
 /**
- * What may be sent, given what an app's handlers take and reply:
- * `{ vote(sent: { choice: "A" | "B" }): { accepted: boolean }; next(): string }`. Without that
- * anything may be.
+ * The payload of a request, derived from the signatures of an app's handlers, such as `{ vote(sent:
+ * { choice: "A" | "B" }): { accepted: boolean }; next(): string }`. Without signatures any payload
+ * is allowed.
  */
 export type Payload<Requests, Type extends keyof Requests> = unknown extends Requests
   ? unknown
@@ -28,7 +29,7 @@ export type Payload<Requests, Type extends keyof Requests> = unknown extends Req
         ? Sent
         : never);
 
-/** What comes back. */
+/** The type of a request's reply. */
 export type Answer<Requests, Type extends keyof Requests> = unknown extends Requests
   ? Json
   : Requests[Type] extends (sent: never) => infer Reply
@@ -36,13 +37,13 @@ export type Answer<Requests, Type extends keyof Requests> = unknown extends Requ
     : never;
 
 /**
- * What is used of the net worker, and of the page.
+ * What a connection needs from the net worker and the page.
  *
  * @internal
  */
 export interface Port {
   postMessage(message: PageToNet): void;
-  /** Its script is loaded at the first call. */
+  /** Loads the sealing script on first use. */
   sealer(): Promise<Sealer>;
   /** This page's path, with the presenter's token in the fragment. */
   readonly presenterPath: string;
@@ -52,7 +53,7 @@ class Subscribers<T> {
   private readonly all = new Set<(value: T) => void>();
 
   add(call: (value: T) => void): Unsubscribe {
-    // Wrapped: the same function subscribed twice is called twice and ended one by one.
+    // Wrapped, so that subscribing the same function twice makes two subscriptions.
     const subscription = (value: T): void => call(value);
     this.all.add(subscription);
     return () => void this.all.delete(subscription);
@@ -67,26 +68,26 @@ function callSafely<T>(call: (value: T) => void, value: T): void {
   try {
     call(value);
   } catch (error) {
-    // As if it had been an event listener: to the console and window.onerror.
+    // Report it like an event listener's error: to the console and window.onerror.
     setTimeout(() => {
       throw error;
     });
   }
 }
 
-/** A device, and the key that its page gave. The key may come from anybody: the id tells if it is right. */
+/** A device and its sealing key. The key may come from anyone: it is checked against the id. */
 export interface Addressee {
   readonly deviceId: string;
   readonly key: string;
 }
 
-/** A request whose provisional reply turned out otherwise. */
+/** A request whose provisional reply has changed. */
 export interface Outcome {
   readonly request: Json;
-  /** What holds now; null if `error` does. */
+  /** The new reply; null if there is an `error`. */
   readonly reply: Json;
   readonly error: RequestError | null;
-  /** What the page was told at first. */
+  /** The provisional result. */
   readonly before: { readonly reply: Json; readonly error: RequestError | null };
 }
 
@@ -137,14 +138,13 @@ class Line {
     return connection;
   }
 
-  /** Take a message of the net worker. */
   hear(message: NetToPage): void {
     switch (message.kind) {
       case "welcome": {
         const { joinUrl } = this;
         this.welcome = message.welcome;
         if (message.another) this.state.reset();
-        // It is shown with the status, in which nothing else needs to have changed.
+        // The join URL is shown with the status, so notify even if the status is the same.
         if (this.joinUrl !== joinUrl) this.statusWatchers.tell(this.status);
         break;
       }
@@ -192,7 +192,7 @@ class Line {
   }
 }
 
-/** A connection to the published server; the app says of what types its state and messages are. */
+/** A connection to the published server. The app supplies the types of its state and messages. */
 export class Connection<State = Json, Requests = unknown, Message = Json> {
   private readonly subscriptions = new Set<Unsubscribe>();
 
@@ -216,17 +216,17 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     return this.line.welcome.name;
   }
 
-  /** What a phone opens, token included; empty for who is no presenter. */
+  /** The URL that phones open, with the token. Empty unless this is a presenter. */
   get joinUrl(): string {
     return this.line.joinUrl;
   }
 
-  /** The same for each network that the laptop is on, the likeliest first. */
+  /** A join URL for each network that the laptop is on, the likeliest first. */
   get joinUrls(): readonly string[] {
     return this.line.joinUrls;
   }
 
-  /** What can be typed at that address instead of the token; empty for who is no presenter. */
+  /** The code that people can type instead of the token. Empty unless this is a presenter. */
   get joinCode(): string {
     return this.line.welcome.join_code;
   }
@@ -236,12 +236,12 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     return this.joinUrl && new URL(this.line.port.presenterPath, this.joinUrl).href;
   }
 
-  /** Phones cannot open `joinUrl`: make it the next of `joinUrls`, for all who show it. */
+  /** Switch `joinUrl` to the next of `joinUrls` for the whole page, if phones cannot open it. */
   nextJoinUrl(): void {
     this.line.nextJoinUrl();
   }
 
-  /** The latest state, frozen; undefined before the first. */
+  /** The latest state, frozen; undefined until the first one arrives. */
   get state(): State | undefined {
     return this.line.state.value as State | undefined;
   }
@@ -276,22 +276,21 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
   }
 
   /**
-   * Turn a value into a text that can be sent and kept like any other, and that nobody reads but
-   * the addressee.
+   * Encrypt a value so that only the addressee can read it. The result is an ordinary string.
    *
    * @param to - a device, by its id and its `sealingKey()`. By default presenters can open it.
    * @throws RequestError - the value cannot be sent, or the key is not that device's.
    */
   async seal(value: unknown, to?: Addressee): Promise<string> {
     const { welcome, port } = this.line;
-    const checked = toPayload(value, welcome.limits); // now: the caller may change it afterwards
+    const checked = toPayload(value, welcome.limits); // copy now: the caller may change it later
     const sealer = await port.sealer();
     return sealer.seal(checked, to ?? welcome.sealing_key);
   }
 
   /**
-   * Read what was sealed for this device or, on a presenter's page, for presenters. Anybody can have
-   * sealed it, so check it like a message.
+   * Decrypt a value sealed for this device or, on a presenter's page, for presenters. Anyone could
+   * have sealed it, so validate it like a message.
    *
    * @throws RequestError - `bad_seal`: it was sealed for somebody else, or damaged.
    */
@@ -299,7 +298,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     return this.line.port.sealer().then((sealer) => sealer.open(sealed));
   }
 
-  /** This device's public key, to be told to those who seal values for it: 64 hex digits. */
+  /** This device's public key (64 hex digits), which others need to seal values for it. */
   sealingKey(): Promise<string> {
     return this.line.port.sealer().then(({ key }) => key);
   }
@@ -324,8 +323,8 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
   }
 
   /**
-   * Call `listener` when a request that was answered provisionally (`status().provisional`) turned
-   * out otherwise: the group had been in parts, and is one again.
+   * Call `listener` if a provisional reply (`status().provisional`) changes when a split group
+   * merges again.
    */
   onOutcome(listener: (outcome: Outcome) => void): Unsubscribe {
     return this.subscribe(this.line.outcomeWatchers, listener);
@@ -375,14 +374,14 @@ function toError(failure: Failure | null): RequestError | null {
 
 /** @internal */
 export interface Joining {
-  /** Gives a connection of its own to each who asks. */
+  /** Each caller gets its own connection. */
   readonly connect: () => Promise<Connection>;
-  /** Takes each message of the net worker. */
+  /** Handles a message from the net worker. */
   readonly hear: (message: NetToPage) => void;
 }
 
 /**
- * Until the welcome there are no connections, only promises of them.
+ * Holds back `connect` calls until the welcome arrives.
  *
  * @internal
  */

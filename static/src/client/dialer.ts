@@ -1,9 +1,9 @@
 /**
  * Opens a socket to one of several targets, and takes the first that opens.
  *
- * 1. Targets are tried in order, and each attempt starts before the one before has ended (as in RFC
- *    8305): a dead address stays silent for long, and must not hold up the others. If an attempt
- *    fails, the next one starts at once.
+ * 1. Targets are tried in order, and each attempt starts before the previous one has ended (as in
+ *    RFC 8305): a dead address stays silent for long, and must not hold up the others. If an
+ *    attempt fails, the next one starts at once.
  * 2. The second target always waits for a jittered moment. The first is usually the lost bridge,
  *    and all its clients would arrive at the next one in the same instant.
  * 3. A socket counts only when it is open: then a process has answered, not just the kernel.
@@ -28,15 +28,15 @@ export interface Dialed {
 interface Attempt {
   readonly socket: Socket;
   readonly begun: number;
-  /** Ends its time (rule 6). */
+  /** Cancels its KEEP_MS timer (rule 6). */
   readonly cancel: Cancel;
 }
 
 export class Dialer {
   private waiting: Target[] = [];
-  /** By their targets' names; those of earlier rounds, too. */
+  /** By target name, including attempts from earlier rounds. */
   private readonly attempts = new Map<string, Attempt>();
-  /** Targets of this round that may still open; nothing between two rounds. */
+  /** This round's targets that may still open; undefined between rounds. */
   private round: Set<string> | undefined;
   private begun = 0;
   private spreadUntil = 0;
@@ -47,12 +47,11 @@ export class Dialer {
     private readonly events: Dialed,
   ) {}
 
-  /** A round is under way. */
   get dialing(): boolean {
     return this.round !== undefined;
   }
 
-  /** Begin a round; one that is under way is over. */
+  /** Start a round, replacing the current one. */
   dial(targets: readonly Target[]): void {
     this.waiting = [...targets];
     this.round = new Set();
@@ -61,7 +60,7 @@ export class Dialer {
     this.next();
   }
 
-  /** Trust no socket that is older than a moment (rule 6). */
+  /** Drop all but the most recent attempts (rule 6). */
   afresh(): void {
     const now = this.clock.now();
     for (const [name, { begun }] of this.attempts) {
@@ -133,7 +132,7 @@ export class Dialer {
     }
   }
 
-  /** What is left of rule 2's moment. */
+  /** The remaining jitter delay (rule 2). */
   private spread(): number {
     return this.begun > 1 ? 0 : Math.max(0, this.spreadUntil - this.clock.now());
   }

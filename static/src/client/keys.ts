@@ -1,8 +1,8 @@
 /**
- * What a page is known by, and its secrets: its device's key, and its tokens.
+ * A page's identity and secrets: its device key and its tokens.
  *
- * 1. Each page load has random digits of its own. A duplicated tab copies sessionStorage, and two
- *    pages must never share them, so they are stored there only with unanswered requests
+ * 1. Each page load has its own random id. A duplicated tab copies sessionStorage, and two
+ *    pages must never share an id, so it is stored there only with unanswered requests
  *    (unanswered.ts).
  * 2. The browser profile has one device key, in localStorage. It allows one ballot for each device.
  *    It is never sent, nor is the presenter token (protocol/proof.ts).
@@ -26,7 +26,7 @@ export function randomKey(): string {
 export interface Place {
   readonly fragment: string;
   readonly path: string;
-  /** In the order in which they are asked. */
+  /** In lookup order. */
   readonly stores: readonly Store[];
 }
 
@@ -39,7 +39,7 @@ export function deviceKey(store: Store): string {
   return keptKey(store, "ftweb.device");
 }
 
-/** By which bridges tell browsers apart that keep files. It opens nothing, unlike the others. */
+/** Lets bridges count the browsers that hold a file. Unlike the other keys it grants nothing. */
 export function browserKey(store: Store): string {
   return keptKey(store, "ftweb.browser");
 }
@@ -52,7 +52,7 @@ function keptKey(store: Store, name: string): string {
   return fresh;
 }
 
-/** The tokens that this page may use: from the app, else the address, else what was kept. */
+/** Find this page's tokens: from the app, else from the URL, else from storage. */
 export function findTokens(place: Place, given: Tokens): Tokens {
   const fragment = new URLSearchParams(place.fragment.replace(/^#/, ""));
   const find = (name: "join" | "presenter"): string | undefined => {
@@ -70,7 +70,7 @@ export function findTokens(place: Place, given: Tokens): Tokens {
   return { join: find("join"), presenter: find("presenter") };
 }
 
-/** A token was refused: it must not be tried again by the next page. */
+/** Forget a refused token, so that the next page does not try it again. */
 export function forgetToken(place: Place, token: string): void {
   for (const name of ["join", "presenter"] as const) {
     const key = storedAs(name, place);
@@ -80,14 +80,14 @@ export function forgetToken(place: Place, token: string): void {
   }
 }
 
-/** The presenter's page learns the join address: the voters' page in this browser may join, too. */
+/** Store the token from the presenter's join URL, so that this browser can join as a voter too. */
 export function keepJoinToken(place: Place, joinUrl: string): void {
   const token = new URLSearchParams(joinUrl.split("#")[1] ?? "").get("join");
   if (token === null) return;
   for (const store of place.stores) store.setItem("ftweb.join", token);
 }
 
-/** The fragment without the presenter's token, which is not for a projector's address bar. */
+/** The fragment without the presenter token, which must not appear on a projector. */
 export function withoutPresenter(fragment: string): string {
   const parameters = new URLSearchParams(fragment.replace(/^#/, ""));
   parameters.delete("presenter");

@@ -1,5 +1,5 @@
 /**
- * JSON Patch (RFC 6902) on values that are never changed.
+ * JSON Patch (RFC 6902) on immutable values.
  *
  * 1. `applyPatch` copies only the containers on the paths to the changes, each once, and shares the
  *    rest. So the cost does not depend on the size of the state, which may be 4 MiB and change 20
@@ -22,14 +22,14 @@ export type Operation = Readonly<Record<string, Json>>;
 /**
  * Apply a patch.
  *
- * @throws PatchError - an operation is malformed or names what is not there; nothing is applied.
+ * @throws PatchError - an operation is malformed or its path does not exist; nothing is applied.
  */
 export function applyPatch(document: Json, patch: readonly Operation[]): Json {
   const fresh = new Fresh();
   return freeze(patch.reduce((value, operation) => fresh.apply(value, operation), document));
 }
 
-/** Freeze a value and all in it, stopping where that has been done. */
+/** Deep-freeze a value, skipping parts that are already frozen. */
 export function freeze(value: Json): Json {
   if (isContainer(value) && !Object.isFrozen(value)) {
     Object.freeze(value);
@@ -38,9 +38,9 @@ export function freeze(value: Json): Json {
   return value;
 }
 
-/** One patch under way. */
+/** Applies one patch, copying on write. */
 class Fresh {
-  /** Containers made by it that stand in one place only: they may be changed. */
+  /** Containers that this patch created and that are not shared, so they may be mutated. */
   private made = new WeakSet();
 
   apply(document: Json, operation: Operation): Json {
@@ -53,7 +53,7 @@ class Fresh {
       case "remove":
         return this.edit(document, path, "remove", null);
       case "copy":
-        // What is copied stands in two places from now on.
+        // From now on the copied value is shared by two places.
         this.made = new WeakSet();
         return this.edit(document, path, "add", get(document, parsePointer(operation["from"])));
       case "move": {
@@ -102,7 +102,7 @@ class Fresh {
     return copy;
   }
 
-  /** The container itself if this patch has made it, else a copy that it may change. */
+  /** The container itself if this patch created it, otherwise a mutable copy. */
   private own<T extends object>(container: object, copy: () => T): T {
     if (this.made.has(container)) return container as T;
     const made = copy();

@@ -2,7 +2,7 @@
  * Keeps a page connected: opens one socket to the group, checks that it works, and replaces it
  * (targets.ts says where, dialer.ts how).
  *
- * 1. A socket counts from its `welcome` on. Without one it is given up after WELCOME_MS.
+ * 1. A socket is usable once its `welcome` arrives. Without one it is dropped after WELCOME_MS.
  * 2. It is pinged every `ping_seconds`, and while an answer is `expected`, after QUIET_MS of
  *    silence. A socket that carries the host's heartbeats needs no pings.
  * 3. If a bridge is silent for SUSPECT_MS after a ping, the page tries another bridge, if there is
@@ -52,23 +52,22 @@ import {
 /** The close code with which a bridge asks a client to go to another one. */
 const MOVE = 4002;
 
-/** Frames for others. */
+/** Frames that the socket passes on to its owner. */
 export type Payload = Exclude<
   Received,
   { type: "challenge" | "welcome" | "error" | "ping" | "pong" }
 >;
 
 export interface ReconnectingEvents {
-  /** The words to join with; asked for on each new socket, with a bridge's nonce. */
+  /** Build the hello for a new socket, given the bridge's nonce. */
   hello(target: Target, nonce: string): Hello;
   welcomed(welcome: Welcome, target: Target): void;
-  /** A checked frame that is not for the socket itself. */
   received(frame: Payload): void;
   /** A frame for the node in this tab. */
   forNode(text: string): void;
-  /** The socket that had been welcomed is gone; the bridge may have closed it with a code. */
+  /** A welcomed socket was lost. `code` is the bridge's close code, if any. */
   lost(code?: number): void;
-  /** The bridge says why it will close, or (not fatal) what it did not accept. */
+  /** The bridge sent an error. If it is `final`, the socket will not reconnect. */
   refused(error: ErrorFrame, final: boolean): void;
 }
 
@@ -89,9 +88,9 @@ export class ReconnectingSocket {
   private pingedAt: number | undefined;
   private nextPing = 0;
   private rtt = 0;
-  /** Since when a whole state may be on its way, and the frame after which it is not. */
+  /** Set while a full state may be in transit: since when, and which frame ends the wait. */
   private loading: { readonly since: number; readonly until: "status" | "state" } | undefined;
-  /** The one thing that is waited for: welcome, retry, next ping or pong. */
+  /** Cancels the single timer: for the welcome, a retry, the next ping or its pong. */
   private cancel: Cancel = nothing;
   private readonly dialer: Dialer;
 
@@ -103,7 +102,7 @@ export class ReconnectingSocket {
     this.dialer = new Dialer(clock, {
       opened: (socket, target) => this.opened(socket, target),
       failed: () => {
-        // Looked for in vain; the silent socket may yet come back (rule 3).
+        // No target answered. A silent socket may still recover (rule 3).
         if (this.socket === undefined) this.retry();
       },
     });
@@ -113,7 +112,7 @@ export class ReconnectingSocket {
     return this.welcome !== undefined;
   }
 
-  /** Something should be coming: rule 2. */
+  /** Set whether a frame is expected soon (rule 2). */
   expect(expected: boolean): void {
     if (expected === this.expects) return;
     this.expects = expected;
@@ -125,7 +124,7 @@ export class ReconnectingSocket {
     return this.socket?.bufferedAmount ?? 0;
   }
 
-  /** For how long nothing has come. */
+  /** Milliseconds since the last frame. */
   get quiet(): number {
     return this.clock.now() - this.heardAt;
   }
@@ -137,12 +136,12 @@ export class ReconnectingSocket {
     this.dial("start");
   }
 
-  /** There is somewhere new to go: look again. The present socket is kept until one is open. */
+  /** Dial again because there is a new target. The current socket stays until another opens. */
   seek(): void {
     if (this.running) this.dial("lost");
   }
 
-  /** Go on over a socket that is open already. */
+  /** Switch to a socket that is already open. */
   adopt(socket: Socket, target: Target): void {
     this.dialer.stop();
     if (this.running) this.opened(socket, target);
@@ -157,7 +156,7 @@ export class ReconnectingSocket {
     this.dial("move");
   }
 
-  /** End it; `start` may follow. Says goodbye where there is somebody to say it to. */
+  /** Say goodbye, if connected, and close. `start` may be called again. */
   stop(): void {
     if (!this.running) return;
     this.running = false;
@@ -166,7 +165,7 @@ export class ReconnectingSocket {
     this.drop();
   }
 
-  /** Send a frame; without a welcomed socket it is lost, as it may be on any wire. */
+  /** Send a frame. It is dropped unless the socket has been welcomed. */
   send(frame: Sent): void {
     this.sendText(encode(frame));
   }
@@ -181,7 +180,7 @@ export class ReconnectingSocket {
     this.send({ type: "resync" });
   }
 
-  /** Something may have happened to the socket (rule 3): find out now. */
+  /** Check now whether the socket still works (rule 5). */
   probe(): void {
     if (!this.running) return;
     if (this.connected) this.ping(true);
@@ -197,7 +196,7 @@ export class ReconnectingSocket {
   }
 
   private opened(socket: Socket, target: Target): void {
-    // Should the silent bridge hear it after all, it will not take our node for one that died.
+    // If the silent bridge gets this after all, it will not assume that our node has died.
     if (target.name !== this.target?.name) this.send({ type: "bye" });
     this.drop();
     this.socket = socket;
@@ -207,7 +206,7 @@ export class ReconnectingSocket {
     socket.onmessage = (event: { data: unknown }) => {
       if (typeof event.data === "string") this.receive(event.data);
     };
-    // A bridge speaks first.
+    // A bridge sends a challenge first; a tab does not.
     if (isTab(target.name)) socket.send(encode(this.events.hello(target, "")));
   }
 
@@ -218,7 +217,7 @@ export class ReconnectingSocket {
     try {
       frame = decode(text);
     } catch (error) {
-      // Ignored: to reconnect would bring the same again. What it was is for whoever looks.
+      // Log and ignore it: reconnecting would only bring the same frame again.
       if (!(error instanceof FrameError)) throw error;
       console.warn(`ftweb: ${error.message}`);
       return;
@@ -296,7 +295,7 @@ export class ReconnectingSocket {
     this.cancel = this.clock.after(patience, () => this.judge(now + patience));
   }
 
-  /** No pong came to the last ping. */
+  /** The last ping has not been answered. */
   private judge(expected: number): void {
     const now = this.clock.now();
     const pingedAt = this.pingedAt ?? now;
@@ -339,7 +338,7 @@ export class ReconnectingSocket {
   private giveUp(code?: number): void {
     const welcomed = this.connected;
     this.drop(code);
-    // A round that a silent socket has begun goes on.
+    // Let a round continue that started while the socket was silent.
     if (this.dialer.dialing) return;
     const occasion = code === MOVE ? "move" : "lost";
     if (welcomed && this.targets.several && !this.busy && this.attempts === 0) {

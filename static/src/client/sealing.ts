@@ -1,6 +1,6 @@
 /**
- * Seals values, so that whoever hosts, relays or stores them cannot read them. The rules are told in
- * ftweb/client/sealing.py (tests/vectors/sealed.json).
+ * Encrypts values so that hosts, relays and storage cannot read them. ftweb/client/sealing.py has
+ * the rules, and both follow tests/vectors/sealed.json.
  *
  * `crypto.subtle` does not exist on an insecure origin, so libraries compute all of it. They are
  * loaded at the first use.
@@ -33,7 +33,7 @@ export class Sealer {
   readonly key: string;
   private readonly secrets: readonly Uint8Array[];
 
-  /** @param error - the page's own class: this script would have a copy, which is no `instanceof` it. */
+  /** @param error - the page's class. This bundle's own copy would fail `instanceof` checks. */
   constructor(
     { deviceKey, presenterToken }: Secrets,
     private readonly error: typeof RequestError,

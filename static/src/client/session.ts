@@ -19,9 +19,9 @@
  *    the connection each time. So all requests that were sent fail with the bridge's code.
  * 8. A provisional reply may still change (`outcome`). The last PROVISIONAL_KEPT such requests are
  *    kept with their replies, so that the page can be told what has changed.
- * 9. A page may stop waiting (`abort`). What was never sent is forgotten, and those after it, which were
- *    not sent either, move up: a host waits for a serial that is missing. What was sent stays, and
- *    only its result is for nobody.
+ * 9. A page may stop waiting (`abort`). An unsent request is dropped and the later ones are
+ *    renumbered, since a host would wait for the missing serial. A request that was already sent
+ *    stays, and its result is ignored.
  *
  * `drain` returns the new frames and results, and forgets them.
  */
@@ -32,7 +32,7 @@ import type { Turned } from "../protocol/workers";
 import { PROVISIONAL_KEPT, REPEAT_MS } from "../timing";
 
 export interface Result {
-  /** Who asked: the number that `request` was given. */
+  /** The id that was passed to `request`. */
   readonly id: number;
   readonly payload: Json;
   readonly error: Failure | null;
@@ -45,7 +45,7 @@ interface Pending {
   sentAt: number | undefined;
 }
 
-/** What another `Session` needs to repeat what has no result, and nothing else. */
+/** What another `Session` needs to repeat the unanswered requests. */
 export interface SessionLeft {
   /** Null if none was open: then nothing has been sent yet. */
   readonly session: number | null;
@@ -67,7 +67,7 @@ export class Session {
   private epoch = 0;
   private turnedAt = 0;
   private readonly provisional = new Map<number, { request: Json; reply: Reply }>();
-  /** "epoch term host" that this socket's requests go to; undefined while there is none. */
+  /** "epoch term host" that requests go to; undefined while there is no host. */
   private route: string | undefined;
   private refusals = 0;
   private closed = false;
@@ -75,7 +75,7 @@ export class Session {
   private results: Result[] = [];
   private turned: Turned[] = [];
 
-  /** @param left - of another one that ended (unanswered.ts): its requests are taken up. */
+  /** @param left - the requests of an earlier page load, to repeat (unanswered.ts). */
   constructor(left?: SessionLeft) {
     this.session = left?.session ?? undefined;
     for (const [serial, payload] of left?.requests ?? []) {
@@ -97,7 +97,7 @@ export class Session {
     return { session: this.session ?? null, requests };
   }
 
-  /** Take what has come up: frames to send now, in order, results, and changed outcomes. */
+  /** Return and clear the output: frames to send in order, results and changed outcomes. */
   drain(): {
     frames: readonly Sent[];
     results: readonly Result[];
@@ -116,13 +116,13 @@ export class Session {
     this.out = [];
   }
 
-  /** Take a request whose payload has been checked. */
+  /** Queue a request whose payload has been checked. */
   request(id: number, payload: Json, limit: number, now: number): void {
     if (this.closed) {
       this.fail(id, CLOSED);
       return;
     }
-    // A window, not a count: replicas forget replies that lie further back than this.
+    // The limit is a window of serials, not a count: replicas forget older replies.
     if (this.lastSerial + 1 - this.lowest() >= limit) {
       this.fail(id, {
         code: "too_many_pending",
@@ -158,12 +158,12 @@ export class Session {
     if (route === this.route) return;
     this.route = route;
     if (route === undefined) return;
-    // Opened ahead of the first request, which then needs one way through the log only.
+    // Open the session early, so that the first request needs only one commit.
     if (this.session === undefined) this.ask(now, true);
     else this.sendAll(now);
   }
 
-  /** Another history: its log indexes say nothing about those seen before. */
+  /** Enter an epoch. Log indexes from different epochs cannot be compared. */
   enter(epoch: number): void {
     if (epoch === this.epoch) return;
     this.epoch = epoch;
@@ -172,8 +172,8 @@ export class Session {
   }
 
   opened(session: number, now: number): void {
-    // A late answer to a repeated question may still bring the session that has expired. A lower
-    // number may be newer: what expired may have been given in another part of the group.
+    // A late answer may name the expired session. A lower number may still be newer, since another
+    // part of a split group may have issued the expired one.
     if (this.session !== undefined || session === this.expired) return;
     this.session = session;
     this.askedAt = undefined;
@@ -190,13 +190,13 @@ export class Session {
     if (reply.error?.code === "session_expired") this.expire(reply.error, now);
   }
 
-  /** Rule 8. Outcomes are sent again, as messages are: those seen are dropped. */
+  /** Rule 8. Like messages, outcomes may be sent again, so duplicates are dropped. */
   outcome(outcome: Outcome, now: number): void {
     if (outcome.index <= this.turnedAt) return;
     this.turnedAt = outcome.index;
     const { serial, payload, error } = outcome;
     if (this.pending.has(serial)) {
-      // The provisional reply never came: this is the first that is heard of it.
+      // The provisional reply never arrived, so this is the reply.
       this.replied({ type: "reply", serial, payload, error, provisional: false }, now);
       return;
     }
@@ -216,7 +216,7 @@ export class Session {
     this.failSent(failure);
   }
 
-  /** Another server answers at this address: nothing of the old one's session holds there. */
+  /** A different server now answers at this address, so the session is void. */
   reset(): void {
     this.failSent({
       code: "session_expired",
@@ -228,14 +228,14 @@ export class Session {
     this.askedAt = undefined;
   }
 
-  /** No more requests: those without a result fail, and so do later ones. */
+  /** Fail all pending and future requests. */
   close(failure: Failure = CLOSED): void {
     this.closed = true;
     for (const pending of this.pending.values()) this.fail(pending.id, failure);
     this.pending.clear();
   }
 
-  /** To be called about once a second. */
+  /** Call about once a second. */
   tick(now: number): void {
     if (this.route === undefined) return;
     if (this.session === undefined) {
@@ -269,7 +269,7 @@ export class Session {
     });
   }
 
-  /** The lowest serial kept: a map keeps the order in which serials were given. */
+  /** The lowest pending serial. A Map iterates in insertion order. */
   private lowest(): number {
     for (const serial of this.pending.keys()) return serial;
     return this.lastSerial + 1;
@@ -306,19 +306,19 @@ export class Session {
   }
 }
 
-/** Which messages of a history have been handled: each once, also when they are sent again. */
+/** Drops duplicate messages within an epoch. */
 export class Heard {
   /** The last message handled. */
   private index = 0;
   private position = -1;
 
-  /** What to tell a bridge, so that it sends what came since; 0 for nothing. */
+  /** The index after which a bridge should replay messages; 0 for no replay. */
   get since(): number {
     // One index back: the socket may have closed between two messages of one index.
     return Math.max(0, this.index - 1);
   }
 
-  /** Note a message; false for one that was handled before. */
+  /** Record a message. Returns false for a duplicate. */
   note({ index, position }: Message): boolean {
     if (index < this.index || (index === this.index && position <= this.position)) return false;
     this.index = index;
@@ -326,7 +326,7 @@ export class Heard {
     return true;
   }
 
-  /** Another history: its indexes say nothing about those seen before. */
+  /** Reset for a new epoch, whose indexes are unrelated. */
   forget(): void {
     this.index = 0;
     this.position = -1;

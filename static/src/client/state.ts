@@ -23,7 +23,7 @@ export interface Position {
 
 export const NOWHERE: Position = { epoch: 0, index: 0 };
 
-/** What a frame of the stream means to who stands at `at`. */
+/** Classify a frame of the stream for a reader at position `at`. */
 export function follow(at: Position, frame: State | Change): "apply" | "seen" | "gap" {
   const same = at.epoch === frame.epoch;
   if (same && frame.index <= at.index) return "seen";
@@ -35,7 +35,7 @@ export class StateCopy {
   private held: Json | undefined;
   private at: Position = NOWHERE;
 
-  /** Frozen; undefined before the first. */
+  /** Frozen; undefined until the first state arrives. */
   get value(): Json | undefined {
     return this.held;
   }
@@ -44,7 +44,6 @@ export class StateCopy {
     return this.at;
   }
 
-  /** Take a frame of the stream. */
   take(frame: State | Change): "changed" | "seen" | "gap" {
     const verdict = follow(this.at, frame);
     if (verdict !== "apply") return verdict;
@@ -63,7 +62,7 @@ export class StateCopy {
     return "changed";
   }
 
-  /** Another server's state comes next: the old one's position says nothing about it. */
+  /** Forget the position, because a different server's state comes next. */
   reset(): void {
     this.at = NOWHERE;
   }

@@ -1,16 +1,16 @@
 /**
- * Is it me or the host? Says so in one word and one sentence.
+ * Sums up the connection for the user, in one word and one sentence.
  *
  * 1. "offline": no bridge can be reached, because of this device or because of the bridge. Also if
  *    only a tab relays and there is no quorum: usually this device is cut off then.
  * 2. "no-quorum": there is a bridge, but too many replicas are missing.
  * 3. "taking-over": there is a bridge, but no host right now.
- * 4. "no-bridge": the tabs go on among themselves, and nobody new can join.
- * 5. "provisional": all is well here, but others of the group cannot be heard.
+ * 4. "no-bridge": the tabs continue on their own, and nobody new can join.
+ * 5. "provisional": all is well here, but part of the group is unreachable.
  * 6. "connected": all is well.
  *
- * Short interruptions are not shown: the first three appear only after OFFLINE_MS, NO_QUORUM_MS and
- * TAKING_OVER_MS. Until then the last word stays.
+ * Short interruptions are not shown: the first four appear only after a delay (see PATIENCE). Until
+ * then the previous state stays.
  */
 
 import type { NodeStatus } from "../protocol/workers";
@@ -20,15 +20,15 @@ import type { Failure, Status, Welcome } from "../protocol/frames";
 import { isTab } from "./targets";
 import { NO_BRIDGE_MS, NO_QUORUM_MS, OFFLINE_MS, TAKING_OVER_MS } from "../timing";
 
-/** What is known. A time is since when something lasts; undefined: it does not. */
+/** The facts from which the status is derived. */
 export interface Facts {
   welcome: Welcome | undefined;
   connected: boolean;
-  /** Where the connection goes to. */
+  /** The name of the current or last target. */
   via: string | undefined;
-  /** Origins at which people may bring one back. */
+  /** The origins at which a bridge could be restarted. */
   bridges: readonly string[];
-  /** The latest; from before the connection broke, until `heard`. */
+  /** The latest status. Until `heard`, it is from the previous connection. */
   status: Status | undefined;
   /** A status has come over this connection. */
   heard: boolean;
@@ -42,11 +42,11 @@ export interface Facts {
   pending: number;
   /** Open data channels. */
   channels: number;
-  /** Why the connection ended, until it is back. */
+  /** Why the connection ended; cleared on reconnect. */
   error: Failure | undefined;
-  /** Why there is no node, until there is one. */
+  /** Why there is no node; cleared when one is up. */
   nodeError: Failure | undefined;
-  /** The connection has ended for good, by the page or by a refusal. */
+  /** The page closed the connection, or the bridge refused it for good. */
   ended: boolean;
 }
 
@@ -71,7 +71,7 @@ export const NOTHING_KNOWN: Facts = {
 
 type Trouble = Exclude<Condition, "connected" | "provisional">;
 
-/** The gravest first, with how long each must last before it is shown. */
+/** How long each problem must last before it is shown, the most serious first. */
 const PATIENCE: readonly (readonly [Trouble, number])[] = [
   ["offline", OFFLINE_MS],
   ["no-quorum", NO_QUORUM_MS],
@@ -97,7 +97,7 @@ const SENTENCES: Readonly<Record<Condition, string>> = {
 
 const NOT_JOINED = "Connecting…";
 
-/** The status that a page sees; word and sentence are the `StatusKeeper`'s. */
+/** Build the status that a page sees. `StatusKeeper` chooses `state` and `text`. */
 export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): FtwebStatus {
   const { welcome, status, node, connected } = facts;
   return {
@@ -136,7 +136,7 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
   };
 }
 
-/** Node ids. The list is newer than the welcome: a bridge that goes to another epoch has a new id. */
+/** The bridges' node ids. Prefers the status to the welcome: an id changes with the epoch. */
 function bridgesOf({ welcome, status, via }: Facts): readonly string[] {
   const listed = status?.bridges.map((bridge) => bridge.node_id) ?? [];
   return listed.length > 0 || welcome === undefined || isTab(via) ? listed : [welcome.bridge];
@@ -151,7 +151,7 @@ function describe(facts: Facts, state: Condition): string {
   return SENTENCES[state];
 }
 
-/** Decides the word, and tells whenever anything has changed. */
+/** Derives the status from the facts, and reports each change. */
 export class StatusKeeper {
   private facts = NOTHING_KNOWN;
   private state: Condition = "offline";
@@ -203,7 +203,7 @@ export class StatusKeeper {
     else if (lasting?.state === "no-quorum" && isTab(this.facts.via)) this.state = "offline";
     else if (lasting !== undefined) this.state = lasting.state;
     else if (!troubles.some(({ state }) => state === this.state)) {
-      // What was shown is over. Trouble that had been hidden behind it needs no second wait.
+      // The problem shown is over. If there is still no host, say so without another delay.
       const hosted = this.since["taking-over"] === undefined;
       if (!WELL.has(this.state)) this.state = hosted ? "connected" : "taking-over";
     }

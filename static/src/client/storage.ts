@@ -1,12 +1,11 @@
 /**
- * The tab's storage and the browser's. Either may be missing or full (private windows, policies):
- * then nothing is found and nothing is kept, and nothing throws.
+ * sessionStorage and localStorage that never throw. Either may be disabled or full (private
+ * windows, policies): then reads find nothing and writes are dropped.
  */
 
-/** What is used of sessionStorage and localStorage. */
 export type Store = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
-/** @param open - storage that is switched off throws as soon as it is touched. */
+/** @param open - called on each use, since merely accessing disabled storage throws. */
 export function forgiving(open: () => Store): Store {
   const attempt = <T>(act: (store: Store) => T): T | null => {
     try {

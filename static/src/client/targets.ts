@@ -3,7 +3,7 @@
  *
  * A *target* is anything to which a `Socket` can be opened: a bridge's origin, or something else
  * that carries the same frames, such as a data channel to a tab that relays. `Bridges.add` adds
- * such other ways.
+ * those.
  *
  * 1. The page's own origin, its *home*, is always a target, since its bridge may come back.
  * 2. The others come from the last `status`. They are kept when the connection is lost, which is
@@ -15,14 +15,14 @@
  *    clients: everybody who lost the same bridge chooses from the same list at the same moment.
  *    A page that is asked to move takes the one with the fewest: its bridge counts on that.
  * 5. A bridge may have several addresses; each round tries the next one of each.
- * 6. Other ways (`add`) come after all bridges, since they are for when there is none. They are left
+ * 6. Extra targets (`add`) are a fallback, so they come after all bridges. They are left
  *    out as long as the bridge may only be silent because this phone roams.
  */
 
 import type { Clock } from "../clock";
 import type { BridgeAddress } from "../protocol/frames";
 
-/** What is used of a WebSocket. */
+/** The subset of WebSocket that the client uses. */
 export interface Socket {
   readonly bufferedAmount: number;
   onopen: ((event: never) => void) | null;
@@ -33,40 +33,40 @@ export interface Socket {
 }
 
 export interface Target {
-  /** Unlike any other's; a bridge's is its origin. It is shown as `status().bridge`. */
+  /** Unique. A bridge's name is its origin, shown as `status().bridge`. */
   readonly name: string;
   open(): Socket;
 }
 
-/** What the names of tabs begin with, where others are origins. */
+/** The prefix of a tab's target name. */
 export const TAB = "tab ";
 
 export function isTab(name: string | undefined): boolean {
   return name?.startsWith(TAB) === true;
 }
 
-/** Why a target is looked for. */
+/** The reason for dialing. */
 export type Occasion =
   /** The page has just been opened, or is back. */
   | "start"
   /** The socket was lost. */
   | "lost"
-  /** It is there, and nothing comes. */
+  /** The socket is open but silent. */
   | "silent"
-  /** Nothing has come for longer than a phone takes to roam. */
+  /** It has been silent for longer than a phone takes to roam. */
   | "gone"
   /** The bridge asked us to go elsewhere. */
   | "move"
   /** A whole round has failed. */
   | "again";
 
-/** Gives the targets of one round, in the order in which they are tried. */
+/** Supplies each round's targets, in the order in which to try them. */
 export interface Targets {
-  /** There is more than one: it is worth looking elsewhere while a socket is only silent. */
+  /** There is more than one target, so a silent socket is a reason to try the others. */
   readonly several: boolean;
-  /** More than one of them is a bridge: a silent one is left early. */
+  /** There is more than one bridge, so a silent one is abandoned sooner. */
   readonly severalBridges: boolean;
-  /** A bridge has let us in there. A way that is none of ours is told of, too. */
+  /** Called on each welcome, whether the target is a bridge or a tab. */
   arrived(target: Target, bridge: string): void;
   round(occasion: Occasion, present: Target | undefined): readonly Target[];
 }
@@ -76,11 +76,11 @@ const ORIGIN = /^https?:\/\/[^/?#@]+$/;
 /**
  * A bridge at one of its addresses.
  *
- * Each attempt since the last that was let in has a path of its own. Firefox makes a WebSocket wait
- * before it connects at all, by half as long again after each that failed, for up to a minute, and
- * keeps count by address and path (`FailDelayManager` in netwerk/protocol/websocket/
- * WebSocketChannel.cpp, for RFC 6455, section 7.2.3). `ReconnectingSocket` has that section's
- * backoff already, and a bridge that is back after a few minutes must have its clients in seconds.
+ * Each retry uses a different path. Firefox delays a new WebSocket 1.5 times longer after each
+ * failure, up to a minute, and counts failures by address and path (`FailDelayManager` in
+ * netwerk/protocol/websocket/WebSocketChannel.cpp, for RFC 6455, section 7.2.3).
+ * `ReconnectingSocket` has that section's backoff already, and a bridge that is back after a few
+ * minutes must have its clients in seconds.
  */
 class Origin implements Target {
   constructor(
@@ -100,7 +100,7 @@ export class Bridges implements Targets {
   private listed: readonly BridgeAddress[];
   private readonly ways: (() => readonly Target[])[] = [];
   private rounds = 0;
-  /** Sockets opened at each origin since it last let us in. */
+  /** The number of sockets opened to each origin since its last welcome. */
   private readonly attempts = new Map<string, number>();
   /** Which bridge answered at which origin: a page may use a name that is in no list. */
   private readonly met = new Map<string, string>();
@@ -119,15 +119,15 @@ export class Bridges implements Targets {
     this.listed = remembered;
   }
 
-  /** Those that can be reached now. */
+  /** The bridges that were last reported. */
   get list(): readonly BridgeAddress[] {
     return this.listed;
   }
 
   /**
-   * A bridge has told which there are, itself first. One that tells of none knows no others.
+   * Replace the list with the one that a bridge sent. A bridge lists itself first.
    *
-   * @param teller - where it was reached: its id changes when it goes to another epoch.
+   * @param teller - that bridge's origin. Its id changes with the epoch.
    */
   learn(bridges: readonly BridgeAddress[], teller?: string): void {
     this.listed = bridges;
@@ -137,17 +137,17 @@ export class Bridges implements Targets {
     }
   }
 
-  /** Further targets, asked for in each round. */
+  /** Add a source of extra targets, which is consulted in each round. */
   add(way: () => readonly Target[]): void {
     this.ways.push(way);
   }
 
-  /** One origin of each bridge that is known, the home first. */
+  /** One origin for each known bridge, home first. */
   get origins(): readonly Target[] {
     return this.round("start", undefined).filter((target) => target instanceof Origin);
   }
 
-  /** Where people may look for a bridge: by the addresses that others reach, not `localhost`. */
+  /** The bridges' addresses to show to people: those that others can reach, not `localhost`. */
   get shown(): readonly string[] {
     const listed = this.listed.flatMap(({ urls }) => urls.find((url) => ORIGIN.test(url)) ?? []);
     return listed.length > 0 ? listed : [this.home];
@@ -175,7 +175,7 @@ export class Bridges implements Targets {
     if (last !== this.home) others.push(this.home);
     const elsewhereFirst = ["move", "silent", "gone"].includes(occasion);
     const origins = elsewhereFirst ? [...others, last] : [last, ...others];
-    // After a whole round that failed nothing speaks for the one that was used.
+    // After a failed round there is no reason to prefer the last bridge.
     if (occasion === "again") origins.push(...origins.splice(0, this.rounds % origins.length));
     this.rounds += 1;
     const bridges = [...new Set(origins)].map(
@@ -198,7 +198,7 @@ export class Bridges implements Targets {
     return good.length === 0 ? [] : [good[this.rounds % good.length] ?? ""];
   }
 
-  /** Origins of the bridges but for the one at `last`, the first by rule 4. */
+  /** The origins of all bridges except the one at `last`. Rule 4 picks the first. */
   private others(last: string, occasion: Occasion): string[] {
     const is = ({ node_id, urls }: BridgeAddress): boolean =>
       node_id === this.met.get(last) || urls.includes(last);
@@ -210,7 +210,7 @@ export class Bridges implements Targets {
     return left.flatMap((bridge) => this.addresses(bridge));
   }
 
-  /** Which of them, by the share that each lacks when all have as many. */
+  /** Pick an index at random, weighted by how far each bridge is below an even load. */
   private draw(bridges: readonly BridgeAddress[], lost: number): number {
     const total = bridges.reduce((sum, { clients }) => sum + clients, lost);
     const shares = bridges.map(({ clients }) => Math.max(0, total / bridges.length - clients));

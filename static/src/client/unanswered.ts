@@ -9,8 +9,8 @@
  *    its storage, it takes its connection back and repeats the requests itself.
  * 3. Nobody gets the answers. Requests of the new page wait for them, so that an older vote does not
  *    replace a newer one; but only for ORDER_MS while there is a host.
- * 4. A bridge keeps the replica of a client that reconnects. The replica of the earlier load went with
- *    it, so the bridge is told that at once: else a dead host would pass for a living one.
+ * 4. A bridge keeps the replica of a client that reconnects. The replica of the earlier load is
+ *    gone, so the bridge is told at once. Otherwise a dead host would seem alive.
  * 5. If another server answers at the same address, it does not know that session, and the requests
  *    are dropped.
  */
@@ -41,11 +41,11 @@ const Left = v.object({
 
 /** The requests of one page load. */
 export interface Left extends SessionLeft {
-  /** By which its client is told apart (proof.ts). */
+  /** The id of the page load, which identifies its client (proof.ts). */
   readonly page: string;
-  /** The server's. */
+  /** The server's GUID. */
   readonly guid: string;
-  /** Of its replica, if it had one. */
+  /** The id of its node, if it had one. */
   readonly nodeId?: string | undefined;
 }
 
@@ -53,15 +53,15 @@ export interface Left extends SessionLeft {
 const REPLACED = 4000;
 
 export interface UnansweredEvents {
-  /** The words to join with, as the client of a page load. */
+  /** Build the hello for the client of that page load. */
   hello(target: Target, nonce: string, page: string): Hello;
-  /** A frame of that client's, as it is sent to the server with this GUID. */
+  /** Sign that client's frame for the server with this GUID. */
   sign(page: string, guid: string, frame: Sent): Sent;
-  /** The new page's own requests without an answer; undefined if it has none. */
+  /** The current page's unanswered requests, if any. */
   own(): Left | undefined;
-  /** For the tab's storage. */
+  /** Write to the tab's storage. */
   store(text: string): void;
-  /** Requests of the new page need not wait any more. */
+  /** The current page's requests may be sent now. */
   goOn(): void;
 }
 
@@ -80,7 +80,7 @@ export class Unanswered {
     private readonly clock: Clock,
     private readonly bridges: Bridges,
     private readonly events: UnansweredEvents,
-    /** The new one's. */
+    /** The id of the current page load. */
     private readonly page: string,
   ) {
     this.loads = readStored(Left, stored);
@@ -113,33 +113,31 @@ export class Unanswered {
     this.begin();
   }
 
-  /** Requests of the new page have to wait. */
+  /** The current page's requests have to wait. */
   get comesFirst(): boolean {
     return this.waitedFor && this.loads.length > 0;
   }
 
-  /** So many requests of the new page have no answer: have them stored soon. */
+  /** Update the storage soon, given how many requests the current page has pending. */
   noteSoon(pending: number): void {
     if (pending > 0 || this.stored !== "") this.noting.within(NOTE_MS);
   }
 
-  /** Whether the new page knows of a host. */
+  /** Set whether the current page knows of a host. */
   hosted(there: boolean): void {
     if (!there) this.patience.end();
     else if (this.comesFirst) this.patience.within(ORDER_MS);
   }
 
-  /** The new page has been told which bridges there are. */
   learn(bridges: readonly BridgeAddress[]): void {
     this.bridges.learn(bridges);
   }
 
-  /** The new page doubts its own socket. */
   probe(): void {
     this.socket.probe();
   }
 
-  /** The page is back. Others may have been in its tab, and left requests of their own. */
+  /** The page is back. Other pages in this tab may have left requests in the meantime. */
   resume(stored: string): void {
     if (stored === this.stored) {
       this.start();
@@ -151,12 +149,11 @@ export class Unanswered {
     this.begin();
   }
 
-  /** The page goes away. */
   stop(): void {
     this.socket.stop();
   }
 
-  /** To be called about once a second. */
+  /** Call about once a second. */
   tick(): void {
     this.session.tick(this.clock.now());
     this.flush();
@@ -192,7 +189,7 @@ export class Unanswered {
     else if (results.length > 0) this.note();
   }
 
-  /** Done with this load. Not at once: the socket may be in the middle of telling us something. */
+  /** Move on to the next load. Deferred, since this may run inside a callback of the socket. */
   private end(): void {
     const [first] = this.loads;
     this.clock.after(0, () => {
@@ -205,7 +202,7 @@ export class Unanswered {
     });
   }
 
-  /** Rule 1. */
+  /** Store all unanswered requests (rule 1). */
   note(): void {
     const [first, ...others] = this.loads;
     const own = this.events.own();

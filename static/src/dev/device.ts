@@ -1,4 +1,7 @@
-/** One of the playground's devices: its page in a frame, how it is, and what can happen to it. */
+/**
+ * This folder holds the parts of the `ftweb dev` playground. This file is one simulated device: its
+ * page in an iframe, its status and its controls.
+ */
 
 import type { FtwebStatus } from "../protocol/page-status";
 import { h, setAttribute, setChildren, setText } from "../kit/dom";
@@ -8,7 +11,7 @@ export interface Device {
   readonly element: HTMLElement;
   /** Its page runs the server. */
   readonly hosts: boolean;
-  /** End its browser as a crash does. */
+  /** Simulate a browser crash. */
   kill(): Promise<void>;
 }
 
@@ -16,9 +19,9 @@ export interface DeviceOptions {
   /** The first label of its host name. */
   readonly name: string;
   readonly title: string;
-  /** Of its page, with the token. */
+  /** The page's path, with the token. */
   readonly path: string;
-  /** Is told what goes wrong in its page. */
+  /** Called with each error in the page. */
   readonly trouble: (text: string) => void;
 }
 
@@ -95,7 +98,7 @@ export function createDevice({ name, title, path, trouble }: DeviceOptions): Dev
       return status?.hosting === true;
     },
     async kill() {
-      // Nothing that the page says at its end may get through.
+      // Cut the network first, so that the page cannot say goodbye.
       await cut(true, true);
       close();
       await cut(false);

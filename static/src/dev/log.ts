@@ -25,7 +25,7 @@ export function createLog(): Log {
   let last = "";
 
   function add(kind: string, who: string, words: string, text: string): void {
-    // A broadcast comes to everybody: said once.
+    // Show a broadcast once, with all its recipients.
     const shown = kind === "message" ? text : "";
     if (shown !== "" && shown === last) {
       const devices = list.querySelector("b");

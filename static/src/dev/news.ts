@@ -1,4 +1,4 @@
-/** What `ftweb dev` tells its pages, and what these tell the playground. */
+/** Events from `ftweb dev` to its pages, and messages between the pages and the playground. */
 
 import * as v from "valibot";
 
@@ -15,7 +15,7 @@ const Frame = v.object({
 const News = v.variant("event", [
   /** Which run of the bridge this is. */
   v.object({ event: v.literal("run"), run: v.string() }),
-  /** What was saved last cannot be run; an empty text if it can. */
+  /** Why the last saved version cannot run; empty if it can. */
   v.object({ event: v.literal("mistake"), message: v.string() }),
   v.object({ event: v.literal("version"), saved: v.string(), pages: v.array(v.string()) }),
   v.object({ event: v.literal("state"), index: v.number(), state: v.unknown() }),
@@ -25,7 +25,7 @@ const News = v.variant("event", [
 export type News = v.InferOutput<typeof News>;
 export type Seen = v.InferOutput<typeof Frame>;
 
-/** Hear of everything from now on, also after the bridge has been started anew. */
+/** Subscribe to the events. The subscription survives a restart of the bridge. */
 export function listen(hear: (news: News) => void, query = ""): void {
   new EventSource(`${NEWS}${query}`).addEventListener("message", ({ data }) =>
     hear(v.parse(News, JSON.parse(String(data)))),
@@ -37,7 +37,7 @@ export type FromPage =
   | { readonly kind: "status"; readonly status: FtwebStatus }
   | { readonly kind: "trouble"; readonly text: string };
 
-/** From the playground to a page: whether somebody looks at it. */
+/** From the playground to a page. */
 export interface ToPage {
   readonly hidden: boolean;
 }

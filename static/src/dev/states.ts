@@ -1,4 +1,4 @@
-/** The playground's view of the state: as a tree in which changes stand out, now and earlier. */
+/** The playground's view of current and past states: a tree with the changes highlighted. */
 
 import { h, setAttribute, setChildren, setText } from "../kit/dom";
 
@@ -9,7 +9,7 @@ export interface States {
   add(state: unknown): void;
 }
 
-/** @param goBack - is given the state from which everything is to go on. */
+/** @param goBack - restarts the app from the given state. */
 export function createStates(goBack: (state: unknown) => void): States {
   const kept: unknown[] = [];
   const closed = new Set<string>();

@@ -1,5 +1,6 @@
 /**
- * `/ftweb/client.js`, the module that pages import; docs/javascript-api.md describes it.
+ * `/ftweb/client.js`, the module that pages import; docs/javascript-api.md describes it. Each file
+ * in this folder is the entry point of one bundle (static/scripts/build.mjs).
  *
  * Importing it does not connect. It provides `globalThis.ftweb.status()` and `<ftweb-status>`,
  * which show at first that the page has not joined.
@@ -42,30 +43,29 @@ import { NOTHING_KNOWN, toStatus } from "../client/status";
 export { ConnectError, RequestError };
 export type { AnyConnection, Connection, FtwebStatus, Json, Outcome };
 
-/** Put in by the build: the folder of this build's workers. */
+/** Defined by the build: the name of the folder with this build's workers. */
 declare const FTWEB_BUILD: string;
 const RUNTIME = new URL(`runtime/${FTWEB_BUILD}/`, new URL("/ftweb/", import.meta.url));
 
 export interface ConnectOptions {
   /** The join token, if it is not in the page's address. */
   readonly token?: string;
-  /** The presenter token, which implies it and is never sent. */
+  /** The presenter token. It replaces the join token and is never sent. */
   readonly presenterToken?: string;
   /** The app's own words for the dialog that asks for the join code. */
   readonly words?: Code.CodeWords;
 }
 
 /**
- * How long a page that is about to be frozen (hidden for long, or on its way into the back/forward
- * cache) is held back. Its workers are frozen with it, and one that had not read the message by
- * then would keep its socket, silent, for long.
+ * How long to block a page that is about to be frozen (hidden for long, or entering the
+ * back/forward cache). Its worker freezes too, and must close its socket first.
  */
 const LEAVING_MS = 30;
 
 /** Time for the goodbye to go out, and for the last results to come. */
 const LAST_WORDS_MS = 1000;
 
-/** Asked for once: without storage it is another one each time. */
+/** Read once: without storage, each call would return a new key. */
 const DEVICE_KEY = deviceKey(browserStorage);
 
 let status: FtwebStatus = toStatus(NOTHING_KNOWN, "offline");
@@ -81,10 +81,10 @@ function watchStatus(watcher: (status: FtwebStatus) => void): Unsubscribe {
 /**
  * Join the server that published this page.
  *
- * A page joins once, however often this is called. Each call gives a connection of its own, and the
+ * A page joins once, however often this is called. Each call returns its own connection, and the
  * page leaves when all of them are closed.
  *
- * @param _name the server's name, for who reads the page's source: its address decides.
+ * @param _name the server's name, as documentation only: the page's address selects the server.
  * @throws ConnectError - the token was refused, or page and bridge are of different versions.
  */
 export function connect<State = Json, Requests = unknown, Message = Json>(
@@ -96,12 +96,11 @@ export function connect<State = Json, Requests = unknown, Message = Json>(
 }
 
 /**
- * All that lives from joining to leaving: the worker, the listeners that follow the page for it, the
- * mark of a running replica, and the channels to other tabs. It ends as one, and the next `connect`
- * joins anew.
+ * Owns everything that lasts from joining to leaving: the worker, the page's listeners, the crash
+ * mark and the channels to other tabs. They end together, and the next `connect` starts over.
  */
 class Presence {
-  /** Its signal takes the listeners away. */
+  /** Aborting it removes the listeners. */
   private readonly life = new AbortController();
   private readonly place: Place = {
     fragment: location.hash,
@@ -120,7 +119,7 @@ class Presence {
   );
   private readonly page: Joining;
   private sealing: Promise<Sealing.Sealer> | undefined;
-  /** The worker has been heard. */
+  /** The worker has sent a message, so its script has loaded. */
   private runs = false;
 
   constructor(private readonly options: ConnectOptions) {
@@ -210,7 +209,7 @@ class Presence {
         if (message.code === "bad_token") {
           const { join, presenter } = this.tokens;
           forgetToken(this.place, presenter ?? join ?? "");
-          // If its script cannot be had, the status says what to do.
+          // If the dialog cannot be loaded, the status says what to do.
           loadModule<typeof Code>("code.js", RUNTIME).then(
             ({ askForCode }) => askForCode(this.options.words),
             () => undefined,
@@ -218,7 +217,7 @@ class Presence {
         }
         break;
       case "status":
-        // The last words of one that has left are not for a page that has joined anew.
+        // Ignore the old worker's last status if the page has joined again.
         if (presence !== undefined && presence !== this) return;
         if (message.status.ready && !status.ready) performance.mark("ftweb:ready");
         status = message.status;
@@ -230,7 +229,7 @@ class Presence {
   }
 
   private broken(): void {
-    // Once it runs, an error in it is in the console and has not ended it.
+    // An error in a running worker goes to the console and does not stop it.
     if (this.runs) return;
     const code = "connect_failed";
     const message = "The page's worker could not be loaded; reload the page.";
@@ -243,7 +242,7 @@ class Presence {
     this.life.abort();
     this.crashes.show(false);
     this.direct.endAll();
-    if (this.runs) remember(UNANSWERED, ""); // who waits for an answer is told that there is none
+    if (this.runs) remember(UNANSWERED, ""); // their promises have been rejected
     setTimeout(() => this.worker.terminate(), LAST_WORDS_MS);
   }
 }
@@ -255,14 +254,14 @@ function storedUnanswered(): string {
   return tabStorage.getItem(UNANSWERED) ?? "";
 }
 
-/** For the next load of this tab: where to go, should it come from some cache, and what to repeat. */
+/** Store text for the next load of this tab; an empty text removes it. */
 function remember(key: string, text: string): void {
   // If there is no room, the old text stays: it does no harm.
   if (text === "") tabStorage.removeItem(key);
   else tabStorage.setItem(key, text);
 }
 
-/** What makes data channels to other tabs; its script is loaded when the first is wanted. */
+/** A proxy for rtc.js, which is loaded when the first data channel is needed. */
 function peerConnections(tell: (message: FromRtc, transfer: Transferable[]) => void): {
   obey(order: ToRtc): void;
   endAll(): void;
@@ -329,7 +328,7 @@ function followPage(
   listen(window, "online", () => post({ kind: "probe" }));
 }
 
-/** Time for another tab to say that it lives. */
+/** How long another tab has to say that it is alive. */
 const ANSWER_MS = 300;
 
 /** Tabs talk through the browser's storage. Without it a copied mark counts as a crash. */
@@ -342,7 +341,7 @@ function watchCrashes(id: string, signal: AbortSignal): Crashes {
   return new Crashes({ ...stores, now: () => Date.now(), lives }, id);
 }
 
-/** The event comes to the other tabs only. The time makes it a change each time. */
+/** Only other tabs get the storage event. The timestamp makes every write a change. */
 function tellTabs(key: string, id: string): void {
   browserStorage.setItem(key, `${id} ${Date.now()}`);
 }
@@ -363,13 +362,13 @@ function lives(id: string): Promise<boolean> {
   });
 }
 
-/** Give the worker's thread a moment: nothing that waits would still come back to this one. */
+/** Busy-wait to give the worker time: a timer would not fire before the page freezes. */
 function holdOn(milliseconds: number): void {
   const until = performance.now() + milliseconds;
   while (performance.now() < until);
 }
 
-/** Once the page has been shown. A hidden one is never painted and has nothing to wait for. */
+/** Run after the first paint. A hidden page is never painted, so it does not wait. */
 function afterPaint(run: () => Promise<void>): void {
   if (!isVisible()) {
     setTimeout(() => void run());
@@ -380,7 +379,7 @@ function afterPaint(run: () => Promise<void>): void {
     late = undefined;
     void run();
   };
-  // Hidden meanwhile, or covered: frames may not come.
+  // Animation frames may never come if the page is hidden or covered in the meantime.
   let late: ReturnType<typeof setTimeout> | undefined = setTimeout(once, 1000);
   requestAnimationFrame(() =>
     setTimeout(() => {
@@ -404,7 +403,7 @@ export async function qrSvg(text: string, label = "QR code"): Promise<SVGSVGElem
 }
 
 /**
- * The SHA-256 of a text (in UTF-8), in hex digits, as Python's `hashlib` gives it. Phones have no
+ * The SHA-256 of a text (in UTF-8), in hex digits, like Python's `hexdigest()`. Phones have no
  * `crypto.subtle` on a LAN address.
  *
  * Its script is loaded at the first call, from this server.

@@ -1,7 +1,4 @@
-/**
- * Asks for the join code, over any page that has no join token. Its styles are its own (code.css), and
- * the page's do not reach it.
- */
+/** Asks for the join code when a page has no token. A shadow root isolates its styles. */
 
 const OFFLINE = "The laptop does not answer. Are you on the same Wi-Fi?";
 
@@ -12,12 +9,12 @@ export type CodeWords = Partial<
 
 let asking: HTMLElement | undefined;
 
-/** Ask until the code is right, then load the page anew with the token that it stands for. */
+/** Ask until the code is right, then reload the page with the join token. */
 export function askForCode(own: CodeWords = {}): void {
   if (asking !== undefined) return;
   asking = document.createElement("div");
   const root = asking.attachShadow({ mode: "open" });
-  // By a link: the page's policy allows no inline styles, and old Safaris construct no style sheets.
+  // Use a link: the page's CSP forbids inline styles, and old Safari cannot construct sheets.
   const { href } = new URL("code.css", import.meta.url);
   root.append(made("link", { rel: "stylesheet", href }));
 

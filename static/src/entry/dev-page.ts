@@ -1,6 +1,6 @@
 /**
- * `/ftweb/dev-page.js`: in every page of an app while it is being written (`ftweb dev`). It takes up
- * what was saved, shows mistakes, and tells the playground how the page is.
+ * `/ftweb/dev-page.js`, which `ftweb dev` adds to every page. It reloads saved changes, shows
+ * errors and reports the page's status to the playground.
  */
 
 import type { FromPage, ToPage } from "../dev/news";
@@ -13,7 +13,7 @@ const TELL_MS = 200;
 
 const framed = parent !== self;
 const banner = h("p", { role: "alert" });
-// Not by the attribute, which the page's policy forbids.
+// The page's CSP forbids the style attribute.
 banner.style.cssText =
   "position:fixed;inset:auto 0 0;z-index:2147483647;margin:0;padding:1rem;background:#a3221f;" +
   "color:#fff;font:1rem/1.4 ui-monospace,monospace;white-space:pre-wrap;overflow-wrap:anywhere";
@@ -64,7 +64,7 @@ if (framed) {
   });
 }
 
-/** Let the page believe that somebody has put it aside, as a phone does with a page in its pocket. */
+/** Fake the page's visibility, as if the phone were put in a pocket or taken out. */
 function hide(hidden: boolean): void {
   Object.defineProperties(document, {
     hidden: { configurable: true, value: hidden },

@@ -18,11 +18,10 @@ import { Manifest } from "../files/manifest";
 import { put } from "../files/put";
 import { sha256 } from "../files/sha256";
 
-/** Copies for others leave so much of what the browser says that it would still save. */
+/** Copies for others leave this much of the browser's quota free. */
 const SPARE_BYTES = 64 * 1024 * 1024;
 
-/** A shared file is kept as a copy, for after a reload, up to this size; above it the file itself
- * is read as long as the page lives. */
+/** Shared files up to this size are stored, so that they survive a reload. */
 const COPIED_BYTES = FILES_KEPT_IN_TAB_BYTES / 4;
 
 /** The bridge counts only files that the app lists. A new one is usually listed by then. */
@@ -31,7 +30,7 @@ const LISTED_SECONDS = 2;
 const tell = (message: FilesToPage): void => self.postMessage(message);
 
 interface Place extends World {
-  /** None where the browser keeps nothing. */
+  /** Undefined if the browser has no storage. */
   readonly store: ChunkStore | undefined;
   readonly keeping: Keeping;
   readonly copies: Copies;
@@ -164,7 +163,7 @@ class Files {
     if (file.size <= COPIED_BYTES) await this.copy(world, id, manifest);
   }
 
-  /** Best done when the others have the file already. Without room the page's own file is left. */
+  /** Store a file after sharing it. If there is no room, the original remains the source. */
   private async copy(world: Place, id: string, manifest: Manifest): Promise<void> {
     if (world.store === undefined) return;
     try {
@@ -217,7 +216,7 @@ class Files {
     }
   }
 
-  /** SHA-256 of the files that are here as a whole. */
+  /** Report the SHA-256 of each complete file here. */
   private async list(number: number): Promise<void> {
     const { copies } = await this.world;
     tell({ kind: "list", job: number, hashes: hashesOf(await copies.held(true)) });
@@ -229,7 +228,7 @@ class Files {
     keeping.soon();
   }
 
-  /** The bridges may be others now, or this tab has just begun. */
+  /** Called at the start, and when the bridges may have changed. */
   private async lookAgain(): Promise<void> {
     const { keeping, copies } = await this.world;
     keeping.soon();
@@ -254,7 +253,7 @@ function hashesOf(files: ReadonlyMap<string, Manifest>): string[] {
   return [...new Set([...files.values()].map(({ sha256: hash }) => hash))].sort();
 }
 
-/** What the browser would still save for this origin. On insecure ones it does not say. */
+/** The bytes of quota available for copies. Browsers do not report it on insecure origins. */
 async function free(): Promise<number> {
   const storage = navigator.storage as StorageManager | undefined;
   if (storage?.estimate === undefined) return Infinity;

@@ -20,15 +20,17 @@ import type { Manifest } from "../files/manifest";
 
 export type { FileProgress, Manifest };
 
-/** Put in by the build, as in client.ts. */
+/** Defined by the build, as in client.ts. */
 declare const FTWEB_BUILD: string;
 const RUNTIME = new URL(`runtime/${FTWEB_BUILD}/`, new URL("/ftweb/", import.meta.url));
 
-/** How often the list of bridges is looked at, which client.js keeps in the tab's storage. */
+/** How often to read the list of bridges that client.js keeps in the tab's storage. */
 const LOOK_MS = 1_000;
 
-/** The worker is started then at the latest, also after one that ended, since this tab may be asked to
- * keep a file for others; what the page itself needs comes first. */
+/**
+ * The worker starts or restarts after this delay at the latest, since the tab may be asked to keep
+ * copies. The delay lets the page load first.
+ */
 const START_MS = 3_000;
 
 /** Why a file could not be shared or downloaded. Codes are those of docs/errors.md. */
@@ -48,7 +50,7 @@ export interface Options {
   readonly onProgress?: (progress: FileProgress) => void;
 }
 
-/** Something under way. */
+/** A transfer in progress. */
 export interface Task<T> {
   readonly done: Promise<T>;
   pause(): void;
@@ -57,7 +59,7 @@ export interface Task<T> {
 }
 
 export interface Sharing extends Task<void> {
-  /** What the file is, as soon as it has been read: tell it to the app, so that others see it. */
+  /** Resolves once the file is hashed. Send the result to the app, so that others see the file. */
   readonly described: Promise<{ readonly id: string; readonly manifest: Manifest }>;
 }
 
@@ -75,10 +77,10 @@ const watchers = new Set<(hashes: readonly string[]) => void>();
 const countWatchers = new Set<(browsers: Counts) => void>();
 let lastHeld: readonly string[] | undefined;
 
-/** Asked for once: without storage it is another one each time. */
+/** Read once: without storage, each call would return a new key. */
 const browser = browserKey(browserStorage);
 
-/** What the page has set, for a worker that takes another one's place. */
+/** The page's settings, replayed when the worker is replaced. */
 const settings = new Map<string, PageToFiles>();
 let toldSetup = "";
 
@@ -107,7 +109,7 @@ function start(): Worker {
   return made;
 }
 
-/** Its script did not come, or it broke. The next call starts another one, or else a timer. */
+/** The worker failed to load, or crashed. The next call or a timer starts a new one. */
 function ended(): void {
   worker?.terminate();
   worker = undefined;
@@ -121,7 +123,7 @@ function startLater(): void {
   setTimeout(() => worker ?? start(), START_MS);
 }
 
-/** Tell the worker whom it may ask, and as whom. */
+/** Send the bridges and the credentials to the worker. */
 function setUp(always: boolean): void {
   if (worker === undefined) return;
   const setup = { kind: "setup", token: token(), origins: origins(), browser } as const;
@@ -178,7 +180,7 @@ function beginSharing<T>(
       reject(error);
     };
   });
-  // Who waits for either is told; who waits for one only is not told twice.
+  // Callers may await only one of the two: avoid an unhandled rejection from the other.
   described.catch(() => undefined);
   done.catch(() => undefined);
   waiting.set(job, one as Waiting);
@@ -188,23 +190,23 @@ function beginSharing<T>(
   return { task, described };
 }
 
-/** Give a file to the bridges, and so to everybody. */
+/** Upload a file to the bridges, which makes it available to everyone. */
 export function share(file: File, options: Options = {}): Sharing {
   const begun = beginSharing<void>(options, (job) => ({ kind: "share", job, file }));
   return { ...begun.task, described: begun.described };
 }
 
 /**
- * Fetch a file from whoever has it. What is here already is not fetched again, also after a reload.
+ * Download a file from any holder. Stored chunks are not fetched again, even after a reload.
  *
- * @returns a task whose `done` gives the content. It is on the disk, not in memory; `save` offers it
- *   to the person as a download.
+ * @returns a task whose `done` resolves to the content, which is on disk, not in memory. `save`
+ *   offers it to the user as a download.
  */
 export function download(manifest: Manifest, options: Options = {}): Task<Blob> {
   return begin<Blob>(options, (job) => ({ kind: "download", job, manifest }));
 }
 
-/** Let the browser save some content under a name, as after a click on a link. */
+/** Save content under a name, as if the user had clicked a download link. */
 export function save(content: Blob, name: string): void {
   const anchor = document.createElement("a");
   anchor.href = URL.createObjectURL(content);
@@ -214,23 +216,23 @@ export function save(content: Blob, name: string): void {
 }
 
 /**
- * These are the files that there are: from now on this tab gives bridges what they lack and it has,
- * and forgets other files. Call it with each new state.
+ * Set the app's list of files; call it with each new state. This tab uploads the chunks of them
+ * that bridges lack, and deletes other files.
  */
 export function keep(manifests: readonly Manifest[]): void {
   post({ kind: "keep", manifests });
 }
 
-/** SHA-256 of the files that this tab holds as a whole. */
+/** The SHA-256 of each complete file in this tab. */
 export function held(): Promise<readonly string[]> {
   return begin<readonly string[]>({}, (job) => ({ kind: "list", job })).done;
 }
 
 /**
- * Be told what this tab holds as a whole (SHA-256), now and at each change: also what it keeps for
- * others.
+ * Call `watcher` with the SHA-256 of each complete file in this tab, now and after each change.
+ * That includes copies kept for others.
  *
- * @returns a function that ends it.
+ * @returns a function that unsubscribes.
  */
 export function onHeld(watcher: (hashes: readonly string[]) => void): () => void {
   watchers.add(watcher);
@@ -240,9 +242,9 @@ export function onHeld(watcher: (hashes: readonly string[]) => void): () => void
 }
 
 /**
- * Be told about every ten seconds how many browsers in the room hold each file, by its id.
+ * Call `watcher` about every ten seconds with the number of browsers that hold each file, by id.
  *
- * @returns a function that ends it.
+ * @returns a function that unsubscribes.
  */
 export function onCounted(watcher: (browsers: Counts) => void): () => void {
   countWatchers.add(watcher);
@@ -250,8 +252,8 @@ export function onCounted(watcher: (browsers: Counts) => void): () => void {
 }
 
 /**
- * How much this browser keeps of files that others have shared, so that each is kept by two. Without
- * a call of this it is up to 64 MiB of a file, and 256 MiB of all; `{ fileBytes: 0 }` is nothing.
+ * Limit the copies that this browser keeps of other people's files, so that each file is in two
+ * browsers. The default is 64 MiB a file and 256 MiB in total; `{ fileBytes: 0 }` turns it off.
  */
 export function copying({
   fileBytes = FILE_COPY_BYTES,
@@ -271,7 +273,7 @@ function token(): string {
   return findTokens(place, {}).join ?? "";
 }
 
-/** The bridges that can be asked: the page's own, and those that client.js was told of. */
+/** The page's own bridge, and those that client.js knows of. */
 function origins(): string[] {
   const found = new Set([RUNTIME.origin]);
   try {
@@ -280,7 +282,7 @@ function origins(): string[] {
       for (const url of urls) found.add(new URL(url).origin);
     }
   } catch {
-    // Nothing that client.js wrote: the page's own bridge is known.
+    // The stored list is malformed; the page's own bridge is enough.
   }
   return [...found];
 }

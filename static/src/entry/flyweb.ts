@@ -1,12 +1,12 @@
 /**
  * `/ftweb/flyweb.js`: FlyWeb's `navigator.publishServer` for pages of a bridge; docs/flyweb.md.
  *
- * 1. The page asks the person each time before it publishes.
+ * 1. The page asks the user each time before it publishes.
  * 2. The promise resolves when the server runs and has been announced.
  * 3. A server ends with its page, or with a `close` event when its bridge is lost. The bridge
  *    checks that the page is still there. A frozen page, or one that is cut off, counts as gone.
  * 4. With a state several pages may publish the same server. The promise of each resolves when it is
- *    its turn to answer, and the state is then as the page before left it.
+ *    its turn to answer, and the state is then as the previous page left it.
  */
 
 import * as v from "valibot";
@@ -21,7 +21,7 @@ import { browserStorage, tabStorage } from "../client/storage";
 
 export interface PublishOptions {
   readonly uiUrl?: string | null;
-  /** Not FlyWeb's: what the server begins with, any JSON value but null. */
+  /** An extension to FlyWeb: the initial state, any JSON value except null. */
   readonly state?: Json;
 }
 
@@ -38,15 +38,14 @@ const Answer = v.variant("type", [
   v.object({ type: v.literal("ping") }),
 ]);
 
-/** As `ftweb/limits.py` has them. */
+/** The same as in `ftweb/limits.py`. */
 const STATE_LIMITS = { payload_bytes: 65_536, json_depth: 32, json_key_chars: 256 };
 
-/** What the bridge is told when it asks; by the page itself, for a frozen one answers nothing. */
+/** The answer to the bridge's ping. The page sends it, so a frozen page does not answer. */
 const STILL_HERE = JSON.stringify({ type: "pong" });
 
-/** A published server. */
 class FlyWebPublishedServer extends Target {
-  /** Where it is: not FlyWeb's, whose browser knew. */
+  /** The server's address; an extension to FlyWeb. */
   readonly origin: string;
   private readonly streams: Streams;
 
@@ -75,8 +74,8 @@ class FlyWebPublishedServer extends Target {
   }
 
   /**
-   * What the next page goes on with. Assign a new value to change it, before you answer the request
-   * that changed it: whoever has the answer then finds the change there.
+   * The state that the next page takes over. Assign a new value before you answer the request that
+   * changed it, so that no client sees the answer without the change.
    */
   get state(): Json {
     return this.kept;
@@ -105,7 +104,7 @@ class FlyWebPublishedServer extends Target {
     this.setHandler("websocket", handler);
   }
 
-  /** Publish it no more. */
+  /** Unpublish the server. */
   close(): void {
     this.socket.close();
     this.ended();
@@ -173,7 +172,7 @@ function open(name: string, uiUrl: string | null, state: Json): Promise<FlyWebPu
   });
 }
 
-// FlyWeb closed a server when its page went; a page in the back/forward cache has gone too.
+// As in FlyWeb, a server closes when its page leaves, even for the back/forward cache.
 addEventListener("pagehide", () => {
   for (const server of published.values()) server?.close();
 });

@@ -7,9 +7,9 @@ import { h } from "../kit/dom";
 
 export { createHelpers } from "../kit/helpers";
 
-/** Put in by the build, as in client.ts. */
+/** Defined by the build, as in client.ts. */
 declare const FTWEB_BUILD: string;
 
 const { href } = new URL(`/ftweb/runtime/${FTWEB_BUILD}/helpers.css`, import.meta.url);
-// First, so that the app's own styles have the last word.
+// Prepended, so that the app's own styles win.
 document.head.prepend(h("link", { rel: "stylesheet", href }));

@@ -14,10 +14,10 @@ export { onPress } from "../kit/press";
 export { errorInWords } from "../kit/words";
 
 /**
- * Say how things stand, in the page's elements of the classes `status` (the connection), `advice`
- * (what to do about it) and `hosting` (whether this tab may be closed).
+ * Show the status in the elements with the classes `status` (the connection), `advice` (what to do
+ * about it) and `hosting` (whether this tab may be closed).
  *
- * @param own - the app's own words for some of the kit's.
+ * @param own - replaces some of the kit's texts.
  */
 export function showStatus(status: FtwebStatus, own?: OwnWords): void {
   const words = {

@@ -2,7 +2,7 @@
 
 import temml from "temml";
 
-/** Put in by the build, as in client.ts. */
+/** Defined by the build, as in client.ts. */
 declare const FTWEB_BUILD: string;
 
 /**

@@ -9,7 +9,7 @@ import type * as Later from "./standby";
 
 let runtime: Runtime | undefined;
 
-/** Until it has come: the bridge may be away, or the Wi-Fi bad. */
+/** Retries until it succeeds: the bridge may be down, or the Wi-Fi bad. */
 const loadStandby: World["loadStandby"] = (loaded) => {
   loadModule<typeof Later>("standby.js", self.location.href).then(
     ({ Standby }) => loaded(Standby),

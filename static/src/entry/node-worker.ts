@@ -14,7 +14,7 @@ import { PING, PONG } from "../tab/watchdog";
 type Start = Extract<NetToNode, { kind: "start" }>;
 type Receive = (text: string) => void;
 
-/** pyodide_app.boot: `start` gives what takes messages, or nothing if it has told why it failed. */
+/** pyodide_app.boot. `start` returns the message handler, or nothing after reporting a failure. */
 interface Boot {
   start(
     options: string,
@@ -29,8 +29,8 @@ function tell(message: NodeToNet): void {
 }
 
 /**
- * Sends bytes from where they lie in Python's memory. The socket copies them before `send` returns;
- * a copy of our own for each message was a third of what a download costs a tab.
+ * Sends bytes straight from Python's memory. The socket copies them before `send` returns; an extra
+ * copy was a third of the cost of serving a download.
  */
 function sendBytes(socket: WebSocket, bytes: PyBuffer): void {
   const view = bytes.getBuffer("u8");

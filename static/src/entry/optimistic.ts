@@ -5,19 +5,19 @@
 
 import type { Connection } from "../client/connection";
 
-/** After a reply comes a state that has its change, within 50 ms, unless nothing has changed. */
+/** A state with the change follows the reply within 50 ms, unless nothing changed. */
 const LATE_MS = 300;
 
-/** Shows a change until the request that makes it is answered; gives that answer. */
+/** Shows a change until its request is answered, and returns the reply. */
 export type During<State> = <Reply>(
   asked: Promise<Reply>,
   change: (state: State) => void,
 ) => Promise<Reply>;
 
 /**
- * Call `draw` with each state, as `onState` does, and also with changes that have only been asked for.
+ * Call `draw` with each state, like `onState`, but with unconfirmed changes applied.
  *
- * @returns what is told of such a change. If the request fails, `draw` is called without it.
+ * @returns a function that adds such a change. If its request fails, `draw` is called without it.
  */
 export function optimistic<State>(
   connection: Pick<Connection<State>, "onState" | "state">,
@@ -29,7 +29,7 @@ export function optimistic<State>(
   function show(): void {
     let { state } = connection;
     if (state === undefined) return;
-    if (asked.size > 0) state = structuredClone(state); // the server's is frozen
+    if (asked.size > 0) state = structuredClone(state); // the original is frozen
     for (const change of asked.keys()) change(state);
     draw(state);
   }

@@ -71,7 +71,7 @@ let run: string | undefined;
 listen((news) => {
   switch (news.event) {
     case "run":
-      // Its tokens may be others now.
+      // A restarted bridge may have new tokens.
       if (run !== undefined && run !== news.run) location.reload();
       run = news.run;
       break;

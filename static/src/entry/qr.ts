@@ -4,7 +4,7 @@ import { encode } from "uqr";
 
 const NAMESPACE = "http://www.w3.org/2000/svg";
 
-/** Modules of light around the code: the standard asks for four. */
+/** The light margin, in modules: the standard requires four. */
 const QUIET_ZONE = 4;
 
 /**
@@ -32,7 +32,7 @@ export function drawQr(text: string, label: string): SVGSVGElement {
   return svg;
 }
 
-/** One path for all dark modules, a run of them as one bar. */
+/** One SVG path for all dark modules, with a rectangle for each horizontal run. */
 export function outline(rows: readonly (readonly boolean[])[]): string {
   let path = "";
   rows.forEach((row, y) => {

@@ -41,7 +41,7 @@ export class PeerConnections {
     }
   }
 
-  /** The page goes away; an open connection would keep it out of the back/forward cache. */
+  /** Call when the page leaves: an open connection keeps it out of the back/forward cache. */
   endAll(): void {
     for (const link of this.all.keys()) this.end(link);
   }
@@ -78,7 +78,7 @@ export class PeerConnections {
     this.tell({ kind: "channel", link, channel }, [transferred]);
   }
 
-  /** Rule 1: a port that stands for the channel. */
+  /** Forward the channel's messages through a port (rule 1). */
   private passOn(link: string, channel: RTCDataChannel): MessagePort {
     const { port1, port2 } = new MessageChannel();
     channel.onmessage = (event: MessageEvent<unknown>) => port1.postMessage(event.data);
@@ -102,7 +102,7 @@ export class PeerConnections {
     await this.describe(link, made);
   }
 
-  /** Tell our description once it holds all candidates (rule 2). */
+  /** Report our description once it has all candidates (rule 2). */
   private async describe(link: string, made: RTCPeerConnection): Promise<void> {
     await new Promise<void>((resolve) => {
       const look = (): void => {

@@ -1,6 +1,6 @@
 /**
- * Stores chunks of files in IndexedDB, the only large storage on insecure origins (no OPFS, no
- * Cache API, no showSaveFilePicker there).
+ * This folder is the files worker: uploads, downloads and copies. This file stores chunks in
+ * IndexedDB, the only large storage on insecure origins (no OPFS, Cache API or showSaveFilePicker).
  *
  * 1. Chunks are stored as Blobs, which browsers keep on disk. A Blob made of such Blobs only refers
  *    to them, so a file of a gigabyte is saved without being in memory.
@@ -19,7 +19,7 @@ export interface Kept {
   readonly id: string;
   readonly manifest: Manifest;
   readonly usedAt: number;
-  /** Nobody here asked for it: it is kept for others. */
+  /** Kept only for others. */
   readonly copy?: boolean;
 }
 
@@ -38,9 +38,9 @@ export class ChunkStore {
   }
 
   /**
-   * Note that a file is being used; make room for it among the others.
+   * Mark a file as used, and evict others to make room for it.
    *
-   * @param copy it is kept for others only. A file that somebody here fetched does not become one.
+   * @param copy - keep it only for others. A file that the user downloaded never becomes a copy.
    */
   async use(
     id: string,
@@ -53,7 +53,7 @@ export class ChunkStore {
     const used: Kept = { id, manifest, usedAt: Date.now(), copy };
     await this.write("files", (store) => store.put(used));
     for (const gone of tooMany(await this.files(), id, inUse)) {
-      // eslint-disable-next-line no-await-in-loop -- one after another, each changes what is left
+      // eslint-disable-next-line no-await-in-loop -- each deletion affects the next
       await this.forget(gone);
     }
   }
@@ -62,7 +62,7 @@ export class ChunkStore {
     return settled(this.store("files", "readonly").getAll() as IDBRequest<Kept[]>);
   }
 
-  /** Forget a file, and those of its chunks that no other has. */
+  /** Delete a file, and the chunks that no other file shares. */
   async forget(id: string): Promise<void> {
     const files = await this.files();
     const gone = files.find((file) => file.id === id);
@@ -85,7 +85,7 @@ export class ChunkStore {
     return settled(this.store("chunks", "readonly").get(hash) as IDBRequest<Blob | undefined>);
   }
 
-  /** Keep a chunk. Resolves when it is on its way to the disk and not ours to hold any more. */
+  /** Store a chunk. Resolves when the transaction has committed. */
   async put(hash: string, chunk: Blob): Promise<void> {
     await this.write("chunks", (store) => store.put(chunk, hash));
   }
@@ -120,7 +120,7 @@ export class ChunkStore {
   }
 }
 
-/** Which files have to go so that the bound is kept (rule 3), `id` being used now. */
+/** The files to evict to stay within the limit (rule 3). `id` is the file being used. */
 export function tooMany(files: readonly Kept[], id: string, inUse: ReadonlySet<string>): string[] {
   const isCopy = ({ copy }: Kept): number => Number(copy === true);
   const kept = [...files].sort((a, b) => isCopy(a) - isCopy(b) || b.usedAt - a.usedAt);

@@ -34,10 +34,10 @@ import { Manifest } from "./manifest";
 
 const FULL_SECONDS = 600;
 
-/** Files that are told of; more would not fit into a request. */
+/** The most files in one report; more would not fit in a request. */
 const TOLD_FILES = 900;
 
-/** A copy's record is written again when it is named, but not each time. */
+/** How often `usedAt` is refreshed for a copy that the app still lists. */
 const NAMED_AGAIN_MS = 600_000;
 
 const Id = v.pipe(v.string(), v.regex(/^[0-9a-f]{64}$/));
@@ -48,27 +48,26 @@ const Answer = v.object({
   browsers: v.record(Id, v.number()),
 });
 
-/** What is used of the chunk store. */
 export type Shelf = Pick<ChunkStore, "files" | "forget" | "have" | "use">;
 
-/** What the worker gives. */
+/** Supplied by the worker. */
 export interface Means {
   readonly world: World;
-  /** None where the browser keeps nothing. */
+  /** Undefined if the browser has no storage. */
   readonly shelf: Shelf | undefined;
   readonly browser: () => string;
   readonly bridges: () => readonly string[];
-  /** Files that the page itself has from the person, by their ids. */
+  /** The files that the user shared from this page, by id. */
   readonly sources: ReadonlyMap<string, { readonly manifest: Manifest }>;
-  /** Files that must not be taken away just now, because a job is at them. */
+  /** Files that a job is using, which must not be evicted. */
   readonly inUse: Set<string>;
-  /** Bytes that the browser would still save; Infinity if it does not say. */
+  /** The free quota in bytes; Infinity if unknown. */
   readonly free: () => Promise<number>;
   fetch(job: Job, id: string, manifest: Manifest): Promise<void>;
   give(manifest: Manifest): void;
-  /** What is here as a whole, told after each round. */
+  /** Called in each round with the complete files here. */
   holds(files: ReadonlyMap<string, Manifest>): void;
-  /** The bridge's counts, told after each round; none if no bridge answered. */
+  /** Called in each round with the bridge's counts; empty if no bridge answered. */
   counted(browsers: Counts): void;
 }
 
@@ -81,7 +80,7 @@ interface Copying {
 export class Copies {
   bounds: CopyBounds = { fileBytes: FILE_COPY_BYTES, allBytes: FILES_COPIED_BYTES };
   private readonly tab = randomKey();
-  /** Files that were found to be here as a whole; as long as they are kept, they are. */
+  /** Caches which stored files are complete. */
   private readonly whole = new Set<string>();
   private copying: Copying | undefined;
   private fullUntil = 0;
@@ -92,19 +91,19 @@ export class Copies {
 
   constructor(private readonly means: Means) {}
 
-  /** Tell the bridge within so many seconds, and once in a while from then on. */
+  /** Report to the bridge within this many seconds, and periodically after that. */
   soon(seconds = 0): void {
     if (!this.ended) this.alarm.within(seconds * 1000);
   }
 
-  /** Tell nothing any more. */
+  /** Stop reporting and copying. */
   end(): void {
     this.ended = true;
     this.alarm.end();
     this.copying?.job.cancel();
   }
 
-  /** Somebody here wants the file itself: what has come of it so far is theirs. */
+  /** Stop copying a file that the user now downloads. The chunks fetched so far stay. */
   async leave(id: string): Promise<void> {
     const { copying } = this;
     if (copying?.id !== id) return;
@@ -114,9 +113,9 @@ export class Copies {
   }
 
   /**
-   * What this tab holds as a whole, by ids.
+   * The complete files in this tab, by id.
    *
-   * @param anew do not rely on what was found before.
+   * @param anew - bypass the cache.
    */
   async held(anew = false): Promise<Map<string, Manifest>> {
     const { shelf, sources } = this.means;
@@ -147,7 +146,7 @@ export class Copies {
       console.warn(`ftweb: no bridge was told which files are here: ${String(error)}`);
     }
     this.telling = false;
-    // Not all at once, and not in step.
+    // Jitter keeps the tabs out of step.
     this.soon(this.again ? 0 : FILES_TOLD_SECONDS * (0.75 + Math.random() / 2));
     this.again = false;
   }
@@ -172,7 +171,7 @@ export class Copies {
       const { copy } = answer;
       const begins = copy !== null && !held.has(copy) && !means.inUse.has(copy);
       if (begins && this.copying === undefined) this.begin(origin, copy);
-      // eslint-disable-next-line no-await-in-loop -- it returns
+      // eslint-disable-next-line no-await-in-loop -- the loop ends here
       await this.forgetUnnamed(new Set(answer.named));
       return;
     }
@@ -195,7 +194,7 @@ export class Copies {
     }
   }
 
-  /** What would be kept for others: the largest file, and all together. */
+  /** The bytes available for copies: for one file, and in total. */
   private async room(): Promise<{ most: number; room: number }> {
     const { shelf, world, free } = this.means;
     const { fileBytes, allBytes } = this.bounds;
@@ -216,10 +215,10 @@ export class Copies {
   private async run(origin: string, id: string, job: Job): Promise<void> {
     const done = await this.copy(origin, id, job);
     if (this.copying?.job === job) this.copying = undefined;
-    if (done) this.soon(); // else it is told in time, or two that fail would keep each other busy
+    if (done) this.soon(); // not after a failure, or two failing tabs would keep each other busy
   }
 
-  /** Returns whether all of it is here now. */
+  /** Returns whether the copy is complete. */
   private async copy(origin: string, id: string, job: Job): Promise<boolean> {
     const { means } = this;
     const { shelf } = means;
@@ -241,7 +240,7 @@ export class Copies {
       if (error instanceof FileFailure && error.code === "files_full") {
         this.fullUntil = means.world.now() + FULL_SECONDS;
       }
-      // Unless somebody here wants it now (see leave), its room is for others.
+      // Free the space, unless the user's download has taken over (see `leave`).
       if (this.copying?.job === job) await this.drop(id).catch(() => undefined);
       return false;
     } finally {

@@ -8,10 +8,9 @@ import type { Holders } from "./holders";
 import type { Manifest } from "./manifest";
 import { Transfer, type Fetch } from "./transfer";
 
-/** What is used of the chunk store. */
 export type Store = Pick<ChunkStore, "have" | "put">;
 
-/** Fetch what is missing of a file into the chunk store. */
+/** Fetch a file's missing chunks into the store. */
 export async function fetchFile(
   world: World,
   store: Store,

@@ -9,7 +9,7 @@ interface Holder {
   busy: number;
   failures: number;
   freeAt: number;
-  /** Which request it was last asked by; 0 for none. */
+  /** The sequence number of its latest request; 0 for none. */
   asked: number;
 }
 
@@ -25,12 +25,12 @@ export class Holders {
     return [...this.all.keys()];
   }
 
-  /** How many requests each has under way. */
+  /** The number of requests in flight for each holder. */
   get busy(): Readonly<Record<string, number>> {
     return Object.fromEntries([...this.all].map(([name, { busy }]) => [name, busy]));
   }
 
-  /** These are the holders now. Those that stay keep what is known of them. */
+  /** Replace the set of holders. Those that stay keep their records. */
   update(names: Iterable<string>): void {
     const all = new Map<string, Holder>();
     for (const name of names) {
@@ -39,7 +39,7 @@ export class Holders {
     this.all = all;
   }
 
-  /** Whom to ask now; `besides` only if there is no other. `now` is in seconds. */
+  /** Choose a holder, avoiding `besides` if possible. `now` is in seconds. */
   pick(now: number, besides: string | null = null): string | null {
     const free = [...this.all].filter(([, holder]) => holder.freeAt <= now);
     const others = free.filter(([name]) => name !== besides);
@@ -74,13 +74,13 @@ export class Holders {
     this.distrust(name, now);
   }
 
-  /** Its request ended without a word on the holder: it was not wanted any more. */
+  /** A request ended, with neither credit nor blame for the holder. */
   ended(name: string): void {
     const holder = this.all.get(name);
     if (holder !== undefined) holder.busy = Math.max(0, holder.busy - 1);
   }
 
-  /** It had a part in something wrong: let it alone for a while. */
+  /** Back off from a holder that was involved in a failure. */
   distrust(name: string, now: number): void {
     const holder = this.all.get(name);
     if (holder === undefined || holder.freeAt > now) return;

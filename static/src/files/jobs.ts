@@ -6,16 +6,16 @@
  * 2. A job ends when it is done, cancelled, or refused for good. If holders fail, even all of them,
  *    it only waits.
  * 3. Pausing closes the connections and keeps every byte that has arrived.
- * 4. Slow requests go on; stalled ones are dropped when no byte has moved within the job's
+ * 4. Slow requests continue; stalled ones are dropped when no byte has moved within the job's
  *    patience. The patience doubles each time, since the next request may use the same bad Wi-Fi,
- *    and returns to normal once a chunk is through.
+ *    and returns to normal once a chunk has been downloaded.
  */
 
 import { FILE_STALL_SECONDS, FILE_STALL_SECONDS_MOST } from "./limits";
 import type { FileProgress, Phase } from "./messages";
 import type { Sha256 } from "./sha256";
 
-/** Told no for good. */
+/** A permanent failure: retrying will not help. */
 export class FileFailure extends Error {
   constructor(
     readonly code: string,
@@ -25,7 +25,7 @@ export class FileFailure extends Error {
   }
 }
 
-/** Why a request was stopped: nothing is wrong with who was asked. */
+/** The abort reason when the holder is not at fault. */
 export const STOPPED = new Error("The job was paused or cancelled.");
 const PROGRESS_MS = 100;
 
@@ -37,17 +37,17 @@ export interface World {
   readonly put: Put;
 }
 
-/** A PUT that tells of its progress. */
+/** A PUT request that reports progress. */
 export type Put = (
   url: string,
   body: Blob | string,
   token: string,
   abort: AbortSignal,
-  /** Some of it has been sent, or an answer begins to come. */
+  /** Called whenever bytes are sent or received. */
   moved: () => void,
 ) => Promise<{ readonly status: number; readonly text: string }>;
 
-/** How long a request may stand still, in seconds. */
+/** How long a request may stall, in seconds. */
 export class Patience {
   seconds: number;
 
@@ -55,7 +55,7 @@ export class Patience {
     this.seconds = least;
   }
 
-  /** A request that was given so many seconds was given up. Several at once count once. */
+  /** A request timed out after `given` seconds. Concurrent timeouts count once. */
   ended(given: number): void {
     this.seconds = Math.max(this.seconds, Math.min(given * 2, FILE_STALL_SECONDS_MOST));
   }
@@ -65,7 +65,7 @@ export class Patience {
   }
 }
 
-/** What a job is told from outside, and what it tells. */
+/** Controls one transfer and reports its progress. */
 export class Job {
   paused = false;
   cancelled = false;
@@ -98,7 +98,7 @@ export class Job {
     for (const waker of this.wakers.splice(0)) waker();
   }
 
-  /** Until something happens, or so many seconds have passed. */
+  /** Wait for `wake`, or for this many seconds. */
   change(seconds: number | null): Promise<void> {
     return new Promise((resolve) => {
       const timer = seconds === null ? undefined : setTimeout(resolve, seconds * 1000 + 1);
@@ -110,7 +110,7 @@ export class Job {
   }
 
   /**
-   * Make a request that a pause stops, and that is given up when it is not `alive` for too long.
+   * Run a request. It is aborted on a pause, or if it does not call `alive` often enough.
    *
    * @throws STOPPED when the job was paused or cancelled; else what the request threw.
    */
@@ -142,7 +142,7 @@ export class Job {
     if (this.cancelled) throw new FileFailure("closed", "It was cancelled.");
   }
 
-  /** Told at once when the phase is another one, else ten times a second; the last is never lost. */
+  /** Report a new phase at once, otherwise ten times a second. The last value is never lost. */
   progress(phase: Phase, bytes: number, size: number, from: readonly string[] = []): void {
     const another = phase !== this.latest?.phase;
     this.latest = { phase, bytes, size, from };
@@ -166,7 +166,7 @@ export function address(origin: string, id: string, rest = ""): string {
   return `${origin}/ftweb/files/${id}${rest}`;
 }
 
-/** A GET as all of ours are: nothing cached, nothing sent along. */
+/** A GET request without caching or credentials. */
 export function get(url: string, abort: AbortController, range = ""): Promise<Response> {
   return fetch(url, {
     headers: range === "" ? {} : { range },

@@ -28,15 +28,15 @@ export const Manifest = v.pipe(
   v.check((one) => one.chunks.length === Math.ceil(one.size / one.chunk_bytes)),
 );
 
-/** No interface: apps keep manifests in their state, and only such a type counts as JSON. */
+/** A type alias, because apps keep manifests in their state and an interface is not `Json`. */
 export type Manifest = {
   readonly name: string;
   readonly media_type: string;
   readonly size: number;
   readonly chunk_bytes: number;
-  /** Of the file. */
+  /** The hash of the whole file. */
   readonly sha256: string;
-  /** SHA-256 of each. */
+  /** The SHA-256 of each chunk. */
   readonly chunks: readonly string[];
 };
 
@@ -51,14 +51,14 @@ export function chunkSize(manifest: Manifest, index: number): number {
   return Math.min(manifest.chunk_bytes, manifest.size - index * manifest.chunk_bytes);
 }
 
-/** The chunk size that everybody uses for a file of so many bytes. */
+/** The standard chunk size for a file of this size. */
 export function chunkBytesFor(size: number): number {
   let chosen = FILE_CHUNK_BYTES;
   while (chosen * FILE_CHUNKS < size) chosen *= 2;
   return chosen;
 }
 
-/** A name that may be shown and saved, as near to the given one as possible. */
+/** Make a file name safe to show and save, changing as little as possible. */
 export function cleanName(name: string): string {
   const clean = name.normalize("NFC").replace(NOT_IN_NAMES, "_").trim();
   const letters = Array.from(clean);
@@ -74,7 +74,7 @@ export function cleanName(name: string): string {
   return short === "" || short === "." || short === ".." ? "file" : short;
 }
 
-/** A media type without parameters, or the general one. */
+/** The media type without parameters; `application/octet-stream` if it is invalid. */
 export function cleanType(type: string): string {
   const bare = (type.split(";")[0] ?? "").trim().toLowerCase();
   return TYPE.test(bare) && bare.length <= FILE_TYPE_CHARS ? bare : "application/octet-stream";

@@ -5,28 +5,28 @@ import type { Manifest } from "./manifest";
 export type Phase =
   /** Reading the file that is to be shared. */
   | "hashing"
-  /** Giving it to a bridge. */
+  /** Uploading it to a bridge. */
   | "sending"
   | "fetching"
-  /** No holder can be reached, or none has what is missing; it goes on by itself. */
+  /** No reachable holder has the missing chunks. The transfer resumes automatically. */
   | "waiting"
   | "paused"
   | "done";
 
 export interface FileProgress {
   readonly phase: Phase;
-  /** Bytes of this phase that are done, of `size`. */
+  /** Bytes done in this phase, out of `size`. */
   readonly bytes: number;
   readonly size: number;
-  /** Whom something is being fetched from just now: origins. */
+  /** The origins of the bridges in use right now. */
   readonly from: readonly string[];
 }
 
 /** How much a browser keeps for others. */
 export interface CopyBounds {
-  /** Bytes of the largest file; 0: none at all. */
+  /** The size limit for one file; 0 turns copies off. */
   readonly fileBytes: number;
-  /** Bytes of all of them. */
+  /** The size limit for all copies together. */
   readonly allBytes: number;
 }
 
@@ -49,7 +49,7 @@ export type PageToFiles =
 export type Counts = Readonly<Record<string, number>>;
 
 export type FilesToPage =
-  /** What this tab holds as a whole has changed. */
+  /** The set of complete files in this tab has changed. */
   | { readonly kind: "held"; readonly hashes: readonly string[] }
   | { readonly kind: "counted"; readonly browsers: Counts }
   | AboutJob;

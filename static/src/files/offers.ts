@@ -17,12 +17,12 @@ import type { Manifest } from "./manifest";
 const FIRST_MS = 3_000;
 const AGAIN_MS = 60_000;
 
-/** What the worker gives. */
+/** Supplied by the worker. */
 export interface Means {
   readonly world: World;
   readonly store: Pick<ChunkStore, "files" | "forget" | "have"> | undefined;
   readonly bridges: () => readonly string[];
-  /** Files that the page itself has from the person, by their ids. */
+  /** The files that the user shared from this page, by id. */
   readonly sources: ReadonlyMap<string, unknown>;
   readonly inUse: ReadonlySet<string>;
   chunk(id: string, manifest: Manifest): Chunk;
@@ -30,7 +30,7 @@ export interface Means {
 
 export class Keeping {
   listed: readonly Manifest[] = [];
-  /** Files that a bridge is being given just now: not twice at a time. */
+  /** Uploads in progress, so that none runs twice at once. */
   readonly giving = new Set<string>();
   private readonly alarm: Alarm;
 
@@ -52,7 +52,7 @@ export class Keeping {
         // eslint-disable-next-line no-await-in-loop -- politely, one after another
         await this.offer(manifest);
       }
-      // The list may be another one by now.
+      // The list may have changed by now.
       const named = new Set(this.listed.map((manifest) => idOf(world, manifest)));
       if (named.size > 0) {
         for (const { id } of (await store?.files()) ?? []) {
@@ -74,7 +74,7 @@ export class Keeping {
     const have = whole ? [] : ((await store?.have(manifest)) ?? []);
     if ((!whole && have.length === 0) || this.giving.has(id)) return;
     this.giving.add(id);
-    // A bridge that cannot be reached is not waited for: there is a next time, and another bridge.
+    // Do not wait for an unreachable bridge: the next round tries again.
     const quiet = new Job(({ phase }) => {
       if (phase === "waiting") quiet.cancel();
     });
@@ -85,7 +85,7 @@ export class Keeping {
         if (missing === undefined) continue;
         if (missing === "all" || missing.some((index) => whole || have.includes(index))) {
           const chunk = this.means.chunk(id, manifest);
-          // eslint-disable-next-line no-await-in-loop -- it returns
+          // eslint-disable-next-line no-await-in-loop -- the loop ends here
           await giveFile(world, quiet, id, manifest, new Holders([origin]), chunk).catch(
             () => undefined,
           );

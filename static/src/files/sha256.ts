@@ -6,7 +6,7 @@
 import { createSHA256 } from "hash-wasm";
 
 export interface Sha256 {
-  /** Of some bytes at once, in hex. */
+  /** The hash in hex. */
   of(data: Uint8Array | string): string;
 }
 
@@ -15,7 +15,7 @@ export async function sha256(): Promise<Sha256> {
   return { of: (data) => hasher.init().update(data).digest("hex") };
 }
 
-/** Over many pieces. */
+/** An incremental hash. */
 export async function running(): Promise<{ update(data: Uint8Array): void; hex(): string }> {
   const hasher = (await createSHA256()).init();
   return {

@@ -14,18 +14,18 @@ export interface Fetch {
   readonly start: number;
 }
 
-/** What became of the bytes that came. */
+/** The result of `take`: incomplete, rejected, or the verified chunk. */
 export type Taken = "more" | "wrong" | Uint8Array<ArrayBuffer>;
 
 class Part {
   length = 0;
   readonly givers = new Set<string>();
-  /** Who failed at it last. */
+  /** The holder that last failed to deliver it. */
   last: string | null = null;
 
   constructor(
     readonly data: Uint8Array<ArrayBuffer>,
-    /** To be taken from one holder only, since what several gave together was wrong. */
+    /** It must come from a single holder, because an earlier attempt was corrupt. */
     readonly alone = false,
   ) {}
 }
@@ -59,7 +59,7 @@ export class Transfer {
     return sum;
   }
 
-  /** A request to make now, if there is one and somebody to ask. `now` is in seconds. */
+  /** The next request to make, if any holder is available. `now` is in seconds. */
   next(now: number): Fetch | null {
     if (this.underWay.size >= this.streams) return null;
     const index = this.nextIndex();
@@ -74,13 +74,13 @@ export class Transfer {
     return fetch;
   }
 
-  /** Seconds after which `next` may have more; null: when something has come in. */
+  /** Seconds until `next` may have more; null if waiting alone will not help. */
   wait(now: number): number | null {
     if (this.underWay.size >= this.streams || this.nextIndex() === undefined) return null;
     return this.holders.wait(now);
   }
 
-  /** Bytes have come. Gives the chunk when it is complete and right; the request has then ended. */
+  /** Add received bytes. Returns the chunk once it is verified, which ends the request. */
   take(fetch: Fetch, bytes: Uint8Array, now: number): Taken {
     const part = this.parts.get(fetch.index);
     if (!this.alive(fetch) || part === undefined) return "wrong";
@@ -107,8 +107,10 @@ export class Transfer {
     return part.data;
   }
 
-  /** What `take` gave has been copied: its buffer may be used again. New ones would pile up until
-   * the collector runs, a hundred MB of them on a fast network. */
+  /**
+   * Reuse a buffer that `take` returned. On a fast network, new ones would pile up to 100 MB before
+   * the garbage collector runs.
+   */
   recycle(data: Uint8Array<ArrayBuffer>): void {
     if (this.spare.length < this.streams) this.spare.push(data);
   }
@@ -118,12 +120,12 @@ export class Transfer {
     return this.underWay.get(fetch.index) === fetch;
   }
 
-  /** A request ended before its chunk was complete. What came is kept. */
+  /** A request ended before its chunk was complete. The bytes received are kept. */
   failed(fetch: Fetch, now: number): void {
     if (this.abandon(fetch)) this.holders.distrust(fetch.holder, now);
   }
 
-  /** The same, and it was not the holder's fault: the download has been paused. */
+  /** Like `failed`, but without blaming the holder: the download was paused. */
   abandon(fetch: Fetch): boolean {
     const part = this.parts.get(fetch.index);
     if (!this.alive(fetch) || part === undefined) return false;

@@ -64,10 +64,10 @@ export function idOf(world: World, manifest: Manifest): string {
   return world.sha.of(idLines(manifest));
 }
 
-/** Gives the bytes of a chunk; undefined if they are not here. */
+/** Returns a chunk's bytes, or undefined if this tab lacks them. */
 export type Chunk = (index: number) => Promise<Blob | undefined>;
 
-/** Give a bridge what it lacks of a file, whichever bridge it is. */
+/** Upload a file's missing chunks to any one bridge. */
 export async function giveFile(
   world: World,
   job: Job,
@@ -118,7 +118,7 @@ export async function giveFile(
   throw refusal ?? new FileFailure("connect_failed", "No bridge can be reached.");
 }
 
-/** How many chunks may be on their way at once. */
+/** How many chunks may be in flight at once. */
 class Lanes {
   most = FILE_STREAMS;
 
@@ -149,8 +149,8 @@ async function giveTo(
     const data = await chunk(index);
     if (data === undefined) return;
     await put(world, job, address(origin, id, `/chunks/${index}`), data);
-    // The patience that it took stays: a slow link's buffers take a whole chunk at once, and nothing
-    // moves from there on until the answer comes.
+    // Do not reset the patience: a slow link buffers a whole chunk at once, and then shows no
+    // progress until the response arrives.
     lanes.through();
     left -= data.size;
     tell(manifest.size - left);
@@ -172,7 +172,7 @@ async function giveTo(
     if (error !== STOPPED) lanes.failed();
     throw error;
   } finally {
-    await Promise.allSettled(active); // nothing more is begun; those may still arrive
+    await Promise.allSettled(active); // chunks in flight may still arrive
   }
 }
 
@@ -186,7 +186,7 @@ async function put(world: World, job: Job, url: string, body: Blob | string): Pr
   throw new Error(`answered ${status}`);
 }
 
-/** What a bridge lacks of a file; undefined if it cannot be asked. */
+/** The chunks that a bridge lacks; undefined if it does not answer. */
 export async function missingAt(
   job: Job,
   origin: string,

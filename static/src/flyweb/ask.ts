@@ -1,5 +1,6 @@
 /**
- * Asks the person at the page whether it may publish a server.
+ * This folder implements `navigator.publishServer` (entry/flyweb.ts). This file asks the user for
+ * permission to publish.
  *
  * It is a modal dialog in a shadow root, which the page's styles do not affect, without inline
  * styles, which the page's policy forbids. A script of the page could answer the dialog. That is

@@ -5,11 +5,10 @@
  * for as long as the bridge allows.
  */
 
-/** The body of a request may be this large; a page holds all of it. */
 export type Respond = Response | PromiseLike<Response>;
 
 abstract class Answerable extends Event {
-  /** What it is answered with; settled when somebody has. */
+  /** Settles with the response passed to `respondWith`. */
   readonly answer: Promise<Response>;
   private resolve!: (response: Respond) => void;
   private taken = false;
@@ -24,7 +23,7 @@ abstract class Answerable extends Event {
     });
   }
 
-  /** Answer with a response, or the promise of one. Once. */
+  /** Answer with a response or a promise of one. May be called only once. */
   respondWith(response: Respond): void {
     this.take();
     this.resolve(response);

@@ -9,7 +9,7 @@ import { FlyWebFetchEvent, FlyWebSocket, FlyWebWebSocketEvent, type SocketPipe }
 import * as wire from "./wire";
 import { join } from "./msgpack";
 
-/** What the page holds of bodies and messages before a handler has them: of one, and of all. */
+/** The most bytes buffered before a handler gets them: for one body or message, and in total. */
 const MOST: Most = { body: 64 * 1024 * 1024, bodies: 128 * 1024 * 1024 };
 
 interface Most {
@@ -17,7 +17,7 @@ interface Most {
   readonly bodies: number;
 }
 
-/** Methods that `Request` does not take. */
+/** Methods that `Request` rejects. */
 const FORBIDDEN_METHODS = /^(CONNECT|TRACE|TRACK)$/i;
 
 export interface Server {
@@ -29,7 +29,7 @@ export interface Server {
 
 export class Streams {
   private readonly open = new Map<number, Stream>();
-  /** What all of them hold. */
+  /** The bytes buffered by all streams. */
   private readonly all = { held: 0 };
 
   constructor(
@@ -109,7 +109,7 @@ class Stream {
     }
   }
 
-  /** The client, or the bridge, is not there any more. */
+  /** The client or the bridge is gone. */
   gone(): void {
     this.end();
     this.socket?.ended(1006, "", false);
@@ -122,7 +122,7 @@ class Stream {
     this.done();
   }
 
-  /** The body, or message: it is held no longer here. */
+  /** Return the buffered body or message, and release it. */
   private taken(): Uint8Array<ArrayBuffer> {
     const whole = join(this.pieces);
     this.pieces = [];
@@ -191,7 +191,7 @@ class Stream {
       method,
       ...(bodiless || body.length === 0 ? {} : { body }),
     });
-    // A page may not set some headers of its own requests; this one came from outside with them.
+    // The Request constructor drops forbidden headers, but an incoming request must keep them.
     const headers = new Headers();
     for (const [name, value] of this.opened.headers) headers.append(name, value);
     Object.defineProperty(request, "headers", { value: headers });
@@ -234,7 +234,7 @@ class Stream {
     }
   }
 
-  /** Send bytes as the receiver takes them. */
+  /** Send bytes as credit allows. */
   private async send(data: Uint8Array, flags = 0): Promise<void> {
     let at = 0;
     do {
@@ -299,7 +299,7 @@ class Stream {
     });
   }
 
-  /** Do something when all that was to be sent before has been. */
+  /** Run `act` after everything queued so far has been sent. */
   private afterwards(act: () => void | Promise<void>): Promise<void> {
     const before = this.outgoing;
     const turn = async (): Promise<void> => {

@@ -17,7 +17,7 @@ export const TEXT = 2;
 
 /** Largest piece of a body in one frame. */
 export const PIECE_BYTES = 128 * 1024;
-/** What the bridge may send of a request's body before it is granted more. */
+/** The initial credit for a request body, in bytes. */
 export const UPLOAD_WINDOW = 256 * 1024;
 
 const HEADER_BYTES = 10;

@@ -1,11 +1,11 @@
 /**
- * Builds a page without markup in strings. Every text becomes a text node, so whatever people type
- * stays text.
+ * This folder is the UI kit (entry/kit.ts). This file builds elements without HTML strings, so user
+ * input always stays text.
  */
 
 export type Value = string | number | boolean | null | undefined;
 
-/** Written as a method, so that it may want a certain kind of event. */
+/** Declared as a method, so that a listener may take a subtype of Event. */
 export type Listener = { hear(event: Event): void }["hear"];
 
 /**
@@ -32,7 +32,7 @@ export function h<Tag extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
-/** Set, change or remove an attribute, as `h` would; the page is touched only if that changes it. */
+/** Set or remove an attribute as `h` does, touching the DOM only if it changes. */
 export function setAttribute(element: Element, name: string, value: Value): void {
   if (value === false || value === null || value === undefined) {
     if (element.hasAttribute(name)) element.removeAttribute(name);
@@ -42,7 +42,7 @@ export function setAttribute(element: Element, name: string, value: Value): void
   if (element.getAttribute(name) !== text) element.setAttribute(name, text);
 }
 
-/** Set an element's text, if it is another one: a live region must not speak twice. */
+/** Set an element's text only if it differs, so that a live region is not read out twice. */
 export function setText(element: Element, text: string | number): void {
   if (element.textContent !== String(text)) element.textContent = String(text);
 }
@@ -60,7 +60,7 @@ export function setChildren(parent: Element, children: readonly Node[]): void {
   });
 }
 
-/** The element that the page's markup promises under this id. */
+/** The element with this id. Throws if there is none. */
 export function byId(id: string): HTMLElement {
   const element = document.getElementById(id);
   if (element === null) throw new Error(`The page has no element with the id ${id}.`);

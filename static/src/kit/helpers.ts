@@ -2,11 +2,11 @@
  * A panel for apps in which the presenter decides who may host: a phone offers to help, and shows its
  * number; the presenter's page lists the phones, and lets one in or removes it.
  *
- * What stands under a finger does not change its meaning: the button that lets a phone in is never the
+ * A button never changes its meaning under a finger: the button that lets a phone in is never the
  * one that removes it, and no row moves up or down unless one is removed.
  */
 
-// As pages import it: they have it already.
+// The URL that pages import, so that the module is shared.
 // oxlint-disable-next-line import/no-absolute-path
 import type { AnyConnection, FtwebStatus } from "/ftweb/client.js";
 
@@ -16,9 +16,9 @@ import { attempt } from "./press";
 type Helper = NonNullable<FtwebStatus["helpers"]>[number];
 
 export interface Helpers {
-  /** To be put where the panel belongs. It is hidden if any device may host. */
+  /** Add this to the page. It is hidden if any device may host. */
   readonly element: HTMLElement;
-  /** To be called after each change of the status. */
+  /** Call after each status change. */
   update(connection: AnyConnection): void;
 }
 
@@ -39,7 +39,7 @@ export function createHelpers(): Helpers {
   return {
     element,
     update(connection) {
-      latest = connection; // the first may have been closed
+      latest = connection; // an earlier one may have been closed
       const { helpers, ready } = connection.status();
       setAttribute(element, "hidden", helpers === null);
       if (helpers === null) return;
@@ -77,7 +77,7 @@ function offer(ask: Ask, deviceId: string): Part {
         const can = ready ? "This phone can take over." : "The presenter has let this phone in.";
         setText(words, `${can} Keep this page open.`);
       } else {
-        // The number once more: screen readers speak only what changes here.
+        // Repeat the number: screen readers announce only this element.
         setText(words, `Your phone is number ${own.number}. Ask the presenter to let it in.`);
       }
     },

@@ -4,7 +4,7 @@
  * dialog.
  */
 
-// As pages import it: they have it already.
+// The URL that pages import, so that the module is shared.
 // oxlint-disable-next-line import/no-absolute-path
 import { connect, qrSvg, type AnyConnection, type Connection } from "/ftweb/client.js";
 
@@ -15,11 +15,11 @@ const HOW = "Join this Wi-Fi, then scan the QR code. Or open this address and ty
 const CLOSED = "Nobody new can join at the moment.";
 
 export interface Join {
-  /** To be put where the panel belongs. */
+  /** Add this to the page. */
   readonly element: HTMLElement;
-  /** To be called after each change of the status. */
+  /** Call after each status change. */
   update(connection: AnyConnection): void;
-  /** Show the panel over everything, until it is closed. */
+  /** Show the panel in a full-screen dialog. */
   enlarge(): void;
 }
 
@@ -51,7 +51,7 @@ export function createJoin(title: string, own: OwnWords = {}): Join {
       const picture = await qrSvg(joinUrl, own.joinPicture ?? "QR code of the address to join");
       if (drawn === joinUrl) setChildren(code, [picture]);
     } catch {
-      drawn = ""; // its script could not be loaded just now; the next status tries again
+      drawn = ""; // qr.js failed to load; retry on the next status
     }
   }
 
@@ -59,7 +59,7 @@ export function createJoin(title: string, own: OwnWords = {}): Join {
     element,
     update(connection) {
       const { joinUrl } = connection;
-      // Where nobody can join, no code leads anybody astray.
+      // Hide the codes while nobody can join.
       const open = !["no-bridge", "offline"].includes(connection.status().state);
       other.onclick = () => connection.nextJoinUrl();
       setAttribute(other, "hidden", !open || connection.joinUrls.length < 2);
@@ -82,10 +82,7 @@ export function createJoin(title: string, own: OwnWords = {}): Join {
   };
 }
 
-/**
- * `<ftweb-join heading="Join the vote">`: the same panel, which looks after itself. Only presenters'
- * pages show anything in it.
- */
+/** `<ftweb-join heading="Join the vote">`: a self-updating panel, visible only to presenters. */
 export function defineJoinElement(): void {
   if (customElements.get("ftweb-join") !== undefined) return;
   class JoinElement extends HTMLElement {
@@ -97,7 +94,7 @@ export function defineJoinElement(): void {
       this.joining = connect();
       this.joining.then(
         (connection) => connection.onStatus(() => join.update(connection)),
-        () => undefined, // the page's own call of connect() is told
+        () => undefined, // the page's own connect() gets the error
       );
     }
 

@@ -4,10 +4,10 @@ import { h, setAttribute, setText } from "./dom";
 import { errorInWords } from "./words";
 
 /**
- * Let a button do something, or a form when it is sent. It is busy until that is done, takes no
- * second press meanwhile, and says beside itself what went wrong.
+ * Run `act` when a button is pressed or a form is submitted. The button is busy and ignores presses
+ * until `act` finishes. An error is shown next to it.
  *
- * @param act - is given what the form holds.
+ * @param act - receives the form's data.
  */
 export function onPress(target: HTMLElement, act: (data: FormData) => unknown): void {
   const form = target instanceof HTMLFormElement ? target : undefined;
@@ -21,7 +21,7 @@ export function onPress(target: HTMLElement, act: (data: FormData) => unknown): 
   });
 }
 
-/** Do what a button is for, once at a time. */
+/** Run a button's action, unless it is already running. */
 export async function attempt(
   button: HTMLElement,
   problem: HTMLElement,

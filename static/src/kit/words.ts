@@ -2,7 +2,7 @@
 
 import type { Condition, FtwebStatus } from "../protocol/page-status";
 
-/** An app's own words for some of the kit's; docs/javascript-api.md lists them. */
+/** An app's replacements for the kit's texts; docs/javascript-api.md lists them. */
 export type OwnWords = Partial<
   Record<
     | Condition
@@ -39,22 +39,22 @@ const ERRORS: Readonly<Record<string, string>> = {
 /** The connection has ended for good: no "trying again". */
 const FINAL: ReadonlySet<string> = new Set(["bad_token", "version_mismatch", "connect_failed"]);
 
-/** How the connection stands, in a few words. */
+/** The connection's state in a few words. */
 export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.error !== null && FINAL.has(status.error.code)) return errorInWords(status.error);
-  // There is nobody yet from whom to take over.
+  // There has been no host to take over from.
   if (status.state === "taking-over" && !status.hostSeen) return own.starting ?? "Getting ready…";
   return own[status.state] ?? STATES[status.state];
 }
 
-/** What somebody in the room can do about it; nothing where it passes by itself. */
+/** What someone in the room can do about the state; empty if it resolves itself. */
 export function adviceInWords(status: FtwebStatus, own: OwnWords = {}): string {
   return status.state === "no-bridge" ? (own.advice ?? status.text) : "";
 }
 
 /** Who hosts, and whether this tab may be closed. */
 export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
-  // Who can be heard is not known then, or too few to take over from anybody.
+  // In these states we cannot tell who could take over.
   if (status.state === "offline" || status.state === "no-quorum") return "";
   if (status.hostId === null) return own.hostNone ?? "No host yet";
   if (!status.hosting) return own.hostOther ?? "Safe to close: another tab hosts";

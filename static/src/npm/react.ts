@@ -1,10 +1,10 @@
-/** `ftweb/react`, also for Preact's `preact/compat`. */
+/** This folder holds the npm package's adapters. This is `ftweb/react`, also for Preact. */
 
 import { useCallback, useSyncExternalStore } from "react";
 
 import type { Connection } from "../client/connection";
 
-/** The server's state; undefined before the first. The component is drawn again when it changes. */
+/** The server's state, or undefined until it arrives. The component re-renders on each change. */
 export function useServerState<State>(
   connection: Pick<Connection<State>, "onState" | "state">,
 ): State | undefined {

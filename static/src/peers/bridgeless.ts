@@ -1,9 +1,9 @@
 /**
- * Decides when to join at a tab that relays, because no bridge is left, and when to return to a
- * bridge.
+ * This folder keeps the group running over data channels when no bridge is left. This file decides
+ * when to connect to a relaying tab, and when to return to a bridge.
  *
  * 1. If another tab hosts and the bridge has said so, all is well. If the bridge has not, it must
- *    answer within PROBE_MS, or this page joins at that tab.
+ *    answer within PROBE_MS, or this page connects to that tab.
  * 2. While there is no bridge, the host keeps looking for one. When it has found one, it tells its
  *    guests where, and they follow.
  * 3. A bridge that was cut off may have begun its own epoch meanwhile: see rejoin.ts.
@@ -21,7 +21,7 @@ import type { Facts } from "../client/status";
 import { isTab, type Bridges, type Target } from "../client/targets";
 import { BRIDGE_QUIET_MS, PROBE_MS } from "../timing";
 
-/** What the rest of the runtime knows and does. */
+/** Supplied by the rest of the runtime. */
 export interface Surroundings {
   readonly clock: Clock;
   readonly bridges: Bridges;
@@ -40,7 +40,7 @@ export interface Surroundings {
 export class Bridgeless {
   /** Looks for a bridge while there is none. */
   private readonly seeker: Dialer;
-  /** The tab at which we have last sought to join. */
+  /** The tab that we last tried to connect to. */
   private sought = "";
 
   constructor(private readonly around: Surroundings) {
@@ -54,7 +54,7 @@ export class Bridgeless {
     });
   }
 
-  /** Somebody has let us in. */
+  /** A bridge or a tab has welcomed us. */
   arrived(target: Target): void {
     this.seeker.stop();
     this.sought = isTab(target.name) ? target.name : "";
@@ -65,19 +65,19 @@ export class Bridgeless {
     this.sought = "";
   }
 
-  /** We are at a bridge, and it speaks. */
+  /** We are connected to a bridge and have heard from it recently. */
   get bridgeIsThere(): boolean {
     const { socket, known } = this.around;
     return socket.connected && !isTab(known().via) && socket.quiet < BRIDGE_QUIET_MS;
   }
 
-  /** It also takes requests to the host. */
+  /** The bridge is there and has a host to forward requests to. */
   get served(): boolean {
     const { heard, status } = this.around.known();
     return this.bridgeIsThere && heard && status !== undefined && status.host !== null;
   }
 
-  /** Our own node hosts, or does not any more. */
+  /** Our node may have started or stopped hosting. */
   hosting(node: NodeStatus | undefined): void {
     this.around.joining.hosts = node?.hosting === true ? [node.epoch, node.term] : null;
     this.reconsider();
@@ -104,7 +104,7 @@ export class Bridgeless {
     });
   }
 
-  /** Rule 2; asked now and then. */
+  /** Rule 2. Called periodically. */
   lookForBridge(): void {
     const { bridges, socket, known } = this.around;
     const { via, status } = known();
@@ -112,14 +112,14 @@ export class Bridgeless {
     if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0) this.seeker.dial(bridges.origins);
   }
 
-  /** What a bridge says of another history counts for nothing (rule 3). */
+  /** Whether to ignore a bridge's frame because it belongs to another history (rule 3). */
   isForeign(frame: Payload): boolean {
     const { apart, known } = this.around;
     const { via, heard } = known();
     return !isTab(via) && !heard && apart.isForeign(frame);
   }
 
-  /** Whoever is without a bridge says so, and comes over to one that stays apart; asked often. */
+  /** Record progress made without a bridge, or follow the bridge's history. Called often. */
   stayTogether(): void {
     const { apart, known, node } = this.around;
     const { via, heard, status } = known();
@@ -132,14 +132,14 @@ export class Bridgeless {
     if (told !== undefined) this.comeOver(told);
   }
 
-  /** What was not listened to at this bridge counts now, and all that came before it. */
+  /** Give in to the bridge: process the status that we ignored, and fetch its state. */
   private comeOver(status: Status): void {
     this.follow(status.epoch);
     this.around.received(status);
     this.around.resync();
   }
 
-  /** The bridge's history is ours; what was not listened to while we held counts now. */
+  /** Move our node to the bridge's epoch. */
   private follow(epoch: number): void {
     const { apart, node, toNode } = this.around;
     const way = apart.wayTo(epoch);
@@ -149,12 +149,12 @@ export class Bridgeless {
     }
   }
 
-  /** At a bridge, with others still at our relay: send them here. */
+  /** Once we are connected to a bridge, send our relay's guests there. */
   fetchGuests(status: Status): void {
     const { joining, known, toNode } = this.around;
     const { via, welcome } = known();
     if (via === undefined || isTab(via) || welcome === undefined || !joining.busy) return;
-    if (status.host === null) return; // its replica has not been taken in yet
+    if (status.host === null) return; // the bridge's replica is not a member yet
     const here = { node_id: welcome.bridge, urls: [via], clients: 0 };
     const bridges = status.bridges.length > 0 ? status.bridges : [here];
     toNode({ kind: "bridges", bridges });

@@ -1,15 +1,14 @@
 /**
- * Joins at another tab, and lets others join here: a data channel carries the frames of a bridge's
- * socket.
+ * Connects this page to another tab's relay, and guests to ours, over data channels.
  *
- * 1. A tab that hosts lets others join at its node's relay (ftweb/tab/relay.py): `o` opens, `u` and
+ * 1. A tab that hosts lets others use its node's relay (ftweb/tab/relay.py): `o` opens, `u` and
  *    `d` carry the frames, `x` ends it. Its own page joins the same way, with no channel between.
  *    A socket is open once `o` has been answered, by an empty `d`: until then the tab may be gone.
- * 2. Pages join at the host with the highest known (epoch, term).
- * 3. A tab sees neither token nor proof of who joins. The relay that passed on the signals has vouched
- *    for the page.
- * 4. A tab cannot check proofs of requests. So it hears nobody while a bridge can: the bridge would
- *    hold it to account for what is false in the log.
+ * 2. Pages connect to the host with the highest known (epoch, term).
+ * 3. A tab sees neither a guest's token nor its proof. The relay that passed on the signals has
+ *    vouched for the page.
+ * 4. A tab cannot check proofs of requests. So it ignores guests while a bridge serves, since the
+ *    bridge would blame it for forged requests in the log.
  */
 
 import type { Clock } from "../clock";
@@ -24,18 +23,17 @@ export const OWN_TAB = `${TAB}${OWN}`;
 const GOING_AWAY = 1001;
 
 export interface JoiningEvents {
-  /** For the node in this tab. */
   toNode(message: NetToNode): void;
   /** A bridge is there, and passes requests to the host (rule 4). */
   served(): boolean;
 }
 
 export class Joining {
-  /** Sockets of this page, by the link of the channel; `own` for the node in this tab. */
+  /** This page's sockets, by link id; `own` leads to the node in this tab. */
   private readonly sockets = new Map<string, ChannelSocket>();
-  /** Links of tabs that have joined here. */
+  /** The link ids of our guests. */
   private readonly guests = new Set<string>();
-  /** Who we are, as we were told. */
+  /** Our identity, from the welcome. */
   self: Source | undefined;
   hosts: Hosts = null;
 
@@ -60,7 +58,7 @@ export class Joining {
     return host && { name: `${TAB}${host.source.client_id}`, open: () => this.openAt(host) };
   }
 
-  /** Anybody has joined here. */
+  /** Our relay has at least one client. */
   get busy(): boolean {
     return this.guests.size > 0 || this.sockets.has(OWN);
   }
@@ -97,7 +95,7 @@ export class Joining {
     }
   }
 
-  /** What the relay here has for those who joined. */
+  /** Deliver a frame from our relay to these clients. */
   tell(links: readonly string[], text: string): void {
     for (const link of links) {
       if (link === OWN) this.sockets.get(OWN)?.onmessage?.({ data: text } as never);
@@ -105,7 +103,7 @@ export class Joining {
     }
   }
 
-  /** The relay here has ended it for one of them. */
+  /** Our relay has disconnected a client. */
   close(link: string, code: number): void {
     if (link === OWN) this.closeSocket(OWN, code);
     else if (this.guests.delete(link)) this.peers.at(link)?.send("x", String(code));

@@ -7,12 +7,12 @@
  *    |---|---|---|
  *    | `b` | a beat: {@link Beat} as JSON | tab ↔ tab |
  *    | `a` | the number of the beat that is answered | tab ↔ tab |
- *    | `q` | nothing: this tab goes | tab ↔ tab |
+ *    | `q` | empty: goodbye | tab ↔ tab |
  *    | `n` | a `raft` frame | node ↔ node |
- *    | `o` | nothing: may this tab join at yours? | client → relay |
+ *    | `o` | empty: asks to join | client → relay |
  *    | `u` | a frame of the wire protocol | client → relay |
- *    | `d` | the same; nothing at first: it may | relay → client |
- *    | `x` | a close code: joining has ended | both ways |
+ *    | `d` | the same; an empty one accepts an `o` | relay → client |
+ *    | `x` | a close code: the connection has ended | both ways |
  *
  * 2. A channel counts as open from the first beat on, and as dead after BEATS_MISSED beats without
  *    a word from the other side. Browsers would take 7 to 17 seconds to notice. That is soon enough
@@ -42,7 +42,7 @@ const LETTERS: ReadonlySet<string> = new Set("nouxd");
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
 const Beat = v.object({
-  /** Its number; answered. */
+  /** A sequence number, echoed in the answer. */
   n: count,
   /** The node in that tab. */
   node: v.nullable(v.string()),
@@ -62,9 +62,9 @@ export interface Pace extends Omit<Beat, "n"> {
 }
 
 export interface PeerEvents {
-  /** Whether a node may run there: else its word for one does not count. */
+  /** Whether the peer may run a node. If not, its claims are ignored. */
   mayHost(): boolean;
-  /** The first beat, or one that tells of another node or of hosting. */
+  /** Called on the first beat, and when the peer's node or hosting changes. */
   news(peer: Peer, before: { node: string | null; open: boolean }): void;
   received(peer: Peer, letter: Letter, text: string): void;
   /** It said goodbye, or broke the rules. */
@@ -74,11 +74,11 @@ export interface PeerEvents {
 export class Peer {
   open = false;
   rtt = 0;
-  /** We have joined there: whole states may come. */
+  /** The peer relays for us, so it may send full states. */
   serves = false;
   heardAt: number;
   private said: Pick<Beat, "node" | "hosts">;
-  /** When it counts as dead, unless it is heard before. */
+  /** The deadline for hearing from the peer. */
   private deadAt = Infinity;
   private beats = 0;
   private beatAt = -Infinity;
@@ -86,7 +86,7 @@ export class Peer {
 
   constructor(
     readonly link: string,
-    /** Who it is, as the relay vouches that passed on the signals. */
+    /** The peer's identity, vouched for by the relay that carried the signals. */
     readonly source: Source,
     node: string | null,
     private readonly pipe: Pipe,
@@ -112,7 +112,7 @@ export class Peer {
     return this.pipe.backlog;
   }
 
-  /** Beat if it is time to. Gives in how many milliseconds to call it again; 0: it is dead (rule 2). */
+  /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead (rule 2). */
   tick(pace: Pace, late: boolean): number {
     const now = this.now();
     if (!this.open) {
@@ -138,7 +138,7 @@ export class Peer {
     this.write(letter, text);
   }
 
-  /** End it; with a word, if there is time for one. */
+  /** Say goodbye and close. The goodbye may be lost. */
   close(): void {
     this.write("q", "");
     this.pipe.onmessage = undefined;
@@ -152,7 +152,7 @@ export class Peer {
     }
     let rest = text;
     while (rest.length > PIECE_CHARS) {
-      // Not between the two halves of a character.
+      // Do not split a surrogate pair.
       const half = rest.charCodeAt(PIECE_CHARS - 1);
       const cut = half >= 0xd800 && half < 0xdc00 ? PIECE_CHARS - 1 : PIECE_CHARS;
       this.pipe.send(letter.toUpperCase() + rest.slice(0, cut));

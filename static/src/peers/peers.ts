@@ -1,5 +1,5 @@
 /**
- * Data channels to other tabs, so that the group can go on without any bridge.
+ * Data channels to other tabs, so that the group can continue without any bridge.
  *
  * 1. Every tab wants a channel to each of the first CHANNELS_WANTED successors, since one of them
  *    hosts next. Members want one to each other member. If both sides want one, the lower node id
@@ -15,8 +15,8 @@
  * 5. A node is reported *lost* if its channel has died, or if it is still silent PROBE_MS after a
  *    probe. This is a hint, like a bridge's. The host is probed repeatedly for DOUBT_MS, since a
  *    laptop's bridge and tab end together, but not in the same instant.
- * 6. Where the presenter decides who may host, what others say of a node in their tab does not count.
- *    One that is being removed counts while it is a member.
+ * 6. Where the presenter decides who may host, an untrusted tab's claim to run a node is ignored. A
+ *    node that is being removed counts while it is a member.
  * 7. Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
  *    the successors, or it calls again. Members beat as soon as their bridge falls silent.
  */
@@ -45,7 +45,7 @@ import {
   STANDBY_BEAT_MS,
 } from "../timing";
 
-/** What is known of our own tab. */
+/** The state of our own tab. */
 export interface Self {
   readonly clientId: string | undefined;
   readonly nodeId: string | undefined;
@@ -65,22 +65,22 @@ export interface Self {
 }
 
 export interface PeersEvents {
-  /** To the page. */
+  /** Send a command to the page. */
   order(order: ToRtc): void;
-  /** To the relay. */
+  /** Send a signal through the relay. */
   signal(frame: Extract<Sent, { type: "signal" }>): void;
   /** A consensus frame for our node. */
   forNode(text: string): void;
   lost(nodeId: string): void;
   /** A channel has opened or ended, or another tab hosts now. */
   changed(): void;
-  /** A message that has to do with joining. */
+  /** A message between a guest and a relay (guests.ts). */
   joining(peer: Peer, letter: Letter, text: string): void;
 }
 
 interface Link {
   readonly id: string;
-  /** Whom we called; undefined where we were called. */
+  /** The node that we called; undefined for an incoming call. */
   readonly called: string | undefined;
   readonly since: number;
   source: Source | undefined;
@@ -103,10 +103,7 @@ const Envelope = v.object({
   to: v.string(),
 });
 
-/**
- * The envelope of somebody else's frame. All of it is read: of a field that stands there twice the
- * last counts, for Python as well as here.
- */
+/** Parses a peer's frame in full, so that the last duplicate key wins, as it does in Python. */
 function envelopeOf(text: string): v.InferOutput<typeof Envelope> | undefined {
   const result = v.safeParse(Envelope, parse(text));
   return result.success ? result.output : undefined;
@@ -114,7 +111,7 @@ function envelopeOf(text: string): v.InferOutput<typeof Envelope> | undefined {
 
 const ENTER = /^\{"type":"enter","epoch":(\d+)/;
 
-/** A frame that would lead our node into another history than this. */
+/** Whether a frame would lead our node out of this epoch. */
 export function isOfAnotherEpoch(text: string, epoch: number): boolean {
   const entered = ENTER.exec(text)?.[1];
   if (entered !== undefined) return Number(entered) !== epoch;
@@ -125,7 +122,7 @@ export function isOfAnotherEpoch(text: string, epoch: number): boolean {
 export class Peers {
   private readonly links = new Map<string, Link>();
   private readonly redials = new Map<string, Redial>();
-  /** Those of which is not known yet whose they are. */
+  /** Channels whose peer is not identified yet, by link id. */
   private readonly channels = new Map<string, Channel>();
   private started = false;
   private readonly alarm: Alarm;
@@ -156,7 +153,7 @@ export class Peers {
     return [...this.links.values()].flatMap(({ peer }) => (peer?.open === true ? [peer] : []));
   }
 
-  /** The open channel to whoever hosts in the highest (epoch, term). */
+  /** The peer that hosts in the highest (epoch, term). */
   get host(): Peer | undefined {
     let found: Peer | undefined;
     for (const peer of this.open) {
@@ -165,7 +162,7 @@ export class Peers {
     return found;
   }
 
-  /** The open channel of that name. */
+  /** The peer on this link, if the channel is open. */
   at(link: string): Peer | undefined {
     const peer = this.links.get(link)?.peer;
     return peer?.open === true ? peer : undefined;
@@ -178,7 +175,7 @@ export class Peers {
     this.tick(false);
   }
 
-  /** Something has changed: see what there is to do, and when next. */
+  /** Schedule a tick after a change. */
   private lookAgain(): void {
     if (this.started) this.alarm.within(OPENING_TICK_MS);
   }
@@ -225,7 +222,7 @@ export class Peers {
     }
   }
 
-  /** What the page says of its peer connections. */
+  /** Handle the page's report on a peer connection. */
   hear(message: FromRtc): void {
     const link = this.links.get(message.link);
     if (link === undefined) return;
@@ -248,7 +245,7 @@ export class Peers {
     }
   }
 
-  /** The page goes away: say goodbye to all. */
+  /** Close all channels, because the page is leaving. */
   leave(): void {
     for (const link of this.links.values()) this.end(link, false);
     this.redials.clear();
@@ -259,7 +256,7 @@ export class Peers {
     this.lookAgain();
   }
 
-  /** There is a channel, and we know whose it is. */
+  /** Create the peer once both its channel and its identity are known. */
   private meet(link: Link): void {
     const channel = this.channels.get(link.id);
     const { source, node } = link;
@@ -278,7 +275,7 @@ export class Peers {
 
   private news(link: Link, peer: Peer, before: { node: string | null; open: boolean }): void {
     this.lookAgain();
-    if (!before.open) peer.beat(this.beatTo(peer)); // ours may have come before it listened
+    if (!before.open) peer.beat(this.beatTo(peer)); // it may have missed our first beat
     if (!before.open) this.redials.delete(link.called ?? link.node ?? "");
     if (!before.open && peer.open) this.keepOne(peer.source.client_id);
     const { node } = before;
@@ -288,7 +285,7 @@ export class Peers {
     this.events.changed();
   }
 
-  /** Of crossed calls. */
+  /** If two calls crossed, keep only one channel (rule 2). */
   private keepOne(clientId: string): void {
     const same = [...this.links.values()].filter(
       ({ peer }) => peer?.open === true && peer.source.client_id === clientId,
@@ -316,7 +313,7 @@ export class Peers {
     this.events.changed();
   }
 
-  /** Rule 1: call the next one that is wanted. Rule 2: end what is not. */
+  /** Call the next wanted node (rule 1), or close unneeded channels (rule 2). */
   private call(): void {
     const { connected, nodeId, successors } = this.self;
     if (!connected) return;
@@ -346,7 +343,7 @@ export class Peers {
     }
   }
 
-  /** Of one client's calls that have led to nothing yet the latest counts. */
+  /** Drop a client's unfinished calls: only its latest counts. */
   private forgetCallOf(clientId: string): void {
     for (const link of this.links.values()) {
       const { called, source, peer } = link;
@@ -376,13 +373,13 @@ export class Peers {
     return peer !== undefined;
   }
 
-  /** There is reason to doubt that the others are still there (rule 5). */
+  /** Check now whether the peers are still there (rule 5). */
   probe(): void {
     this.doubtUntil = this.clock.now() + DOUBT_MS;
     this.ask(new Set(), () => true);
   }
 
-  /** Tell of those who stay silent, each once; `told` are those before. */
+  /** Report each silent peer as lost, once. `told` holds those already reported. */
   private ask(told: Set<string>, judged: (peer: Peer) => boolean): void {
     const asked = this.clock.now();
     this.beatAll();
@@ -399,7 +396,7 @@ export class Peers {
     });
   }
 
-  /** Where a node is (rule 3). */
+  /** The peer that runs a node (rule 3). */
   private to(node: string): Peer | undefined {
     const there = this.open.filter((peer) => peer.node === node);
     return there.find(({ link }) => this.links.get(link)?.node === node) ?? there[0];
@@ -424,7 +421,7 @@ export class Peers {
     return { every, idle, node: nodeId ?? null, hosts };
   }
 
-  /** Rule 7: its channel ends soon unless it answers. */
+  /** Send a beat; the channel closes soon unless the peer answers (rule 7). */
   private doubt(peer: Peer | undefined): void {
     peer?.beat({ ...this.beatTo(peer), every: STANDBY_BEAT_MS });
     this.lookAgain();
@@ -434,7 +431,7 @@ export class Peers {
     for (const { peer } of this.links.values()) peer?.beat(this.beatTo(peer));
   }
 
-  /** Judge all channels, send what beats are due, call, and come back when something is due again. */
+  /** Send due beats, close dead channels, make the next call and schedule the next tick. */
   private tick(late: boolean): void {
     const now = this.clock.now();
     for (const link of this.links.values()) {
@@ -449,7 +446,7 @@ export class Peers {
   }
 }
 
-/** Whether one hosts later than the other. */
+/** Compare two (epoch, term) pairs. */
 export function isAfter(one: NonNullable<Hosts>, other: Hosts | undefined): boolean {
   if (other === null || other === undefined) return true;
   return one[0] > other[0] || (one[0] === other[0] && one[1] > other[1]);

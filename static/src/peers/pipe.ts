@@ -1,8 +1,8 @@
-/** A data channel in the worker: the channel itself, or a port behind which the page keeps it. */
+/** A data channel in the worker: the channel itself, or a port through which the page forwards. */
 
 import type { Channel } from "../protocol/workers";
 
-/** What is used of either. Never blocks; what cannot be sent is lost, as on any wire. */
+/** Never blocks: a message that cannot be sent is dropped. */
 export interface Pipe {
   onmessage: ((text: string) => void) | undefined;
   readonly ready: boolean;
@@ -15,7 +15,7 @@ export function pipeOf(channel: Channel): Pipe {
   const pipe: Pipe = {
     onmessage: undefined,
     get ready() {
-      // The page drops what comes before its channel is open.
+      // A port is always ready; the page drops messages until the channel opens.
       return !("readyState" in channel) || channel.readyState === "open";
     },
     get backlog() {

@@ -1,14 +1,14 @@
 /**
- * Which history to keep when the group has gone on without a bridge, and a bridge has begun another
- * one. Python follows the same rules (tests/vectors/apart.json).
+ * Which history to keep when the group has continued without a bridge, and a bridge has begun
+ * another one. Python follows the same rules (tests/vectors/apart.json).
  *
- * 1. A member does not leave its history for HOLD_MS after the group was seen to go on, whatever a
- *    bridge says, or acknowledged requests would be lost. The host sees the group all the time; the
- *    others may be about to elect the next host.
- * 2. Such a bridge learns our history from `node_up`, and has MEET_MS to come over. Until then
- *    nothing that it says about its own history counts here. If it stays, the host goes to the
- *    bridge's history, and the requests acknowledged here are run again there. The bridge asks the
- *    host's node for them, or the node hands them in and ends (tab/node.ts).
+ * 1. A member does not leave its history for HOLD_MS after the group was last seen working,
+ *    whatever a bridge says, or acknowledged requests would be lost. The host sees the group all
+ *    the time; the others may be about to elect the next host.
+ * 2. Such a bridge learns our history from `node_up`, and has MEET_MS to adopt it. Until then we
+ *    ignore what it says about its own. If it does not, the host moves to the bridge's history, and
+ *    the requests acknowledged here are run again there. The bridge asks the host's node for them,
+ *    or the node hands them in and ends (tab/node.ts).
  */
 
 import type { Clock } from "../clock";
@@ -16,7 +16,7 @@ import type { Payload } from "../client/reconnecting-socket";
 import type { Status } from "../protocol/frames";
 import { HOLD_MS, MEET_MS } from "../timing";
 
-/** What is used of our node (tab/node.ts). */
+/** Our node (tab/node.ts). */
 export interface Node {
   readonly epoch: number;
   readonly member: boolean;
@@ -32,7 +32,7 @@ export class Apart {
     private readonly node: Node,
   ) {}
 
-  /** The group is seen to go on without a bridge. */
+  /** Record that the group is working without a bridge. */
   goesOn(): void {
     this.seen = { epoch: this.node.epoch, at: this.clock.now() };
   }
@@ -44,7 +44,7 @@ export class Apart {
     return member && epoch > 0 && epoch === this.seen.epoch && lately;
   }
 
-  /** Whether a bridge at which we have just arrived speaks of another history (rule 2). */
+  /** Whether a frame from a newly reached bridge belongs to another history (rule 2). */
   isForeign(frame: Payload): boolean {
     if (!this.holds || !this.node.livesOn) {
       this.over();
@@ -60,21 +60,19 @@ export class Apart {
     return true;
   }
 
-  /** How our node comes into the history of a bridge that counts: a new node goes back to an earlier one. */
+  /** How our node gets to a bridge's epoch. Going back to an earlier one takes a new node. */
   wayTo(epoch: number): "stay" | "enter" | "renew" {
     const own = this.node.epoch;
     if (epoch === 0 || own === 0 || epoch === own) return "stay";
     return epoch > own ? "enter" : "renew";
   }
 
-  /** We are in one history, or not at that bridge any more. */
+  /** End the meeting: the histories agree, or we have left that bridge. */
   over(): void {
     this.meeting = undefined;
   }
 
-  /**
-   * What the bridge has said last, if it was asked for long enough: it counts from now on. Asked often.
-   */
+  /** After MEET_MS, give in and return the bridge's last status. Called often. */
   givesUp(): Status | undefined {
     const { since = Infinity, status } = this.meeting ?? {};
     if (status === undefined || this.clock.now() - since < MEET_MS) return undefined;

@@ -145,13 +145,13 @@ const Signal = v.object({
   node_id: v.optional(v.nullable(v.string()), null),
 });
 
-/** Where a node was in the log of an epoch that it has left for good. */
+/** A node's last log position in an epoch that it has left for good. */
 export const Left = v.object({
   node: v.string(),
   epoch: count,
   term: count,
   index: count,
-  /** Of the last configuration in it. */
+  /** The voters of the last configuration in that log. */
   voters: v.optional(v.array(v.string()), []),
 });
 export type Left = v.InferOutput<typeof Left>;
@@ -212,7 +212,7 @@ export interface RequestId {
 export interface Hello {
   readonly type: "hello";
   readonly version: number;
-  /** Neither for a tab: it knows whose channel it is, and has no business with them. */
+  /** Proof and token are never sent to a tab, which already knows whose channel it is. */
   readonly proof?: string;
   readonly token?: string;
   readonly epoch?: number;
@@ -228,11 +228,11 @@ export interface NodeDown {
   readonly left?: readonly Left[];
 }
 
-/** A node's own word that it leads. */
+/** A node's claim to be the leader. */
 export interface Leads {
   readonly epoch: number;
   readonly term: number;
-  /** A summary of its lineage, which only bridges look into. */
+  /** A summary of its lineage, which only bridges read. */
   readonly history?: unknown;
 }
 
@@ -249,7 +249,7 @@ export type Sent =
       readonly serial: number;
       readonly acknowledged: number;
       readonly payload?: Json;
-      /** Put in when it is sent (proof.ts). */
+      /** Added on sending (proof.ts). */
       readonly proof?: string;
     }
   | { readonly type: "resync" }
@@ -281,7 +281,7 @@ export function encode(frame: Sent): string {
   return JSON.stringify(frame);
 }
 
-/** A list that an earlier load of this tab has stored: whatever is not understood is nothing. */
+/** Parse a list that an earlier load of this tab stored. Returns [] if it is malformed. */
 export function readStored<T>(item: v.GenericSchema<unknown, T>, text: string): readonly T[] {
   try {
     return v.parse(v.array(item), JSON.parse(text));
@@ -303,17 +303,17 @@ const NODE_TYPES: ReadonlySet<unknown> = new Set([
   "recall",
 ]);
 
-/** A piece of what a node remembers; Python puts the type first. */
+/** Whether this is a `recalled` frame. Python puts the type first. */
 export function isRecalled(text: string): boolean {
   return text.startsWith('{"type":"recalled"');
 }
 
-/** The last one, of a node's own. */
+/** Whether a `recalled` frame from our own node is the last of its series. */
 export function isLastRecalled(text: string): boolean {
   return (JSON.parse(text) as { last?: unknown }).last === true;
 }
 
-/** A frame that was only routed: its addressee checks it. */
+/** An unchecked frame for the node, which validates it. */
 export interface ForNode {
   readonly type: "for_node";
   readonly text: string;
@@ -322,7 +322,7 @@ export interface ForNode {
 /**
  * Decode and check one frame from a bridge.
  *
- * @throws FrameError - it is no JSON object, of no known type, or a field is missing or wrong.
+ * @throws FrameError - it is not a JSON object, or its type or a field is invalid.
  */
 export function decode(text: string): Received | ForNode {
   if (NODE_FRAME.test(text)) return { type: "for_node", text };

@@ -31,7 +31,7 @@ export function isArray(value: Json): value is readonly Json[] {
 }
 
 /**
- * Turns what an app passed into a JSON value of its own, or says why that cannot be.
+ * Copy an app's value as JSON. Throws a RequestError if it cannot be sent.
  *
  * `undefined` counts as `null`; dates, `toJSON` and the like follow `JSON.stringify`.
  */
@@ -45,7 +45,7 @@ export function toPayload(value: unknown, limits: PayloadLimits): Json {
   if (text === undefined) {
     throw new RequestError("bad_reply", `The payload is not JSON but a ${typeof value}.`);
   }
-  // Cheap first: no UTF-8 text has fewer bytes than a JavaScript string has units.
+  // Skip encoding if we can: UTF-8 has at least as many bytes as the string has code units.
   const size =
     text.length > limits.payload_bytes ? text.length : new TextEncoder().encode(text).length;
   if (size > limits.payload_bytes) {
@@ -76,7 +76,7 @@ function checkNesting(value: Json, limits: PayloadLimits, depth: number): void {
       return;
     }
     for (const [key, item] of Object.entries(value)) {
-      // The bridge counts code points, of which there are never more than units.
+      // The bridge counts code points, which never outnumber code units.
       if (key.length > limits.json_key_chars && Array.from(key).length > limits.json_key_chars) {
         throw new RequestError(
           "too_deep",

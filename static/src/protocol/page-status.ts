@@ -1,8 +1,8 @@
-/** How a page's connection stands, as the page is told. */
+/** The connection status that a page sees. */
 
 export type Role = "observer" | "learner" | "follower" | "candidate" | "leader";
 
-/** What a person is told, in one word. */
+/** The status in one word. */
 export type Condition =
   "connected" | "provisional" | "no-bridge" | "taking-over" | "offline" | "no-quorum";
 
@@ -17,7 +17,7 @@ export interface Helper {
   readonly trusted: boolean;
 }
 
-/** `globalThis.ftweb.status()`; docs/javascript-api.md tells what each means. */
+/** `globalThis.ftweb.status()`; docs/javascript-api.md explains each field. */
 export interface FtwebStatus {
   readonly state: Condition;
   /** The same as a sentence. */
@@ -35,7 +35,7 @@ export interface FtwebStatus {
   readonly epoch: number;
   readonly term: number;
   readonly hostId: string | null;
-  /** There has been a host since the page was loaded: before that nobody takes over. */
+  /** There has been a host since the page was loaded. */
   readonly hostSeen: boolean;
   readonly successors: readonly string[];
   readonly bridge: string | null;

@@ -1,6 +1,6 @@
 /**
- * Proves who sends a hello or a request, so that nobody's word is needed for it. What a proof
- * holds is told in ftweb/protocol/proof.py, which checks them (tests/vectors/proofs.json).
+ * Signs hellos and requests, so that nobody has to trust a relay about the sender.
+ * ftweb/protocol/proof.py describes and checks the proofs (tests/vectors/proofs.json).
  *
  * `crypto.subtle` does not exist on an insecure origin, so a library computes the signatures. It
  * takes a few milliseconds on a phone, in the net worker.
@@ -16,15 +16,15 @@ const SEED_BYTES = 32;
 
 /** A page's secrets. None of them is ever sent. */
 export interface Secrets {
-  /** The device's, 32 hex digits. */
+  /** 32 hex digits. */
   readonly deviceKey: string;
-  /** Empty for who is no presenter. */
+  /** Empty unless this is a presenter. */
   readonly presenterToken: string;
 }
 
 /**
- * Makes proofs. What they call a page is 32 hex digits, random for each page load: it is no secret,
- * and tells the clients of one device apart.
+ * Makes proofs. `page` is the id of a page load: 32 random hex digits that tell one device's
+ * clients apart. It is not secret.
  */
 export class Prover {
   private readonly seed: Uint8Array;
@@ -41,12 +41,12 @@ export class Prover {
         : sign(joined(utf8("ftweb pass\0"), this.device), seedOf("presenter", presenterToken));
   }
 
-  /** For joining once: with the nonce that the bridge at this origin sent first. */
+  /** A single-use proof that answers the challenge of the bridge at `origin`. */
   hello(page: string, endpoint: "socket" | "http", origin: string, nonce: string): string {
     return this.prove(page, ["hello", endpoint, new URL(origin).host, nonce]);
   }
 
-  /** A frame as it is sent to the server with this GUID: requests get their proof. */
+  /** Add a proof to a request for the server with this GUID. Other frames pass unchanged. */
   sign(page: string, guid: string, frame: Sent): Sent {
     if (frame.type !== "request") return frame;
     const { session, serial, payload = null } = frame;
@@ -60,7 +60,7 @@ export class Prover {
   }
 }
 
-/** A JSON value as RFC 8785 writes it: `sort` goes by UTF-16 units, as is asked there. */
+/** Canonical JSON (RFC 8785), which sorts keys by UTF-16 code units, as `<` does. */
 export function canonical(value: Json): string {
   if (!isContainer(value)) return JSON.stringify(value);
   if (isArray(value)) return `[${value.map(canonical).join(",")}]`;

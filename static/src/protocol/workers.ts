@@ -29,11 +29,11 @@ export type PageToNet =
       /** The join token, or empty: a presenter needs none. */
       readonly token: string;
       readonly visible: boolean;
-      /** Where this page's own build of the workers is: absolute, ending in a slash. */
+      /** The absolute URL of this build's workers, ending in a slash. */
       readonly runtime: string;
-      /** The bridges that an earlier load of this tab knew, as it was told them; or empty. */
+      /** The stored `bridges` text from an earlier load of this tab, or empty. */
       readonly bridges: string;
-      /** What an earlier load of this tab got no answer to, as it was told; or empty. */
+      /** The stored `unanswered` text from an earlier load of this tab, or empty. */
       readonly unanswered: string;
       /** The browser has RTCPeerConnection. */
       readonly rtc: boolean;
@@ -42,7 +42,7 @@ export type PageToNet =
   /** The first paint is over: now a replica may boot, unless this device has crashed too often. */
   | { readonly kind: "painted"; readonly barred?: boolean }
   | { readonly kind: "request"; readonly id: number; readonly payload: Json }
-  /** The page does not wait for this request any more. */
+  /** The page has stopped waiting for this request. */
   | { readonly kind: "abort"; readonly id: number }
   | { readonly kind: "visible"; readonly visible: boolean }
   /** The network may have changed. */
@@ -56,8 +56,8 @@ export type PageToNet =
   | { readonly kind: "close" };
 
 /**
- * What the page is told of its peer connections, which can live nowhere else: `offer` makes one,
- * `answer` makes one that answers this offer, `accept` brings our offer's answer.
+ * Commands for the page, which owns the peer connections. `offer` starts a call, `answer` answers
+ * one, and `accept` applies the answer to our offer.
  */
 export type ToRtc =
   | { readonly kind: "rtc"; readonly order: "offer" | "hangup"; readonly link: string }
@@ -68,16 +68,16 @@ export type ToRtc =
       readonly sdp: string;
     };
 
-/** What it answers: the channel (to be used by the worker only), our description, the end. */
+/** The page's reports: the channel, our session description, or the end of the connection. */
 export type FromRtc =
   | { readonly kind: "channel"; readonly link: string; readonly channel: Channel }
   | { readonly kind: "described"; readonly link: string; readonly sdp: string }
   | { readonly kind: "undone"; readonly link: string };
 
-/** A port where the browser cannot give a data channel away. */
+/** A port stands in for the channel in browsers that cannot transfer one. */
 export type Channel = RTCDataChannel | MessagePort;
 
-/** What became of a request whose provisional reply was another. */
+/** A request whose provisional reply has changed. */
 export interface Turned {
   readonly request: Json;
   readonly reply: Json;
@@ -92,11 +92,10 @@ export type NetToPage =
   | { readonly kind: "status"; readonly status: FtwebStatus }
   | { readonly kind: "stream"; readonly frame: State | Change }
   | { readonly kind: "message"; readonly payload: Json }
-  /** A provisional reply turned out otherwise. */
   | { readonly kind: "turned"; readonly turned: Turned }
-  /** To be remembered for the next load of this tab. */
+  /** To store for the next load of this tab. */
   | { readonly kind: "bridges"; readonly bridges: string }
-  /** The same: requests without an answer, or empty (client/unanswered.ts). */
+  /** Also to store: the unanswered requests, or empty (client/unanswered.ts). */
   | { readonly kind: "unanswered"; readonly unanswered: string }
   /** A replica boots in this tab, or has ended. */
   | { readonly kind: "replica"; readonly running: boolean }
@@ -109,7 +108,7 @@ export type NetToPage =
       readonly error: Failure | null;
     };
 
-/** What a node needs to open a socket for HTTP: the proof of whose node it is. */
+/** The credentials with which a node opens its socket for HTTP. */
 export interface HttpAccess {
   readonly proof: string;
   readonly token: string;
@@ -135,7 +134,7 @@ export type NetToNode =
   | ({ readonly kind: "access" } & HttpAccess)
   | { readonly kind: "visible"; readonly visible: boolean }
   | { readonly kind: "stop" }
-  /** Its epoch has been replaced: end, and hand in what only it may know. */
+  /** The node's epoch was replaced: hand in what others may not know, and stop. */
   | { readonly kind: "over" }
   /** Whether there is a link to a bridge now. */
   | { readonly kind: "linked"; readonly bridge: boolean }
@@ -149,7 +148,7 @@ export type NetToNode =
     }
   | { readonly kind: "wire_in"; readonly link: string; readonly text: string }
   | { readonly kind: "wire_closed"; readonly link: string; readonly lost: boolean }
-  /** Bridges that were found: those who joined here go there. */
+  /** Bridges were found: send our guests there. */
   | { readonly kind: "bridges"; readonly bridges: readonly BridgeAddress[] };
 
 const count = v.pipe(v.number(), v.minValue(0));
@@ -163,9 +162,9 @@ const NodeStatus = v.object({
   successors: v.optional(v.array(v.string()), []),
   hosting: v.boolean(),
   quorum: v.optional(v.boolean(), false),
-  /** Where the node left the epochs in which it was before, the latest last. */
+  /** The node's last positions in its earlier epochs, oldest first. */
   left: v.optional(v.array(Left), []),
-  /** Of a leader: a summary of its lineage, which only bridges look into. */
+  /** Leader only: a summary of its lineage, which only bridges read. */
   history: v.optional(v.unknown()),
 });
 
@@ -175,7 +174,7 @@ export const NodeToNet = v.variant("kind", [
   v.object({ kind: v.literal("frame"), text: v.string() }),
   NodeStatus,
   v.object({ kind: v.literal("position"), left: Left }),
-  /** The bridge wants to know who opens a socket for HTTP. */
+  /** The bridge's challenge on the socket for HTTP. */
   v.object({ kind: v.literal("challenged"), nonce: v.string() }),
   v.object({
     kind: v.literal("begin"),
@@ -184,7 +183,7 @@ export const NodeToNet = v.variant("kind", [
     serial: count,
   }),
   v.object({ kind: v.literal("end") }),
-  /** It has ended, and what it had to hand in was in the frames before. */
+  /** The node has handed everything in and stopped. */
   v.object({ kind: v.literal("handed_in") }),
   v.object({ kind: v.literal("wire_out"), links: v.array(v.string()), text: v.string() }),
   v.object({ kind: v.literal("wire_close"), link: v.string(), code: count }),

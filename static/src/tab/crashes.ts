@@ -1,12 +1,12 @@
 /**
- * Stops a phone with too little memory from trying to run a replica for ever. Insecure origins have
- * no `deviceMemory`, so this counts crashes.
+ * This folder runs a node in the tab. This file stops a phone with too little memory from trying
+ * for ever. Insecure origins have no `deviceMemory`, so it counts crashes.
  *
  * 1. While a replica boots or runs in a visible page, its tab has a mark. The page removes it when
  *    it leaves properly or is hidden, since systems end hidden pages for other reasons.
  * 2. If a page finds a mark when it loads, its tab has crashed.
  * 3. After two crashes within CRASHES_KEPT_MS, or if a replica keeps failing within one page, this
- *    device's pages go on without one: they vote, but do not host. After that time they try again,
+ *    device's pages run without one: they vote, but do not host. After that time they try again,
  *    since another program may have used the memory.
  * 4. A duplicated tab has a copy of the mark. So the page first asks the tab that set it. If that
  *    one answers, nothing has crashed.
@@ -22,13 +22,11 @@ export const CRASHES_ALLOWED = 1;
 export const CRASHES_KEPT_MS = 3_600_000;
 
 export interface CrashWorld {
-  /** The tab's. */
   readonly session: Store;
-  /** The browser's. */
   readonly local: Store;
   /** Milliseconds since 1970. */
   now(): number;
-  /** Whether the page with this id lives in another tab. */
+  /** Whether the page with this id is alive in another tab. */
   lives(id: string): Promise<boolean>;
 }
 
@@ -36,15 +34,13 @@ export class Crashes {
   private visible = false;
   private running = false;
 
-  /**
-   * @param id - of this page, unlike any other's.
-   */
+  /** @param id - a unique id for this page. */
   constructor(
     private readonly world: CrashWorld,
     private readonly id: string,
   ) {}
 
-  /** Whether this page may run a replica. To be asked once, before there is one. */
+  /** Whether this page may run a replica. Call once, before starting one. */
   async judge(): Promise<boolean> {
     const { session } = this.world;
     const mark = session.getItem(MARK);
@@ -55,7 +51,6 @@ export class Crashes {
     return this.recent().length <= CRASHES_ALLOWED;
   }
 
-  /** The page is looked at, or is not. */
   show(visible: boolean): void {
     this.visible = visible;
     this.mark();
@@ -74,7 +69,7 @@ export class Crashes {
     else if (session.getItem(MARK) === this.id) session.removeItem(MARK);
   }
 
-  /** Its replica could not be kept running. */
+  /** Bar this device, because its replica keeps failing. */
   failed(): void {
     this.count(CRASHES_ALLOWED + 1);
   }
@@ -93,6 +88,6 @@ export class Crashes {
   }
 }
 
-/** Asking other tabs of this origin. A BroadcastChannel would keep pages out of the bfcache. */
+/** Storage keys for asking other tabs. A BroadcastChannel would keep pages out of the bfcache. */
 export const ASK = "ftweb.ask";
 export const ANSWER = "ftweb.lives";

@@ -4,7 +4,7 @@
  * 1. The page volunteers at each bridge, and again when it is hidden or shown while it waits.
  * 2. An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
  *    does, since another page gets its place then.
- * 3. A page that one bridge has passed over waits for RETURN_MS at the next. Those that stand by
+ * 3. A page that one bridge has passed over waits for RETURN_MS at the next. The current standbys
  *    are on their way there too, and their places only seem free.
  */
 
@@ -17,9 +17,9 @@ export class Invitation {
   /** Python has run in this page. */
   cached = false;
   private away = false;
-  /** The bridge at which the page has last volunteered. */
+  /** The bridge where the page last volunteered. */
   private bridge: string | undefined;
-  /** It has done so over the present socket. */
+  /** The page has volunteered on the current socket. */
   private asked = false;
   private cancel: Cancel = nothing;
 
@@ -29,7 +29,7 @@ export class Invitation {
     private visible: boolean,
   ) {}
 
-  /** A bridge has let us in; `away` if the page came from another. */
+  /** A bridge has welcomed us. `away` means that another bridge served the page. */
   connect(bridge: string, away: boolean): void {
     this.away = away;
     const ask = (): void => {

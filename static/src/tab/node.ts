@@ -13,10 +13,10 @@
  *    (`gaveUp`, crashes.ts), unless the app caused the crashes.
  * 5. The bridge may say that the node's epoch is over because another history has replaced it. A
  *    node id is never used in two histories, so a new worker starts at once. The old one first
- *    hands in what only it may know, to this bridge or the next.
+ *    hands in what others may not know, to this bridge or the next.
  * 6. If a reconnect leads to another bundle or another server, the worker is replaced.
  * 7. It never starts where the presenter has not let this device in. One that is up when the
- *    presenter removes the device goes on until the bridge says that others have its place.
+ *    presenter removes the device keeps running until the bridge says that it has been replaced.
  */
 
 import * as v from "valibot";
@@ -45,7 +45,7 @@ import {
 } from "../timing";
 import { PING, Pulse, Watchdog } from "./watchdog";
 
-/** What is used of a Worker. */
+/** The subset of Worker that is used here. */
 export interface NodeWorker {
   onmessage: ((event: never) => void) | null;
   onerror: ((event: never) => void) | null;
@@ -53,24 +53,24 @@ export interface NodeWorker {
   terminate(): void;
 }
 
-/** The node in this tab, if it is up, and what it says of itself. */
+/** The id and status of this tab's node, if it is up. */
 export interface NodeNews {
   readonly nodeId: string | undefined;
   readonly node: NodeStatus | undefined;
 }
 
 export interface NodeEvents {
-  /** A frame of ours for the bridge. */
+  /** Send our own frame to the bridge. */
   send(frame: Sent): void;
-  /** A frame of the node's for the bridge. */
+  /** Send a frame that the node has encoded. */
   sendText(text: string): void;
   changed(news: NodeNews): void;
-  /** A node is up, so long after its worker was started. */
+  /** The node is up, and took this long to boot. */
   booted(milliseconds: number): void;
   failed(failure: Failure): void;
   /** It crashed too often, and is not tried again in this page (rule 4). */
   gaveUp(): void;
-  /** For tabs that joined at this one's relay (peers/guests.ts). */
+  /** Send a frame to clients of this tab's relay (peers/guests.ts). */
   toGuests(links: readonly string[], text: string): void;
   endGuest(link: string, code: number): void;
 }
@@ -87,30 +87,30 @@ export class NodeKeeper {
   private nodeId: string | undefined;
   private status: NodeStatus | undefined;
   private welcome: Welcome | undefined;
-  /** Of the bridge that we are connected to. */
+  /** The origin of the current or last bridge. */
   private origin: string;
   private connected = false;
   private allowed = false;
-  /** There is a bridge, so a worker's files can be had. */
+  /** The connection is to a bridge, so a worker's files can be loaded. */
   private loads = false;
   private visible = true;
   private untold: NodeDown[] = [];
-  /** The node ends, and has yet to say what only it may know. */
+  /** The node is shutting down and has yet to hand in its requests (rule 5). */
   private handsIn = false;
-  /** What it remembers, as far as it has come: all of it goes over one socket. */
+  /** `recalled` frames, buffered so that the whole series goes over one socket. */
   private recalled: string[] = [];
-  /** What ended nodes have handed in, and when that was first told: a socket may be dead unnoticed. */
+  /** What past nodes handed in, and when it was first sent. Kept in case the socket was dead. */
   private handed: { readonly texts: readonly string[]; toldAt: number }[] = [];
-  /** Ends in a row, and since when the present worker is up. */
+  /** Consecutive worker failures, for the restart backoff. */
   private ends = 0;
   private upSince = Infinity;
   private startedAt = 0;
   private crashes: number[] = [];
   private weak = true;
   private waiting: Cancel = nothing;
-  /** The end of its log, before anybody else was told of it. */
+  /** The end of the node's log. We learn it before any other node does. */
   private position: Left | undefined;
-  /** What the bridge was told by {@link NodeKeeper.claim}. */
+  /** The last {@link NodeKeeper.claim} sent to the bridge, as JSON. */
   private claimed = "";
   private readonly watchdog: Watchdog;
   private readonly pulse: Pulse;
@@ -121,7 +121,7 @@ export class NodeKeeper {
     private readonly home: { readonly origin: string; readonly runtime: string },
     private readonly clock: Clock,
     private readonly events: NodeEvents,
-    /** For a socket with this nonce, to the bridge at an origin. */
+    /** Answers the challenge of the bridge at `origin`. */
     private readonly access: (origin: string, nonce: string) => HttpAccess,
   ) {
     this.origin = home.origin;
@@ -133,22 +133,22 @@ export class NodeKeeper {
     );
   }
 
-  /** The host's heartbeats come to it. */
+  /** The node is a member, so it receives the host's heartbeats. */
   get member(): boolean {
     return this.status !== undefined && this.status.role !== "observer";
   }
 
-  /** The history that it takes part in; 0 while that is unknown. */
+  /** The node's epoch; 0 while unknown. */
   get epoch(): number {
     return this.status?.epoch ?? 0;
   }
 
-  /** It leads, and a quorum follows. */
+  /** The node is the leader and has a quorum. */
   get livesOn(): boolean {
     return this.status?.role === "leader" && this.status.quorum;
   }
 
-  /** The page has been invited, and this device may host. Said again, it hurries no restart (rule 4). */
+  /** The page is invited and may host. Repeated calls do not skip the backoff (rule 4). */
   allow(): void {
     if (this.allowed) return;
     this.allowed = true;
@@ -167,7 +167,7 @@ export class NodeKeeper {
     this.end();
   }
 
-  /** A bridge has let us in. */
+  /** A bridge or a relaying tab has welcomed us. */
   connect(welcome: Welcome, origin = this.home.origin): void {
     const before = this.welcome;
     this.welcome = welcome;
@@ -195,12 +195,12 @@ export class NodeKeeper {
     if (this.connected) this.announce("node_update");
   }
 
-  /** A frame for the node. Before it is up there is nobody to read it. */
+  /** Pass a frame to the node, if it is up. */
   deliver(text: string): void {
     if (this.nodeId !== undefined) this.post({ kind: "frame", text });
   }
 
-  /** Anything else for the node, if it is up. */
+  /** Pass a message to the node, if it is up. */
   pass(message: NetToNode): void {
     if (this.nodeId !== undefined) this.post(message);
   }
@@ -222,7 +222,7 @@ export class NodeKeeper {
 
   /** Its epoch is over: rule 5. */
   renew(): void {
-    // One that still boots has not been anywhere.
+    // A node that is still booting has no epoch.
     if (this.nodeId === undefined || this.handsIn) return;
     this.handsIn = true;
     this.post({ kind: "over" });
@@ -238,7 +238,7 @@ export class NodeKeeper {
     this.boot();
   }
 
-  /** Only bridges want to know, and the next one again what was told a moment ago. */
+  /** Send recent hand-ins and unreported `node_down` frames. Only bridges need them. */
   private tellAll(): void {
     if (!this.loads) return;
     const now = this.clock.now();
@@ -250,7 +250,7 @@ export class NodeKeeper {
     for (const down of this.untold.splice(0)) this.events.send(down);
   }
 
-  /** A piece of what the node remembers. */
+  /** Collect a `recalled` frame. */
   private remembered(text: string): void {
     this.recalled.push(text);
     if (!isLastRecalled(text)) return;
@@ -264,8 +264,8 @@ export class NodeKeeper {
     if (!this.allowed || !this.connected || !this.loads || welcome === undefined) return;
     if (this.worker !== undefined || this.crashes.length >= CRASHES) return;
     this.waiting();
-    // Workers must come from the page's own origin (and may, from the cache, when it is gone); what
-    // another bridge calls its runtime need not exist there.
+    // Workers must come from the page's own origin, or from the cache if that is gone. Another
+    // bridge's runtime path may not exist there.
     const { origin } = this.home;
     const own = this.origin === origin;
     const runtime = own ? new URL(welcome.runtime, origin).href : this.home.runtime;
@@ -273,7 +273,7 @@ export class NodeKeeper {
     try {
       worker = this.spawn(new URL("node-worker.js", runtime).href);
     } catch (error) {
-      // No workers inside workers here (older Safari): this tab votes, but never hosts.
+      // Older Safari has no nested workers: this tab votes, but never hosts.
       this.crashes = Array<number>(CRASHES).fill(this.clock.now());
       this.events.failed({ code: "node_failed", message: String(error) });
       return;
@@ -365,16 +365,16 @@ export class NodeKeeper {
   /** The worker threw, or could not boot. */
   private broken(message: string, byApp = false): void {
     if (this.worker === undefined) return;
-    // For the app's author: the page goes on without a word, and nothing else says why none hosts.
+    // The page keeps working, so this is the author's only clue why no tab hosts.
     console.warn(`ftweb: the app does not run in this tab: ${message}`);
     const home = this.origin === this.home.origin;
     this.events.failed({
       code: "node_failed",
       message: home || this.nodeId !== undefined ? message : `${AWAY} (${message})`,
     });
-    // An app that does not start here would start nowhere: that is not this device's weakness.
+    // A broken app would fail anywhere, so do not blame this device.
     if (byApp) this.weak = false;
-    // What has not been up and did not lack memory could not be loaded: nothing against this tab.
+    // Any other failure before the node is up is a failed download, not a crash.
     const crashed = byApp || this.nodeId !== undefined || NO_MEMORY.test(message);
     if (crashed && this.connected && this.loads && home) {
       const now = this.clock.now();
@@ -408,7 +408,7 @@ export class NodeKeeper {
     if (!this.connected || !this.loads) this.untold.push(down);
   }
 
-  /** End the worker at once: what it was doing is not worth waiting for. */
+  /** Terminate the worker without waiting for it. */
   private end(): void {
     this.waiting();
     this.watchdog.end();
@@ -433,7 +433,7 @@ export class NodeKeeper {
     this.events.send({ type, node_id: this.nodeId, visible: this.visible, ...claim });
   }
 
-  /** Its epoch, whether it leads there, and which ones it has left. */
+  /** The node's epoch, whether it leads, and the epochs that it has left. */
   private claim(): { readonly epoch?: number; readonly leads?: Leads; readonly left?: Left[] } {
     const { role, epoch = 0, term = 0, history, left = [] } = this.status ?? {};
     return {

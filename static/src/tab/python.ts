@@ -20,10 +20,10 @@ async function download(url: string): Promise<ArrayBuffer> {
   return (await get(url)).arrayBuffer();
 }
 
-/** Starts a download now. The function gives it once and forgets it, so that it can be freed. */
+/** Start a download early. The returned function hands it out once, so that it can be freed. */
 export function prefetch(first: string): (url: string) => Promise<ArrayBuffer> {
   const started = new Map([[first, download(first)]]);
-  started.get(first)?.catch(() => {}); // whoever asks for it gets the error
+  started.get(first)?.catch(() => {}); // the caller gets the error later
   return (url) => {
     const content = started.get(url) ?? download(url);
     started.delete(url);

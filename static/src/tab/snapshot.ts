@@ -18,7 +18,7 @@
 
 /* oxlint-disable no-underscore-dangle -- Emscripten's names */
 
-/** What is used of Pyodide's Emscripten module. Numbers named `_…` are addresses of C variables. */
+/** The parts of Pyodide's Emscripten module used here. `_…` numbers are C variable addresses. */
 export interface Emscripten {
   readonly HEAP32: Int32Array;
   readonly FS: {
@@ -64,7 +64,7 @@ export interface Header {
 
 export const PAGE_WORDS = 1024;
 
-/** The environment lies in the memory, so it must be the same everywhere. */
+/** The environment is part of the snapshot, so it must be the same everywhere. */
 export const ENVIRONMENT = { env: { LANG: "C.UTF-8" }, _sysExecutable: "/python" };
 
 /** From here on the function table is ours. Engines fill it differently, up to 15,200 entries. */

@@ -2,8 +2,8 @@
  * What a tab does for the others: it runs a node if it is invited to. Invited or not, it keeps
  * channels to other tabs for when no bridge is left.
  *
- * Voting comes first, so a phone loads this after the first paint (entry/standby.ts). It then hears
- * what the runtime has learned before.
+ * Voting comes first, so a phone loads this after the first paint (entry/standby.ts). It then
+ * catches up with what the runtime already knows.
  */
 
 import { Alarm, type Clock } from "../clock";
@@ -28,13 +28,13 @@ const BARRED = {
     "takes part without; after an hour it is tried again.",
 };
 
-/** What the rest of the runtime knows and does. */
+/** Supplied by the rest of the runtime. */
 export interface Page {
   readonly clock: Clock;
   readonly bridges: Bridges;
   readonly socket: ReconnectingSocket;
   readonly status: StatusKeeper;
-  /** The folder of its own build of the workers. */
+  /** The URL of this build's workers. */
   readonly runtime: string;
   /** The browser can make peer connections. */
   readonly rtc: boolean;
@@ -43,7 +43,7 @@ export interface Page {
   readonly barred: boolean;
   spawnNode(url: string): NodeWorker;
   tell(message: NetToPage): void;
-  /** What a node needs to open a socket for HTTP, with this nonce, to the bridge at an origin. */
+  /** Answer the challenge that the bridge at `origin` sent on the node's socket for HTTP. */
   access(origin: string, nonce: string): HttpAccess;
   received(frame: Payload): void;
   /** Ask for the whole state. */
@@ -126,12 +126,12 @@ export class Standby {
     clock.after(PEERS_AFTER_MS, () => this.peers.start());
   }
 
-  /** The host's heartbeats come to the node here. */
+  /** Our node is a member, so it receives the host's heartbeats. */
   get member(): boolean {
     return this.nodes.member;
   }
 
-  /** `tick` may have something to do: no bridge serves this page, or its node is in another epoch. */
+  /** `tick` may have work: no bridge serves this page, or its node is in another epoch. */
   get unsettled(): boolean {
     const { via, heard, status } = this.page.status.known;
     const { epoch } = this.nodes;
@@ -153,12 +153,10 @@ export class Standby {
     this.admit();
   }
 
-  /** What the page says of its peer connections. */
   hear(message: FromRtc): void {
     this.peers.hear(message);
   }
 
-  /** Now and then. */
   tick(): void {
     this.bridgeless.stayTogether();
     this.bridgeless.lookForBridge();
@@ -166,7 +164,7 @@ export class Standby {
 
   // --- the bridge --------------------------------------------------------------------------------
 
-  /** Somebody is about to let us in. */
+  /** Called on each welcome, before the status is updated. */
   arrived(target: Target): void {
     this.bridgeless.arrived(target);
   }
@@ -208,16 +206,16 @@ export class Standby {
     if (code === "not_trusted") this.nodes.dismiss();
   }
 
-  /** What a bridge says of another history counts for nothing. */
+  /** Whether to ignore a bridge's frame because it belongs to another history. */
   isForeign(frame: Payload): boolean {
     return this.bridgeless.isForeign(frame);
   }
 
-  /** A status counts; `first` is the first over this connection. */
+  /** Handle an accepted status. `first` means the first on this connection. */
   followed(status: Status, first: boolean): void {
     const { epoch, helpers } = status;
     this.admit();
-    // Its node would have to go back: it never hears of the bridge's history (see node.ts).
+    // A node cannot go back to an earlier epoch, so replace it (see node.ts).
     if (first && !this.apart.holds && epoch > 0 && this.nodes.epoch > epoch) this.nodes.renew();
     this.peers.learn({ epoch: this.nodes.epoch || epoch, successors: this.tabs(status), helpers });
     this.bridgeless.stayTogether();
@@ -230,7 +228,7 @@ export class Standby {
 
   // --- the node ----------------------------------------------------------------------------------
 
-  /** Python is loaded only where it is wanted, and may be used. */
+  /** Load Python only if the page is both invited and trusted. */
   private admit(): void {
     if (this.invitation.held && this.trusted) this.nodes.allow();
     else this.nodes.forbid();
@@ -260,20 +258,20 @@ export class Standby {
     this.nodes.deliver(text);
   }
 
-  /** Consensus goes over data channels as well. Guests at our relay are not at the bridge yet. */
+  /** Whether consensus also uses data channels: the bridge is silent, or our relay has clients. */
   private get direct(): boolean {
     return !this.bridgeless.bridgeIsThere || this.joining.busy;
   }
 
   /**
-   * Consensus goes by the bridge, and by a data channel as well while the bridge is silent: which
-   * of the two is dead is not known then, and what comes twice does no harm. Otherwise nothing that
-   * comes over a channel counts, as the bridge has not checked it.
+   * Consensus frames go through the bridge. While it is silent they also use data channels: we
+   * cannot tell which path is dead, and duplicates are harmless. At other times frames from
+   * channels are ignored, since the bridge has not checked them.
    */
   private fromNode(text: string): void {
     const { socket, status } = this.page;
     if (isRecalled(text)) {
-      socket.sendText(text); // only for the bridge, and all of it
+      socket.sendText(text); // for the bridge only, whatever the backlog
       return;
     }
     const sent = this.direct && this.peers.sendRaft(text);
@@ -305,7 +303,7 @@ export class Standby {
 
   // --- other tabs --------------------------------------------------------------------------------
 
-  /** A member hears its bridge all the time. If that stops, the laptop may be gone without a word. */
+  /** A member gets constant traffic from its bridge. Silence may mean that the laptop is gone. */
   private listen(): void {
     const left = QUIET_MS - this.page.socket.quiet;
     const silent = this.member && left <= 0;
@@ -320,7 +318,7 @@ export class Standby {
     this.bridgeless.reconsider();
   }
 
-  /** The successors without bridges, to whom no data channel leads. */
+  /** The successors that are tabs. Bridges have no data channels. */
   private tabs(status: Status): string[] {
     const bridges = new Set(status.bridges.map(({ node_id }) => node_id));
     const { via, welcome } = this.page.status.known;
@@ -328,7 +326,7 @@ export class Standby {
     return status.successors.filter((node) => !bridges.has(node));
   }
 
-  /** A bridge that is there tells of losses itself, and is quicker. */
+  /** Report a lost node, unless a bridge is there: it reports losses sooner. */
   private suspect(nodeId: string): void {
     if (this.bridgeless.bridgeIsThere) return;
     this.nodes.deliver(JSON.stringify({ type: "lost", node_id: nodeId }));

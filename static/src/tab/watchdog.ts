@@ -15,10 +15,10 @@ import { nothing, type Cancel, type Clock } from "../clock";
 import type { RequestId } from "../protocol/frames";
 import { PULSE_LIMIT_MS, PULSE_MS } from "../timing";
 
-/** Later than this and the slice counts as unwatched, as a share of the slice. */
+/** A timer that is late by more than this fraction of its delay means that we stalled too. */
 const LATENESS = 0.25;
 
-/** Asked of the node worker and answered by it outside of Python: does its thread still turn? */
+/** The node worker answers this outside Python, to show that its thread is responsive. */
 export const PING = '{"kind":"ping"}';
 export const PONG = '{"kind":"pong"}';
 
@@ -40,7 +40,7 @@ export class Watchdog {
     });
   }
 
-  /** It has ended, or its worker has. */
+  /** The handler has returned, or its worker has ended. */
   end(): void {
     this.cancel();
     this.cancel = nothing;

@@ -96,7 +96,7 @@ test("whoever shows the address to join is called when it changes, and only then
 
 test("phones cannot open the address: the laptop's next one is shown, and the first again", async () => {
   const { connection, hear } = await joined();
-  assert.deepEqual(connection.joinUrls, [], "none for who is no presenter");
+  assert.deepEqual(connection.joinUrls, [], "only presenters have them");
   assert.equal(connection.presenterUrl, "");
   const [wifi, cable] = ["http://192.0.2.7:8765", "http://198.51.100.9:8765"];
   hear({ kind: "welcome", welcome: { ...WELCOME, join_url: `${wifi}/a#join=T` }, another: false });
@@ -179,7 +179,7 @@ test("another server's state replaces a newer one of the old server", async () =
   assert.equal(connection.clientId, "c2");
 });
 
-test("messages and status reach all who asked, until they no longer do", async () => {
+test("messages and status reach all subscribers until they unsubscribe", async () => {
   const { connection, hear } = await joined();
   const heard: Json[] = [];
   const counts: number[] = [];
@@ -220,7 +220,7 @@ test("closing tells the worker once; sending afterwards is refused", async () =>
   await assert.rejects(connection.send(2), { code: "closed" });
 });
 
-test("who asks twice has two connections, and closing one leaves the other as it is", async () => {
+test("connecting twice makes two connections, and closing one leaves the other as it is", async () => {
   const said: PageToNet[] = [];
   const { connect, hear } = joining(
     port((message) => said.push(message)),

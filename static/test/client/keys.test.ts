@@ -15,7 +15,7 @@ import {
 import { forgiving, type Store } from "../../src/client/storage";
 import { Memory } from "../support/page";
 
-/** As browsers do where storage is forbidden, or full. */
+/** Throws like storage that is disabled or full. */
 const refuse = (): never => {
   throw new DOMException("Storage is switched off, or full.");
 };

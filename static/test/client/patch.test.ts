@@ -1,4 +1,4 @@
-/** JSON Patch: the vectors that Python has too (tests/vectors/patches.json), and an independent implementation. */
+/** JSON Patch, checked against tests/vectors/patches.json and an independent implementation. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

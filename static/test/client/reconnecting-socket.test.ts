@@ -1,4 +1,4 @@
-/** Over real sockets with a fast clock; its delays, with a clock that the test moves. */
+/** Reconnecting: over real sockets with a fast clock, and its delays with a manual clock. */
 
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";
@@ -45,7 +45,7 @@ function only(open: () => Socket): Targets {
   };
 }
 
-/** Writes down what it tells. */
+/** Records the socket's events. */
 class Log implements ReconnectingEvents {
   readonly lines: string[] = [];
   readonly nodeFrames: string[] = [];
@@ -237,7 +237,7 @@ function played(): Played {
   return { clock, reconnecting, log, sockets, last };
 }
 
-/** Fail the latest attempt; gives how long the next one waits. */
+/** Fail the latest attempt, and return the delay before the next. */
 function failing({ clock, last }: Played): number {
   last().onclose?.();
   const wait = clock.wait ?? Infinity;
@@ -343,7 +343,7 @@ test("a state that takes long to load is waited for, with pings, but not for eve
   assert.ok(socket.closed);
 });
 
-test("a worker that stood still itself asks once more before it gives up", () => {
+test("a worker that has stalled asks once more before it gives up", () => {
   const { clock, log, last } = played();
   last().welcome();
   last().say(STATUS);
@@ -526,7 +526,7 @@ test("a phone that roams keeps its bridge, if only tabs are elsewhere", () => {
   assert.deepEqual(log.lines, ["lost", "welcomed"]);
 });
 
-test("a worker that stood still itself is no less patient for that", () => {
+test("a stall does not shorten the time allowed for roaming", () => {
   const { clock, reconnecting, rounds } = between(false);
   reconnecting.expect(true);
   clock.pass(QUIET_MS);
@@ -594,7 +594,7 @@ test("a bridge that sends us away is left for the other one", () => {
   assert.deepEqual(log.lines, ["lost", "welcomed"]);
 });
 
-test("bridges that close at once are not run round in circles", () => {
+test("bridges that close at once do not cause a tight retry loop", () => {
   const { clock, at, sockets } = between();
   clock.chance = 0.9;
   const before = sockets.length;

@@ -44,7 +44,7 @@ test("what does not open says so", async () => {
   }
 });
 
-test("sealing anew, to both kinds of keys and to none", async () => {
+test("sealing works with both kinds of key, and rejects invalid keys", async () => {
   const { keys, keys_that_are_none, device_id: deviceId } = vectors;
   for (const to of [keys.presenter, { deviceId, key: keys.device }]) {
     const value = { name: "Zoë", right: [1] };

@@ -53,7 +53,7 @@ function connected(): Watched {
   return all;
 }
 
-/** The words shown, each once in a row. */
+/** The states shown, without consecutive repeats. */
 function words(told: readonly FtwebStatus[]): string[] {
   return told.map(({ state }) => state).filter((word, at, all) => word !== all[at - 1]);
 }
@@ -178,7 +178,7 @@ test("a quick reconnect is not shown", () => {
   assert.deepEqual(words(told), ["offline", "connected"]);
 });
 
-test("a bridge that is gone is: it is me, or it", () => {
+test("a lost bridge is shown as offline", () => {
   const { clock, keeper, told } = connected();
   keeper.learn({ connected: false, heard: false });
   clock.pass(OFFLINE_MS);

@@ -115,7 +115,7 @@ test("a page that is sent away takes the bridge with the fewest clients", () => 
   }
 });
 
-test("who must move chooses so that all have as many in the end", () => {
+test("pages that must move even out the bridges' load", () => {
   // A's 4 are to be shared by B with 2 and C with 6: all 4 must go to B.
   const { clock, names, home } = atHome(A, B, C);
   for (const chance of [0, 0.3, 0.6, 0.999]) {
@@ -145,7 +145,7 @@ test("after a failed round another one begins it", () => {
   assert.deepEqual(firsts, new Set([HOME, B.urls[0]]));
 });
 
-test("what is no origin is no target", () => {
+test("a URL that is not an origin is ignored", () => {
   const urls = [
     "javascript:alert(1)",
     "http://192.0.2.9/path",

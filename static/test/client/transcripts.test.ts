@@ -1,4 +1,4 @@
-/** The client as a whole says and tells what Python's does (tests/vectors/sessions.json). */
+/** The client behaves like Python's (tests/vectors/sessions.json). */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

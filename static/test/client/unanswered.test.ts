@@ -1,4 +1,4 @@
-/** A page and the one before it, at played bridges. */
+/** A page and its previous load, against fake bridges. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -34,7 +34,7 @@ class Answering extends PlayedSocket {
     });
   }
 
-  /** Whose it is. */
+  /** The page load that opened it. */
   get page(): string | undefined {
     return pageOf(this.sent[0]);
   }
@@ -115,7 +115,7 @@ test("a newer vote waits for the older one, also when the host goes away meanwhi
   assert.ok(own().has("open_session"));
 });
 
-test("the replica of the page before is told to have ended, so that nobody waits for it", () => {
+test("the replica of the previous page is reported down, so that nobody waits for it", () => {
   const { old, own } = loaded();
   const ended = old().sent.filter((frame) => frame.type === "node_down");
   assert.deepEqual(ended, [{ type: "node_down", node_id: "n0", reason: "crashed" }]);

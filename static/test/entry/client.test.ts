@@ -1,4 +1,4 @@
-/** client.js in a page whose worker is played: what joining leaves behind. */
+/** client.js with a fake worker: joining, leaving and cleaning up. */
 
 import assert from "node:assert/strict";
 import { test, type TestContext } from "node:test";

@@ -1,4 +1,4 @@
-/** Copies for others: what is told, what is fetched, and when not. */
+/** Copies for others: what a tab reports, and when it fetches. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -57,7 +57,7 @@ interface Made {
   readonly second: Holder;
 }
 
-/** Two bridges; the first by its address is the one that is told. */
+/** Two bridges; the one with the lower address gets the reports. */
 async function make(change: Partial<Means> = {}): Promise<Made> {
   const all = await rig();
   const bridges = [...all.bridges].sort((one, other) => (one.origin < other.origin ? -1 : 1));
@@ -91,7 +91,7 @@ async function end({ all, copies }: Made): Promise<void> {
   await all.end();
 }
 
-/** One round; gives what the first bridge was told. */
+/** Run one round, and return the first bridge's report. */
 async function told({ copies, first }: Made): Promise<Record<string, unknown>> {
   const before = first.reports.length;
   copies.soon();
@@ -144,7 +144,7 @@ test("what it is asked to copy is fetched once, and told when it is there", asyn
   await end(made);
 });
 
-test("what the person shared is told from the first, what is here by halves is not", async () => {
+test("shared files are reported at once, partial files are not", async () => {
   const made = await make({ sources: new Map([["c".repeat(64), { manifest: FILE }]]) });
   await made.shelf.use(made.id, FILE, new Set());
   await made.shelf.put(FILE.chunks[0] ?? "", new Blob([new Uint8Array(cut(0))]));
@@ -152,7 +152,7 @@ test("what the person shared is told from the first, what is here by halves is n
   await end(made);
 });
 
-test("who has no room says so", async () => {
+test("a tab without room says so", async () => {
   const none = await make({ shelf: undefined });
   assert.equal((await told(none))["most"], 0);
   await end(none);
@@ -234,7 +234,7 @@ test("a copy that fails is not begun again at once", async () => {
   await end(made);
 });
 
-test("what somebody here wants becomes theirs, with what has come of it", async () => {
+test("a download takes over a copy in progress", async () => {
   const made = await make();
   made.first.answer = { ...NOTHING, copy: made.id };
   made.first.breaksAfter = 10;

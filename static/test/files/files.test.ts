@@ -37,7 +37,7 @@ test("ids are those that Python gives", () => {
   }
 });
 
-test("what is no manifest is refused", () => {
+test("an invalid manifest is refused", () => {
   const [good] = vectors("manifests.json") as { manifest: Record<string, unknown> }[];
   assert.ok(good !== undefined);
   for (const change of [
@@ -54,7 +54,7 @@ test("what is no manifest is refused", () => {
   }
 });
 
-test("names and types are made fit", () => {
+test("names and types are sanitised", () => {
   assert.equal(cleanName("a/b\\c\n\u202ed.txt"), "a_b_c__d.txt");
   assert.equal(cleanName(" .. "), "file");
   assert.equal(cleanName(""), "file");
@@ -178,7 +178,7 @@ test("a buffer that was copied is used again", () => {
   assert.equal(new Set(buffers).size, 2, "one for whole chunks, one for the last");
 });
 
-test("a wrong chunk is taken anew, from one holder only", () => {
+test("a wrong chunk is fetched again, from one holder only", () => {
   const transfer = new Transfer(FILE, new Holders(["a", "liar", "c"]), hex, [], 1);
   const first = begin(transfer);
   transfer.take(first, CONTENT.subarray(0, 10), 0);

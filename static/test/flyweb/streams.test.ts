@@ -1,4 +1,4 @@
-/** What a page holds for those who send to its server. */
+/** How a published server buffers and answers requests. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Tabs that call one another, with the page and the network played by the test. */
+/** Tabs that call one another, with a fake page and network. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -152,7 +152,7 @@ class Room {
 
   constructor(readonly successors: string[]) {}
 
-  /** Start whoever has come, and let time pass. */
+  /** Start any new tabs, and let time pass. */
   pass(milliseconds: number): void {
     for (const tab of this.tabs) tab.peers.start();
     this.clock.pass(milliseconds);
@@ -260,7 +260,7 @@ test("consensus goes to the node it names, in our own epoch, from nobody else", 
   assert.ok(!a.peers.sendRaft("{}"));
 });
 
-test("an envelope counts as Python reads it: of a field that comes twice the last", () => {
+test("the last duplicate key in an envelope wins, as in Python", () => {
   const { room, a, b } = members();
   const peer = a.peers.open.find(({ source }) => source.client_id === "b");
   const honest = raft("node-a", "node-b").slice(0, -1);
@@ -332,7 +332,7 @@ test("calls of one client do not use up the places of all", () => {
   assert.deepEqual(x.open, ["a"]);
 });
 
-test("only who relays for us may send more than a frame", () => {
+test("only the tab that relays for us may send more than a frame", () => {
   const { room, a, b } = members();
   const toB = a.peers.open.find(({ source }) => source.client_id === "b");
   const toA = b.peers.open.find(({ source }) => source.client_id === "a");
@@ -347,7 +347,7 @@ test("only who relays for us may send more than a frame", () => {
   assert.ok(!b.open.includes("a"));
 });
 
-test("who does not take what the relay here sends is cut off", () => {
+test("a guest that does not read is cut off", () => {
   const { room, a } = members();
   const peer = a.peers.open.find(({ source }) => source.client_id === "b");
   const end = a.ends.get(peer?.link ?? "") as unknown as { bufferedAmount: number };
@@ -477,7 +477,7 @@ test("a member that was cut off gets its channels back, though the others notice
   assert.deepEqual(c.open, ["a", "b"]);
 });
 
-test("who says goodbye is gone at once", () => {
+test("a tab that says goodbye is gone at once", () => {
   const { room, a, c } = members();
   c.peers.leave();
   room.pass(10);
@@ -504,7 +504,7 @@ test("who hosts is told at once; the latest counts", () => {
   assert.equal(a.peers.host?.source.client_id, "b");
 });
 
-test("a tab is a way only after a round trip", () => {
+test("a socket to a tab opens only after a round trip", () => {
   const { room, a, b } = members();
   b.joining.hosts = [1, 4];
   b.learn({ hosts: [1, 4] });

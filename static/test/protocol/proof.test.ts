@@ -1,4 +1,4 @@
-/** Proofs of who sends something, letter by letter as Python makes them (tests/vectors/proofs.json). */
+/** Proofs match Python's byte for byte (tests/vectors/proofs.json). */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -14,7 +14,7 @@ interface Vector {
   readonly page: string;
   readonly presenter_token: string;
   readonly proof: string;
-  /** Of a hello, as are the next two. */
+  /** This field and the next two are for hellos only. */
   readonly origin?: string;
   readonly endpoint?: "socket" | "http";
   readonly nonce?: string;

@@ -1,4 +1,4 @@
-/** The bridge's end of real WebSockets on the loopback interface, spoken by hand. */
+/** This folder holds test doubles. This one is a scripted bridge on real loopback WebSockets. */
 
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
@@ -48,7 +48,7 @@ export const STATUS = {
   participants: 1,
 } as const;
 
-/** Which page load a hello, or a request, says to be of (protocol/proof.ts). */
+/** The page id in the proof of a hello or a request (protocol/proof.ts). */
 export function pageOf(frame: object | undefined): string | undefined {
   const { proof } = (frame ?? {}) as { readonly proof?: string };
   return proof && Buffer.from(proof, "base64url").subarray(32, 48).toString("hex");
@@ -118,7 +118,7 @@ export class Peer {
     return this.queue;
   }
 
-  /** Greet as a bridge does; gives the hello. */
+  /** Wait for the hello, send a welcome, and return the hello. */
   async welcome(more: object = {}): Promise<Frame> {
     const hello = await this.expect("hello");
     this.say({ ...WELCOME, ...more });

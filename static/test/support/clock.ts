@@ -42,7 +42,7 @@ export class ManualClock implements Clock {
     this.time = end;
   }
 
-  /** Let time pass with nobody looking: timers that fell due run afterwards, late. */
+  /** Simulate a stall: timers that fall due run afterwards, late. */
   stall(milliseconds: number): void {
     this.time += milliseconds;
     const due = this.timers.filter((timer) => timer.due <= this.time);

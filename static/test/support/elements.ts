@@ -41,14 +41,14 @@ export class PlayedElement extends EventTarget {
   select(): void {
     // There is nobody to see it.
   }
-  /** All with this tag, inside it. */
+  /** All descendants with this tag. */
   all(tag: string): PlayedElement[] {
     const inside = this.childNodes.filter((node) => typeof node !== "string");
     return inside.flatMap((node) => (node.tag === tag ? [node] : []).concat(node.all(tag)));
   }
 }
 
-/** Let the module under test make such elements. Gives the page's body. */
+/** Install a fake document, and return its body. */
 export function playDocument(): PlayedElement {
   const body = new PlayedElement("body");
   const value = { title: "", body, createElement: (tag: string) => new PlayedElement(tag) };

@@ -37,16 +37,15 @@ export class Holder {
   readonly asked: string[] = [];
   readonly given = new Map<number, Buffer>();
   breaksAfter = Infinity;
-  /** It falls silent where it would break off. */
+  /** Stall at `breaksAfter` instead of disconnecting. */
   holds = false;
   refuses = 0;
   refusal = "";
-  /** What it says of the file; nothing: the truth. */
+  /** Overrides the status response, unless empty. */
   status = "";
   token = "";
-  /** What it answers to a tab that tells what it holds; nothing: it knows nothing of that. */
+  /** The response to a tab's report; 404 if undefined. */
   answer: unknown;
-  /** What tabs have told. */
   readonly reports: Record<string, unknown>[] = [];
   /** Chunks whose next upload is taken and never answered. */
   readonly swallows = new Set<number>();
@@ -177,7 +176,7 @@ export async function rig(slowness = 0, patience = FILE_STALL_SECONDS): Promise<
   };
 }
 
-/** What files/put.ts does with XMLHttpRequest: in four pieces, with so many ms before each. */
+/** Stands in for files/put.ts. Sends four pieces, waiting `slowness` ms before each. */
 function puts(slowness: number): Put {
   return async (url, body, token, abort, moved) => {
     const data = Buffer.from(await new Blob([body]).arrayBuffer());

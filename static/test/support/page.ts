@@ -1,4 +1,4 @@
-/** What entry/client.ts and entry/files.ts use of a browser's page, played by the test. */
+/** A fake browser page for entry/client.ts and entry/files.ts. */
 
 import type { Store } from "../../src/client/storage";
 
@@ -56,7 +56,7 @@ export class PlayedWorker<From extends { kind: string }, To> {
   say(message: To): void {
     if (!this.terminated) this.onmessage?.({ data: message });
   }
-  /** What it has been told, in short. */
+  /** The kinds of the messages received. */
   get kinds(): string[] {
     return this.heard.map(({ kind }) => kind);
   }
@@ -67,7 +67,7 @@ export interface Page<From extends { kind: string }, To> {
   readonly document: Target;
   readonly sessionStorage: Memory;
   readonly localStorage: Memory;
-  /** Those that the page has started. */
+  /** The workers that the page has started. */
   readonly workers: PlayedWorker<From, To>[];
 }
 

@@ -1,4 +1,4 @@
-/** A socket that the test plays. */
+/** A fake socket that the test controls. */
 
 import type { Socket } from "../../src/client/targets";
 import { CHALLENGE, WELCOME } from "./bridge";
@@ -19,7 +19,7 @@ export class PlayedSocket implements Socket {
   say(frame: object): void {
     this.onmessage?.({ data: JSON.stringify(frame) });
   }
-  /** As a bridge accepts it. */
+  /** Open it and send the challenge, as a bridge does. */
   open(): void {
     this.onopen?.();
     this.say(CHALLENGE);

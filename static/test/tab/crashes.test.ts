@@ -29,7 +29,7 @@ class Tab {
     );
   }
 
-  /** Load a page that is looked at, and have it crash. Gives whether it ran a replica. */
+  /** Load a visible page and crash it. Returns whether it ran a replica. */
   async crash(): Promise<boolean> {
     const page = this.load();
     const may = await page.judge();

@@ -140,7 +140,7 @@ test("it boots after the welcome and the paint, whichever comes last", () => {
   assert.equal(other.workers.length, 1);
 });
 
-test("it is told where everything is, absolutely", () => {
+test("the worker gets absolute URLs", () => {
   const { last, keeper } = kept();
   keeper.connect(WELCOME);
   keeper.allow();
@@ -191,7 +191,7 @@ test("a node that comes up without a socket is announced on the next one, once",
   assert.deepEqual(sent, [{ type: "node_up", node_id: "n1", visible: true }]);
 });
 
-test("it is measured how long it took to be up", () => {
+test("the boot time is measured", () => {
   const { clock, keeper, boots, last } = kept();
   keeper.connect(WELCOME);
   keeper.allow();
@@ -328,7 +328,7 @@ test("a worker that crashes again and again is given up", (t) => {
   assert.equal(gaveUps(), 0, "it was the app: the next load of the page may try again");
 });
 
-test("a device that cannot hold a replica is told of, once", () => {
+test("a device that cannot hold a replica is reported once", () => {
   const { clock, last, gaveUps } = up();
   for (let round = 0; round < CRASHES; round++) {
     assert.equal(gaveUps(), 0);

@@ -98,7 +98,7 @@ test("one that does not is dead, once", () => {
   assert.equal(log.length, 2);
 });
 
-test("who stood still itself asks again", () => {
+test("a pulse that has stalled asks again", () => {
   const { clock, log } = pulse();
   clock.pass(PULSE_MS);
   clock.stall(10 * PULSE_LIMIT_MS);
