@@ -148,14 +148,6 @@ export class ReconnectingSocket {
     else socket.close(1000);
   }
 
-  /** Leave the present bridge for another one. */
-  move(): void {
-    if (!this.running) return;
-    this.send({ type: "bye" });
-    this.drop();
-    this.dial("move");
-  }
-
   /** Say goodbye, if connected, and close. `start` may be called again. */
   stop(): void {
     if (!this.running) return;

@@ -40,10 +40,6 @@ export class StateCopy {
     return this.held;
   }
 
-  get position(): Position {
-    return this.at;
-  }
-
   take(frame: State | Change): "changed" | "seen" | "gap" {
     const verdict = follow(this.at, frame);
     if (verdict !== "apply") return verdict;

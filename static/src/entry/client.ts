@@ -300,7 +300,7 @@ function followPage(
     gone = true;
     crashes.show(false);
     post({ kind: "leave" });
-    if (frozen) holdOn(LEAVING_MS);
+    if (frozen) busyWait(LEAVING_MS);
   };
   const back = (): void => {
     if (gone) post({ kind: "return", visible: isVisible(), unanswered: storedUnanswered() });
@@ -363,7 +363,7 @@ function lives(id: string): Promise<boolean> {
 }
 
 /** Busy-wait to give the worker time: a timer would not fire before the page freezes. */
-function holdOn(milliseconds: number): void {
+function busyWait(milliseconds: number): void {
   const until = performance.now() + milliseconds;
   while (performance.now() < until);
 }

@@ -19,7 +19,7 @@ banner.style.cssText =
   "color:#fff;font:1rem/1.4 ui-monospace,monospace;white-space:pre-wrap;overflow-wrap:anywhere";
 
 listen((news) => {
-  if (news.event === "version") takeUp(news.pages);
+  if (news.event === "version") reload(news.pages);
   // The playground shows it once for all of its pages.
   else if (news.event === "mistake" && !framed) {
     setText(banner, news.message);
@@ -28,7 +28,7 @@ listen((news) => {
   }
 });
 
-function takeUp(changed: readonly string[]): void {
+function reload(changed: readonly string[]): void {
   banner.remove();
   if (changed.length === 0) return;
   if (!changed.every((name) => name.endsWith(".css"))) {

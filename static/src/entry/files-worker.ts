@@ -45,11 +45,7 @@ class Files {
   private readonly holders = new Set<Holders>();
   private readonly inUse = new Set<string>();
   private readonly sources = new Map<string, { file: File; manifest: Manifest }>();
-  private readonly world: Promise<Place>;
-
-  constructor() {
-    this.world = this.open();
-  }
+  private readonly world = this.open();
 
   private async open(): Promise<Place> {
     const store = await ChunkStore.open().catch(() => undefined);

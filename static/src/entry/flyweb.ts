@@ -12,6 +12,7 @@
 import * as v from "valibot";
 
 import { Target, FlyWebFetchEvent, FlyWebSocket, FlyWebWebSocketEvent } from "../flyweb/events";
+import type { Handler } from "../flyweb/events";
 import { Streams, type Server } from "../flyweb/streams";
 import { ask } from "../flyweb/ask";
 import { json } from "../protocol/frames";
@@ -24,8 +25,6 @@ export interface PublishOptions {
   /** An extension to FlyWeb: the initial state, any JSON value except null. */
   readonly state?: Json;
 }
-
-type Handler = ((event: never) => unknown) | null;
 
 const Answer = v.variant("type", [
   v.object({
@@ -126,22 +125,21 @@ async function publishServer(
   name: string,
   options: PublishOptions = {},
 ): Promise<FlyWebPublishedServer> {
-  const wanted = name;
   const state = toPayload(options.state, STATE_LIMITS);
-  if (wanted === "") throw new DOMException("A server needs a name.", "InvalidAccessError");
-  if (published.has(wanted)) {
-    throw new DOMException(`${wanted} is published already.`, "InvalidStateError");
+  if (name === "") throw new DOMException("A server needs a name.", "InvalidAccessError");
+  if (published.has(name)) {
+    throw new DOMException(`${name} is published already.`, "InvalidStateError");
   }
-  published.set(wanted, undefined);
+  published.set(name, undefined);
   try {
-    if (!(await ask(wanted))) {
+    if (!(await ask(name))) {
       throw new DOMException("The person at this page did not allow it.", "NotAllowedError");
     }
-    const server = await open(wanted, options.uiUrl ?? null, state);
-    published.set(wanted, server);
+    const server = await open(name, options.uiUrl ?? null, state);
+    published.set(name, server);
     return server;
   } catch (error) {
-    published.delete(wanted);
+    published.delete(name);
     throw error;
   }
 }

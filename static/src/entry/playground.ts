@@ -12,7 +12,7 @@ import { createStates } from "../dev/states";
 import { h, setAttribute, setText } from "../kit/dom";
 
 const PHONES = 3;
-const MOST_PHONES = 12;
+const MAX_PHONES = 12;
 
 const room = v.parse(
   v.object({ name: v.string(), presenter: v.string(), join: v.string() }),
@@ -24,7 +24,7 @@ const titles = new Map<string, string>();
 const place = h("div", { class: "devices" });
 const mistake = h("p", { class: "mistake", role: "alert", hidden: true });
 const log = createLog();
-const states = createStates((state) => void startAnew(state));
+const states = createStates((state) => void restart(state));
 
 function add(name: string, title: string, path: string): void {
   const device = createDevice({ name, title, path, trouble: (text) => log.trouble(title, text) });
@@ -36,10 +36,10 @@ function add(name: string, title: string, path: string): void {
 function addPhone(): void {
   const number = devices.size;
   add(`phone${number}`, `Phone ${number}`, room.join);
-  setAttribute(more, "disabled", number === MOST_PHONES);
+  setAttribute(more, "disabled", number === MAX_PHONES);
 }
 
-async function startAnew(state: unknown): Promise<void> {
+async function restart(state: unknown): Promise<void> {
   await fetch("/ftweb/dev/restart", { method: "POST", body: JSON.stringify(state) });
 }
 
@@ -55,7 +55,7 @@ const kill = h(
 );
 const fresh = h(
   "button",
-  { type: "button", class: "plain", onclick: () => void startAnew(null) },
+  { type: "button", class: "plain", onclick: () => void restart(null) },
   "Start afresh",
 );
 

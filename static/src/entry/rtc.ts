@@ -11,7 +11,7 @@
  *    reports only a definite end.
  */
 
-import type { Channel, FromRtc, ToRtc } from "../protocol/workers";
+import type { FromRtc, ToRtc } from "../protocol/workers";
 import { CHANNEL_BACKLOG_BYTES, GATHER_MS } from "../timing";
 
 export type Tell = (message: FromRtc, transfer: Transferable[]) => void;
@@ -66,16 +66,12 @@ export class PeerConnections {
     };
     const channel = made.createDataChannel("ftweb", { negotiated: true, id: 0 });
     try {
-      this.give(link, channel, channel);
+      this.tell({ kind: "channel", link, channel }, [channel]);
     } catch {
       const port = this.passOn(link, channel);
-      this.give(link, port, port);
+      this.tell({ kind: "channel", link, channel: port }, [port]);
     }
     return made;
-  }
-
-  private give(link: string, channel: Channel, transferred: Transferable): void {
-    this.tell({ kind: "channel", link, channel }, [transferred]);
   }
 
   /** Forward the channel's messages through a port (rule 1). */

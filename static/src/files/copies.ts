@@ -115,14 +115,14 @@ export class Copies {
   /**
    * The complete files in this tab, by id.
    *
-   * @param anew - bypass the cache.
+   * @param recheck - bypass the cache.
    */
-  async held(anew = false): Promise<Map<string, Manifest>> {
+  async held(recheck = false): Promise<Map<string, Manifest>> {
     const { shelf, sources } = this.means;
     const found = new Map<string, Manifest>();
     for (const [id, { manifest }] of sources) found.set(id, manifest);
     const kept = (await shelf?.files()) ?? [];
-    const before = new Set(anew ? [] : this.whole);
+    const before = new Set(recheck ? [] : this.whole);
     this.whole.clear();
     for (const { id, manifest } of kept) {
       // eslint-disable-next-line no-await-in-loop -- few, and each is one transaction

@@ -25,11 +25,6 @@ export class Holders {
     return [...this.all.keys()];
   }
 
-  /** The number of requests in flight for each holder. */
-  get busy(): Readonly<Record<string, number>> {
-    return Object.fromEntries([...this.all].map(([name, { busy }]) => [name, busy]));
-  }
-
   /** Replace the set of holders. Those that stay keep their records. */
   update(names: Iterable<string>): void {
     const all = new Map<string, Holder>();

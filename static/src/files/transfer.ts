@@ -93,9 +93,9 @@ export class Transfer {
     }
     this.underWay.delete(fetch.index);
     if (!fits || this.hash(part.data) !== this.manifest.chunks[fetch.index]) {
-      const anew = new Part(part.data, true);
-      anew.last = fetch.holder;
-      this.parts.set(fetch.index, anew);
+      const retry = new Part(part.data, true);
+      retry.last = fetch.holder;
+      this.parts.set(fetch.index, retry);
       this.holders.failed(fetch.holder, now);
       for (const giver of part.givers)
         if (giver !== fetch.holder) this.holders.distrust(giver, now);

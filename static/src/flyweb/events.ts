@@ -44,17 +44,12 @@ export class FlyWebFetchEvent extends Answerable {
 }
 
 export class FlyWebWebSocketEvent extends Answerable {
-  private readonly offered: readonly string[];
-  private readonly open: (protocol: string) => FlyWebSocket;
-
   constructor(
     request: Request,
-    offered: readonly string[],
-    open: (protocol: string) => FlyWebSocket,
+    private readonly offered: readonly string[],
+    private readonly open: (protocol: string) => FlyWebSocket,
   ) {
     super("websocket", request);
-    this.offered = offered;
-    this.open = open;
   }
 
   /**
@@ -71,7 +66,7 @@ export class FlyWebWebSocketEvent extends Answerable {
   }
 }
 
-type Handler = ((event: never) => unknown) | null;
+export type Handler = ((event: never) => unknown) | null;
 
 /** An event target with `on…` attributes. */
 export class Target extends EventTarget {

@@ -24,7 +24,8 @@
 
 import * as v from "valibot";
 
-import type { Source } from "../protocol/frames";
+import { count, type Source } from "../protocol/frames";
+import { tryParse } from "../protocol/json";
 import type { Pipe } from "./pipe";
 import {
   BEAT_MS,
@@ -38,8 +39,6 @@ import {
 
 export type Letter = "n" | "o" | "u" | "d" | "x";
 const LETTERS: ReadonlySet<string> = new Set("nouxd");
-
-const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 
 const Beat = v.object({
   /** A sequence number, echoed in the answer. */
@@ -73,7 +72,6 @@ export interface PeerEvents {
 
 export class Peer {
   open = false;
-  rtt = 0;
   /** The peer relays for us, so it may send full states. */
   serves = false;
   heardAt: number;
@@ -183,14 +181,11 @@ export class Peer {
       return;
     }
     if (first === "b") this.heardBeat(text);
-    else if (first === "a" && Number(text) === this.beats) {
-      const rtt = this.heardAt - this.beatAt;
-      this.rtt = this.rtt === 0 ? rtt : this.rtt + (rtt - this.rtt) / 8;
-    } else if (first === "q") this.events.gone(this);
+    else if (first === "q") this.events.gone(this);
   }
 
   private heardBeat(text: string): void {
-    const result = v.safeParse(Beat, parse(text));
+    const result = v.safeParse(Beat, tryParse(text));
     if (!result.success) return;
     const beat = result.output;
     const before = { node: this.node, open: this.open };
@@ -200,14 +195,5 @@ export class Peer {
     this.said = beat;
     this.write("a", String(beat.n));
     if (!before.open || !same) this.events.news(this, before);
-  }
-}
-
-/** What a text says as JSON; undefined if it is none. */
-export function parse(text: string): unknown {
-  try {
-    return JSON.parse(text) as unknown;
-  } catch {
-    return undefined;
   }
 }

@@ -26,8 +26,9 @@ import * as v from "valibot";
 import type { Channel, FromRtc, ToRtc } from "../protocol/workers";
 import { Alarm, type Clock } from "../clock";
 import { mayHost, type Sent, type Signal, type Source, type Status } from "../protocol/frames";
+import { tryParse } from "../protocol/json";
 import { randomKey } from "../client/keys";
-import { parse, Peer, type Hosts, type Letter, type Pace } from "./peer";
+import { Peer, type Hosts, type Letter, type Pace } from "./peer";
 import { pipeOf } from "./pipe";
 import {
   BEAT_MS,
@@ -47,7 +48,6 @@ import {
 
 /** The state of our own tab. */
 export interface Self {
-  readonly clientId: string | undefined;
   readonly nodeId: string | undefined;
   /** The epoch that frames must have; 0 for none. */
   readonly epoch: number;
@@ -105,7 +105,7 @@ const Envelope = v.object({
 
 /** Parses a peer's frame in full, so that the last duplicate key wins, as it does in Python. */
 function envelopeOf(text: string): v.InferOutput<typeof Envelope> | undefined {
-  const result = v.safeParse(Envelope, parse(text));
+  const result = v.safeParse(Envelope, tryParse(text));
   return result.success ? result.output : undefined;
 }
 
@@ -128,7 +128,6 @@ export class Peers {
   private readonly alarm: Alarm;
   private doubtUntil = 0;
   private self: Self = {
-    clientId: undefined,
     nodeId: undefined,
     epoch: 0,
     hosts: null,
@@ -176,7 +175,7 @@ export class Peers {
   }
 
   /** Schedule a tick after a change. */
-  private lookAgain(): void {
+  private tickSoon(): void {
     if (this.started) this.alarm.within(OPENING_TICK_MS);
   }
 
@@ -188,7 +187,7 @@ export class Peers {
     if (!told || bridge !== before.bridge) this.beatAll();
     for (const node of before.successors) if (!successors.includes(node)) this.doubt(this.to(node));
     if (this.started && silent && !before.silent) this.alarm.within(0);
-    this.lookAgain();
+    this.tickSoon();
   }
 
   // --- making them ---------------------------------------------------------------------------
@@ -253,7 +252,7 @@ export class Peers {
 
   private add(more: Pick<Link, "id" | "called" | "source" | "node">): void {
     this.links.set(more.id, { ...more, since: this.clock.now(), peer: undefined });
-    this.lookAgain();
+    this.tickSoon();
   }
 
   /** Create the peer once both its channel and its identity are known. */
@@ -274,8 +273,8 @@ export class Peers {
   }
 
   private news(link: Link, peer: Peer, before: { node: string | null; open: boolean }): void {
-    this.lookAgain();
-    if (!before.open) peer.beat(this.beatTo(peer)); // it may have missed our first beat
+    this.tickSoon();
+    if (!before.open) peer.beat(this.paceFor(peer)); // it may have missed our first beat
     if (!before.open) this.redials.delete(link.called ?? link.node ?? "");
     if (!before.open && peer.open) this.keepOne(peer.source.client_id);
     const { node } = before;
@@ -296,7 +295,7 @@ export class Peers {
 
   private end(link: Link, failed: boolean): void {
     if (!this.links.delete(link.id)) return;
-    this.lookAgain();
+    this.tickSoon();
     const { peer } = link;
     const called = link.called ?? this.self.successors.find((node) => node === peer?.node);
     this.channels.delete(link.id);
@@ -413,7 +412,7 @@ export class Peers {
     if (found.sender === peer.node && this.to(found.sender) === peer) this.events.forNode(text);
   }
 
-  private beatTo(peer: Peer): Pace {
+  private paceFor(peer: Peer): Pace {
     const { nodeId, hosts, successors, bridge, silent } = this.self;
     const members = [nodeId, peer.node].every((node) => successors.includes(node ?? ""));
     const idle = bridge && !(members && silent);
@@ -423,12 +422,12 @@ export class Peers {
 
   /** Send a beat; the channel closes soon unless the peer answers (rule 7). */
   private doubt(peer: Peer | undefined): void {
-    peer?.beat({ ...this.beatTo(peer), every: STANDBY_BEAT_MS });
-    this.lookAgain();
+    peer?.beat({ ...this.paceFor(peer), every: STANDBY_BEAT_MS });
+    this.tickSoon();
   }
 
   private beatAll(): void {
-    for (const { peer } of this.links.values()) peer?.beat(this.beatTo(peer));
+    for (const { peer } of this.links.values()) peer?.beat(this.paceFor(peer));
   }
 
   /** Send due beats, close dead channels, make the next call and schedule the next tick. */
@@ -436,7 +435,7 @@ export class Peers {
     const now = this.clock.now();
     for (const link of this.links.values()) {
       const { peer } = link;
-      const next = peer?.tick(this.beatTo(peer), late) ?? OPENING_TICK_MS;
+      const next = peer?.tick(this.paceFor(peer), late) ?? OPENING_TICK_MS;
       const failed = peer?.open !== true && now - link.since > CONNECT_MS;
       if (next === 0 || failed) this.end(link, true);
       else this.alarm.within(next);

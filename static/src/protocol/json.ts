@@ -22,6 +22,15 @@ export interface PayloadLimits {
 /** Half a surrogate pair: JavaScript strings may hold one, UTF-8 cannot. */
 const LONE_SURROGATE = /\p{Surrogate}/u;
 
+/** Parse JSON; undefined if it is malformed. */
+export function tryParse(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return undefined;
+  }
+}
+
 export function isContainer(value: Json): value is readonly Json[] | JsonObject {
   return typeof value === "object" && value !== null;
 }

@@ -133,7 +133,6 @@ export type NetToNode =
   /** The answer to `challenged`. */
   | ({ readonly kind: "access" } & HttpAccess)
   | { readonly kind: "visible"; readonly visible: boolean }
-  | { readonly kind: "stop" }
   /** The node's epoch was replaced: hand in what others may not know, and stop. */
   | { readonly kind: "over" }
   /** Whether there is a link to a bridge now. */

@@ -34,6 +34,7 @@ import {
   type Sent,
   type Welcome,
 } from "../protocol/frames";
+import { tryParse } from "../protocol/json";
 import { isTab } from "../client/targets";
 import {
   CRASHES,
@@ -94,7 +95,7 @@ export class NodeKeeper {
   /** The connection is to a bridge, so a worker's files can be loaded. */
   private loads = false;
   private visible = true;
-  private untold: NodeDown[] = [];
+  private unreported: NodeDown[] = [];
   /** The node is shutting down and has yet to hand in its requests (rule 5). */
   private handsIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
@@ -106,7 +107,7 @@ export class NodeKeeper {
   private upSince = Infinity;
   private startedAt = 0;
   private crashes: number[] = [];
-  private weak = true;
+  private blameDevice = true;
   private waiting: Cancel = nothing;
   /** The end of the node's log. We learn it before any other node does. */
   private position: Left | undefined;
@@ -177,7 +178,7 @@ export class NodeKeeper {
     if (before !== undefined && this.worker !== undefined) {
       if (before.guid !== welcome.guid || before.bundle !== welcome.bundle) this.end();
     }
-    if (before !== undefined && before.guid !== welcome.guid) this.untold = this.handed = [];
+    if (before !== undefined && before.guid !== welcome.guid) this.unreported = this.handed = [];
     this.tellAll();
     this.announce("node_up");
     if (this.worker !== undefined) this.post({ kind: "bridge", httpUrl: this.httpUrl });
@@ -209,7 +210,7 @@ export class NodeKeeper {
   leave(): void {
     if (this.nodeId !== undefined) this.tell("leaving");
     this.end();
-    this.untold = [];
+    this.unreported = [];
     this.crashes = [];
     this.ends = 0;
     this.connected = false;
@@ -247,7 +248,7 @@ export class NodeKeeper {
       for (const text of one.texts) this.events.sendText(text);
       one.toldAt = Math.min(one.toldAt, now);
     }
-    for (const down of this.untold.splice(0)) this.events.send(down);
+    for (const down of this.unreported.splice(0)) this.events.send(down);
   }
 
   /** Collect a `recalled` frame. */
@@ -303,7 +304,7 @@ export class NodeKeeper {
   }
 
   private hear(data: unknown): void {
-    const result = v.safeParse(NodeToNet, parse(data));
+    const result = v.safeParse(NodeToNet, tryParse(String(data)));
     if (!result.success) {
       console.warn(`ftweb: the node worker sent what is not understood: ${String(data)}`);
       return;
@@ -373,13 +374,13 @@ export class NodeKeeper {
       message: home || this.nodeId !== undefined ? message : `${AWAY} (${message})`,
     });
     // A broken app would fail anywhere, so do not blame this device.
-    if (byApp) this.weak = false;
+    if (byApp) this.blameDevice = false;
     // Any other failure before the node is up is a failed download, not a crash.
     const crashed = byApp || this.nodeId !== undefined || NO_MEMORY.test(message);
     if (crashed && this.connected && this.loads && home) {
       const now = this.clock.now();
       this.crashes = [...this.crashes.filter((time) => now - time < CRASHES_MS), now];
-      if (this.crashes.length === CRASHES && this.weak) this.events.gaveUp();
+      if (this.crashes.length === CRASHES && this.blameDevice) this.events.gaveUp();
     }
     this.ended("crashed");
   }
@@ -405,7 +406,7 @@ export class NodeKeeper {
       ...(left.length > 0 ? { left } : {}),
     };
     if (this.connected) this.events.send(down);
-    if (!this.connected || !this.loads) this.untold.push(down);
+    if (!this.connected || !this.loads) this.unreported.push(down);
   }
 
   /** Terminate the worker without waiting for it. */
@@ -441,14 +442,5 @@ export class NodeKeeper {
       ...(role === "leader" ? { leads: { epoch, term, ...(history ? { history } : {}) } } : {}),
       ...(left.length > 0 ? { left } : {}),
     };
-  }
-}
-
-function parse(data: unknown): unknown {
-  if (typeof data !== "string") return undefined;
-  try {
-    return JSON.parse(data) as unknown;
-  } catch {
-    return undefined;
   }
 }

@@ -109,7 +109,6 @@ class Tab {
 
   learn(news: Partial<Self>): void {
     this.peers.learn({
-      clientId: this.name,
       nodeId: `node-${this.name}`,
       epoch: 1,
       successors: this.room.successors,

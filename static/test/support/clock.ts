@@ -5,8 +5,6 @@ import type { Cancel, Clock } from "../../src/clock";
 /** Time stands still until the test moves it; what falls due runs in order. */
 export class ManualClock implements Clock {
   chance = 0;
-  /** Added to the wall clock only: somebody set it, or the device slept. */
-  leap = 0;
   private time = 1_000;
   private timers: { due: number; run: () => void }[] = [];
 
@@ -15,7 +13,7 @@ export class ManualClock implements Clock {
   }
 
   wall(): number {
-    return 1_800_000_000_000 + this.time + this.leap;
+    return 1_800_000_000_000 + this.time;
   }
 
   random(): number {
