@@ -163,7 +163,7 @@ function parseIndex(key: string, length: number, appends: boolean): number {
   if (key === "-" && appends) return length;
   const index = /^(?:0|[1-9][0-9]*)$/.test(key) ? Number(key) : NaN;
   if (!(appends ? index <= length : index < length)) {
-    throw new PatchError(`${key} is no index here.`);
+    throw new PatchError(`${key} is not a valid index.`);
   }
   return index;
 }

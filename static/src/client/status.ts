@@ -84,8 +84,8 @@ const WELL: ReadonlySet<Condition> = new Set(["connected", "provisional"]);
 const SENTENCES: Readonly<Record<Condition, string>> = {
   connected: "Connected.",
   provisional:
-    "Connected, but part of the group cannot be heard. What you send counts here, and may still " +
-    "be decided otherwise when they are back.",
+    "Connected, but part of the group is unreachable. What you send counts here, and may still " +
+    "change when they are back.",
   "taking-over": "The hosting device has left; another one is taking over. Nothing is lost.",
   "no-bridge":
     "Going on from device to device: no laptop carries the connection. Nothing is lost, but " +

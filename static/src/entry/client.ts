@@ -170,7 +170,7 @@ class Presence {
       ({ Sealer }) => new Sealer(this.secrets, RequestError),
       () => {
         this.sealing = undefined;
-        const message = "What seals and opens values could not be loaded. Please try again.";
+        const message = "The encryption script could not be loaded. Please try again.";
         throw new RequestError("connect_failed", message);
       },
     );

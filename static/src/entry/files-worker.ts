@@ -194,7 +194,7 @@ class Files {
     const manifest = v.parse(Manifest, given);
     const id = idOf(world, manifest);
     if (store === undefined) {
-      throw new FileFailure("files_full", "This browser keeps nothing. Use the direct link.");
+      throw new FileFailure("files_full", "This browser cannot store files. Use the direct link.");
     }
     await world.copies.leave(id);
     this.inUse.add(id);

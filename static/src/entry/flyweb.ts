@@ -133,7 +133,7 @@ async function publishServer(
   published.set(name, undefined);
   try {
     if (!(await ask(name))) {
-      throw new DOMException("The person at this page did not allow it.", "NotAllowedError");
+      throw new DOMException("The user denied permission.", "NotAllowedError");
     }
     const server = await open(name, options.uiUrl ?? null, state);
     published.set(name, server);

@@ -80,7 +80,7 @@ export interface NodeEvents {
 const NO_MEMORY = /out of memory|MemoryError|RangeError|could not allocate|allocation failed/i;
 
 const AWAY =
-  "This page came from a bridge that is gone, and so would its replica: this tab takes part " +
+  "The bridge that served this page is gone, so no replica can be loaded. This tab takes part " +
   "without one.";
 
 export class NodeKeeper {
@@ -306,7 +306,7 @@ export class NodeKeeper {
   private hear(data: unknown): void {
     const result = v.safeParse(NodeToNet, tryParse(String(data)));
     if (!result.success) {
-      console.warn(`ftweb: the node worker sent what is not understood: ${String(data)}`);
+      console.warn(`ftweb: the node worker sent an invalid message: ${String(data)}`);
       return;
     }
     const message = result.output;

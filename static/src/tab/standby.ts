@@ -25,7 +25,7 @@ const BARRED = {
   code: "node_failed",
   message:
     "Tabs of this device crashed while they held a replica, perhaps for lack of memory. This one " +
-    "takes part without; after an hour it is tried again.",
+    "takes part without one. Pages loaded an hour from now will try again.",
 };
 
 /** Supplied by the rest of the runtime. */

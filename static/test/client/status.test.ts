@@ -78,7 +78,7 @@ test("part of the group cannot be heard: said, while all else is well", () => {
   keeper.learn({ status: { ...HOSTED, epoch: 2, provisional: true } });
   assert.equal(last().state, "provisional");
   assert.equal(last().provisional, true);
-  assert.match(last().text, /cannot be heard/);
+  assert.match(last().text, /is unreachable/);
   keeper.learn({ status: { ...HOSTED, epoch: 2 } });
   assert.deepEqual(words(told), ["offline", "connected", "provisional", "connected"]);
 });
