@@ -441,7 +441,12 @@ export class Peers {
       else this.alarm.within(next);
     }
     this.call();
-    for (const { at } of this.redials.values()) if (at > now) this.alarm.within(at - now);
+    for (const [node, { at }] of this.redials) {
+      if (at > now) this.alarm.within(at - now);
+      // Keep the backoff of a node that drops out of the successors only briefly.
+      const gone = now - at > REDIAL_CAP_MS && !this.self.successors.includes(node);
+      if (gone) this.redials.delete(node);
+    }
   }
 }
 

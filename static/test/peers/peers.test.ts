@@ -20,6 +20,7 @@ import {
   DOUBT_MS,
   PROBE_MS,
   REDIAL_BASE_MS,
+  REDIAL_CAP_MS,
   STANDBY_BEAT_MS,
 } from "../../src/timing";
 import { ManualClock } from "../support/clock";
@@ -235,6 +236,20 @@ test("a call that comes to nothing is repeated, less and less often", () => {
   a.deaf = false;
   room.pass(20 * CONNECT_MS);
   assert.deepEqual(x.open, ["a"]);
+});
+
+test("failed calls to a node that is long gone are forgotten", () => {
+  const room = new Room(["node-a"]);
+  const x = room.add("x");
+  room.pass(REDIAL_CAP_MS);
+  const { calls } = x;
+  x.learn({ successors: [] });
+  room.pass(2 * REDIAL_CAP_MS);
+  x.learn({ successors: [] });
+  room.pass(1_000);
+  x.learn({ successors: ["node-a"] });
+  room.pass(REDIAL_CAP_MS);
+  assert.equal(x.calls, 2 * calls, "the backoff starts over");
 });
 
 test("no more channels are taken than a tab can carry", () => {
