@@ -89,7 +89,7 @@ export class Target extends EventTarget {
 
 /** What an accepted WebSocket sends through. */
 export interface SocketPipe {
-  send(data: Uint8Array, text: boolean): void;
+  send(data: Uint8Array | Blob, text: boolean): void;
   close(code: number, reason: string): void;
   readonly waiting: number;
 }
@@ -155,13 +155,12 @@ export class FlyWebSocket extends Target {
     }
     if (this.state !== FlyWebSocket.OPEN) return;
     if (typeof data === "string") this.pipe.send(new TextEncoder().encode(data), true);
-    else if (data instanceof Blob) {
-      void data.arrayBuffer().then((buffer) => this.pipe.send(new Uint8Array(buffer), false));
-    } else {
+    else if (data instanceof Blob) this.pipe.send(data, false);
+    else {
       const view = ArrayBuffer.isView(data)
         ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
         : new Uint8Array(data);
-      this.pipe.send(view, false);
+      this.pipe.send(view.slice(), false); // it is sent later, and the caller may reuse the buffer
     }
   }
 

@@ -291,11 +291,19 @@ class Stream {
     void this.answer(event.answer);
   }
 
-  private queue(data: Uint8Array, flags: number): void {
-    this.unsent += data.length;
+  private queue(data: Uint8Array | Blob, flags: number): void {
+    const size = data instanceof Blob ? data.size : data.length;
+    this.unsent += size;
     void this.afterwards(async () => {
-      await this.send(data, flags);
-      this.unsent -= data.length;
+      try {
+        await this.send(
+          data instanceof Blob ? new Uint8Array(await data.arrayBuffer()) : data,
+          flags,
+        );
+      } catch (error) {
+        console.error("ftweb: a published server could not send a message.", error);
+      }
+      this.unsent -= size;
     });
   }
 

@@ -4,10 +4,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import type { FlyWebFetchEvent } from "../../src/flyweb/events";
+import type { FlyWebFetchEvent, FlyWebWebSocketEvent } from "../../src/flyweb/events";
 import { Streams } from "../../src/flyweb/streams";
 import * as wire from "../../src/flyweb/wire";
-import { unpack } from "../../src/flyweb/msgpack";
+import { pack, unpack, type Packed } from "../../src/flyweb/msgpack";
+import { until } from "../support/until";
 
 declare const FTWEB_ROOT: string;
 
@@ -97,4 +98,30 @@ test("a handler may answer later, once, and nobody minds if the client has not w
   });
   await new Promise((resolve) => setTimeout(resolve, 20));
   assert.deepEqual(answered, [[1, 200]]);
+});
+
+test("WebSocket messages keep their order, and their content at the time of sending", async () => {
+  const sent: number[] = [];
+  const streams = new Streams({
+    origin: "http://x",
+    dispatch: (event) => {
+      const socket = (event as FlyWebWebSocketEvent).accept();
+      socket.onopen = () => {
+        const buffer = Uint8Array.of(2);
+        socket.send(new Blob([Uint8Array.of(1)]));
+        socket.send(buffer);
+        socket.send(buffer.fill(3));
+      };
+    },
+    post: (message) => {
+      for (const { kind, payload } of wire.split(message.buffer)) {
+        if (kind === wire.DATA) sent.push(...payload);
+      }
+    },
+  });
+  const [request = assert.fail()] = wire.split(open(1));
+  const [, ...fields] = unpack(request.payload) as Packed[];
+  streams.received(wire.encode(wire.OPEN, 1, pack(["websocket", ...fields])).buffer);
+  await until(() => sent.length === 3, "three messages");
+  assert.deepEqual(sent, [1, 2, 3]);
 });
