@@ -34,8 +34,7 @@ class Scheduler:
     Args:
         loop: Pyodide's event loop.
         wake: sets the browser's timer to call :meth:`ring` after this many seconds. With 0 it
-        leaves
-            the timer alone, and has :meth:`run` called in a task of its own.
+            leaves the timer alone, and has :meth:`run` called in a task of its own.
         after_each: called after each callback.
     """
 
