@@ -11,7 +11,7 @@
  *    reports only a definite end.
  */
 
-import type { Channel, FromRtc, ToRtc } from "../protocol/workers";
+import type { FromRtc, ToRtc } from "../protocol/workers";
 import { CHANNEL_BACKLOG_BYTES, GATHER_MS } from "../timing";
 
 export type Tell = (message: FromRtc, transfer: Transferable[]) => void;
@@ -41,7 +41,7 @@ export class PeerConnections {
     }
   }
 
-  /** The page goes away; an open connection would keep it out of the back/forward cache. */
+  /** Call when the page leaves: an open connection keeps it out of the back/forward cache. */
   endAll(): void {
     for (const link of this.all.keys()) this.end(link);
   }
@@ -66,19 +66,15 @@ export class PeerConnections {
     };
     const channel = made.createDataChannel("ftweb", { negotiated: true, id: 0 });
     try {
-      this.give(link, channel, channel);
+      this.tell({ kind: "channel", link, channel }, [channel]);
     } catch {
       const port = this.passOn(link, channel);
-      this.give(link, port, port);
+      this.tell({ kind: "channel", link, channel: port }, [port]);
     }
     return made;
   }
 
-  private give(link: string, channel: Channel, transferred: Transferable): void {
-    this.tell({ kind: "channel", link, channel }, [transferred]);
-  }
-
-  /** Rule 1: a port that stands for the channel. */
+  /** Forward the channel's messages through a port (rule 1). */
   private passOn(link: string, channel: RTCDataChannel): MessagePort {
     const { port1, port2 } = new MessageChannel();
     channel.onmessage = (event: MessageEvent<unknown>) => port1.postMessage(event.data);
@@ -102,7 +98,7 @@ export class PeerConnections {
     await this.describe(link, made);
   }
 
-  /** Tell our description once it holds all candidates (rule 2). */
+  /** Report our description once it has all candidates (rule 2). */
   private async describe(link: string, made: RTCPeerConnection): Promise<void> {
     await new Promise<void>((resolve) => {
       const look = (): void => {

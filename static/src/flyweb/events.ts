@@ -5,11 +5,10 @@
  * for as long as the bridge allows.
  */
 
-/** The body of a request may be this large; a page holds all of it. */
 export type Respond = Response | PromiseLike<Response>;
 
 abstract class Answerable extends Event {
-  /** What it is answered with; settled when somebody has. */
+  /** Settles with the response passed to `respondWith`. */
   readonly answer: Promise<Response>;
   private resolve!: (response: Respond) => void;
   private taken = false;
@@ -24,7 +23,7 @@ abstract class Answerable extends Event {
     });
   }
 
-  /** Answer with a response, or the promise of one. Once. */
+  /** Answer with a response or a promise of one. May be called only once. */
   respondWith(response: Respond): void {
     this.take();
     this.resolve(response);
@@ -45,17 +44,12 @@ export class FlyWebFetchEvent extends Answerable {
 }
 
 export class FlyWebWebSocketEvent extends Answerable {
-  private readonly offered: readonly string[];
-  private readonly open: (protocol: string) => FlyWebSocket;
-
   constructor(
     request: Request,
-    offered: readonly string[],
-    open: (protocol: string) => FlyWebSocket,
+    private readonly offered: readonly string[],
+    private readonly open: (protocol: string) => FlyWebSocket,
   ) {
     super("websocket", request);
-    this.offered = offered;
-    this.open = open;
   }
 
   /**
@@ -72,7 +66,7 @@ export class FlyWebWebSocketEvent extends Answerable {
   }
 }
 
-type Handler = ((event: never) => unknown) | null;
+export type Handler = ((event: never) => unknown) | null;
 
 /** An event target with `on…` attributes. */
 export class Target extends EventTarget {
@@ -95,7 +89,7 @@ export class Target extends EventTarget {
 
 /** What an accepted WebSocket sends through. */
 export interface SocketPipe {
-  send(data: Uint8Array, text: boolean): void;
+  send(data: Uint8Array | Blob, text: boolean): void;
   close(code: number, reason: string): void;
   readonly waiting: number;
 }
@@ -161,13 +155,12 @@ export class FlyWebSocket extends Target {
     }
     if (this.state !== FlyWebSocket.OPEN) return;
     if (typeof data === "string") this.pipe.send(new TextEncoder().encode(data), true);
-    else if (data instanceof Blob) {
-      void data.arrayBuffer().then((buffer) => this.pipe.send(new Uint8Array(buffer), false));
-    } else {
+    else if (data instanceof Blob) this.pipe.send(data, false);
+    else {
       const view = ArrayBuffer.isView(data)
         ? new Uint8Array(data.buffer, data.byteOffset, data.byteLength)
         : new Uint8Array(data);
-      this.pipe.send(view, false);
+      this.pipe.send(view.slice(), false); // it is sent later, and the caller may reuse the buffer
     }
   }
 

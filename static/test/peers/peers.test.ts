@@ -1,4 +1,4 @@
-/** Tabs that call one another, with the page and the network played by the test. */
+/** Tabs that call one another, with a fake page and network. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -20,6 +20,7 @@ import {
   DOUBT_MS,
   PROBE_MS,
   REDIAL_BASE_MS,
+  REDIAL_CAP_MS,
   STANDBY_BEAT_MS,
 } from "../../src/timing";
 import { ManualClock } from "../support/clock";
@@ -109,7 +110,6 @@ class Tab {
 
   learn(news: Partial<Self>): void {
     this.peers.learn({
-      clientId: this.name,
       nodeId: `node-${this.name}`,
       epoch: 1,
       successors: this.room.successors,
@@ -152,7 +152,7 @@ class Room {
 
   constructor(readonly successors: string[]) {}
 
-  /** Start whoever has come, and let time pass. */
+  /** Start any new tabs, and let time pass. */
   pass(milliseconds: number): void {
     for (const tab of this.tabs) tab.peers.start();
     this.clock.pass(milliseconds);
@@ -238,6 +238,20 @@ test("a call that comes to nothing is repeated, less and less often", () => {
   assert.deepEqual(x.open, ["a"]);
 });
 
+test("failed calls to a node that is long gone are forgotten", () => {
+  const room = new Room(["node-a"]);
+  const x = room.add("x");
+  room.pass(REDIAL_CAP_MS);
+  const { calls } = x;
+  x.learn({ successors: [] });
+  room.pass(2 * REDIAL_CAP_MS);
+  x.learn({ successors: [] });
+  room.pass(1_000);
+  x.learn({ successors: ["node-a"] });
+  room.pass(REDIAL_CAP_MS);
+  assert.equal(x.calls, 2 * calls, "the backoff starts over");
+});
+
 test("no more channels are taken than a tab can carry", () => {
   const room = new Room(["node-a"]);
   const a = room.add("a");
@@ -260,7 +274,7 @@ test("consensus goes to the node it names, in our own epoch, from nobody else", 
   assert.ok(!a.peers.sendRaft("{}"));
 });
 
-test("an envelope counts as Python reads it: of a field that comes twice the last", () => {
+test("the last duplicate key in an envelope wins, as in Python", () => {
   const { room, a, b } = members();
   const peer = a.peers.open.find(({ source }) => source.client_id === "b");
   const honest = raft("node-a", "node-b").slice(0, -1);
@@ -332,7 +346,7 @@ test("calls of one client do not use up the places of all", () => {
   assert.deepEqual(x.open, ["a"]);
 });
 
-test("only who relays for us may send more than a frame", () => {
+test("only the tab that relays for us may send more than a frame", () => {
   const { room, a, b } = members();
   const toB = a.peers.open.find(({ source }) => source.client_id === "b");
   const toA = b.peers.open.find(({ source }) => source.client_id === "a");
@@ -347,7 +361,7 @@ test("only who relays for us may send more than a frame", () => {
   assert.ok(!b.open.includes("a"));
 });
 
-test("who does not take what the relay here sends is cut off", () => {
+test("a guest that does not read is cut off", () => {
   const { room, a } = members();
   const peer = a.peers.open.find(({ source }) => source.client_id === "b");
   const end = a.ends.get(peer?.link ?? "") as unknown as { bufferedAmount: number };
@@ -477,7 +491,7 @@ test("a member that was cut off gets its channels back, though the others notice
   assert.deepEqual(c.open, ["a", "b"]);
 });
 
-test("who says goodbye is gone at once", () => {
+test("a tab that says goodbye is gone at once", () => {
   const { room, a, c } = members();
   c.peers.leave();
   room.pass(10);
@@ -504,7 +518,7 @@ test("who hosts is told at once; the latest counts", () => {
   assert.equal(a.peers.host?.source.client_id, "b");
 });
 
-test("a tab is a way only after a round trip", () => {
+test("a socket to a tab opens only after a round trip", () => {
   const { room, a, b } = members();
   b.joining.hosts = [1, 4];
   b.learn({ hosts: [1, 4] });
