@@ -79,6 +79,12 @@ class ClientSocket:
             SocketClosedError,
             FrameError,
         ) as error:
+            if self._socket is not None and isinstance(error, TimeoutError | FrameError):
+                raise ConnectError(
+                    f"The server at {self._url} did not greet us as a bridge does. It may be"
+                    " overloaded, or of another version: use the same release of ftweb on both"
+                    " sides."
+                ) from error
             raise ConnectError(
                 f"No ftweb bridge answers at {self._url} ({error}). Is `ftweb run` still running,"
                 " and is this device on the same network?"

@@ -34,7 +34,7 @@ from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidURI
 from websockets.protocol import State
 
 from ftweb.bridge.base.security import Receive, Scope, Send
-from ftweb.bridge.group.sealed import SEALED_BYTES, EndedError, Seal, SealedWire, Socket
+from ftweb.bridge.group.sealed import SEALED_BYTES, UNSEALED, EndedError, Seal, SealedWire, Socket
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import ConnectError, FrameError
 from ftweb.limits import (
@@ -100,6 +100,8 @@ class LinkEndpoint:
         async def read() -> bytes | str | None:
             message = await receive()
             data: bytes | str | None = message.get("bytes", message.get("text"))
+            if isinstance(data, str):
+                fail(socket, "bad_frame", UNSEALED)  # outside the seal, so that it can be read
             return data
 
         await self.answer(socket, read, proven=lambda: socket.joined(size=SEALED_BYTES))

@@ -44,6 +44,11 @@ PROVING_MESSAGES: Final = 4
 """Messages that the other side may send before it has proved itself. TLS needs two or three; more
 would only let a stranger keep us busy."""
 
+UNSEALED: Final = (
+    "One of the two bridges does not encrypt its links, like early builds of ftweb 0.1. Use the"
+    " same release of ftweb on both laptops."
+)
+
 _LENGTH_BYTES: Final = 4
 
 
@@ -205,7 +210,9 @@ class SealedWire(Wire):
             most -= 1
             if message is None:
                 raise EndedError
-            if not message or isinstance(message, str):
+            if isinstance(message, str):
+                raise FrameError(UNSEALED)
+            if not message:
                 raise FrameError("A link carries TLS in binary messages, and nothing else.")
             self._incoming.write(message)
 

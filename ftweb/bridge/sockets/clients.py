@@ -263,7 +263,8 @@ def _claimed_version(text: str) -> int | None:
 
 def _wrong_version() -> FrameError:
     return FrameError(
-        f"This bridge speaks version {frames.PROTOCOL_VERSION} of the protocol; reload the page.",
+        f"This bridge speaks version {frames.PROTOCOL_VERSION} of the protocol; reload the page."
+        " For a script, install the same release of ftweb as the bridge has.",
         code="version_mismatch",
     )
 
