@@ -2,7 +2,7 @@
 # The work is in scripts/, one script a job; this file only names the jobs.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo check test test-more lint docs build standalone bench evaluation clean distclean
+.PHONY: help setup demo check test test-more lint docs build standalone release bench evaluation clean distclean
 
 help: ## This list
 	@awk 'BEGIN {FS = ":.*## "} /^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -45,6 +45,10 @@ standalone: ## One file in dist/ that needs no Python: a double click starts the
 	@sh scripts/setup standalone
 	@.venv/bin/python scripts/build_standalone.py dist
 	@ls -l dist/ftweb
+
+release: ## Both of these, the source archive, licences and checksums, in dist/
+	@sh scripts/setup standalone
+	@sh scripts/release
 
 bench: ## All benchmarks; each prints JSON (see docs/evaluation.md)
 	@sh scripts/setup test

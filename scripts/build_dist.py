@@ -4,7 +4,7 @@
    or the Pyodide version has changed.
 2. The TypeScript runtime by ``npm run build``, when its source or the folder of step 1 has
    changed. It is told the hash of that folder (``FTWEB_RUNTIME_HASH``), puts it into the build id
-   and writes the id to ``build-id.txt``.
+   and writes the id to ``build-id.txt``. ``LICENSES.txt`` gets the licences of both steps.
 3. ``manifest.json``, and a ``.gz`` beside each file that gets smaller by it: compressed once here
    rather than by the bridge for each phone. (Browsers take no brotli over plain HTTP.)
 
@@ -27,6 +27,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 import build_pyodide
+import licenses
 
 ROOT = Path(__file__).resolve().parent.parent
 DIST = ROOT / "static" / "dist"
@@ -71,7 +72,8 @@ def pyodide_inputs() -> list[Path]:
 def static_inputs() -> list[Path]:
     """All that step 2 depends on, besides the outcome of step 1."""
     paths = [ROOT / "package.json", ROOT / "package-lock.json", *ROOT.glob("tsconfig*.json")]
-    for folder in ("src", "scripts"):
+    paths.append(ROOT / "scripts" / "licenses.py")
+    for folder in ("src", "scripts", "licenses"):
         paths += [path for path in (ROOT / "static" / folder).rglob("*") if path.is_file()]
     return paths
 
@@ -118,8 +120,11 @@ def make_static() -> bool:
     if is_current("static", wanted, DIST / "build-id.txt"):
         return False
     say("Browser runtime: TypeScript")
+    for path in DIST.glob("*.*"):
+        path.unlink()  # what is no longer built must not be shipped
     environment = {**os.environ, "FTWEB_RUNTIME_HASH": runtime}
     subprocess.run(["npm", "run", "--silent", "build"], check=True, cwd=ROOT, env=environment)
+    (DIST / "LICENSES.txt").write_text(licenses.of_runtime(DIST), encoding="utf-8")
     mark_current("static", wanted)
     return True
 

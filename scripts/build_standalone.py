@@ -13,7 +13,11 @@ from importlib.util import find_spec
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+import licenses
 import PyInstaller.__main__
+from PyInstaller.building.api import EXE, PYZ
+from PyInstaller.building.build_main import Analysis
+from PyInstaller.utils.hooks import collect_submodules, copy_metadata
 
 import ftweb
 from ftweb.bridge.pages.assets import find_runtime
@@ -55,23 +59,40 @@ def copy_data(target: Path) -> None:
         shutil.copytree(app, target / "_examples" / name, ignore=hidden)
 
 
+def assemble(data: Path) -> None:
+    """The body of PyInstaller's spec file. The licences depend on what the analysis finds."""
+    found = Analysis(
+        [str(PACKAGE / "cli" / "standalone.py")],
+        pathex=[str(PACKAGE.parent)],
+        datas=[(str(data), "ftweb"), *copy_metadata("ftweb", recursive=True)],
+        # zeroconf is compiled, so its imports cannot be read.
+        hiddenimports=modules() + collect_submodules("zeroconf"),
+        excludes=list(LEFT_OUT),
+    )
+    packed = [*found.scripts, *found.pure, *found.binaries]
+    notices = data / "LICENSES.txt"
+    notices.write_text(
+        (find_runtime() / "LICENSES.txt").read_text("utf-8")
+        + licenses.of_standalone(
+            files={source for _, source, _ in packed if source},
+            libraries={source for _, source, kind in packed if kind == "BINARY"},
+        ),
+        encoding="utf-8",
+    )
+    more = [("ftweb/LICENSES.txt", str(notices), "DATA"), ("X utf8", None, "OPTION")]
+    # direct_url.json names the folder that ftweb was installed from.
+    datas = [entry for entry in found.datas if not entry[0].endswith("direct_url.json")]
+    EXE(PYZ(found.pure), found.scripts, found.binaries, datas, more, name="ftweb", upx=False)
+
+
 def main(folder: str = "dist") -> None:
     with TemporaryDirectory() as work:
-        data = Path(work) / "data"
+        data, spec = Path(work) / "data", Path(work) / "ftweb.spec"
         copy_data(data)
-        PyInstaller.__main__.run(
-            [
-                str(PACKAGE / "cli" / "standalone.py"),
-                *("--onefile", "--name", "ftweb", "--noupx", "--log-level", "WARN"),
-                *("--distpath", folder, "--workpath", work, "--specpath", work),
-                *("--paths", str(PACKAGE.parent), "--add-data", f"{data}:ftweb"),
-                *("--recursive-copy-metadata", "ftweb"),  # versions and licences
-                *("--collect-submodules", "zeroconf"),  # compiled, so its imports cannot be read
-                *("--python-option", "X utf8"),
-                *(f"--hidden-import={name}" for name in modules()),
-                *(f"--exclude-module={name}" for name in LEFT_OUT),
-            ]
-        )
+        call = f"from __main__ import Path, assemble\nassemble(Path({str(data)!r}))\n"
+        spec.write_text(call, encoding="utf-8")
+        options = ("--log-level", "WARN", "--distpath", folder, "--workpath", work)
+        PyInstaller.__main__.run([str(spec), *options])
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@
 2. Closing the terminal window stops it. File managers on Linux give it no window, so it opens one.
 3. After an error the window stays until Enter is pressed.
 4. There is no Python beside it, so it also plays the part of ftweb's helper processes.
+5. ``--licenses`` prints the licences of everything in the file.
 """
 
 from __future__ import annotations
@@ -16,6 +17,7 @@ import shutil
 import signal
 import subprocess
 import sys
+from importlib import resources
 from typing import Final
 
 import click
@@ -47,7 +49,9 @@ def main() -> None:
         _restore_library_path()
     if sys.platform != "win32":
         signal.signal(signal.SIGHUP, lambda *_: signal.raise_signal(signal.SIGTERM))
-    if arguments:
+    if arguments == ["--licenses"]:
+        click.echo((resources.files("ftweb") / "LICENSES.txt").read_bytes(), nl=False)
+    elif arguments:
         commands.main(arguments)
     elif not _run_in_terminal():
         try:

@@ -1,6 +1,7 @@
 /**
  * Builds the TypeScript part of static/dist: client.js, files.js, their workers and
- * parts, kit.js, helpers.js, their styles and build-id.txt.
+ * parts, kit.js, helpers.js, their styles and build-id.txt. build/bundled.txt lists the npm packages
+ * in them, for scripts/licenses.py.
  *
  * The build id names the folder that browsers cache for a year, so it must change with anything in
  * it: it is a hash over the built workers, and over FTWEB_RUNTIME_HASH, which stands for the
@@ -19,6 +20,16 @@ import { build } from "esbuild";
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const dist = join(root, "static", "dist");
 
+/** Temml's styles name a font that its package lacks. @type {import("esbuild").Plugin} */
+const mathFont = {
+  name: "math font",
+  setup(plugin) {
+    const font = "@fontsource/stix-two-math/files/stix-two-math-latin-400-normal.woff2";
+    const path = join(root, "node_modules", font);
+    plugin.onResolve({ filter: /STIXTwoMath\.woff2$/ }, () => ({ path }));
+  },
+};
+
 /**
  * Module workers are the newest thing that a page needs; Pyodide needs newer browsers itself. Phones
  * load all this before they can vote, so nothing is written out that these browsers understand:
@@ -34,6 +45,7 @@ const options = {
   /** Else esbuild rewrites a long one of valibot's, and then cannot leave it out. */
   supported: { "regexp-unicode-property-escapes": true },
   loader: { ".woff2": "file" },
+  plugins: [mathFont],
   assetNames: "[name]",
   charset: "utf8",
   legalComments: /** @type {const} */ ("none"),
@@ -49,16 +61,24 @@ const options = {
  */
 const WITH_MAP = new Set(["client.ts", "files.ts", "helpers.ts", "kit.ts", "optimistic.ts"]);
 
+/** The folders of the packages that the bundles import. @type {Set<string>} */
+const packages = new Set();
+
 /** @type {(name: string, define?: Record<string, string>, format?: "esm" | "iife") => Promise<{file: string, contents: Uint8Array}[]>} */
 async function bundle(name, define = {}, format = options.format) {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     ...options,
     format,
     entryPoints: [join("static", "src", "entry", name)],
     outdir: dist,
     sourcemap: WITH_MAP.has(name) && "external",
     define,
+    metafile: true,
   });
+  for (const input of Object.keys(metafile.inputs)) {
+    const folder = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input);
+    if (folder) packages.add(folder[0]);
+  }
   return outputFiles.map(({ path, contents }) => ({ file: basename(path), contents }));
 }
 
@@ -104,4 +124,6 @@ await Promise.all(
     .flat()
     .map(({ file, contents }) => writeFile(join(dist, file), contents)),
 );
+await mkdir(join(root, "build"), { recursive: true });
+await writeFile(join(root, "build", "bundled.txt"), [...packages].join("\n"));
 await writeFile(join(dist, "build-id.txt"), `${id}\n`);

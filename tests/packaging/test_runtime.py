@@ -103,3 +103,14 @@ def test_manifest_lists_every_file() -> None:
     }
     assert manifest["files"] == sizes
     assert manifest["build"]
+
+
+def test_licences_cover_what_browsers_load() -> None:
+    text = (DIST / "LICENSES.txt").read_text("utf-8")
+    npm = json.loads((ROOT / "package.json").read_text())["dependencies"]
+    wheels = {path.name.split("-")[0] for path in (DIST / "pyodide").glob("*.whl")}
+    for name in (*npm, "@noble/ciphers", "cpython", *(wheels - {"more_stdlib"})):
+        assert f"\n##### {name} " in text
+    assert "SIL OPEN FONT LICENSE" in text
+    # A font may have other terms than its package: read them before adding one.
+    assert [path.stem for path in DIST.glob("*.woff2")] == ["stix-two-math-latin-400-normal"]

@@ -144,3 +144,11 @@ def test_with_arguments_it_checks_an_app_of_several_modules(desktop: Desktop) ->
     with (app / "app.py").open("a") as source:
         source.write("import helper\n")
     assert "can be run" in desktop.host.run(*desktop.command("check", app), timeout=SECONDS)
+
+
+def test_it_carries_the_licences_of_what_is_inside(program: Path) -> None:
+    text = subprocess.check_output([program, "--licenses"], encoding="utf-8", timeout=SECONDS)
+    for name in ("ftweb", "pyodide", "Python", "pyinstaller", "zeroconf", "nats-py"):
+        assert f"\n##### {name} " in text
+    assert "GNU LESSER GENERAL PUBLIC LICENSE" in text
+    assert "##### pytest " not in text

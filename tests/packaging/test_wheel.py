@@ -33,10 +33,14 @@ pytestmark = pytest.mark.packaging
 
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The wheel, built as ``make build`` does."""
+    """The wheel, built from the source archive as pip does it: so these tests cover both."""
     folder = tmp_path_factory.mktemp("wheel")
-    command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", str(folder)]
-    subprocess.run(command, check=True, cwd=ROOT, capture_output=True, timeout=SECONDS)
+    build = [sys.executable, "-m", "hatchling", "build", "-d", str(folder), "-t"]
+    subprocess.run([*build, "sdist"], check=True, cwd=ROOT, timeout=3 * SECONDS)
+    (archive,) = folder.glob("*.tar.gz")
+    shutil.unpack_archive(archive, folder, filter="data")
+    source = folder / archive.name.removesuffix(".tar.gz")
+    subprocess.run([*build, "wheel"], check=True, cwd=source, timeout=SECONDS)
     (path,) = folder.glob("ftweb-*.whl")
     return path
 
@@ -127,6 +131,7 @@ def test_run_serves_everything_that_a_tab_loads(running: dict[str, object]) -> N
     with httpx.Client(base_url=base, timeout=SECONDS) as client:
         assert "text/html" in client.get("/").headers["content-type"]
         assert client.get("/ftweb/client.js").headers["content-type"].startswith("text/javascript")
+        assert "Mozilla Public License" in client.get("/ftweb/LICENSES.txt").text
         for name, size in manifest["files"].items():
             if name.startswith("pyodide/"):
                 response = client.get(f"/ftweb/runtime/{manifest['build']}/{name}")

@@ -45,6 +45,7 @@ GZIP_MINIMUM = 512
 """Below a packet's size compressing gains nothing."""
 
 PUBLIC = (
+    "LICENSES.txt",
     "client.js",
     "dev-page.js",
     "files.js",
