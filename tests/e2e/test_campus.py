@@ -103,20 +103,23 @@ async def test_killing_the_hosts_browser(rooms: Rooms) -> None:
     await takeover.test_killing_the_hosts_browser(rooms)
 
 
-async def test_one_server_is_slow_and_then_the_other_is_cut_off(rooms: Rooms) -> None:
-    phones, slow, cut = rooms.phone_tabs, rooms.lan.host("nats1"), rooms.lan.host("nats2")
+async def test_one_server_is_cut_off_and_later_slow(rooms: Rooms) -> None:
+    phones, server = rooms.phone_tabs, rooms.lan.host("nats1")
     epoch = (await rooms.presenter.status())["epoch"]
     async with voting(rooms, phones, interval=100) as outcome:
-        slow.wifi(delay=0.5)
-        await takeover._some_more_votes(phones, 15)
-        slow.wifi()
-        await takeover._some_more_votes(phones, 10)
-        cut.unplug()
+        server.unplug()
         try:
             await connected(rooms.second, 1)
             await takeover._some_more_votes(phones)
         finally:
-            cut.plug()
+            server.plug()
+        for bridge in (rooms.bridge, rooms.second):
+            await connected(bridge, 2)
+        server.slow_down(64)
+        try:
+            await takeover._some_more_votes(phones, 20)
+        finally:
+            server.slow_down(0)
     outcome.demand_in_order()
     assert (await rooms.presenter.status())["epoch"] == epoch
 

@@ -7,7 +7,7 @@
     room2 10.77.2.0/24 ──┘
 
 The router passes no multicast. Rooms reach the subnet ``servers``, but not one another: their
-packets vanish, as at a firewall.
+packets vanish, as at a firewall. ``Host.wifi`` and ``Lan.partition`` do not work here.
 """
 
 from __future__ import annotations

@@ -79,6 +79,33 @@ async def test_a_vote_waits_while_all_servers_are_gone(
     assert (await vote).payload == {"count": 2}
 
 
+async def test_rooms_go_on_alone_and_meet_again(
+    config: BridgeConfig, servers: list[NatsServer]
+) -> None:
+    first = Bridge(dataclasses.replace(config, on_quorum_loss="continue"))
+    await first.start()
+    second = first.another("second")
+    try:
+        host = await first.tab()
+        await host.hosts()
+        await second.start()
+        await eventually(lambda: len(host.replica.node.configuration.voters) == 3)
+        near, far = await first.join(), await second.join()
+        await far.request({"add": 1})
+        for server in servers:
+            server.kill()
+        epoch = (await told(far, lambda s: len(s.bridges) == 1)).epoch
+        await eventually(lambda: far.of(frames.Status)[-1].epoch != epoch, patience=3 * PATIENCE)
+        await (await second.tab()).hosts()
+        assert (await near.request({"add": 10})).payload == {"count": 11}
+        assert (await far.request({"add": 100})).payload == {"count": 101}
+        await servers[1].start()
+        await eventually(lambda: near.state()["count"] == far.state()["count"] == 111)
+    finally:
+        await second.stop()
+        await first.stop()
+
+
 async def test_bridges_of_one_subnet_link_directly_without_nats(
     config: BridgeConfig, servers: list[NatsServer]
 ) -> None:
