@@ -11,20 +11,22 @@ module                   concept
 =======================  ==============================================================
 :mod:`.commands`         the commands, their options and help
 :mod:`.run`              ``ftweb run``
-:mod:`.builtin`          apps that ftweb brings along: ``ftweb run voting``
+:mod:`.builtin`          built-in apps: ``ftweb run voting``
 :mod:`.standalone`       the single file that starts the vote by a double click
 :mod:`.new`              ``ftweb new``
 :mod:`.dev`              ``ftweb dev``
+:mod:`.bridge`           ``ftweb bridge``
+:mod:`.audit`            ``ftweb audit``
 :mod:`.browse`           ``ftweb browse``
 :mod:`.simulate`         ``ftweb simulate``
-:mod:`.check`            imports an app in a process of its own and tells about it
-:mod:`.tabs`             what tabs have for an app to import
-:mod:`.packages`         what an app asks for in ``requirements.txt``
+:mod:`.check`            imports an app in a process of its own and describes it
+:mod:`.tabs`             limits an app's imports to what tabs have
+:mod:`.packages`         the packages in an app's ``requirements.txt``
 :mod:`.report`           ``ftweb check``
 :mod:`.datadir`          where a server's data are kept
-:mod:`.banner`           what ``run`` says first
+:mod:`.banner`           the first output of ``run``
 :mod:`.qr`               QR codes in a terminal
-:mod:`.narrator`         what happens, as lines for people
+:mod:`.narrator`         status messages in the terminal
 :mod:`.errors`           errors as one line and an exit status
 =======================  ==============================================================
 """

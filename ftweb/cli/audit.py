@@ -42,13 +42,13 @@ APP_FILE: Final = f"{ARCHIVE}/app"
 
 @dataclass(kw_only=True, slots=True)
 class Report:
-    """What an audit has found."""
+    """The findings of an audit."""
 
     confirmed: int = 0
     wrong: list[str] = field(default_factory=list)
     not_covered: list[str] = field(default_factory=list)
     other_version: bool = False
-    """Some of the log was written while the app had other files."""
+    """Part of the log was written by another version of the app."""
 
 
 def note_app(data_dir: Path, app_dir: Path) -> None:
@@ -58,19 +58,19 @@ def note_app(data_dir: Path, app_dir: Path) -> None:
 
 
 def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
-    """Run the command; gives its exit status.
+    """Run the command; return its exit status.
 
     Raises:
         FtwebError: the data or the app cannot be used.
     """
     if not all((data_dir / name).is_file() for name in (DATABASE_FILE, IDENTITY_FILE)):
-        raise StorageError(f"{data_dir} is no data directory of `ftweb run` or `ftweb bridge`.")
+        raise StorageError(f"{data_dir} is not a data directory of `ftweb run` or `ftweb bridge`.")
     if app_dir is None:
         if not (data_dir / APP_FILE).is_file():
             raise AppLoadError("Say which app wrote this log: --app APP_DIR.", code="app_missing")
         app_dir = Path(os.fsdecode((data_dir / APP_FILE).read_bytes()))
     check_app(app_dir)
-    logging.disable()  # handlers that failed then fail again
+    logging.disable()  # handlers that failed originally will fail again
     with contextlib.redirect_stdout(sys.stderr):  # and they may print
         report = asyncio.run(audit(data_dir, load_app(app_dir), make_bundle(app_dir).sha256))
     click.echo(json.dumps(asdict(report)) if as_json else "\n".join(_for_people(report, app_dir)))
@@ -78,7 +78,7 @@ def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
 
 
 async def audit(data_dir: Path, server: Server, bundle: str) -> Report:
-    """Check all that a data directory has of the log against an app, whose bundle has this hash."""
+    """Check the saved log against an app. ``bundle`` is the hash of the app's bundle."""
     verifier, current = _read(data_dir)
     report, machine = Report(), Machine()
     for part, following in pairwise(chain(archived(data_dir), [current, None])):
@@ -110,12 +110,12 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> Report:
 
 
 def _content(machine: Machine) -> bytes:
-    """What a new epoch leaves as it is."""
+    """Encode the parts of the machine that a new epoch does not change."""
     return payload.encode([machine.state, machine.sessions.to_json(), machine.helpers])
 
 
 def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:
-    """From a copy, since opening a replica writes to it."""
+    """Load the identity and the log from a copy, since opening a replica writes to it."""
     with tempfile.TemporaryDirectory() as folder:
         for name in (IDENTITY_FILE, DATABASE_FILE, f"{DATABASE_FILE}-wal"):
             with contextlib.suppress(FileNotFoundError):

@@ -26,7 +26,7 @@ def as_json(started: Started, *, data_dir: str, nats: str = "") -> str:
 
 
 def bridge_command(started: Started, nats: str = "") -> str:
-    """What to type on another laptop, so that the server no longer depends on this one."""
+    """The command that adds another laptop as a bridge."""
     origin = started.join_url.partition("#")[0].rstrip("/")
     parts = urlsplit(origin)
     servers = ",".join(server.url(parts.hostname or "") for server in parse(nats))
@@ -47,9 +47,9 @@ def for_people(
 
     Args:
         started: the bridge.
-        second: it has joined another laptop's.
+        second: this bridge has joined another laptop's server.
         serves_http: the app answers HTTP, so it has a front page even without page files.
-        alone: no further bridge can join.
+        alone: no other bridge can join.
         nats: the value of ``--nats``.
         out: where it will be printed.
     """
@@ -108,7 +108,7 @@ def _reach(started: Started) -> str:
     if _only_here(started):
         return (
             "Only this machine can open these: it is on no network, or --host keeps others out.\n"
-            "Join the phones' network (it needs no internet); the new address is told here then."
+            "Join the phones' network (it needs no internet); the new address will appear here."
         )
     return (
         "Phones have to be on the same network. A guest network may keep them apart: then use a "

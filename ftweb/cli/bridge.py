@@ -35,13 +35,11 @@ from ftweb.errors import ConnectError
 from ftweb.mdns.browser import Found, browse
 
 LOOK_SECONDS = 3.0
-"""How long a server is looked for by name."""
+"""How long to browse mDNS for a server."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class BridgeOptions:
-    """The options of ``ftweb bridge``, as given."""
-
     address: str | None
     token: str | None = dataclasses.field(repr=False)
     host: str
@@ -53,10 +51,10 @@ class BridgeOptions:
 
 
 def run_bridge(options: BridgeOptions) -> None:
-    """Run a further bridge until SIGINT or SIGTERM.
+    """Run an additional bridge until SIGINT or SIGTERM.
 
     Raises:
-        FtwebError: the server cannot be joined, or the port or the data directory not be used.
+        FtwebError: the server cannot be joined, or the port or the data directory cannot be used.
     """
     set_up_logs()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -98,7 +96,7 @@ async def _run(options: BridgeOptions) -> None:
 
 
 async def _whom_to_join(options: BridgeOptions) -> tuple[Path | None, Presenter | None]:
-    """The data directory, as far as it is known, and the bridge to ask, if one has to be."""
+    """Return the data directory, if known, and the bridge to contact, if one is needed."""
     data_dir = options.data.absolute() if options.data else None
     if options.address is not None:
         return data_dir, parse_presenter(options.address, token=options.token)
@@ -112,7 +110,7 @@ async def _whom_to_join(options: BridgeOptions) -> tuple[Path | None, Presenter 
         raise ConnectError(
             "No server was found on this network. Give its address: the first laptop's `ftweb run`"
             " prints the whole command, ftweb bridge 'http://192.0.2.7:8765/#presenter=…'."
-            " To go on alone with what was saved, give its directory with --data.",
+            " To continue alone from saved data, give its directory with --data.",
             code="server_not_found",
         )
     if len(found) > 1:
@@ -161,7 +159,7 @@ def _kept_by_default() -> list[Path]:
 
 
 async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
-    """Ask the first bridge; should it be gone, what is known of its server already will do."""
+    """Join through the given bridge. If it is unreachable, fall back on saved data."""
     try:
         welcome = await ask(presenter)
     except ConnectError as error:

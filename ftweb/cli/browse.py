@@ -1,7 +1,7 @@
 """``ftweb browse``: the servers on this network.
 
 People get a table that grows while it listens. With ``--json`` it prints one object for each server
-at the end, as last heard of.
+at the end, with its latest record.
 """
 
 from __future__ import annotations
@@ -39,14 +39,14 @@ def browse_network(*, timeout: float, as_json: bool) -> None:
             _show(timeout)
     except OSError as error:
         raise FtwebError(
-            f"Servers cannot be looked for on this network (mDNS: {error}). Open the address "
+            f"Cannot search for servers on this network (mDNS: {error}). Open the address "
             "that the bridge prints instead.",
             code="server_not_found",
         ) from error
 
 
 async def _listen(timeout: float, tell: Callable[[Iterable[Found]], None]) -> list[Found]:
-    """Everything heard of that has not said goodbye, by name."""
+    """Return the servers that are still present after ``timeout``, sorted by name."""
     servers: dict[str, Found] = {}
     async for found in browse(timeout):
         servers[found.guid] = found
@@ -60,7 +60,7 @@ def _present(servers: dict[str, Found]) -> list[Found]:
 
 
 def as_object(found: Found) -> dict[str, Any]:
-    """A server as ``--json`` tells of it."""
+    """Describe a server for ``--json``."""
     return {
         "name": found.name,
         "type": SERVICE_TYPE,
@@ -82,7 +82,7 @@ def _url(found: Found) -> str:
 
 
 def _show(timeout: float) -> None:
-    """A table that grows on a terminal, or just the table."""
+    """Print the table. On a terminal, update it live while listening."""
     from rich.console import Console
     from rich.live import Live
 
@@ -91,7 +91,7 @@ def _show(timeout: float) -> None:
     if console.is_terminal:
         with (
             Live(table([]), console=console, transient=True, auto_refresh=False) as live,
-            contextlib.suppress(KeyboardInterrupt),  # enough seen
+            contextlib.suppress(KeyboardInterrupt),  # Ctrl-C ends the search early
         ):
 
             def tell(servers: Iterable[Found]) -> None:
@@ -108,14 +108,14 @@ def _show(timeout: float) -> None:
         )
     else:
         click.echo(
-            f"No server was heard of within {timeout:g} s. Start one with `ftweb run APP_DIR`; if "
+            f"No server was found within {timeout:g} s. Start one with `ftweb run APP_DIR`; if "
             "one runs, this network may block multicast: open the address that it prints.",
             file=sys.stderr,
         )
 
 
 def table(servers: Iterable[Found]) -> Table:
-    """The servers as a table. Names are other people's text: never markup."""
+    """Build the table. Names are untrusted, so they are never parsed as markup."""
     from rich import box
     from rich.table import Table
     from rich.text import Text

@@ -8,7 +8,7 @@ from ftweb.errors import AppLoadError
 
 
 def built_in_apps() -> dict[str, Path]:
-    """The directory of each, by name: in an installed package, else in the source tree."""
+    """Map each app's name to its directory, in the installed package or the source tree."""
     package = Path(__file__).resolve().parents[1]
     carried = package / "_examples"
     folder = carried if carried.is_dir() else package.parent / "examples"
@@ -16,13 +16,10 @@ def built_in_apps() -> dict[str, Path]:
 
 
 def find_app(given: Path) -> Path:
-    """What an ``APP_DIR`` on the command line means: a directory, else a built-in app.
-
-    Args:
-        given: as it was typed.
+    """Resolve ``APP_DIR`` to a directory or, failing that, to a built-in app.
 
     Raises:
-        AppLoadError: ``app_missing``: a bare name, and there is nothing of that name.
+        AppLoadError: ``app_missing``: a bare name matches neither.
     """
     if given.is_dir() or given.name != str(given):
         return given

@@ -3,9 +3,8 @@ stdout. Given the directory of the browser runtime, the app can import only what
 (:mod:`.tabs`).
 
 It runs as a separate process for three reasons: importing the app cannot harm the bridge, an import
-that hangs can be stopped, and the app's own output does not mix with the bridge's. On success
-``{"name", "state", "options", "messages", "serves_http"}``; else ``{"code", "message"}`` and status
-1.
+that hangs can be stopped, and the app's own output does not mix with the bridge's. It prints the
+fields of :class:`AppFacts` except ``packages``, or ``{"code", "message"}`` with exit status 1.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ from ftweb.cli.tabs import guard
 from ftweb.errors import AppLoadError
 
 IMPORT_SECONDS = 30.0
-"""An app that is not imported by then will not be ready to take over in a tab either."""
+"""An app that takes longer to import would be too slow to take over in a tab."""
 
 SHOWN_CHARS = 300
 
@@ -33,21 +32,20 @@ PYTHON_OPTIONS = ("-P", "-m", "ftweb.cli.check")
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class AppFacts:
-    """What the bridge has to know of an app, without importing it itself."""
+    """What the bridge needs to know about an app without importing it."""
 
     name: str
     state: Any
-    """Before anything happened."""
+    """The initial state."""
     options: dict[str, str]
     """``on_quorum_loss``, ``hosting``, ``replication``, ``ack``."""
     standbys: int
     """How many devices stand by."""
     messages: str | None
-    """The functions that answer messages; None if nothing does."""
+    """The names of the message handlers; None if there are none."""
     serves_http: bool
-    """It answers HTTP, not only messages."""
     packages: tuple[str, ...]
-    """What it brings along, with versions."""
+    """The app's dependencies, with versions."""
 
 
 def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
@@ -64,13 +62,13 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
             f"There is no app at {app_dir}: {what}. Give the directory that holds app.py.",
             code="app_missing",
         )
-    from ftweb.cli.packages import prepare  # here: the other process must not load it
+    from ftweb.cli.packages import prepare  # late: the subprocess must not load it
 
     packages = prepare(app_dir)
     command = [sys.executable, *PYTHON_OPTIONS, str(app_dir.absolute())]
     from ftweb.bridge.pages.assets import find_runtime  # likewise
 
-    with contextlib.suppress(AppLoadError):  # not built: told by whoever wants to serve it
+    with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
         command.append(str(find_runtime()))
     environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUTF8": "1"}
     try:
@@ -113,8 +111,8 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
 
 
 def tell(app_dir: str, runtime: str | None = None) -> int:
-    """The other process."""
-    # What the app prints, also through C, goes to stderr.
+    """Run in the subprocess: import the app, print the result and exit."""
+    # Redirect the app's output to stderr, including output from C code.
     told = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(2, 1)
     from ftweb.app.loader import load_app
@@ -142,7 +140,7 @@ def tell(app_dir: str, runtime: str | None = None) -> int:
     json.dump(facts, told)
     told.close()
     sys.stdout.flush()
-    # Without waiting for threads that the app may have started.
+    # Do not wait for threads that the app may have started.
     os._exit(status)
 
 

@@ -26,7 +26,7 @@ See all commands:      ftweb --help"""
 _NEXT_STEPS = """\
 {app} holds an app that works. Its README.md says what is where.
 
-Change it:    ftweb dev {app}    what you save is seen at once
+Change it:    ftweb dev {app}    reloads when you save
 Test it:      pytest {app}       after: pip install "ftweb[testing]"; playwright install chromium
 Use it:       ftweb run {app}    in class, with phones"""
 
@@ -67,9 +67,9 @@ def cli(context: click.Context) -> None:
     \b
     Examples:
       ftweb run voting              serve a built-in app on this network, open its page
-      ftweb new my_app              begin an app of your own
-      ftweb dev my_app              write it: what you save is taken up at once
-      ftweb bridge ADDRESS          on another laptop: nobody depends on the first any more
+      ftweb new my_app              create an app of your own
+      ftweb dev my_app              develop it, with a reload on every save
+      ftweb bridge ADDRESS          add this laptop to a running server
       ftweb browse                  list the servers on this network
       ftweb check my_app            see whether tabs can run it
       ftweb audit ./saved           see whether a host has lied
@@ -169,10 +169,11 @@ def run(
     "TypeScript, Preact and Vite.",
 )
 def new(directory: Path, template: str) -> None:
-    """Make DIR, with an app in it to begin from.
+    """Create a starter app in DIR.
 
-    It is small: people raise a hand, and the presenter calls the next one. It has a page for phones
-    and one for the presenter, tests, and a README. Everything in it is yours to change.
+    The default app is small: people raise a hand, and the presenter calls the next one. It has a
+    page for phones and one for the presenter, tests, and a README. Everything in it is yours to
+    change.
 
     \b
     Examples:
@@ -198,7 +199,7 @@ def new(directory: Path, template: str) -> None:
 @click.option("--no-browser", is_flag=True, help="Do not open the playground.")
 @click.option("--json", "as_json", is_flag=True, help="For scripts: one line says where it is.")
 def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: bool) -> None:
-    """Write an app: what you save is taken up at once, and the state stays.
+    """Develop an app: it reloads when you save, and keeps its state.
 
     Opens the playground: the presenter's page and phones side by side, what they send, and the
     state. There you can kill the host, cut off a phone, or go back to an earlier state. Nobody else
@@ -226,11 +227,11 @@ def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: 
 @click.argument("app_dir", metavar="APP_DIR", type=click.Path(path_type=Path))
 @click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
 def check(app_dir: Path, as_json: bool) -> None:
-    """Tell what is in an app, or what is wrong with it, without running it.
+    """Describe an app, or what is wrong with it, without running it.
 
-    app.py is imported in a process of its own, with what tabs have: a module that is only on this
-    machine is an error, as it will be in a tab. What requirements.txt names is fetched first, if
-    it is not there. `ftweb run` begins with the same. The exit status is 0 if the app can be run.
+    app.py is imported in a separate process, with only the modules that tabs have. Missing packages
+    from requirements.txt are fetched first. `ftweb run` starts with the same check. The exit status
+    is 0 if the app can run.
 
     \b
     Examples:
@@ -283,17 +284,17 @@ def bridge(
     the presenter token, which is never sent: both sides prove that they know it. The app comes from
     there; no files are needed here. This bridge then serves the same pages, carries messages
     between its phones and the others', and keeps a copy of all that is saved. When the first laptop
-    closes, phones come over by themselves and newcomers join here.
+    closes, phones switch to this one and newcomers join here.
 
-    Without ADDRESS: with --data of an earlier time everything is known already; else the server
-    is looked for on this network by name, and the token asked for.
+    Without ADDRESS, it uses the data of an earlier run given with --data. Otherwise it looks for
+    the server on this network and asks for the token.
 
     \b
     Examples:
       ftweb bridge 'http://192.0.2.7:8765/#presenter=TOKEN'
       ftweb bridge 192.0.2.7:8765 --token TOKEN
       ftweb bridge                          find it by name, ask for the token
-      ftweb bridge --data ./saved           again, also when no other laptop is left
+      ftweb bridge --data ./saved           restart, even if no other laptop is left
       ftweb bridge --nats URL ADDRESS       from another subnet, over NATS
       ftweb bridge ADDRESS --json           for scripts: as ftweb run
     """
@@ -331,8 +332,8 @@ def bridge(
 def browse(timeout: float, as_json: bool) -> None:
     """List the servers on this network, found by mDNS.
 
-    A server is shown as it was last heard of: when its host changes while this listens, the
-    newer (epoch, term) counts; one that said goodbye is left out. Finding none is no error.
+    Each server is shown with its latest host, by (epoch, term). Servers that shut down meanwhile
+    are left out. Finding none is not an error.
 
     \b
     Examples:
@@ -355,9 +356,7 @@ def browse(timeout: float, as_json: bool) -> None:
     show_default=True,
     help="How many schedules to run.",
 )
-@click.option(
-    "--seed", metavar="S", type=int, default=1, show_default=True, help="Of the first schedule."
-)
+@click.option("--seed", metavar="S", type=int, default=1, show_default=True, help="The first seed.")
 @click.option(
     "--jobs",
     metavar="J",
@@ -369,13 +368,13 @@ def browse(timeout: float, as_json: bool) -> None:
     "app_dir",
     metavar="DIR",
     type=click.Path(path_type=Path, file_okay=False),
-    help="Simulate this app, with what its simulation.py says people ask for and what must hold; "
+    help="Simulate this app, with the requests and invariants in its simulation.py; "
     "default: a vote and a few registers.",
 )
 @click.option(
     "--replay",
     metavar="SEED",
-    help="Run this one schedule and tell what happens; also a file with a smallest schedule.",
+    help="Run this one schedule and print its transcript. Also accepts a schedule file.",
 )
 @click.option(
     "--campus",
@@ -461,15 +460,11 @@ def audit(data: Path, app_dir: Path | None, as_json: bool) -> None:
 
 
 def main(arguments: Sequence[str] | None = None) -> None:
-    """The ``ftweb`` command. Does not return.
-
-    Args:
-        arguments: instead of the process's own.
-    """
+    """Run the ``ftweb`` command and exit. ``arguments`` defaults to the process's own."""
     try:
         status = cli.main(args=arguments, prog_name="ftweb", standalone_mode=False)
     except (click.Abort, KeyboardInterrupt):
-        status = 130  # as a shell has it for SIGINT, here: before there was anything to stop
+        status = 130  # the shell's status for SIGINT; a running server handles it itself
     except Exception as error:
         if debugging() and not isinstance(error, click.ClickException):
             raise

@@ -1,8 +1,7 @@
 """The default place for a server's data.
 
-Each app (by its path) and server name has a directory among the user's data, where the platform
-keeps them. The same command therefore finds the same server again, with its tokens, its GUID and
-its votes.
+Each app (by its path) and server name has a directory in the platform's user data directory. The
+same command therefore finds the same server again, with its tokens, its GUID and its votes.
 """
 
 from __future__ import annotations
@@ -19,12 +18,12 @@ from pathlib import Path
 def user_data_dir(
     environment: Mapping[str, str] = os.environ, platform: str = sys.platform
 ) -> Path:
-    """The directory for programs' data of this user."""
+    """The platform's directory for per-user application data."""
     if platform == "win32":
         local = environment.get("LOCALAPPDATA")
         return Path(local) if local else Path.home() / "AppData" / "Local"
     xdg = environment.get("XDG_DATA_HOME", "")
-    if Path(xdg).is_absolute():  # the specification: a relative one is to be ignored
+    if Path(xdg).is_absolute():  # the XDG specification says to ignore relative paths
         return Path(xdg)
     if platform == "darwin":
         return Path.home() / "Library" / "Application Support"
@@ -32,13 +31,7 @@ def user_data_dir(
 
 
 def default_data_dir(app_dir: Path, name: str, *, base: Path | None = None) -> Path:
-    """Where the data of this server are kept.
-
-    Args:
-        app_dir: of the app.
-        name: of the server.
-        base: instead of the user's data directory.
-    """
+    """The data directory for this app and server name, under ``base`` if given."""
     path, package = app_dir.resolve(), Path(__file__).resolve().parents[1]
     if getattr(sys, "frozen", False) and path.is_relative_to(package):
         path = path.relative_to(package)  # the standalone file unpacks to a new place each time
@@ -48,17 +41,11 @@ def default_data_dir(app_dir: Path, name: str, *, base: Path | None = None) -> P
 
 
 def joined_data_dir(name: str, guid: str, *, base: Path | None = None) -> Path:
-    """Where a further bridge of a server keeps its data.
-
-    Args:
-        name: of the server.
-        guid: of the server.
-        base: instead of the user's data directory.
-    """
+    """The data directory of a bridge that joined this server, under ``base`` if given."""
     return (base or user_data_dir()) / "ftweb" / f"bridge-{_slug(name)}-{guid[:8]}"
 
 
 def _slug(name: str) -> str:
-    """A part of a file name that says which one it is; the digest tells them apart."""
+    """Make a readable part of a file name. It need not be unique."""
     plain = unicodedata.normalize("NFKD", name).encode("ascii", "ignore").decode().lower()
     return re.sub(r"[^a-z0-9]+", "-", plain).strip("-")[:40] or "server"

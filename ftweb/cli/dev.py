@@ -1,7 +1,7 @@
-"""``ftweb dev``: runs an app on this machine only, and takes up what is saved.
+"""``ftweb dev``: runs an app on this machine only, and reloads it when a file is saved.
 
-Each version is imported in a process of its own first. One that cannot be is told with file and
-line, and the one before it goes on.
+Each version is first imported in a separate process. If that fails, the error is reported with file
+and line, and the previous version keeps running.
 """
 
 from __future__ import annotations
@@ -38,8 +38,6 @@ _SOURCE = DefaultFilter(ignore_dirs=(*DefaultFilter.ignore_dirs, KEPT))
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class DevOptions:
-    """The options of ``ftweb dev``, as given."""
-
     app_dir: Path
     port: int
     """0 lets the system choose."""
@@ -54,13 +52,13 @@ class Start:
 
     first: bool = False
     fresh: bool = False
-    """Without what was saved."""
+    """Discard the saved data."""
     state: Any = None
-    """In place of the app's initial state, if it is fresh."""
+    """Replaces the app's initial state on a fresh start."""
 
 
 def develop(options: DevOptions) -> None:
-    """Run an app while somebody writes it, until SIGINT or SIGTERM.
+    """Run an app in development mode until SIGINT or SIGTERM.
 
     Raises:
         FtwebError: the port or the data directory cannot be used.
@@ -77,7 +75,7 @@ def develop(options: DevOptions) -> None:
         while start is not None:
             start = asyncio.run(_Run(options).serve(start))
     if not options.as_json:
-        click.echo("Stopped. The same command goes on with the state that there was.")
+        click.echo("Stopped. The same command resumes with the same state.")
 
 
 class _Run:
@@ -93,7 +91,7 @@ class _Run:
         )
 
     async def serve(self, start: Start) -> Start | None:
-        """Serve until stopped; gives how to start anew, if at all."""
+        """Serve until stopped. Return how to restart, or None to exit."""
         facts = await self._first_version()
         data_dir = self._options.data or default_data_dir(self._app_dir, "dev")
         if start.fresh:
@@ -136,7 +134,7 @@ class _Run:
             except AppLoadError as error:
                 if error.code == "app_missing":
                     raise
-                _say(f"{error.message} It starts as soon as that is mended.")
+                _say(f"{error.message} The app starts once you fix that.")
                 await anext(awatch(self._app_dir, watch_filter=_SOURCE))
 
     def _tell(self, started: Started, *, first: bool) -> None:
@@ -150,7 +148,7 @@ class _Run:
                 click.echo(json.dumps({**room, "port": started.port, "playground": page}))
             return
         click.echo(
-            f"{started.name} runs on this machine only. What you save is taken up at once.\n\n"
+            f"{started.name} runs on this machine only. It reloads when you save.\n\n"
             f"  Playground   {page}\n\nPress Ctrl-C to stop."
         )
         if first and self._options.open_browser and os.environ.get("BROWSER", "").lower() != "none":
@@ -161,12 +159,8 @@ class _Run:
         self._stop.set()
 
     async def _watch(self, running: AppFacts, bundle: Bundle) -> None:
-        """Take up what is saved, or say what is wrong with it.
-
-        Args:
-            running: what the bridge was started with.
-            bundle: that version.
-        """
+        """Reload the app on each save, or report its error. The arguments describe the version that
+        the bridge started with."""
         facts, latest, checked = running, bundle.sha256, server_part(bundle)
         fixed = _fixed(running, bundle)
         async for changes in awatch(self._app_dir, watch_filter=_SOURCE):
@@ -175,7 +169,7 @@ class _Run:
             try:
                 bundle = make_bundle(self._app_dir)
                 if bundle.sha256 == latest and WANTED not in saved:
-                    continue  # sources of pages, for example: what is built counts
+                    continue  # the file is not in the bundle, such as a page's build source
                 latest = bundle.sha256
                 if server_part(bundle) != checked or WANTED in saved:
                     facts = await asyncio.to_thread(check_app, self._app_dir)
@@ -188,14 +182,15 @@ class _Run:
                 self._playground.refuse(error.message)
                 continue
             if _fixed(facts, bundle) != fixed:
-                _say(f"{names}: the bridge starts anew.")
+                _say(f"{names}: restarting the bridge.")
                 self._restart(Start())
                 return
             _say(f"{names} taken up.")
 
 
 def _fixed(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
-    """What a running bridge cannot change. With active replication all must run the same code."""
+    """The settings that need a restart. Active replication adds the code, since all replicas must
+    run the same version."""
     code = server_part(bundle) if facts.options["replication"] == "active" else None
     return code, facts.name, facts.options, facts.standbys, facts.serves_http, facts.packages
 

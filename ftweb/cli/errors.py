@@ -19,11 +19,7 @@ def debugging() -> bool:
 
 
 def report(error: BaseException) -> int:
-    """Tell of an error on stderr.
-
-    Returns:
-        The exit status.
-    """
+    """Print an error on stderr and return the exit status."""
     found = _find(error)
     if isinstance(found, click.UsageError):
         command = found.ctx.command_path if found.ctx is not None else "ftweb"
@@ -43,7 +39,7 @@ def report(error: BaseException) -> int:
 
 
 def _find(error: BaseException) -> BaseException:
-    """The error to tell of: the first in a group, one of ours before others."""
+    """Pick the error to report from a group: the first of ours, or else the first."""
     if not isinstance(error, BaseExceptionGroup):
         return error
     found = [_find(inner) for inner in error.exceptions]

@@ -16,7 +16,7 @@ from typing import Any
 COUNT_SECONDS = 3.0
 
 BOOT_SECONDS = 20.0
-"""A tab that has not booted by then will not; a cold phone takes ten."""
+"""A tab should have booted by then; a cold phone takes ten seconds."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -30,11 +30,7 @@ class _Facts:
 
 
 class Narrator:
-    """Turns successive health reports into lines.
-
-    Args:
-        now: seconds, of any steady clock.
-    """
+    """Turns successive health reports into lines. Times are seconds of a monotonic clock."""
 
     def __init__(self, *, now: float) -> None:
         self._last: _Facts | None = None
@@ -42,10 +38,10 @@ class Narrator:
         self._told_clients = 0
         self._told_at = now - COUNT_SECONDS
         self._hostless_since: float | None = None
-        """Pages are there and none hosts; infinite once that was told."""
+        """Since when pages have been connected without a host; infinite once reported."""
 
     def take(self, report: dict[str, Any], now: float) -> list[str]:
-        """The lines to say after another report."""
+        """Return the lines to print for a new report."""
         facts = _Facts(
             host=report.get("host"),
             epoch=int(report.get("epoch", 0)),

@@ -1,7 +1,7 @@
-"""``ftweb new``: a copy of a built-in app, under a name of its own.
+"""``ftweb new``: copies a built-in app and renames it.
 
-The template ``typescript`` has the same server and tests, and other pages: ``typescript/`` beside
-this module, with the npm package that the runtime carries. So it works before that is published.
+The ``typescript`` template replaces the pages of hands-up with those in ``typescript/`` beside this
+module. It includes the runtime's copy of ftweb's npm package, so that need not be published.
 """
 
 from __future__ import annotations
@@ -21,19 +21,18 @@ from ftweb.cli.builtin import built_in_apps
 ORIGIN: Final = "hands-up"
 
 NAME: Final = re.compile(r'(?P<before>init_server\(\s*)"[^"]*"')
-"""Of the server, in an app's source."""
+"""Matches the server's name in an app's source."""
 
 
 def create_app(directory: Path, template: str = ORIGIN) -> None:
     """Make a directory that holds an app.
 
     Args:
-        directory: the server gets its name.
+        directory: where to create it. The server is named after it.
         template: ``typescript``, or the name of a built-in app.
 
     Raises:
-        UsageError: there is something in the directory already, its name cannot be a server's, or
-            there is no such template.
+        UsageError: the directory is not empty, its name is invalid, or the template is unknown.
     """
     apps = built_in_apps()
     origin = ORIGIN if template == "typescript" else template

@@ -1,13 +1,13 @@
-"""What an app asks for in ``requirements.txt``, as tabs can run it.
+"""Installs the packages in an app's ``requirements.txt``, in versions that tabs can run.
 
 1. uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
-   their hashes. It does so again when ``requirements.txt`` has changed. Both are to be committed.
-2. The packages are kept in ``.ftweb`` in the app's directory, and no network is needed any more.
+   their hashes. It does so again when ``requirements.txt`` has changed. Authors commit both files.
+2. The packages are kept in ``.ftweb`` in the app's directory, so later runs need no network.
    ``tabs`` travels with the app; another folder lets this machine import the app, to check it.
-3. What has no wheel for tabs is built from source. Without a compiler at first: much that is
-   written in C has the same in Python. Then with pyodide-build; its wheels are kept in ``wheels``,
-   and are to be committed, too.
-4. What tabs have anyway is left out: ftweb and msgspec.
+3. A package without a wheel for tabs is built from source. The first attempt uses no compiler,
+   since many C extensions have a Python fallback. The second uses pyodide-build, whose wheels go to
+   ``wheels`` and should be committed too.
+4. ftweb and msgspec are left out, since tabs already have them.
 """
 
 from __future__ import annotations
@@ -34,22 +34,22 @@ LOCK: Final = "requirements.lock"
 WHEELS: Final = "wheels"
 
 NO_COMPILER: Final = {"CC": "false", "CXX": "false"}
-"""What this machine's compiler makes runs in no tab."""
+"""Native code from this machine's compiler cannot run in a tab."""
 
 NOT_FOR_TABS = ("*.po", "*.pyi", "*.dist-info/RECORD")
-"""Nothing reads them there. The last one names paths of this machine, and bundles would differ."""
+"""Tabs never read these. RECORD also contains local paths, which would make bundles differ."""
 
 SHOWN_CHARS = 500
 
 
 def prepare(app_dir: Path) -> tuple[str, ...]:
-    """See to it that an app's packages are there, if it asks for any.
+    """Install an app's packages, unless they are up to date.
 
     Returns:
         Their names and versions: ``fastapi==0.168.3``.
 
     Raises:
-        AppLoadError: ``packages_failed``: they cannot be had, or not for tabs.
+        AppLoadError: ``packages_failed``: they are unavailable, or cannot run in tabs.
     """
     if not (app_dir / WANTED).is_file():
         for name in (TABS, HERE):
@@ -72,22 +72,22 @@ def prepare(app_dir: Path) -> tuple[str, ...]:
 
 
 class _UvError(Exception):
-    """uv did not do it.
+    """uv failed.
 
     Attributes:
-        said: why.
-        package: name and version of the one that could not be built, if it was that.
+        said: its error message.
+        package: the name and version of the package that failed to build, if any.
     """
 
     def __init__(self, stderr: str) -> None:
-        last = stderr.strip().rpartition("\n")[2]  # of pyodide-build: a traceback
+        last = stderr.strip().rpartition("\n")[2]  # pyodide-build prints a traceback
         self.said = (stderr.partition("error: ")[2] or last)[:SHOWN_CHARS]
         found = re.search(r"build `([\w.-]+==[^`]+)`", stderr)
         self.package = found[1] if found else None
 
 
 class _Packages:
-    """Those of one app."""
+    """The packages of one app."""
 
     def __init__(self, folder: Path, runtime: Path) -> None:
         self._folder = folder
@@ -102,7 +102,7 @@ class _Packages:
         self._stamp = f"# Made by ftweb from {WANTED} {wanted[:16]} for {platform}\n"
 
     def prepare(self) -> None:
-        """Choose and install. Build what cannot be installed, and begin again."""
+        """Resolve and install. If a package has no wheel, build one and retry."""
         if not self._kept.is_dir():
             self._kept.mkdir()
             (self._kept / ".gitignore").write_text("*\n", "utf-8")
@@ -118,7 +118,7 @@ class _Packages:
                     raise self._failed(error) from None
                 self._build(error.package)
                 built.add(error.package)
-        # Of a package that was built for tabs the lock has only that wheel's hash.
+        # For a package built for tabs, the lock file has only that wheel's hash.
         options = ("--no-verify-hashes",) if (self._folder / WHEELS).is_dir() else ()
         try:
             self._install(HERE, *options)
@@ -127,7 +127,7 @@ class _Packages:
 
     def _failed(self, error: _UvError) -> AppLoadError:
         return AppLoadError(
-            f"What {self._folder / WANTED} asks for cannot be had: {error.said}",
+            f"Cannot install the packages in {self._folder / WANTED}: {error.said}",
             code="packages_failed",
         )
 
@@ -148,7 +148,7 @@ class _Packages:
         self._lock.write_text(self._stamp + _read(self._lock), "utf-8")
 
     def _install(self, name: str, *options: str, environment: Mapping[str, str] = {}) -> None:
-        """Into one of the kept folders, unless it has them."""
+        """Install into the folder ``name``, unless it matches the lock file already."""
         lock, place = _read(self._lock), self._kept / name
         if _read(place / LOCK) == lock:
             return
@@ -206,7 +206,7 @@ class _Packages:
 
 
 def _find_uv() -> str:
-    """uv beside this Python, which need not be on the path, or wherever it is."""
+    """Look for uv beside this Python, which may not be on PATH, and then on PATH."""
     found = shutil.which("uv", path=str(Path(sys.executable).parent)) or shutil.which("uv")
     if found is None:
         raise AppLoadError(

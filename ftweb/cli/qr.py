@@ -20,8 +20,8 @@ def qr_lines(text: str, *, colour: bool, width: int | None = None) -> list[str]:
     """A QR code as lines to print; none if it is wider than ``width``.
 
     Args:
-        text: what it holds.
-        colour: whether the terminal takes ANSI colours.
+        text: the content to encode.
+        colour: whether the terminal supports ANSI colours.
         width: columns of the terminal, if known.
     """
     code = segno.make(text, error="l", micro=False, boost_error=False)

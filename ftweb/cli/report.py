@@ -45,13 +45,13 @@ def report_app(app_dir: Path, *, as_json: bool) -> None:
 
 
 def hidden_names(app_dir: Path) -> list[str]:
-    """Names in the app's source that hide what they stand for in the state."""
+    """Find the string literals in the app's source that look like hidden state keys."""
     sources = (path.read_text("utf-8", errors="replace") for path in app_dir.glob("*.py"))
     return sorted({name for text in sources for name in re.findall(r"[\"'](_[a-z]\w*)[\"']", text)})
 
 
 def notes(app_dir: Path, facts: AppFacts) -> list[str]:
-    """What works, but is probably a mistake."""
+    """Warnings about things that work but are probably mistakes."""
     if facts.serves_http or (app_dir / "pages" / "index.html").is_file():
         return []
     return [

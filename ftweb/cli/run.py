@@ -45,16 +45,14 @@ from ftweb.errors import FtwebError
 _LOG = logging.getLogger("ftweb.cli")
 
 LOOK_SECONDS = 1.0
-"""How often the bridge is asked how it is."""
+"""How often the bridge's health is polled."""
 
 PORTS_TRIED = 20
-"""How many ports after the one in use are tried for a suggestion."""
+"""How many further ports are tried when suggesting a free one."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class RunOptions:
-    """The options of ``ftweb run``, as given."""
-
     app_dir: Path
     name: str | None
     host: str
@@ -72,10 +70,10 @@ def run_app(options: RunOptions) -> None:
 
     Raises:
         FtwebError: the app, the port or the data directory cannot be used.
-        click.UsageError: ``--name`` is no name.
+        click.UsageError: ``--name`` is invalid.
     """
     set_up_logs()
-    # Until the bridge takes both signals itself there is nothing to stop but us.
+    # Treat SIGTERM like Ctrl-C until the bridge installs its own handlers.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with contextlib.suppress(KeyboardInterrupt):
         _run(options)
@@ -147,14 +145,7 @@ async def _serve(config: BridgeConfig, options: RunOptions) -> None:
 async def serve_and_tell(
     config: BridgeConfig, *, presenter_page: str, as_json: bool, open_browser: bool
 ) -> None:
-    """Run a bridge, say where it is and what happens.
-
-    Args:
-        config: of the bridge.
-        presenter_page: the path of the presenter's page.
-        as_json: for scripts.
-        open_browser: open that page in this machine's browser.
-    """
+    """Run a bridge, and print its address and events. ``presenter_page`` is a URL path."""
     watching: list[asyncio.Task[None]] = []
 
     def with_page(started: Started) -> Started:
@@ -193,11 +184,11 @@ async def serve_and_tell(
         for task in watching:
             task.cancel()
     if not as_json:
-        click.echo("Stopped. What was acknowledged is saved; the same command goes on from there.")
+        click.echo("Stopped. What was acknowledged is saved; the same command resumes from there.")
 
 
 def presenter_page(app_dir: Path) -> str:
-    """Its path. An app without a presenter's page of its own has one page for everybody."""
+    """The URL path of the presenter's page. It falls back on the page that everybody opens."""
     if (app_dir / "pages" / "presenter.html").is_file():
         return "/presenter.html"
     return "/" if (app_dir / "pages" / "index.html").is_file() else host_page.PATH
@@ -221,12 +212,7 @@ def check_nats(given: str) -> None:
 
 
 def check_port(host: str, port: int, *, name: str | None = None) -> None:
-    """Find out whether a port can be had, without keeping it.
-
-    Args:
-        host: the address to listen on.
-        port: the port.
-        name: of the server to run, if that is known: it may be running already.
+    """Check that a port is free. With ``name``, detect that this server is already running.
 
     Raises:
         FtwebError: ``port_in_use`` or ``cannot_listen``.
@@ -261,7 +247,7 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
 
 
 def _server_on(port: int) -> str | None:
-    """The name of the server of ours that listens there on this machine."""
+    """The name of the ftweb server on this local port, if there is one."""
     connection = http.client.HTTPConnection("127.0.0.1", port, timeout=LOOK_SECONDS)
     try:
         connection.request("GET", "/healthz")
@@ -275,7 +261,7 @@ def _server_on(port: int) -> str | None:
 def _bind(host: str, port: int) -> None:
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
     with socket.socket(family, socket.SOCK_STREAM) as probe:
-        if os.name != "nt":  # there it would let us take a port in use
+        if os.name != "nt":  # on Windows it would let us bind a port in use
             probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         probe.bind((host, port))
 
@@ -286,7 +272,7 @@ def open_page(url: str) -> threading.Thread:
     def run() -> None:
         try:
             browser = webbrowser.get()
-            # A text browser would take over this terminal; one that the user chose may.
+            # A text browser would take over this terminal, so open one only if the user chose it.
             if type(browser) is webbrowser.GenericBrowser and not os.environ.get("BROWSER"):
                 opened = False
             else:
@@ -301,9 +287,6 @@ def open_page(url: str) -> threading.Thread:
     return opening
 
 
-# --- telling what happens -----------------------------------------------------------------------
-
-
 async def _watch(started: Started) -> None:
     clock = asyncio.get_running_loop().time
     narrator = Narrator(now=clock())
@@ -316,7 +299,7 @@ async def _watch(started: Started) -> None:
 
 
 async def _ask(started: Started) -> dict[str, Any] | None:
-    """``GET /healthz``; None when it cannot be had just now."""
+    """``GET /healthz``; None if the request fails."""
     here = urlsplit(started.local_url)
     try:
         async with asyncio.timeout(LOOK_SECONDS * 5):
@@ -343,5 +326,5 @@ def set_up_logs() -> None:
     )
     logging.getLogger("ftweb").setLevel(logging.DEBUG if debugging() else logging.INFO)
     if not debugging():
-        # It warns with a traceback when a Wi-Fi has gone; what matters of that we say ourselves.
+        # zeroconf logs a traceback when the Wi-Fi drops. We report that ourselves.
         logging.getLogger("zeroconf").setLevel(logging.ERROR)

@@ -4,7 +4,7 @@
    of processes or on their speed.
 2. After a violation the status is 1, and the report has the smallest schedule that still shows it,
    with the command that replays it. The status is also 1 if an author's app acknowledged nothing,
-   since that is no success.
+   since such a run proves nothing.
 """
 
 from __future__ import annotations
@@ -33,13 +33,11 @@ from ftweb.simulation.schedule.runner import Summary, load_app, plan_for, run_ma
 
 VIOLATED = 1
 SHOWN = 10
-"""Violations that are told of one by one."""
+"""How many violations are listed."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class SimulateOptions:
-    """What was asked for on the command line."""
-
     schedules: int
     seed: int
     jobs: int | None
@@ -52,7 +50,7 @@ def simulate(options: SimulateOptions) -> int:
     """Run the command; returns the exit status."""
     if options.app_dir is not None:
         prepare(options.app_dir)
-    app = load_app(options.app_dir)  # early, for its errors
+    app = load_app(options.app_dir)  # early, so that errors show before the run
     if options.replay is not None:
         return _replay(_find_plan(options.replay, app), app, options)
     seeds = range(options.seed, options.seed + options.schedules)
@@ -166,7 +164,7 @@ def _tell(
 
 
 def _find_plan(replay: str, app: App) -> Plan:
-    """A seed, or the file that a smaller plan was kept in."""
+    """Get the plan for ``--replay``, which is a seed or the path of a saved plan."""
     if replay.lstrip("-").isdigit():
         return plan_for(int(replay), app)
     try:

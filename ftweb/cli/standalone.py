@@ -38,7 +38,6 @@ TERMINALS: Final = (
 
 
 def main() -> None:
-    """See the rules above."""
     multiprocessing.freeze_support()
     arguments = sys.argv[1:]
     if tuple(arguments[: len(check.PYTHON_OPTIONS)]) == check.PYTHON_OPTIONS:
@@ -82,7 +81,7 @@ def _run_in_terminal() -> bool:
 def _vote() -> None:
     """Rule 1."""
     click.echo("Starting the vote. Keep this window open; close it to stop.")
-    # Here: the process that checks an app must not load the bridge.
+    # Imported late: the process that checks an app must not load the bridge.
     from ftweb.app.loader import load_app
     from ftweb.bridge.base.config import load_identity
     from ftweb.bridge.base.lock import try_lock

@@ -26,11 +26,11 @@ from ftweb.app.loader import is_own, use_packages
 
 
 def guard(folder: Path, runtime: Path) -> None:
-    """Make this process like a tab for an app's import. For a process that does only this.
+    """Restrict this process's imports to those of a tab. This cannot be undone.
 
     Args:
-        folder: the app's, absolute.
-        runtime: what tabs load.
+        folder: the app's absolute path.
+        runtime: the directory of the browser runtime.
     """
     packages = use_packages(folder)
     modules, more = (
@@ -68,8 +68,8 @@ def guard(folder: Path, runtime: Path) -> None:
     sys.meta_path.insert(0, tabs)
     for name in list(sys.modules):
         if tabs.find_spec(name.partition(".")[0]):
-            del sys.modules[name]  # this machine's, imported already: the app brings its own
-    setattr(threading.Thread, "start", _no_threads)  # noqa: B010 - mypy forbids it plainly
+            del sys.modules[name]  # drop this machine's copy, since the app brings its own
+    setattr(threading.Thread, "start", _no_threads)  # noqa: B010 - mypy forbids assigning it
 
 
 class _Tabs:
@@ -82,18 +82,18 @@ class _Tabs:
     def find_spec(
         self, name: str, path: Sequence[str] | None = None, target: object = None
     ) -> ModuleSpec | None:
-        """As the import system asks it."""
+        """The ``sys.meta_path`` finder protocol."""
         if path is not None or name in self._modules:
             return None
         return PathFinder.find_spec(name, self._places)
 
     def lack(self, name: str) -> bool:
-        """Is this module neither the runtime's nor in a package of the app's own?"""
+        """Whether neither the runtime nor the app provides this module."""
         return name not in self._modules and not self.find_spec(name.partition(".")[0])
 
 
 def _imports(file: Path) -> set[str]:
-    """What a file cannot do without: the modules that it imports whatever happens."""
+    """The modules that a file imports unconditionally."""
     names: set[str] = set()
     for statement in ast.parse(file.read_bytes()).body:
         if isinstance(statement, ast.Import):

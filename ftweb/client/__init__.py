@@ -6,15 +6,17 @@ receive messages, follow the state, reconnect.
 =========================== ==============================================================
 module                      concept
 =========================== ==============================================================
-:mod:`.address`             what was given → where and with which token
+:mod:`.address`             a URL or name → an address and a token
 :mod:`.lookup`              a server's name → its address, by mDNS
-:mod:`.session`             what is said and when (sans-I/O); the exactly-once rules
-:mod:`.events`              what the session has to tell (sans-I/O)
+:mod:`.session`             what to send and when (sans-I/O); the exactly-once rules
+:mod:`.events`              the session's events (sans-I/O)
 :mod:`.state`               the copy of the app's state (sans-I/O)
-:mod:`.status`              how things stand
-:mod:`.connection`          what a script holds
+:mod:`.status`              the connection's status
+:mod:`.connection`          the API for scripts
 :mod:`.sealing`             values that only one addressee can read
-:mod:`.downloads`           files, from any bridge, on from where the last run stopped
+:mod:`.downloads`           resumable downloads from any bridge
+:mod:`.fetch`               a file's chunks over HTTP
+:mod:`.socket`              one WebSocket
 :mod:`.reconnecting_socket` one socket at a time, reconnects, the ``async with``
 =========================== ==============================================================
 """
@@ -51,18 +53,17 @@ def connect(
             ``host:port``, or the name of a server on this network.
         token: the join token, unless it is in the URL.
         presenter_token: makes this connection a presenter's.
-        device_key: 32 hex digits that say which device this is, to keep one's ballot from run
-            to run. Without one, each call is a device of its own.
-        open_timeout: seconds until the bridge has to have answered.
+        device_key: 32 hex digits that identify the device, for example to keep its ballot between
+            runs. By default each call is a new device.
+        open_timeout: seconds to wait for the bridge's answer.
 
     Raises:
-        ConnectError: at once: the address cannot be understood, or there is no token. On
-            entering the block: ``server_not_found``, ``connect_failed``, ``bad_token``,
-            ``version_mismatch`` and so on. Out of the block: the latter two, when a reconnect
-            meets them.
+        ConnectError: from this call, if the address is invalid or there is no token. On entering
+            the block: ``server_not_found``, ``connect_failed``, ``bad_token``, ``version_mismatch``
+            and so on. The last two also end the block if a reconnect fails with them.
         ValueError: ``device_key`` is not 32 hex digits.
     """
-    # Here, since the sans-I/O half runs where there are no sockets, too.
+    # Imported late, since the sans-I/O modules also run where there are no sockets.
     from ftweb.client.lookup import find_server
     from ftweb.client.reconnecting_socket import ReconnectingSocket
 

@@ -1,11 +1,12 @@
-"""Turns what a person or a script has, a URL, an address or a name, into a server's address.
+"""Parses the URL, address or name of a server.
 
 1. ``http://host:port/#join=TOKEN`` is what the QR code holds: the fragment carries the token
    (``#presenter=TOKEN`` for the presenter's). ``ws://``, ``wss://``, ``https://`` and a bare
    ``host:port`` work too.
 2. Anything else is a server's name, which is looked up by mDNS.
 3. The socket is always at ``/ftweb/socket`` of that origin.
-4. A presenter token wins over a join token, an argument over the fragment. It is never sent.
+4. A presenter token wins over a join token, an argument over the fragment. The presenter token is
+   never sent.
 """
 
 from __future__ import annotations
@@ -36,10 +37,10 @@ class Target:
 
 
 def parse_target(name_or_url: str, *, token: str = "", presenter_token: str = "") -> Target:
-    """Understand what was given to :func:`ftweb.connect`.
+    """Parse the arguments of :func:`ftweb.connect`.
 
     Raises:
-        ConnectError: ``connect_failed``: no URL of ours; ``bad_token``: there is no token.
+        ConnectError: ``connect_failed``: the URL is invalid; ``bad_token``: there is no token.
     """
     given = name_or_url.strip()
     if _BARE.fullmatch(given):
@@ -56,7 +57,7 @@ def parse_target(name_or_url: str, *, token: str = "", presenter_token: str = ""
         port, scheme = None, None
     if scheme is None or not parts.hostname:
         raise ConnectError(
-            f"{name_or_url!r} is no address of a server. Give one like "
+            f"{name_or_url!r} is not a server address. Give one like "
             "http://192.0.2.7:8765/#join=TOKEN, as the bridge prints it."
         )
     host = f"[{parts.hostname}]" if ":" in parts.hostname else parts.hostname
@@ -76,7 +77,6 @@ def origin_of(url: str) -> str:
 
 
 def socket_url(origin: str) -> str:
-    """The URL of the socket of an origin."""
     return origin.replace("http", "ws", 1) + SOCKET_PATH
 
 

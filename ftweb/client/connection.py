@@ -40,7 +40,7 @@ class Connection:
         """For the reconnecting socket, not for scripts."""
         self._prover = prover
         self._keys = keys
-        """The device's, and a presenter's."""
+        """The device's key pair, then the presenter's if we are one."""
         self._loop = asyncio.get_running_loop()
         self._send_frame: Callable[[frames.Frame], None] | None = None
         self._replies: dict[int, asyncio.Future[events.Replied]] = {}
@@ -91,8 +91,8 @@ class Connection:
     async def send(self, payload: Any, timeout: float | None = None) -> Any:
         """Send a request and return the handler's reply. It takes effect exactly once.
 
-        It is repeated over reconnects and host changes until there is an answer. Giving up
-        waiting, by ``timeout`` or by cancelling, does not take it back.
+        It is resent across reconnects and host changes until it is answered. A timeout or
+        cancellation does not withdraw it.
 
         Args:
             payload: any JSON value within the limits.
@@ -120,8 +120,8 @@ class Connection:
         return replied.payload
 
     def on_receive(self, handler: Callable[[Any], object]) -> Callable[[], None]:
-        """Call ``handler(payload)`` for each message from now on, instead of keeping messages
-        for iteration. Returns a function that ends it."""
+        """Call ``handler(payload)`` for each message from now on, instead of keeping messages for
+        iteration. Returns a function that unsubscribes."""
         return _subscribe(self._on_message, handler)
 
     def __aiter__(self) -> Connection:
@@ -142,16 +142,16 @@ class Connection:
 
     @property
     def sealing_key(self) -> str:
-        """This device's public key, to be told to those who seal values for it: 64 hex digits."""
+        """This device's public key, as 64 hex digits. Others need it to seal values for it."""
         return self._keys[0].public
 
     def seal(self, value: Any, *, device_id: str = "", key: str = "") -> str:
-        """A text that can be sent and kept like any other, and that nobody reads but the addressee.
+        """Encrypt a value into a string that only the recipient can read.
 
         Args:
             value: any JSON value within the limits.
             device_id: the device that can open it; by default presenters can.
-            key: that device's ``sealing_key``. Anybody may pass it on: the id tells if it is right.
+            key: that device's ``sealing_key``. It is checked against the id, so any source will do.
 
         Raises:
             RequestError: ``value`` is too large, or ``key`` is not that device's.
@@ -165,9 +165,9 @@ class Connection:
         return sealing.seal(bytes(_encode_payload(value)), to)
 
     def open(self, sealed: Any) -> Any:
-        """The value that was sealed for this device or, if we are a presenter, for presenters.
+        """Decrypt a value that was sealed for this device or, if we are one, for presenters.
 
-        Anybody can have sealed it: check it like a message.
+        Anybody could have sealed it, so validate it like a message.
 
         Raises:
             RequestError: ``bad_seal``: it was sealed for somebody else, or damaged.
@@ -180,13 +180,13 @@ class Connection:
 
     @property
     def state(self) -> Any:
-        """The app's state as last told; ``None`` before that. A new value each time it changes:
-        read it, do not change it."""
+        """The app's latest state; ``None`` until it arrives. Each change creates a new value. Do
+        not modify it."""
         return self.session.state.value
 
     def on_state(self, handler: Callable[[Any], object]) -> Callable[[], None]:
-        """Call ``handler(state)`` now, if there is a state, and at each change. Returns a
-        function that ends it."""
+        """Call ``handler(state)`` now, if there is a state, and at each change. Returns a function
+        that unsubscribes."""
         end = _subscribe(self._on_state, handler)
         if self.session.state.index:
             _call([handler], self.state)
@@ -203,11 +203,11 @@ class Connection:
 
     @property
     def status(self) -> ConnectionStatus:
-        """Where things stand now."""
+        """The current status."""
         return status_of(self.session)
 
     def on_status(self, handler: Callable[[ConnectionStatus], object]) -> Callable[[], None]:
-        """Call ``handler(status)`` now and at each change. Returns a function that ends it."""
+        """Call ``handler(status)`` now and at each change. Returns an unsubscribe function."""
         end = _subscribe(self._on_status, handler)
         _call([handler], self.status)
         return end
@@ -220,21 +220,21 @@ class Connection:
         return status
 
     def on_outcome(self, handler: Callable[[events.Outcome], object]) -> Callable[[], None]:
-        """Call ``handler(outcome)`` when a request that was answered provisionally
-        (``status.provisional``) turned out otherwise. Returns a function that ends it."""
+        """Call ``handler(outcome)`` when a request's final result differs from its provisional
+        reply (``status.provisional``). Returns a function that unsubscribes."""
         return _subscribe(self._on_outcome, handler)
 
     # --- for the reconnecting socket ------------------------------------------------------
 
     def attach(self, send_frame: Callable[[frames.Frame], None], nonce: str) -> None:
-        """A socket is there, with this nonce: send frames by it from now on."""
+        """Start using a new socket. ``nonce`` comes from the bridge's challenge."""
         self._send_frame = send_frame
         address = self.session.origin.partition("://")[2]
         self.session.opened(self._loop.time(), self._prover.hello("socket", address, nonce))
         self.flush()
 
     def detach(self, reason: ConnectError | None) -> None:
-        """The socket is gone, for this reason."""
+        """Stop using the socket, which has closed."""
         self._send_frame = None
         if reason is None:
             self.session.closed()
@@ -244,19 +244,19 @@ class Connection:
         self._tell_status()
 
     def flush(self) -> None:
-        """Send what the session wants to say."""
+        """Send the session's queued frames."""
         for frame in self.session.frames_to_send():
             if self._send_frame is not None:
                 self._send_frame(frame)
 
     def take(self, frame: frames.Frame) -> events.Refused | None:
-        """Act on a frame of the bridge. Returns why the bridge is about to close, if it is."""
+        """Handle a frame from the bridge. Return the refusal, if the bridge is about to close."""
         self.session.receive(frame, self._loop.time())
         self.flush()
         return self._act()
 
     def end(self, error: ConnectError | None) -> None:
-        """No socket will come any more: tell everybody who waits, and why."""
+        """Close for good, and wake all waiters."""
         if self._closed:
             return
         self._closed, self._error = True, error
@@ -342,8 +342,7 @@ def _closed_error() -> ConnectError:
 
 
 def _encode_payload(payload: Any) -> msgspec.Raw:
-    """The payload as it is now: what is repeated later does not change with the caller's
-    object."""
+    """Encode the payload now, so that later changes to the object do not affect resends."""
     try:
         codec.check_payload(payload)
     except LimitError as error:
@@ -356,7 +355,7 @@ def _encode_payload(payload: Any) -> msgspec.Raw:
 def _subscribe[T](
     handlers: list[Callable[[T], object]], handler: Callable[[T], object]
 ) -> Callable[[], None]:
-    # A wrapper of its own, so that the same function may be given twice and ended once.
+    # The wrapper keeps two subscriptions of the same function apart.
     def call(value: T) -> object:
         return handler(value)
 

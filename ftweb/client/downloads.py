@@ -2,7 +2,7 @@
 
 1. Chunks are written to their places in ``NAME.part`` beside the target. The next run checks them
    by their hashes and fetches the rest, so a script may be killed at any time.
-2. When every chunk is right, the whole file is checked once more and gets its name in one step.
+2. When every chunk is right, the whole file is checked once more and renamed atomically.
 3. If ``NAME.part`` belongs to another file, its chunks do not match and are overwritten. So the
    download of a file that was replaced starts again, and the log says so.
 """
@@ -29,18 +29,18 @@ async def download(
     origins: Iterable[str],
     on_progress: Callable[[int], object] | None = None,
 ) -> Path:
-    """Fetch a file, whatever becomes of those who have it.
+    """Download a file, switching to another bridge if one fails.
 
-    It waits for as long as nobody has what is missing; use :func:`asyncio.timeout` to give up.
+    It waits indefinitely for missing chunks; use :func:`asyncio.timeout` to give up.
 
     Args:
         manifest: what to fetch, as in the app's state (:func:`ftweb.files.parse_manifest`).
-        target: where it is to be; a directory: there, under its own name.
+        target: the path to write, or a directory in which to save it under its own name.
         origins: bridges to ask, as ``http://192.0.2.7:8765``.
-        on_progress: called with the bytes that are here.
+        on_progress: called with the number of bytes received so far.
 
     Raises:
-        FileError: ``bad_chunk``: all chunks are right and the whole is not: its manifest lies.
+        FileError: ``bad_chunk``: every chunk matches the manifest, but the whole file does not.
         OSError: the target cannot be written.
     """
     if await asyncio.to_thread(target.is_dir):
@@ -60,7 +60,7 @@ async def download(
 
 
 def _present(part: Path, manifest: Manifest) -> list[int]:
-    """Chunks that an earlier run brought, by their hashes; the file gets its size."""
+    """Resize the partial file, and return the indexes of the valid chunks that it already has."""
     with part.open("a+b") as file:
         before = file.tell()
         file.truncate(manifest.size)
@@ -73,7 +73,7 @@ def _present(part: Path, manifest: Manifest) -> list[int]:
             if hashlib.sha256(file.read(manifest.chunk_size(index))).hexdigest() == sha256
         ]
     if not have and manifest.chunks:
-        _LOG.warning("%s held another file, which was replaced: it begins anew.", part.name)
+        _LOG.warning("%s held another file, which was replaced: starting over.", part.name)
     return have
 
 

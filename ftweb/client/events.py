@@ -27,15 +27,15 @@ class Replied:
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Outcome:
-    """A request whose provisional reply turned out otherwise: the group had been in parts."""
+    """A request whose final result, after a partition, differs from its provisional reply."""
 
     request: Any
     """The payload that was sent."""
     reply: Any = None
-    """What holds now, unless ``error`` does."""
+    """The final reply, unless ``error`` is set."""
     error: RequestError | None = None
     previous_reply: Any = None
-    """What was told at first, unless ``previous_error`` was."""
+    """The provisional reply, unless ``previous_error`` is set."""
     previous_error: RequestError | None = None
 
 
@@ -55,14 +55,14 @@ class StateChanged:
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class StatusChanged:
-    """The bridge told of another host, quorum or head count."""
+    """The bridge reported a change of host, quorum or head count."""
 
     status: frames.Status
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Refused:
-    """The bridge told why it closes the connection."""
+    """The bridge's reason for closing the connection."""
 
     code: str
     message: str

@@ -24,18 +24,18 @@ from ftweb.limits import FILE_STALL_SECONDS, PAYLOAD_BYTES
 PIECE_BYTES = 256 * 1024
 
 type Keep = Callable[[int, bytes], Awaitable[None]]
-"""Saves a chunk that is complete and right. What it raises ends the transfer."""
+"""Saves a verified chunk. An exception ends the transfer."""
 
 
 async def fetch(
     transfer: Transfer, keep: Keep, *, on_progress: Callable[[int], object] | None = None
 ) -> None:
-    """Fetch what is missing of a file.
+    """Fetch the missing chunks of a file.
 
     Args:
         transfer: what is fetched from whom.
         keep: see :data:`Keep`; chunks come in any order.
-        on_progress: called with the bytes that are here.
+        on_progress: called with the number of bytes received so far.
     """
     loop = asyncio.get_running_loop()
     under_way: set[asyncio.Task[None]] = set()
@@ -78,7 +78,7 @@ async def _fetch_part(transfer: Transfer, wanted: Fetch, keep: Keep) -> None:
     except (OSError, http.client.HTTPException):
         pass
     finally:
-        transfer.failed(wanted, now())  # unless it is complete
+        transfer.failed(wanted, now())  # does nothing if the chunk is complete
     if whole is not None:
         await keep(wanted.index, whole)
 
@@ -87,8 +87,8 @@ async def get_manifest(origin: str, file_id: str) -> Manifest:
     """A file's manifest, from one holder.
 
     Raises:
-        FileError: ``unknown_file``: it does not have it; ``bad_manifest``: what came is not it.
-        OSError: it cannot be reached.
+        FileError: ``unknown_file``: the holder lacks it; ``bad_manifest``: the response is invalid.
+        OSError: the holder is unreachable.
     """
     manifest = parse_manifest(await _get_json(origin, file_id, "manifest"))
     if manifest.id != file_id:
@@ -97,23 +97,23 @@ async def get_manifest(origin: str, file_id: str) -> Manifest:
 
 
 async def get_chunks(origin: str, manifest: Manifest) -> set[int]:
-    """Which chunks of a file one holder says that it has.
+    """Ask a holder which chunks of a file it has.
 
     Raises:
-        FileError: ``unknown_file``: none at all; ``bad_manifest``: what came says nothing of it.
-        OSError: it cannot be reached.
+        FileError: ``unknown_file``: it has none; ``bad_manifest``: the response is invalid.
+        OSError: the holder is unreachable.
     """
     said = await _get_json(origin, manifest.id, "status")
     runs = said.get("missing") if isinstance(said, dict) else None
     if not isinstance(runs, list):
-        raise FileError("What came is no status of a file.")
+        raise FileError("The response is not a file status.")
     have = set(range(len(manifest.chunks)))
     for run in runs:
         match run:
             case [int(first), int(last)]:
                 have -= {index for index in have if first <= index <= last}
             case _:
-                raise FileError("What came is no status of a file.")
+                raise FileError("The response is not a file status.")
     return have
 
 
@@ -132,18 +132,18 @@ async def _get_json(origin: str, file_id: str, what: str) -> Any:
     try:
         return json.loads(bytes(body))
     except (ValueError, RecursionError) as error:
-        raise FileError("What came is no JSON.") from error
+        raise FileError("The response is not JSON.") from error
 
 
 @contextlib.asynccontextmanager
 async def get(
     origin: str, path: str, headers: dict[str, str]
 ) -> AsyncIterator[tuple[int, AsyncIterator[bytes]]]:
-    """One GET: its status and the pieces of its body, read as they are asked for.
+    """Send a GET request. Yield its status and a lazy iterator over its body.
 
     Raises:
-        OSError: it cannot be reached, or breaks off.
-        http.client.HTTPException: what answers does not speak HTTP.
+        OSError: the connection fails or breaks.
+        http.client.HTTPException: the server does not speak HTTP.
     """
     parts = urlsplit(origin)
     connection = http.client.HTTPConnection(
@@ -159,7 +159,7 @@ async def get(
         try:
             return await asyncio.shield(running)
         except asyncio.CancelledError:
-            # The thread knows nothing of it: it is cut off, and what it still opens is closed.
+            # A thread cannot be cancelled. Shut down its socket, and close up when it ends.
             running.add_done_callback(_heard)
             running.add_done_callback(lambda _: connection.close())
             if connection.sock is not None:
@@ -179,6 +179,6 @@ async def get(
 
 
 def _heard(task: asyncio.Future[Any]) -> None:
-    """Nobody waits for its outcome any more."""
+    """Retrieve an abandoned task's exception, so that asyncio does not log it."""
     if not task.cancelled():
         task.exception()

@@ -19,17 +19,17 @@ from ftweb.client.address import SOCKET_PATH
 from ftweb.errors import ConnectError
 
 LOOK_UP_SECONDS = 4.0
-"""How long a name is looked for: a bridge answers within 120 ms, and a question that was lost is
-repeated after one second, and two seconds later."""
+"""How long to search. A bridge answers within 120 ms. A lost query is repeated after one second,
+and again two seconds later."""
 
 COLLECT_SECONDS = 0.5
-"""How long other answers are waited for after the first."""
+"""How long to wait for more answers after the first."""
 
 PROBE_SECONDS = 2.0
 
 
 class Service(Protocol):
-    """What a browser tells of a server (``ftweb.mdns.browser.Found``)."""
+    """The fields of ``ftweb.mdns.browser.Found`` that a lookup uses."""
 
     @property
     def name(self) -> str: ...
@@ -54,7 +54,7 @@ async def find_server(name: str, *, browse: Browse | None = None) -> str:
     """Look up a server on this network.
 
     Args:
-        name: as the server was called; capitals do not count. Or its GUID.
+        name: the server's name (case-insensitive) or its GUID.
         browse: another browser, in tests.
 
     Returns:
@@ -82,7 +82,7 @@ async def find_server(name: str, *, browse: Browse | None = None) -> str:
             return f"ws://{address}:{service.port}{SOCKET_PATH}"
     if services:
         raise ConnectError(
-            f"The network tells of a server named {name!r}, but it cannot be reached. Is this "
+            f"A server named {name!r} is advertised, but it cannot be reached. Is this "
             "device on the same network?"
         )
     raise ConnectError(

@@ -42,7 +42,7 @@ RECONNECT_MOST = 4.0
 is back within five seconds of a bridge's return."""
 
 NEXT_SECONDS = 0.15
-"""Ten round trips of a LAN: who has not answered by then may be gone with its network."""
+"""Ten LAN round trips. A bridge that has not answered by then may have lost its network."""
 
 BUSY = 1.0
 """Least wait after a bridge has said that it has too much to do."""
@@ -68,13 +68,13 @@ _HTTP_CODES = {403: "bad_origin", 421: "bad_host", 503: "too_many_connections"}
 
 
 class ReconnectingSocket:
-    """The context manager that :func:`ftweb.connect` returns; good for one use.
+    """The context manager that :func:`ftweb.connect` returns; it cannot be reused.
 
     Args:
-        target: where to, and with which token.
+        target: the server and the token.
         device_key: 32 hex digits.
         open_timeout: seconds for entering the block.
-        find: looks up a server's name, gives its socket's URL or raises :class:`ConnectError`.
+        find: looks up a server's name, returns its socket's URL or raises :class:`ConnectError`.
     """
 
     def __init__(
@@ -91,7 +91,7 @@ class ReconnectingSocket:
         self._find = find
         self._url = target.url
         self._left_because: Literal["silent", "move"] | None = None
-        """The bridge that was used is silent, or asked us to move."""
+        """Why we left the last bridge."""
 
     async def __aenter__(self) -> Connection:
         device_key, presenter_token = self._device_key, self._target.presenter_token
@@ -154,7 +154,7 @@ class ReconnectingSocket:
         await asyncio.wait({self._task})
 
     def _ended(self, task: asyncio.Task[None]) -> None:
-        """The task is over: without our wish only after an error that cannot be healed."""
+        """Handle the end of the task. If it failed, interrupt the ``async with`` block (rule 3)."""
         failure = None if task.cancelled() else task.exception()
         self._connection.end(failure if isinstance(failure, ConnectError) else None)
         if failure is not None and self._inside:
@@ -165,7 +165,7 @@ class ReconnectingSocket:
         """Hold a socket open until cancelled.
 
         Raises:
-            ConnectError: the first attempt failed, or something no reconnect can heal.
+            ConnectError: the first attempt failed, or reconnecting cannot fix the error.
         """
         failures = 0
         while True:
@@ -196,7 +196,7 @@ class ReconnectingSocket:
         """Where to connect to, in order (rule 2)."""
         bridges = self._connection.session.elsewhere
         if bridges and self._left_because != "move":
-            # Everybody who lost the same bridge chooses in this moment, by the same counts.
+            # All clients of the lost bridge see the same counts. Keep them from all picking one.
             bridges.insert(0, random.choice(bridges))
         others = [socket_url(origin) for bridge in bridges for origin in bridge.urls]
         others = [url for url in dict.fromkeys(others) if url != present]
@@ -235,7 +235,7 @@ class ReconnectingSocket:
                 closed.message, code=_CLOSE_CODES.get(closed.close_code, "connect_failed")
             )
         except FrameError as bad:
-            return ConnectError(f"What answers there does not speak our protocol: {bad.message}")
+            return ConnectError(f"The server does not speak our protocol: {bad.message}")
 
     async def _tick(self, socket: ClientSocket) -> None:
         """Ping regularly; close the socket when nobody answers."""
@@ -256,7 +256,7 @@ async def _open_one(urls: list[str]) -> tuple[str, ClientSocket]:
     """Open a socket at the first of several addresses that answers (rule 2).
 
     Raises:
-        ConnectError: none does; what the first one said.
+        ConnectError: all attempts failed; this is the first failure.
     """
     attempts: dict[asyncio.Task[ClientSocket], str] = {}
     failures: list[ConnectError] = []
@@ -284,7 +284,7 @@ async def _open_one(urls: list[str]) -> tuple[str, ClientSocket]:
         for task in attempts:
             task.cancel()
         for left in await asyncio.gather(*attempts, return_exceptions=True):
-            if isinstance(left, ClientSocket):  # it opened in the same moment
+            if isinstance(left, ClientSocket):  # it opened at the same time
                 await left.close()
 
 
@@ -295,7 +295,7 @@ async def _open(url: str) -> ClientSocket:
 
 
 def _explain(error: ConnectError) -> ConnectError:
-    """Gives the refusal of a handshake the code that its HTTP status stands for."""
+    """Give a refused handshake the error code that matches its HTTP status."""
     cause = error.__cause__
     if isinstance(cause, InvalidStatus):
         code = _HTTP_CODES.get(cause.response.status_code)

@@ -2,14 +2,14 @@
 
 1. A sealed value is HPKE (RFC 9180) in base mode: X25519, HKDF-SHA256, ChaCha20-Poly1305. Its
    text is the encapsulated key and the ciphertext, in hex digits.
-2. Inside is JSON in UTF-8, filled up with spaces to whole blocks: its length must not tell which
-   answer is the right one.
+2. The plaintext is UTF-8 JSON, padded with spaces to whole blocks, so that its length does not
+   reveal a quiz answer, for example.
 3. The presenters' key pair comes from the presenter token, a device's from its ``device_key``, by a
    labelled hash. Both secrets outlive reloads and restarts, and so do sealed values.
-4. A device's id is a hash of its public key. So nobody has to vouch for a key that stands in the
-   state: whoever seals checks that it belongs to the id.
-5. Keys are Ed25519's, with which one can sign as well. HPKE takes them in their X25519 form.
-6. A seal does not say who made it: whoever knows a public key can seal to it.
+4. A device's id is a hash of its public key. So nobody has to vouch for a key in the state: the
+   sender checks that it belongs to the id.
+5. The keys are Ed25519 keys, so they can also sign. HPKE uses their X25519 form.
+6. A seal does not authenticate its sender: anybody who knows a public key can seal to it.
 
 Pages do the same (``static/src/client/sealing.ts``, ``tests/vectors/sealed.json``).
 """
@@ -58,7 +58,7 @@ def device_of(sealing_key: str) -> str:
 
 
 def key_of(device_id: str, key: str) -> str:
-    """The key, if it is this device's (rule 4).
+    """Return ``key`` after checking that it belongs to the device (rule 4).
 
     Raises:
         RequestError: ``bad_sealing_key``.

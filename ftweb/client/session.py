@@ -53,28 +53,28 @@ from ftweb.limits import PENDING_REQUESTS, PING_SECONDS
 from ftweb.protocol import frames
 
 FATAL_CODES = frozenset({"bad_token", "version_mismatch"})
-"""Errors that connecting again cannot heal."""
+"""Errors that reconnecting cannot fix."""
 
 MALFORMED_CODES = frozenset({"bad_frame", "bad_proof", "too_large", "too_deep"})
-"""Errors for which the frames that we sent are to blame."""
+"""Errors caused by the frames that we sent."""
 
 REFUSALS = 2
-"""Rule 7. Once may be a bridge that is being replaced."""
+"""Rule 7. A single refusal may come from a bridge that is being replaced."""
 
 MISSED_PINGS = 2
-"""A bridge that let so many pings pass in complete silence is taken for gone."""
+"""A bridge that stays silent for this many pings is considered gone."""
 
 
 SEVERAL_PING_SECONDS = 0.5
-"""With another bridge to go to: a bridge whose network is gone is left after 1.25 s, as bridges
-leave one another."""
+"""The ping interval when another bridge is available. A silent bridge is then abandoned after 1.25
+s, the same timeout as between bridges."""
 
 PROVISIONAL_KEPT = 256
 """Rule 10: as many as a page keeps."""
 
 
 class Prover(Protocol):
-    """A :class:`ftweb.protocol.proof.Prover`, or what a simulator has instead."""
+    """A :class:`ftweb.protocol.proof.Prover`, or the simulator's stand-in."""
 
     def request(self, *, guid: str, session: int, serial: int, payload: Any) -> str: ...
 
@@ -89,9 +89,9 @@ class _Pending:
 class ClientSession:
     """The sans-I/O half of a client connection.
 
-    Feed it with :meth:`opened`, :meth:`closed`, :meth:`receive`, :meth:`request` and
-    :meth:`tick`; after each, send what :meth:`frames_to_send` hands over and act on
-    :meth:`events`. Both drain: what was handed over is not kept.
+    Feed it with :meth:`opened`, :meth:`closed`, :meth:`receive`, :meth:`request` and :meth:`tick`;
+    after each, send what :meth:`frames_to_send` hands over and act on :meth:`events`. Both empty
+    their queues.
     """
 
     def __init__(
@@ -108,7 +108,7 @@ class ClientSession:
         self.connected = False
         """There is a socket, and its bridge has said welcome."""
         self.origin = ""
-        """Where the present or latest socket leads; the reconnecting socket sets it."""
+        """The origin of the latest socket. The reconnecting socket sets it."""
 
         self._prover = prover
         self._token = token
@@ -133,7 +133,7 @@ class ClientSession:
         self._out: list[frames.Frame] = []
         self._events: list[Event] = []
 
-    # --- what happens to us ---------------------------------------------------------------
+    # --- input ----------------------------------------------------------------------------
 
     def opened(self, now: float, proof: str = "") -> None:
         """A socket is open: say hello, with this proof."""
@@ -155,7 +155,7 @@ class ClientSession:
         ]
 
     def closed(self, refusal: frames.Failure | None = None) -> None:
-        """The socket is gone. Requests are kept, but for rule 7.
+        """The socket is gone. Requests are kept, except under rule 7.
 
         Args:
             refusal: why the bridge closed it, if it said so.
@@ -173,7 +173,7 @@ class ClientSession:
         """Take a request, already checked to be JSON and within bounds.
 
         Returns:
-            Its serial; exactly one :class:`Replied` will bear it.
+            Its serial; exactly one :class:`Replied` will carry it.
 
         Raises:
             RequestError: ``too_many_pending``.
@@ -194,7 +194,7 @@ class ClientSession:
         return self._last_serial
 
     def leave(self) -> None:
-        """Say that we go on purpose."""
+        """Tell the bridge that we are leaving on purpose."""
         if self.connected:
             self._out.append(frames.Bye())
 
@@ -208,15 +208,15 @@ class ClientSession:
 
     @property
     def ping_seconds(self) -> float:
-        """How often to tick. Where there is another bridge to go to, a silent one is found soon."""
+        """How often to tick. The interval is shorter when another bridge is available."""
         told = self.welcome.limits.ping_seconds if self.welcome else PING_SECONDS
         return min(told, SEVERAL_PING_SECONDS) if self.elsewhere else told
 
     def tick(self, now: float) -> bool:
-        """Ping, and repeat what has waited for too long. To be called every ping interval.
+        """Ping, and resend overdue requests. Call this once per ping interval.
 
         Returns:
-            Whether the connection still lives; if not, close the socket and open another.
+            Whether the connection is still alive; if not, close the socket and open another.
         """
         ping_seconds = self.ping_seconds
         if now - self._heard_at > ping_seconds * (MISSED_PINGS + 0.5):
@@ -268,7 +268,7 @@ class ClientSession:
                 if self.welcome is not None:
                     if self.welcome.guid != frame.guid:
                         self._begin_anew()
-                    else:  # what was sealed must not go to another addressee later
+                    else:  # keep the first key, so that no later bridge can redirect sealed values
                         frame = msgspec.structs.replace(frame, sealing_key=self.welcome.sealing_key)
                 self.welcome = frame
                 self.connected = True
@@ -279,7 +279,7 @@ class ClientSession:
             case _:
                 pass
 
-    # --- what we want ---------------------------------------------------------------------
+    # --- output ---------------------------------------------------------------------------
 
     def frames_to_send(self) -> list[frames.Frame]:
         """The frames to send now, in order."""
@@ -293,7 +293,7 @@ class ClientSession:
 
     @property
     def pending(self) -> int:
-        """Requests without a result."""
+        """The number of unanswered requests."""
         return len(self._pending)
 
     # --- inside ---------------------------------------------------------------------------
@@ -332,7 +332,7 @@ class ClientSession:
             self._out.append(frames.OpenSession())
 
     def _session_came(self, session: int, now: float) -> None:
-        # A lower one may be newer: what expired may have been given in another part of the group.
+        # A lower number may be newer: the expired session may come from another partition.
         if self._session is not None or session == self._expired_session:
             return
         self._session = session
@@ -341,10 +341,10 @@ class ClientSession:
             self._send_all(now)
 
     def _enter(self, epoch: int) -> None:
-        """A frame of that epoch has come. Who joins gets the state first, then messages, then the
-        status: what is known of messages must not be forgotten after they came."""
+        """Switch to a frame's epoch. A joining client gets the state, then messages, then the
+        status. Switching only at the status would forget which messages were just seen."""
         if epoch in (0, self._epoch):
-            return  # 0 is none: the bridge has just been started, and hears of the group's soon
+            return  # 0 means that the bridge has just started and has no epoch yet
         # Another history: its log indexes say nothing about those seen before.
         self._epoch = epoch
         self._last_message = (0, 0)
@@ -363,7 +363,7 @@ class ClientSession:
         if route is None:
             return
         if self._session is None:
-            # Opened ahead of the first request, which then needs one way through the log only.
+            # Open the session early, so that the first request needs only one commit.
             self._ask_session(now, again=True)
         else:
             self._send_all(now)
@@ -382,12 +382,12 @@ class ClientSession:
             self._expire(reply.error, now)
 
     def _outcome_came(self, outcome: frames.Outcome, now: float) -> None:
-        """Rule 10. Outcomes are sent again, as messages are: those seen are dropped."""
+        """Rule 10. Outcomes may be resent, like messages, so drop duplicates."""
         if outcome.index <= self._last_outcome:
             return
         self._last_outcome = outcome.index
         if outcome.serial in self._pending:
-            # The provisional reply never came: this is the first that is heard of it.
+            # The provisional reply never arrived, so this is the first result.
             reply = frames.Reply(
                 serial=outcome.serial, payload=outcome.payload, error=outcome.error
             )
@@ -426,12 +426,12 @@ class ClientSession:
         self._last_message = (0, 0)
         self._last_outcome = self._epoch = 0
         self._provisional.clear()
-        # It may take the position in our hello for one in its own history, and send nothing.
+        # The new server may mistake the position in our hello for its own, and send nothing.
         self._resyncing = True
         self._out.append(frames.Resync())
 
     def _fail_sent(self, failure: frames.Failure) -> None:
-        """Give every request that was ever sent its result; keep the others."""
+        """Fail every request that was ever sent; keep the others."""
         for serial, pending in list(self._pending.items()):
             if pending.sent_at is not None:
                 del self._pending[serial]
@@ -446,7 +446,7 @@ class ClientSession:
 
 
 def _plain(payload: Any) -> Any:
-    """What was sent, as a value: it is kept encoded, so that nobody changes it meanwhile."""
+    """Decode a payload that was stored encoded."""
     return msgspec.json.decode(payload) if isinstance(payload, msgspec.Raw) else payload
 
 

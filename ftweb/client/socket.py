@@ -21,8 +21,8 @@ class SocketClosedError(FtwebError):
     """The socket is gone.
 
     Args:
-        message: why, in words.
-        close_code: the WebSocket close code, or 1006 when nothing was said.
+        message: the reason.
+        close_code: the WebSocket close code, or 1006 if there was no close frame.
     """
 
     code = "closed"
@@ -33,8 +33,7 @@ class SocketClosedError(FtwebError):
 
 
 class ClientSocket:
-    """A socket to a bridge: frames in order while it lives. It may die at any moment; what was
-    sent last may then be lost.
+    """A socket to a bridge. It may break at any moment, and lose the last frames sent.
 
     Use as ``async with ClientSocket(url) as socket``. Frames are sent in order by one task, so
     :meth:`send` never blocks.
@@ -43,10 +42,10 @@ class ClientSocket:
         url: ``ws://host:port/ftweb/socket``.
 
     Attributes:
-        nonce: what the bridge said first, for the hello.
+        nonce: the bridge's challenge, which the hello answers.
 
     Raises (on entering):
-        ConnectError: ``connect_failed``: nobody answers there, or not as a bridge does.
+        ConnectError: ``connect_failed``: no bridge answers at that URL.
     """
 
     def __init__(self, url: str) -> None:
@@ -64,7 +63,7 @@ class ClientSocket:
                 open_timeout=OPEN_SECONDS,
                 close_timeout=1.0,
                 compression=None,  # frames are small; deflate costs more than it saves on a LAN
-                proxy=None,  # what an environment says of the internet does not hold for the LAN
+                proxy=None,  # the environment's proxy settings are not meant for the LAN
                 ping_interval=None,  # the protocol has its own, which a frozen peer cannot answer
             )
             async with asyncio.timeout(OPEN_SECONDS):
@@ -105,8 +104,7 @@ class ClientSocket:
             pass  # the reader reports it
 
     def send(self, frame: Frame) -> None:
-        """Queue a frame. Never blocks; on a dead socket the frame is dropped silently, since the
-        reader is told."""
+        """Queue a frame. A dead socket drops it silently; :meth:`receive` reports the failure."""
         self._outgoing.put_nowait(codec.encode(frame))
 
     async def receive(self) -> Frame:
@@ -114,7 +112,7 @@ class ClientSocket:
 
         Raises:
             SocketClosedError: the socket is gone; every later call raises it too.
-            FrameError: the peer sent something that is no frame; the caller should close.
+            FrameError: the peer sent an invalid frame; the caller should close.
         """
         if self._socket is None:
             raise SocketClosedError("The socket was not opened.")
@@ -133,7 +131,7 @@ class ClientSocket:
         return codec.decode(data, limit=STREAM_BYTES)
 
     async def close(self, *, close_code: int = 1000, reason: str = "") -> None:
-        """Say goodbye and end. Safe to call again."""
+        """Close the socket. Safe to call again."""
         if self._writer is not None:
             self._writer.cancel()
             self._writer = None

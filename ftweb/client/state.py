@@ -27,7 +27,7 @@ class StateCopy:
     Attributes:
         value: the state; ``None`` before the first.
         epoch: the epoch of ``value``.
-        index: the log index that ``value`` is as of; 0 before the first.
+        index: the log index of ``value``; 0 before the first.
     """
 
     def __init__(self) -> None:
@@ -37,7 +37,6 @@ class StateCopy:
 
     @property
     def position(self) -> tuple[int, int]:
-        """(epoch, index)."""
         return (self.epoch, self.index)
 
     def replace(self, frame: frames.State) -> bool:
@@ -64,15 +63,11 @@ class StateCopy:
 def apply_patch(document: Any, patch: list[dict[str, Any]]) -> Any:
     """Apply an RFC 6902 patch without changing ``document``.
 
-    Args:
-        document: a JSON value.
-        patch: the operations.
-
     Returns:
         The new value; what the patch did not touch is shared with ``document``.
 
     Raises:
-        PatchError: an operation is malformed, or names what is not there.
+        PatchError: an operation is malformed, or its path does not exist.
     """
     own = _Own()
     for operation in patch:
@@ -81,14 +76,14 @@ def apply_patch(document: Any, patch: list[dict[str, Any]]) -> Any:
 
 
 class _Own:
-    """The containers that this patch has copied already: no second copy is needed. They are
-    kept here, so that no other container can get the identity of one that was removed."""
+    """The containers that this patch has already copied, and may modify in place. Holding on to
+    them prevents their ids from being reused."""
 
     def __init__(self) -> None:
         self._copies: dict[int, Any] = {}
 
     def changeable(self, container: Any) -> Any:
-        """A container that may be changed: itself, if it is such a copy, or else one."""
+        """Return a copy that may be modified, or the container itself if it is one already."""
         if not isinstance(container, (dict, list)):
             raise PatchError("the path leads into a value that has no members")
         if id(container) in self._copies:
@@ -98,7 +93,7 @@ class _Own:
         return copied
 
     def forget(self) -> None:
-        """What was copied so far may now be in two places."""
+        """Start over, since a ``copy`` operation may have put a container in two places."""
         self._copies = {}
 
 
@@ -154,7 +149,7 @@ def _edit(document: Any, path: list[str], op: str, value: Any, own: _Own) -> Any
 
 
 def _place(parent: Any, key: str) -> Any:
-    """The key or index of a member that is there."""
+    """Resolve ``key`` to the key or index of an existing member."""
     if isinstance(parent, list):
         return _index(key, len(parent), False)
     if key not in parent:
@@ -192,7 +187,7 @@ def _index(key: str, length: int, appends: bool) -> int:
 
 
 def _same(one: Any, other: Any) -> bool:
-    """Equality as JSON has it: true is not 1."""
+    """JSON equality: true is not 1."""
     if isinstance(one, bool) or isinstance(other, bool):
         return one is other
     if isinstance(one, dict) and isinstance(other, dict):

@@ -12,12 +12,12 @@ type State = Literal["connected", "provisional", "taking-over", "offline", "no-q
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class ConnectionStatus:
-    """Is it me or the host? The same facts as ``ftweb.status()`` in a page."""
+    """The status of the connection and the host, like ``ftweb.status()`` in a page."""
 
     state: State
     """``offline``: no bridge reached; ``no-quorum``: too few replicas are there to acknowledge
-    anything; ``taking-over``: there is no host right now; ``provisional``: part of the group
-    cannot be heard, so replies may still change."""
+    anything; ``taking-over``: there is no host right now; ``provisional``: part of the group is
+    unreachable, so replies may still change."""
     client_id: str
     bridge: str
     """Origin of the bridge that we are, or were last, connected to."""
@@ -31,11 +31,10 @@ class ConnectionStatus:
     standbys: int = 0
     """Tabs that could take over from the host."""
     pending: int = 0
-    """Requests of ours without a reply."""
+    """The number of our unanswered requests."""
 
 
 def status_of(session: ClientSession) -> ConnectionStatus:
-    """What a session knows of its bridge and its server."""
     welcome, status = session.welcome, session.status
     state: State = "connected"
     if not session.connected:

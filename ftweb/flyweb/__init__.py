@@ -19,13 +19,13 @@ Theory of operation
 module                          concept
 ==============================  ============================================================
 :mod:`~ftweb.flyweb.wire`       the frames between bridge and tab
-:mod:`~ftweb.flyweb.streams`    credit, and frames joined to messages; both sides use it
+:mod:`~ftweb.flyweb.streams`    flow control and batching, for both sides
 :mod:`~ftweb.flyweb.exchange`   one HTTP request as ASGI
 :mod:`~ftweb.flyweb.socket`     one WebSocket as ASGI
 :mod:`~ftweb.flyweb.replicated` requests that may change the state, as requests of the host
-:mod:`~ftweb.flyweb.submitter`  how they get there
+:mod:`~ftweb.flyweb.submitter`  sends those requests through the log
 :mod:`~ftweb.flyweb.service`    the app's lifespan and its open exchanges
-:mod:`~ftweb.flyweb.port`       the tab's socket for all that
+:mod:`~ftweb.flyweb.port`       keeps the tab's HTTP socket open
 ==============================  ============================================================
 
 The bridge's side is :mod:`ftweb.bridge.http.requests`.
@@ -44,14 +44,13 @@ __all__ = ["App", "publish"]
 def publish(name: str, app: App, **options: Any) -> Server:
     """Serve an ASGI application from the tab that hosts.
 
-    What the application keeps in its own variables lives in that tab: another one that takes over
-    begins anew. To keep it, use a state that is replicated: :func:`ftweb.init_server` and
-    :meth:`ftweb.Server.mount`.
+    The application's own variables live in that tab, and are lost when another tab takes over. To
+    keep data, use replicated state: see :func:`ftweb.init_server` and :meth:`ftweb.Server.mount`.
 
     Args:
-        name: under which it is found on the network.
+        name: the server's name on the network.
         app: any ASGI 3 application.
-        **options: those of :func:`ftweb.init_server`.
+        **options: passed to :func:`ftweb.init_server`.
 
     Returns:
         The server. Keep it in a variable at the top level of ``app.py``.

@@ -5,7 +5,7 @@ app cannot tell where it runs:
 
 1. ``receive`` returns the body as it arrives. Then it waits until the client has left or the
    response is complete, and returns ``http.disconnect``. Its first call tells a client that sent
-   ``Expect: 100-continue`` to go on.
+   ``Expect: 100-continue`` to continue.
 2. ``send`` waits for the client to take the data, and yields to the event loop now and then: a
    download must not block consensus, which runs in the same thread.
 3. A response to HEAD has no body, whatever the app sends.
@@ -35,19 +35,14 @@ type App = Callable[[Scope, Receive, Send], Awaitable[None]]
 
 
 class Elsewhere(Exception):  # noqa: N818 - says where to go
-    """This node cannot do it, and has not done it: another host should be asked."""
+    """This node cannot answer the request, and it is safe to retry it on another host."""
 
 
 ASGI: Final = {"version": "3.0", "spec_version": "2.3"}
 
 
 def http_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
-    """The scope of a request.
-
-    Args:
-        opened: what the bridge said of it.
-        state: what the app put into its lifespan's state; each request gets a copy.
-    """
+    """Build the ASGI scope of a request, with a copy of the lifespan's ``state``."""
     return {
         "type": "http",
         "asgi": dict(ASGI),
@@ -66,14 +61,7 @@ def http_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
 
 
 class HttpExchange:
-    """A request and its response.
-
-    Args:
-        stream: number of the stream.
-        opened: the request's head.
-        ended: it has no body.
-        sender: sends frames.
-    """
+    """A request and its response. ``ended`` means that the request has no body."""
 
     def __init__(self, *, stream: int, opened: wire.Open, ended: bool, sender: Sender) -> None:
         self._stream = stream
@@ -91,7 +79,7 @@ class HttpExchange:
         self._started = False
         self._complete = False
         self._left: int | None = None
-        """Bytes of the response still to come, if it has said how many there are."""
+        """Bytes of the response still to come, if it has a Content-Length."""
 
     # --- from the bridge --------------------------------------------------------------------
 
@@ -114,12 +102,12 @@ class HttpExchange:
         self._gone = True
         self._over.set()
         self._body.put(b"")
-        self._credit.grant(1 << 40)  # whoever waits for it goes on, and what it sends is dropped
+        self._credit.grant(1 << 40)  # unblock a waiting sender; its data is dropped
 
     # --- the app ----------------------------------------------------------------------------
 
     async def run(self, app: App, state: dict[str, Any]) -> None:
-        """Answer the request by an app; never raises but when cancelled."""
+        """Run the app on the request. Raises only when cancelled."""
         try:
             await app(http_scope(self._opened, state), self.receive, self.send)
         except Elsewhere:
@@ -156,7 +144,7 @@ class HttpExchange:
         await self.send({"type": "http.response.body", "body": b"Internal Server Error"})
 
     async def receive(self) -> Message:
-        """ASGI's: the next piece of the body, or that nobody listens any more."""
+        """ASGI ``receive``: return the next piece of the body, or a disconnect."""
         if not self._asked:
             self._asked = True
             self._sender.send(wire.encode_credit(self._stream, HTTP_UPLOAD_WINDOW), now=True)
@@ -177,7 +165,7 @@ class HttpExchange:
         return {"type": "http.request", "body": body, "more_body": not self._body_ended}
 
     async def send(self, message: Message) -> None:
-        """ASGI's: the start of the response, or a piece of its body."""
+        """ASGI ``send``: start the response, or send a piece of its body."""
         if self._gone:
             await asyncio.sleep(0)
             return
@@ -221,7 +209,7 @@ class HttpExchange:
         self._sender.send(wire.encode_part(Kind.HEAD, self._stream, head))
 
     def _check_length(self, size: int, *, more: bool) -> bool:
-        """Count a piece of the body; True if it is the last and something is missing."""
+        """Count a piece of the body. Return True if the body ends too early."""
         if self._left is None:
             return False
         self._left -= size

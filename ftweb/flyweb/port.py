@@ -5,7 +5,7 @@
 2. A closed socket is reopened after a pause that grows up to RETRY_CAP_SECONDS. The bridge may be
    restarting, or may not know this node yet.
 3. When the node goes to another bridge, the socket does too.
-4. The bridge speaks first, and the hello answers it: so nobody else can use one that was read.
+4. The hello answers the bridge's challenge, so an eavesdropper cannot replay it.
 """
 
 from __future__ import annotations
@@ -52,13 +52,7 @@ type Greet = Callable[[str], Awaitable[wire.Hello]]
 
 
 class HttpPort:
-    """One node's port. :meth:`run` does the work.
-
-    Args:
-        service: what serves.
-        open_socket: see :data:`OpenSocket`.
-        greet: see :data:`Greet`.
-    """
+    """Connects a node's service to its bridge. :meth:`run` does the work."""
 
     def __init__(self, *, service: Service, open_socket: OpenSocket, greet: Greet) -> None:
         self._service = service
@@ -70,13 +64,13 @@ class HttpPort:
         self._socket: Socket | None = None
 
     def at(self, url: str) -> None:
-        """The bridge is at this address."""
+        """Set the bridge's address."""
         if url != self._url:
             self._url = url
             self._look_again()
 
     def want(self, wanted: bool) -> None:
-        """Whether a socket is needed (rule 1)."""
+        """Set whether a socket is needed (rule 1)."""
         if wanted != self._wanted:
             self._wanted = wanted
             self._look_again()
@@ -87,7 +81,7 @@ class HttpPort:
             self._socket.close()
 
     async def run(self) -> None:
-        """Keep the socket, until cancelled."""
+        """Keep the socket open until cancelled."""
         delay = RETRY_BASE_SECONDS
         try:
             while True:
@@ -107,7 +101,7 @@ class HttpPort:
             await self._service.stop()
 
     async def _serve(self, url: str) -> bool:
-        """One socket's life; True if the bridge has used it."""
+        """Serve one socket until it closes. Return whether the bridge used it."""
         try:
             socket = await self._open_socket(url)
         except OSError as error:
@@ -132,11 +126,7 @@ class HttpPort:
 
 
 def _nonce(message: bytes) -> str:
-    """Of a bridge's first message.
-
-    Raises:
-        FrameError: it is no challenge.
-    """
+    """Extract the nonce from the bridge's first message, or raise :class:`FrameError`."""
     frame = codec.decode(message)
     if not isinstance(frame, frames.Challenge):
         raise FrameError("The first frame must be a challenge.")

@@ -13,8 +13,9 @@ An ASGI middleware around the app. Rules:
    its body differs, the answer is 422.
 5. All replicas hold the log, on other people's phones too. So it keeps a request, to run it again
    when two epochs meet, only if that changed something and no credentials were in the request or
-   its response. Another one is not run again: without its cookie it would be somebody else's. The
-   client's address is not kept, since nobody could vouch for it (:mod:`ftweb.app.asked`).
+   its response. Other requests are not replayed: without their credentials they would run as a
+   different user. The client's address is not kept, since nobody could vouch for it
+   (:mod:`ftweb.app.asked`).
 """
 
 from __future__ import annotations
@@ -39,34 +40,28 @@ CHANGING: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 """Methods whose requests may change something (RFC 9110, section 9.2.1)."""
 
 CREDENTIALS: Final = frozenset({"authorization", "cookie", "proxy-authorization", "set-cookie"})
-"""Headers by which an app knows its clients."""
+"""Headers that identify a client to an app."""
 
 FAILURES: Final = {"handler_timeout": 504, "too_large": 413, "state_too_large": 507}
 """Error code of the host → status; 500 for others."""
 
 
 class Replicated:
-    """The middleware.
-
-    Args:
-        server: whose app it is.
-        submitter: the way to the host.
-    """
+    """The middleware around a server's ASGI app."""
 
     def __init__(self, server: Server, submitter: Submitter) -> None:
         self.take_up(server)
         self._submitter = submitter
         self._responses: dict[tuple[str, int], dict[str, Any]] = {}
-        """Client and serial → response, of requests without a key that the host has run."""
+        """(client, serial) → response, for requests without a key that the host has run."""
 
     def take_up(self, server: Server) -> None:
-        """Answer by this server's app from now on."""
+        """Switch to this server's app."""
         self._server = server
         self._app: App = server.web
         server.http_handler = self._handle
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
         key = _key(scope)
         changing = self._server.replicates_http and scope.get("method") in CHANGING
         if scope["type"] != "http" or not (changing or key):
@@ -117,7 +112,7 @@ class Replicated:
     async def _handle(self, request: Any, source: Any, serial: int = 0) -> Json:
         """The handler of HTTP requests: runs the app, within the host's transaction."""
         if request is None:
-            return None  # run in another epoch, and not kept (rule 5)
+            return None  # a replay of a request that the log did not keep (rule 5)
         current = CURRENT.get()
         assert current is not None
         transaction = current[1]
@@ -137,7 +132,7 @@ class Replicated:
         if keyed:
             return {"request": _digest(request["body"].encode()), "response": response}
         self._responses[source.client_id, serial] = response
-        if len(self._responses) > HTTP_STREAMS:  # of requests that were given up meanwhile
+        if len(self._responses) > HTTP_STREAMS:  # abandoned requests leave theirs behind
             del self._responses[next(iter(self._responses))]
         return None
 
@@ -235,10 +230,8 @@ async def _answer(send: Send, response: dict[str, Any]) -> None:
 
 
 async def _read(receive: Receive) -> tuple[bytes | None, bool]:
-    """The body, or what was read of one that is too long, and whether that is all of it.
-
-    None if the client is gone.
-    """
+    """Read the body, stopping once it is too long. Return the bytes (None if the client is gone)
+    and whether they are complete."""
     body = bytearray()
     while len(body) <= HTTP_WRITE_BYTES:
         message = await receive()
@@ -251,7 +244,7 @@ async def _read(receive: Receive) -> tuple[bytes | None, bool]:
 
 
 def _again(body: bytes, ended: bool, receive: Receive) -> Receive:
-    """``receive`` with what was read put back."""
+    """Wrap ``receive`` so that it first returns the bytes already read."""
     waiting = [body]
 
     async def first() -> Message:
@@ -263,7 +256,7 @@ def _again(body: bytes, ended: bool, receive: Receive) -> Receive:
 
 
 def _fits(request: dict[str, Any]) -> bool:
-    """Whether a request can travel as one of the host's: its headers count too."""
+    """Whether a request, including its headers, is within the payload limits."""
     try:
         payload.check(request)
     except LimitError:
@@ -273,7 +266,7 @@ def _fits(request: dict[str, Any]) -> bool:
 
 def _key(scope: Scope) -> bytes:
     for name, value in scope.get("headers", ()):
-        if name == b"idempotency-key" and value:  # an empty one is none
+        if name == b"idempotency-key" and value:  # an empty key counts as none
             return bytes(value)
     return b""
 

@@ -27,10 +27,7 @@ _log = logging.getLogger(__name__)
 
 
 class Lifespan:
-    """The app's start and stop, told by ASGI's lifespan protocol.
-
-    An app that does not know the protocol is served all the same.
-    """
+    """Starts and stops the app with ASGI's lifespan protocol, if the app supports it."""
 
     def __init__(self, app: App) -> None:
         self.state: dict[str, Any] = {}
@@ -42,7 +39,7 @@ class Lifespan:
         self._task: asyncio.Task[None] | None = None
 
     async def start(self) -> None:
-        """Start the app, the first time; wait until it has started, every time."""
+        """Start the app on the first call, and wait until it has started."""
         if self._task is None:
             self._events.put({"type": "lifespan.startup"})
             self._task = asyncio.get_running_loop().create_task(self._run())
@@ -66,7 +63,7 @@ class Lifespan:
         except Exception as error:
             if self._started.is_set():
                 _log.exception("The app's lifespan failed.")
-            else:  # the protocol asks for an exception from apps that do not know it
+            else:  # by the protocol, apps without lifespan support raise an exception
                 _log.debug("The app has no lifespan: %r", error)
         finally:
             self._started.set()
@@ -85,12 +82,7 @@ class Lifespan:
 
 
 class Service:
-    """Serves an ASGI app to bridges.
-
-    Args:
-        app: what answers.
-        hosting: whether this node hosts now.
-    """
+    """Serves an ASGI app to bridges while ``hosting()`` is true."""
 
     def __init__(self, app: App, *, hosting: Callable[[], bool]) -> None:
         self._app = app
@@ -99,15 +91,11 @@ class Service:
         self._tasks: set[asyncio.Task[None]] = set()
 
     def attach(self, post: Callable[[bytes], None]) -> Streams:
-        """Serve one socket.
-
-        Args:
-            post: sends one message on it; must not block.
-        """
+        """Serve one socket. ``post`` sends a message on it, and must not block."""
         return Streams(self, Sender(post))
 
     async def stop(self) -> None:
-        """End everything."""
+        """Cancel all requests and shut down the app."""
         for task in list(self._tasks):
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
@@ -116,7 +104,7 @@ class Service:
                 await self._lifespan.stop()
 
     async def restart(self) -> None:
-        """End everything; the next request starts the app, which may be another one."""
+        """Stop the app. The next request starts it again, possibly in a new version."""
         await self.stop()
         self._lifespan = Lifespan(self._app)
 
@@ -124,7 +112,7 @@ class Service:
 
     @property
     def ready(self) -> bool:
-        """Whether requests may be begun."""
+        """Whether new requests are accepted."""
         return self._hosting() and not self._lifespan.failed
 
     def spawn(self, exchange: HttpExchange | WebSocketExchange, done: Callable[[], None]) -> None:
@@ -151,7 +139,7 @@ class Streams:
         self._open: dict[int, HttpExchange | WebSocketExchange] = {}
 
     def received(self, message: bytes) -> None:
-        """Take one message of the bridge.
+        """Handle one message from the bridge.
 
         Raises:
             FrameError: it breaks the protocol; the socket should be closed.

@@ -22,10 +22,10 @@ _log = logging.getLogger(__name__)
 
 
 REASON_BYTES: Final = 123
-"""What a close frame has room for (RFC 6455, section 5.5)."""
+"""The longest reason that fits in a close frame (RFC 6455, section 5.5)."""
 
 _CLOSE_CODES: Final = frozenset({1000, 1001, 1002, 1003, *range(1007, 1015)})
-"""Those below 3000 that may be sent (RFC 6455, section 7.4, and the IANA's registry)."""
+"""The codes below 3000 that may be sent (RFC 6455, section 7.4, and the IANA registry)."""
 
 _header_value = re.compile(rb"[\t\x20-\x7e\x80-\xff]*").fullmatch
 
@@ -55,13 +55,7 @@ def websocket_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
 
 
 class WebSocketExchange:
-    """A WebSocket's life.
-
-    Args:
-        stream: number of the stream.
-        opened: the request's head.
-        sender: sends frames.
-    """
+    """One WebSocket connection, from handshake to close."""
 
     def __init__(self, *, stream: int, opened: wire.Open, sender: Sender) -> None:
         self._stream = stream
@@ -70,15 +64,15 @@ class WebSocketExchange:
         self._credit = Credit(opened.window)
         self._receipts = Receipts(stream, HTTP_UPLOAD_WINDOW, sender.send)
         self._events: Inbox[tuple[Message, int]] = Inbox()
-        """With the bytes that each counts."""
+        """Each event with its size in bytes, for flow control."""
         self._events.put(({"type": "websocket.connect"}, 0))
         self._pieces: list[bytes] = []
         self._accepted = False
         self._refusing = False
-        """A response of the app's own is under way instead of an acceptance."""
+        """The app is refusing the handshake with its own HTTP response."""
         self._ended = False
         self._ended_by_app = False
-        """It said its last word: whatever it says after that is its error, not the client's."""
+        """The app closed it, so any further send is the app's error, not a disconnect."""
 
     # --- from the bridge --------------------------------------------------------------------
 
@@ -98,7 +92,7 @@ class WebSocketExchange:
                 self.cancel()
 
     def cancel(self) -> None:
-        """The client is gone, without a word."""
+        """The client is gone without a close frame."""
         self._end(1006, "")
 
     def _message(self, *, text: bool) -> None:
@@ -114,12 +108,12 @@ class WebSocketExchange:
         self._ended = True
         message = {"type": "websocket.disconnect", "code": code, "reason": reason}
         self._events.put((message, 0))
-        self._credit.grant(1 << 40)  # whoever waits for it goes on, and is told
+        self._credit.grant(1 << 40)  # unblock a waiting sender, which then raises
 
     # --- the app ----------------------------------------------------------------------------
 
     async def run(self, app: App, state: dict[str, Any]) -> None:
-        """Serve the WebSocket by an app; never raises but when cancelled."""
+        """Run the app on the WebSocket. Raises only when cancelled."""
         try:
             await app(websocket_scope(self._opened, state), self.receive, self.send)
         except ClientDisconnected:
@@ -133,8 +127,8 @@ class WebSocketExchange:
             self._finish()
 
     def _finish(self) -> None:
-        """The app is done with it. Before an acceptance that is a 500, after it an end without a
-        close frame, as under uvicorn."""
+        """Clean up after the app, as uvicorn does: answer 500 if the handshake is still open, and
+        otherwise drop the connection without a close frame."""
         if self._ended:
             return
         self._ended = True
@@ -148,14 +142,12 @@ class WebSocketExchange:
         self._sender.send(body, now=True)
 
     async def receive(self) -> Message:
-        """ASGI's."""
         message, size = await self._events.get()
         if size:
             self._receipts.took(size)
         return message
 
     async def send(self, message: Message) -> None:
-        """ASGI's."""
         kind = message["type"]
         if self._ended_by_app:
             raise RuntimeError(
@@ -185,7 +177,7 @@ class WebSocketExchange:
         if data is None:
             text = message.get("text")
             if text is None:
-                return  # nothing, and not an empty text
+                return  # there is no data, which differs from an empty text
             data = str(text).encode()
             flags |= wire.TEXT
         await self._sender.send_data(self._stream, data, self._credit, flags)
@@ -238,11 +230,7 @@ class WebSocketExchange:
 
 
 def check_close(code: int, reason: str) -> None:
-    """See that a close frame can be made of these, here, where the app still hears of it.
-
-    Raises:
-        ValueError: it cannot.
-    """
+    """Raise ValueError for an invalid close frame, while the app can still see the error."""
     if code not in _CLOSE_CODES and not 3000 <= code < 5000:
         raise ValueError(f"A WebSocket cannot be closed with the code {code}.")
     if len(reason.encode()) > REASON_BYTES:

@@ -1,5 +1,4 @@
-"""The parts that both ends of a stream use: credit for sending, an inbox, and a sender that
-batches.
+"""The parts that both ends of a stream use: flow control, an inbox and a batching sender.
 
 1. Each side sends only what the other side has granted. So the data that waits at a receiver never
    exceeds its window.
@@ -20,11 +19,11 @@ from ftweb.flyweb.wire import Kind
 from ftweb.limits import HTTP_FRAME_BYTES
 
 TURN_BYTES: Final = wire.PIECE_BYTES
-"""What a socket sends before the event loop gets a turn: in a tab about 2 ms. Consensus runs in the
-same thread, and a download would otherwise never let it."""
+"""Bytes that a socket sends before it yields to the event loop: about 2 ms in a tab. Otherwise a
+download would starve consensus, which runs in the same thread."""
 
 LEAST_BYTES: Final = 2048
-"""What a frame counts at least for that: small ones cost time too."""
+"""Each frame counts at least this much towards TURN_BYTES, since small frames take time too."""
 
 
 class Credit:
@@ -44,20 +43,20 @@ class Credit:
                 self._waiter = None
 
     def take(self, wanted: int) -> int:
-        """How much of ``wanted`` may be sent now; it counts as sent."""
+        """Consume up to ``wanted`` bytes of credit, and return how many."""
         taken = max(0, min(wanted, self._left))
         self._left -= taken
         return taken
 
     def grant(self, count: int) -> None:
-        """The receiver has taken something."""
+        """Add credit from the receiver."""
         self._left += count
         if self._waiter is not None and not self._waiter.done():
             self._waiter.set_result(None)
 
 
 class Inbox[T]:
-    """What has come and was not taken yet. One reader; closing it is the writer's last item."""
+    """A queue with a single reader. The writer signals the end with a final item."""
 
     def __init__(self) -> None:
         self._items: deque[T] = deque()
@@ -72,11 +71,9 @@ class Inbox[T]:
         return self._items[-1] if self._items else None
 
     def replace_last(self, item: T) -> None:
-        """Put an item in the place of the newest."""
         self._items[-1] = item
 
     def clear(self) -> None:
-        """Drop all items."""
         self._items.clear()
 
     def put(self, item: T) -> None:
@@ -86,7 +83,7 @@ class Inbox[T]:
             self._waiter.set_result(None)
 
     async def get(self) -> T:
-        """The oldest item, when there is one."""
+        """Wait for the oldest item and remove it."""
         while not self._items:
             self._waiter = asyncio.get_running_loop().create_future()
             try:
@@ -96,22 +93,16 @@ class Inbox[T]:
         return self._items.popleft()
 
     def get_nowait(self) -> T | None:
-        """The oldest item, if there is one."""
+        """Remove the oldest item, if there is one."""
         return self._items.popleft() if self._items else None
 
     def peek(self) -> T | None:
-        """The oldest item, if there is one; it stays."""
+        """Return the oldest item without removing it."""
         return self._items[0] if self._items else None
 
 
 class Receipts:
-    """Counts what was taken of one stream, and grants as much anew.
-
-    Args:
-        stream: its number.
-        window: what was granted at first.
-        send: takes a frame.
-    """
+    """Counts the consumed bytes of one stream, and returns them as credit (rule 2)."""
 
     def __init__(self, stream: int, window: int, send: Callable[[bytes], None]) -> None:
         self._stream = stream
@@ -120,7 +111,7 @@ class Receipts:
         self._taken = 0
 
     def took(self, count: int) -> None:
-        """So many bytes were passed on."""
+        """Record that ``count`` bytes were consumed."""
         self._taken += count
         if self._taken >= self._half:
             self._send(wire.encode_credit(self._stream, self._taken))
@@ -128,11 +119,7 @@ class Receipts:
 
 
 class Sender:
-    """Joins frames to messages.
-
-    Args:
-        post: sends one message; must not block.
-    """
+    """Batches frames into messages. ``post`` sends one message, and must not block."""
 
     def __init__(self, post: Callable[[bytes], None]) -> None:
         self._post = post
@@ -144,7 +131,7 @@ class Sender:
 
     @property
     def full(self) -> bool:
-        """So much was sent in this turn of the event loop that the next one should come."""
+        """Whether the caller should yield to the event loop before sending more."""
         return self._turn_bytes >= TURN_BYTES
 
     def _next_turn(self) -> None:
@@ -153,11 +140,11 @@ class Sender:
         self.flush()
 
     def send(self, *parts: bytes | memoryview, now: bool = False) -> None:
-        """Send a frame with those of this turn.
+        """Add a frame to the current batch.
 
         Args:
             parts: the frame; see :mod:`ftweb.flyweb.wire`.
-            now: nothing worth waiting for follows in this turn.
+            now: send the batch at once.
         """
         size = sum(map(len, parts))
         if self._size + size > HTTP_FRAME_BYTES:
@@ -171,7 +158,7 @@ class Sender:
             self.flush()
 
     def flush(self) -> None:
-        """Send what there is."""
+        """Send the current batch."""
         if self._parts:
             message = b"".join(self._parts)
             self._parts.clear()
@@ -182,7 +169,7 @@ class Sender:
         self, stream: int, data: bytes | memoryview, credit: Credit, flags: int = 0
     ) -> None:
         """Send bytes as DATA frames, as the receiver's credit allows; END goes with the last."""
-        rest = memoryview(data if isinstance(data, bytes) else bytes(data))  # it may change soon
+        rest = memoryview(data if isinstance(data, bytes) else bytes(data))  # copy if mutable
         while len(rest):
             count = credit.take(min(len(rest), wire.PIECE_BYTES))
             if not count:

@@ -29,20 +29,15 @@ from ftweb.replica.replica import Replica
 
 
 class GaveUp(Exception):  # noqa: N818 - says what happened to the request
-    """This node hosts no more; the request may or may not have been carried out."""
+    """This node no longer hosts; the request may or may not have been carried out."""
 
 
 class TooManyKeys(Exception):  # noqa: N818 - says what there is too much of
-    """More new keys in an hour than sessions can be spared for."""
+    """The hourly limit on new keys is reached. Each key takes up a session."""
 
 
 class Submitter:
-    """Sends requests to the host that runs in this very tab.
-
-    Args:
-        replica: this tab's.
-        clock: seconds that never go back.
-    """
+    """Sends requests to the host in this same tab. ``clock`` returns monotonic seconds."""
 
     def __init__(self, replica: Replica, *, clock: Callable[[], float]) -> None:
         self._replica = replica
@@ -50,16 +45,16 @@ class Submitter:
         self._shared = f"{HTTP_CLIENT}{replica.node_id}"
         self._serial = 0
         self._done = 0
-        """All serials up to it are answered."""
+        """All serials up to this one are answered."""
         self._answered: set[int] = set()
         self._openings: dict[str, list[asyncio.Future[int]]] = {}
         self._requests: dict[tuple[str, int], list[asyncio.Future[Replied]]] = {}
         self._keys: deque[float] = deque()
 
-    # --- what the replica tells ---------------------------------------------------------------
+    # --- events from the replica --------------------------------------------------------------
 
     def applied(self, effects: Iterable[Effect]) -> None:
-        """An entry was applied: release who waits for it."""
+        """Wake the tasks that wait for the effects of an applied entry."""
         if not (self._openings or self._requests):
             return
         for effect in effects:
@@ -73,7 +68,7 @@ class Submitter:
                         opening.set_result(effect.session)
 
     def hosting(self, hosting: bool) -> None:
-        """Whether this node hosts now (rule 3)."""
+        """Fail all waiting requests if this node no longer hosts (rule 3)."""
         if hosting:
             return
         waiting: list[asyncio.Future[Any]] = []
@@ -110,12 +105,12 @@ class Submitter:
         """Have the host handle a request with a key, or find its reply.
 
         Args:
-            key: 32 hex digits that stand for the key.
+            key: the key's digest, as 32 hex digits.
             payload: the request.
 
         Raises:
             GaveUp: see rule 3.
-            TooManyKeys: no session can be spared for it.
+            TooManyKeys: the hourly limit is reached.
         """
         client_id = f"{HTTP_CLIENT}key-{key}"
         opened = self._replica.machine.session_of(client_id)

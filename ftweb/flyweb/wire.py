@@ -14,7 +14,7 @@ OPEN        bridge → tab   a request or WebSocket begins: :class:`Open`
 HEAD        tab → bridge   status and headers of the response: :class:`Head`
 ACCEPT      tab → bridge   the WebSocket is accepted: :class:`Accept`
 DATA        both           a piece of a body, or of a WebSocket message; END: the last one
-CREDIT      both           the receiver has taken so many bytes: so many more may follow
+CREDIT      both           the receiver has consumed n bytes, so n more may follow
 CLOSE       both           the WebSocket ends, with a code: :class:`Close`
 RESET       both           this stream ends here, unfinished: :class:`Reset`
 ==========  =============  =========================================================================
@@ -51,18 +51,15 @@ _START: Final = struct.Struct(">BBI")
 _COUNT: Final = struct.Struct(">I")
 
 END: Final = 1
-"""Flag of DATA: nothing follows in this body, or in this WebSocket message. Of OPEN: no body."""
+"""On DATA: the last piece of a body or WebSocket message. On OPEN: there is no body."""
 TEXT: Final = 2
-"""Flag of DATA on a WebSocket: the message is text (UTF-8)."""
+"""On a WebSocket's DATA: the message is text (UTF-8)."""
 
 PIECE_BYTES: Final = HTTP_FRAME_BYTES // 2
-"""Largest payload of a DATA frame, and where a message is full: a bridge's limit for one WebSocket
-message is twice that."""
+"""The largest DATA payload, and the size of a full batch: half a bridge's message limit."""
 
 
 class Kind(IntEnum):
-    """What a frame is."""
-
     OPEN = 1
     HEAD = 2
     ACCEPT = 3
@@ -76,11 +73,11 @@ type Headers = list[tuple[bytes, bytes]]
 
 
 class Hello(msgspec.Struct, frozen=True, kw_only=True):
-    """The tab's first message, JSON text: which node this is, and the proof that it may say so."""
+    """The tab's first message, as JSON text. It names and authenticates the node."""
 
     node_id: Id
     proof: OwnProof
-    """Of the client behind whose main socket the node runs, for this socket."""
+    """Made for this socket by the client whose main socket the node uses."""
     token: Annotated[str, msgspec.Meta(max_length=ID_CHARS)]
 
 
@@ -105,7 +102,7 @@ class Open(_Part, frozen=True):
     window: int
     """Bytes of the response that may be sent before the first CREDIT."""
     asks: bool
-    """The client waits for ``100 Continue``: it is asked by the first CREDIT."""
+    """The client waits for ``100 Continue``, which the first CREDIT triggers."""
 
 
 class Head(_Part, frozen=True):
@@ -116,14 +113,14 @@ class Head(_Part, frozen=True):
 
 
 class Accept(_Part, frozen=True):
-    """The tab's yes to a WebSocket."""
+    """The tab accepts a WebSocket."""
 
     subprotocol: str | None
     headers: Headers
 
 
 class Close(_Part, frozen=True):
-    """The end of a WebSocket; before ACCEPT it is the tab's no."""
+    """The end of a WebSocket. Before ACCEPT, it refuses the handshake."""
 
     code: int
     reason: str
@@ -133,11 +130,11 @@ class Reset(_Part, frozen=True):
     """The end of a stream that is not finished."""
 
     why: Literal["refused", "failed", "gone"]
-    """refused: never begun; failed: the app broke off; gone: the client did."""
+    """refused: never started; failed: the app aborted; gone: the client disconnected."""
 
 
 class Frame(msgspec.Struct, frozen=True, gc=False):
-    """One frame as it came."""
+    """A received frame."""
 
     kind: int
     flags: int
@@ -149,12 +146,10 @@ _ENCODER: Final = msgspec.msgpack.Encoder()
 
 
 def encode(kind: Kind, stream: int, payload: bytes | memoryview = b"", flags: int = 0) -> bytes:
-    """One frame."""
     return b"".join((encode_header(kind, stream, len(payload), flags), payload))
 
 
 def encode_header(kind: Kind, stream: int, length: int, flags: int = 0) -> bytes:
-    """What stands before a payload of so many bytes."""
     return _HEADER.pack(kind, flags, stream, length)
 
 
@@ -164,7 +159,6 @@ def encode_part(kind: Kind, stream: int, part: _Part, flags: int = 0) -> bytes:
 
 
 def encode_credit(stream: int, count: int) -> bytes:
-    """A CREDIT frame."""
     return encode(Kind.CREDIT, stream, _COUNT.pack(count))
 
 
@@ -216,15 +210,14 @@ def decode_credit(frame: Frame) -> int:
 
 
 def encode_hello(hello: Hello) -> str:
-    """The first message of a socket."""
     return msgspec.json.encode(hello).decode()
 
 
 def decode_hello(text: str) -> Hello:
-    """What a tab said first.
+    """Parse a tab's first message.
 
     Raises:
-        FrameError: it is no hello.
+        FrameError: it is not a valid hello.
     """
     try:
         return msgspec.json.decode(text, type=Hello)

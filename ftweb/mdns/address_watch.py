@@ -14,16 +14,16 @@ from typing import Final
 from ftweb.mdns.addresses import is_lan
 
 ADDRESSES_SECONDS: Final = 3.0
-"""Reading them takes a millisecond; a person who changes the Wi-Fi looks at the screen by then."""
+"""Reading them takes a millisecond. This is soon enough for someone who has just switched Wi-Fi."""
 
 
 class AddressWatch:
-    """See the rules above.
+    """Polls the addresses and reports changes.
 
     Args:
-        read: gives the addresses to show, best first.
-        moved: called with those that are new.
-        every: seconds between two looks; ADDRESSES_SECONDS if None.
+        read: returns the addresses to show, best first.
+        moved: called with the new addresses.
+        every: seconds between polls; ADDRESSES_SECONDS if None.
     """
 
     def __init__(
@@ -39,13 +39,13 @@ class AddressWatch:
         self._shown = tuple(read())
 
     async def run(self) -> None:
-        """Look until cancelled."""
+        """Poll until cancelled."""
         while True:
             await asyncio.sleep(self._every)
             self.look()
 
     def look(self) -> None:
-        """Compare now."""
+        """Poll once."""
         found = tuple(self._read())
         if found == self._shown or not any(is_lan(address) for address in found):
             return

@@ -36,7 +36,7 @@ _INSIDE = re.compile(
 )
 _DEVICES = Path("/sys/class/net")
 _ETHERNET = "1"
-"""What Linux says of Wi-Fi as well (ARPHRD_ETHER); WireGuard, PPP and modems have other types."""
+"""Linux's ARPHRD_ETHER, which includes Wi-Fi. WireGuard, PPP and modems have other types."""
 _DOCUMENTATION = tuple(
     ipaddress.IPv4Network(text)
     for text in ("192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "198.18.0.0/15")
@@ -52,11 +52,11 @@ class Address:
     interface: str
     """Its name; on Windows the description of the adapter."""
     prefix: int = 24
-    """Bits of the network."""
+    """The length of the network prefix, in bits."""
 
 
 def machine_addresses() -> tuple[Address, ...]:
-    """All addresses of this machine, IPv4 and IPv6, loopback included, read anew."""
+    """Read all addresses of this machine: IPv4 and IPv6, including loopback."""
     found = []
     for adapter in ifaddr.get_adapters():
         for address in adapter.ips:
@@ -71,14 +71,14 @@ def lan_addresses(addresses: Sequence[Address] | None = None) -> tuple[str, ...]
     """The IPv4 addresses by which a phone may reach this machine, best first.
 
     Args:
-        addresses: what the machine has; read anew when None.
+        addresses: the candidates; by default the machine's current addresses.
     """
     if addresses is None:
         addresses = machine_addresses()
     first = default_route_address()
 
     def distance(address: Address) -> int:
-        """From the phones (rules 3 and 4)."""
+        """How hard the address is for phones to reach (rules 3 and 4)."""
         inside = _INSIDE.search(address.interface) and address.ip != first
         if inside or _is_tunnel(address):
             return 2
@@ -92,7 +92,7 @@ def lan_addresses(addresses: Sequence[Address] | None = None) -> tuple[str, ...]
 
 def _is_tunnel(address: Address) -> bool:
     if address.prefix == 32 or _TUNNEL.search(address.interface):
-        return True  # a network of one has nobody else in it
+        return True  # a /32 network has no other hosts
     device = _DEVICES / address.interface
     try:
         kind = (device / "type").read_text(encoding="ascii").strip()

@@ -1,8 +1,8 @@
 """Finds servers that are published over mDNS.
 
 1. Both service types are browsed. Records are merged by GUID, and the highest (epoch, term) counts,
-   since old records may remain after a takeover. Bridges look at each, since anybody may publish
-   their GUID with a higher epoch, and would hide the others.
+   since old records may remain after a takeover. Bridges ask for every record, since a forged one
+   with a higher epoch would hide the real ones.
 2. Records are untrusted text: their length is limited, and control characters are removed.
 """
 
@@ -21,12 +21,12 @@ from ftweb.mdns.addresses import lan_addresses
 from ftweb.mdns.publisher import LABEL_BYTES, TYPES, check_multicast
 
 RESOLVE_MILLISECONDS: Final = 1500
-"""How long a browser asks for what a service did not say by itself."""
+"""How long to query for records that an announcement did not include."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Found:
-    """A server as the network tells of it now."""
+    """A server as it is currently advertised."""
 
     name: str
     guid: str
@@ -57,7 +57,7 @@ async def browse(
     Args:
         timeout: how many seconds to listen; None for ever.
         interfaces: addresses to listen on; None for those of the LAN.
-        each: tell of every record, also of one with a lower (epoch, term).
+        each: yield every record, even one with a lower (epoch, term).
 
     Raises:
         OSError: multicast does not work here at all.
@@ -77,7 +77,7 @@ async def browse(
         browser = AsyncServiceBrowser(zeroconf.zeroconf, list(TYPES), handlers=[heard])
         try:
             while True:
-                # Around the waiting only: the consumer's own time must not be cut off.
+                # The timeout must not span the yield, or it would cancel the consumer.
                 async with asyncio.timeout_at(deadline):
                     event = await queue.get()
                 found = await _take(zeroconf, seen, *event, each=each)
@@ -98,7 +98,7 @@ async def _take(
     *,
     each: bool,
 ) -> Found | None:
-    """Merge one event; returns what to tell, if anything."""
+    """Merge one event. Return the server to report, if any."""
     service = (type_, name)
     if change is ServiceStateChange.Removed:
         for holder in seen.values():
@@ -150,10 +150,10 @@ def _found(info: AsyncServiceInfo) -> Found | None:
 
 
 def number_in(text: str | None) -> int:
-    """A number of a TXT record; 0 for what is none."""
+    """Parse a number from a TXT record; 0 if it is invalid."""
     return int(text) if text and text.isascii() and text.isdigit() and len(text) < 16 else 0
 
 
 def _printable(text: str) -> str:
-    """Without control characters: this text ends up in a terminal."""
+    """Remove control characters, since this text ends up in a terminal."""
     return "".join(c for c in text if unicodedata.category(c)[0] != "C")

@@ -50,12 +50,12 @@ LABEL_BYTES = 63
 """Longest DNS label."""
 
 WATCH_SECONDS = 5.0
-"""How often the interfaces are looked at."""
+"""How often the interfaces are checked."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Record:
-    """What TXT says."""
+    """The content of the TXT record."""
 
     guid: str
     epoch: int
@@ -64,7 +64,7 @@ class Record:
     path: str = "/"
 
     def properties(self) -> dict[str | bytes, str | bytes | None]:
-        """As zeroconf wants it."""
+        """The record in zeroconf's format."""
         return {
             "path": self.path,
             "guid": self.guid,
@@ -84,8 +84,8 @@ class Publisher:
         port: where it listens.
         record: the first TXT.
         interfaces: addresses to publish on; None for those of the LAN.
-        ours: the name is this server's already; do not ask whether it is free.
-        on_host_name: told which ``.local`` name was taken.
+        ours: this server already owns the name, so skip probing for conflicts.
+        on_host_name: called with the ``.local`` name that was registered.
     """
 
     def __init__(
@@ -126,17 +126,17 @@ class Publisher:
         await self._withdraw()
 
     def update(self, *, epoch: int, term: int, node: str | None) -> None:
-        """Tell of another host. Returns at once; the announcement follows immediately."""
+        """Announce a change of host, in the background."""
         record = replace(self._record, epoch=epoch, term=term, node=node or "")
         if record != self._record:
             self._record = record
             self._changed.set()
 
     def announce(self) -> None:
-        """Tell again what is published: somebody's goodbye took it out of everybody's cache."""
+        """Announce again, after another bridge's goodbye has removed the records from caches."""
         self._changed.set()
 
-    # --- the task that does it ----------------------------------------------------------------
+    # --- the background task ------------------------------------------------------------------
 
     async def _run(self) -> None:
         while True:
@@ -218,7 +218,7 @@ class Publisher:
         )
 
     async def _keep(self) -> None:
-        """Announce what changes, until the interfaces are others."""
+        """Announce changes until the machine's addresses change."""
         zeroconf = self._zeroconf
         while True:
             try:
@@ -263,10 +263,10 @@ class Publisher:
 
 
 def check_multicast(addresses: Sequence[str]) -> None:
-    """Find out whether the interfaces with these addresses take part in multicast.
+    """Check that the interfaces with these addresses support multicast.
 
     Raises:
-        OSError: one does not; zeroconf would say the same, and leave sockets open.
+        OSError: one does not; zeroconf would raise too, but leave sockets open.
     """
     for address in addresses:
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:

@@ -34,8 +34,8 @@ from ftweb.mdns.publisher import FLYWEB, MULTICAST, NAMES_TRIED, instance_label,
 
 ASKED: Final = 2
 ASK_AGAIN_SECONDS: Final = 1.1
-"""Multicast is lost now and then, on Wi-Fi more often. Responders drop what looks like an echo,
-and do not say the same thing twice within a second (RFC 6762, section 6)."""
+"""Multicast packets get lost, especially on Wi-Fi. Responders ignore apparent duplicates, and do
+not repeat an answer within a second (RFC 6762, section 6)."""
 
 _PORT: Final = 5353
 _SRV, _TXT, _IN = 33, 16, 1
@@ -44,7 +44,7 @@ _QUERY = 0
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Rival:
-    """A bridge that publishes this server, by its own answer."""
+    """Another bridge that claims to publish this server."""
 
     origin: str
     epoch: int
@@ -68,10 +68,10 @@ def should_publish(
 
     Args:
         own: when it started, and its id.
-        linked: the same of those that it is linked with.
+        linked: the same for each linked bridge.
         rank: its (epoch, term).
         origins: its own addresses.
-        rivals: those that publish without being linked.
+        rivals: the bridges that publish but are not linked.
     """
     if any(other < own for other in linked):
         return False
@@ -87,9 +87,9 @@ async def find_rivals(
     """Ask who publishes a server now; takes two seconds.
 
     Args:
-        name: of the server.
-        guid: of the server.
-        port: where we listen: who answers from here, for that port, is ourselves.
+        name: the server's name.
+        guid: the server's GUID.
+        port: our own port, to recognise our own answers.
         interfaces: our addresses to ask from.
     """
     loop = asyncio.get_running_loop()
@@ -98,7 +98,7 @@ async def find_rivals(
     transports: list[asyncio.DatagramTransport] = []
     try:
         for address in interfaces:
-            with contextlib.suppress(OSError):  # one that has just gone, or has no multicast
+            with contextlib.suppress(OSError):  # the interface is gone, or has no multicast
                 transport, _ = await loop.create_datagram_endpoint(
                     lambda: answers, sock=_socket(address)
                 )
@@ -115,14 +115,14 @@ async def find_rivals(
 
 
 class _Answers(asyncio.DatagramProtocol):
-    """Reads who publishes a server; what others publish is untrusted."""
+    """Collects the publishers of a server from untrusted answers."""
 
     def __init__(self, guid: str) -> None:
         self.rivals: dict[str, Rival] = {}
         self._guid = guid
         self._packets = 0
         self._ports: dict[str, int] = {}
-        """Where each listens: a responder may say it apart from the rest."""
+        """The port for each address. SRV and TXT may arrive in separate packets."""
 
     def datagram_received(self, data: bytes, addr: tuple[str, int]) -> None:
         self._packets += 1
@@ -152,7 +152,7 @@ class _Answers(asyncio.DatagramProtocol):
 
 
 def _socket(address: str) -> socket.socket:
-    """One that hears what is multicast, and takes nothing that is meant for another program."""
+    """Open a socket that receives multicast without stealing other programs' unicast packets."""
     made = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     try:
         made.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

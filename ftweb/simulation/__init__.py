@@ -17,25 +17,25 @@ the group must recover within ten election timeouts.
 ===================================  ============================================================
 module                               concept
 ===================================  ============================================================
-:mod:`~.world.world`                 virtual time, chance, processes that die, freeze and sleep
+:mod:`~.world.world`                 virtual time, randomness, processes that die or freeze
 :mod:`~.world.network`               sockets, loss, repetition, cuts, clogs
-:mod:`~.world.disk`                  storage that tells what it saved, fails, is damaged
+:mod:`~.world.disk`                  storage that reports its saves and can fail
 :mod:`~.world.sqlite_disk`           the same over the bridge's real storage
 :mod:`~.actors.node`                 one real replica in virtual time
 :mod:`~.actors.bridge`               the real relay and its bookkeeping, through restarts
-:mod:`~.actors.cable`                what links two bridges
+:mod:`~.actors.cable`                the link between two bridges
 :mod:`~.actors.client`               the real client session
 :mod:`~.actors.page`                 … with the real node, and the relay, of a tab
 :mod:`~.actors.apart`                which history that tab holds on to
-:mod:`~.actors.liar`                 a page that says any valid frame at any moment
-:mod:`~.checks.workload`             what is asked, and how its result is judged
-:mod:`~.checks.history`              what clients asked and were told
+:mod:`~.actors.liar`                 a page that sends any valid frame at any moment
+:mod:`~.checks.workload`             the default app, its requests and its checks
+:mod:`~.checks.history`              the clients' requests and their answers
 :mod:`~.checks.invariants`           what must hold
 :mod:`~.checks.linearizability`      judging a history of registers
 :mod:`~.schedule.plan`               a schedule as data
 :mod:`~.schedule.faults`             what can go wrong
-:mod:`~.schedule.leader_faults`      … with those who lead
-:mod:`~.schedule.room`               a schedule at work
+:mod:`~.schedule.leader_faults`      faults that target leaders
+:mod:`~.schedule.room`               carries out a plan
 :mod:`~.schedule.run`                from a plan to its result
 ===================================  ============================================================
 

@@ -1,4 +1,4 @@
-"""For the tests of an app: its handlers in one process.
+"""Tools for testing an app: its handlers in one process, or its pages in real browsers.
 
 ::
 
@@ -26,11 +26,12 @@ __all__ = ["play"]
 def play(app: Path | str | Server, *, state: Any = None) -> AbstractContextManager[Room]:
     """Run an app's handlers without a browser and without a network.
 
-    Use it in a ``with`` statement, which gives the :class:`~ftweb.testing.room.Room`.
+    Use it in a ``with`` statement, which yields the :class:`~ftweb.testing.room.Room`.
 
     Args:
         app: the directory that holds ``app.py``, or a server.
-        state: what an earlier version of the app has saved; the app's initial state if left out.
+        state: the state to start from, such as one saved by an earlier version; by default the
+            app's initial state.
 
     Raises:
         AppLoadError: the app cannot be imported; the message has file and line.

@@ -14,7 +14,7 @@ from typing import Any
 from playwright.sync_api import BrowserContext, Page
 
 SECONDS = 30.0
-"""How long to wait for what must happen, at most; a tab boots Python first."""
+"""The default timeout. It is long because a tab has to boot Python first."""
 
 STATUS = "globalThis.ftweb ? ftweb.status() : {}"
 
@@ -24,7 +24,7 @@ class Device:
 
     Attributes:
         name: ``laptop``, ``phone1``, ``phone2`` and so on.
-        page: Playwright's.
+        page: the Playwright page.
     """
 
     def __init__(self, room: Classroom, name: str, host: str, page: Page) -> None:
@@ -41,11 +41,11 @@ class Device:
         return status
 
     def cut(self) -> None:
-        """Stop everything between this device and the others, as a Wi-Fi that fails."""
+        """Cut this device off from the others, as if its Wi-Fi had failed."""
         self._room.reach(self._host, off=True)
 
     def reconnect(self) -> None:
-        """Let it go on."""
+        """Restore the connection after :meth:`cut`."""
         self._room.reach(self._host, off=False)
 
     def leave(self) -> None:
@@ -54,7 +54,7 @@ class Device:
         self.page.close(run_before_unload=True)
 
     def kill(self) -> None:
-        """End the page without a word, as a crash does."""
+        """End the page without a goodbye, as in a crash."""
         self._room.devices.remove(self)
         self._room.reach(self._host, off=True, dead=True)
         self.page.close()
@@ -62,11 +62,11 @@ class Device:
 
 
 class Classroom:
-    """An app that runs, and the devices that have it open. Given by the fixture ``classroom``.
+    """A running app and the devices that have it open. The ``classroom`` fixture provides it.
 
     Attributes:
-        devices: those whose page is open.
-        errors: of the pages. The fixture fails a test that leaves any here.
+        devices: the devices whose page is open.
+        errors: the pages' uncaught errors. The fixture fails a test that leaves any here.
     """
 
     def __init__(self, context: BrowserContext, started: dict[str, Any]) -> None:
@@ -94,7 +94,7 @@ class Classroom:
         return device
 
     def reach(self, host: str, *, off: bool, dead: bool = False) -> None:
-        """For :class:`Device`."""
+        """Cut or restore a device's network. Used by :class:`Device`."""
         url = f"http://localhost:{self._started['port']}/ftweb/dev/cut"
         self._context.request.post(url, data={"device": host, "off": off, "dead": dead})
 
@@ -105,10 +105,7 @@ class Classroom:
         return self.until(lambda: next((d for d in self.devices if d.status.get("hosting")), None))
 
     def kill_host(self) -> Device:
-        """End the page that hosts as a crash does; gives the device that has taken over.
-
-        Waits first until another one can.
-        """
+        """Wait until another device can take over, crash the host, and return the new host."""
         before = self.host()
         others = [device for device in self.devices if device is not before]
         self.until(lambda: any(_can_take_over(device.status) for device in others))
@@ -116,14 +113,14 @@ class Classroom:
         return self.host()
 
     def until[T](self, condition: Callable[[], T | None], *, seconds: float = SECONDS) -> T:
-        """Ask until it is so, and give what was true.
+        """Poll a condition until its result is truthy, and return that result.
 
         Args:
-            condition: what is asked.
-            seconds: how long at most.
+            condition: the function to poll.
+            seconds: the timeout.
 
         Raises:
-            TimeoutError: it has not become so.
+            TimeoutError: the condition was not met in time.
         """
         end = time.monotonic() + seconds
         while not (value := condition()):
@@ -140,13 +137,7 @@ def _can_take_over(status: dict[str, Any]) -> bool:
 
 @contextmanager
 def opened(app: Path, data: Path, context: BrowserContext) -> Iterator[Classroom]:
-    """Run an app for a test.
-
-    Args:
-        app: the directory that holds ``app.py``.
-        data: where its state is kept.
-        context: in which pages are opened.
-    """
+    """Run the app in the directory ``app`` for a test, with its state in ``data``."""
     command = [sys.executable, "-m", "ftweb", "dev", str(app), "--json"]
     command += ["--port", "0", "--data", str(data)]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
@@ -154,7 +145,7 @@ def opened(app: Path, data: Path, context: BrowserContext) -> Iterator[Classroom
             assert process.stdout is not None
             line = process.stdout.readline()
             if not line:
-                raise RuntimeError("The app could not be started; ftweb has said why.")
+                raise RuntimeError("The app could not be started; see the error on stderr.")
             yield Classroom(context, json.loads(line))
         finally:
             process.terminate()

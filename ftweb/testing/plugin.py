@@ -1,4 +1,4 @@
-"""For pytest, which finds it by itself: the fixture ``classroom``."""
+"""The pytest plugin with the ``classroom`` fixture. pytest loads it automatically."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-if TYPE_CHECKING:  # imported at the start of every run: nothing that is not used
+if TYPE_CHECKING:  # every pytest run loads this module, so keep its imports light
     from ftweb.testing.classroom import Classroom
 
 
@@ -28,9 +28,9 @@ def classroom_app(request: pytest.FixtureRequest) -> Path:
 def classroom(
     request: pytest.FixtureRequest, classroom_app: Path, tmp_path: Path
 ) -> Iterator[Classroom]:
-    """An app that runs on this machine, for devices with real browsers.
+    """Run the app on this machine, for devices with real browsers.
 
-    The browser is that of pytest-playwright, with its options: ``--browser firefox``, ``--headed``.
+    The browser comes from pytest-playwright, with its options: ``--browser firefox``, ``--headed``.
     A test fails if any of its pages has an error.
     """
     try:

@@ -1,4 +1,4 @@
-"""An app's handlers at work in one process.
+"""Runs an app's handlers in one process.
 
 The host, the state machine, the sessions and what each device may see are the real ones. There is
 no network between them: what a handler did is committed at once.
@@ -45,11 +45,11 @@ class Page:
         self._session = opened.session
 
     def send(self, message: Any, *, replayed: bool = False) -> Any:
-        """Send a message to the app's handler, and give its reply.
+        """Send a message to the app's handler, and return its reply.
 
         Args:
             message: any JSON value.
-            replayed: as if another part of the network had accepted it, and the parts meet now.
+            replayed: treat it as accepted in another partition, and replayed after a merge.
 
         Raises:
             RequestError: it was refused, or the handler failed; ``code`` says why. Nothing has
@@ -83,8 +83,7 @@ class Room:
     """An app and the pages that use it. Made by :func:`ftweb.testing.play`.
 
     Attributes:
-        time: what ``time.time()`` gives in handlers: seconds since 1970. It stands still, but for
-            :meth:`wait`.
+        time: what ``time.time()`` returns in handlers. Only :meth:`wait` advances it.
     """
 
     def __init__(
@@ -116,15 +115,15 @@ class Room:
 
     @property
     def state(self) -> Any:
-        """A copy of the committed state, with all that is hidden."""
+        """A copy of the committed state, including hidden values."""
         return clone(self._machine.state)
 
     def join(self, name: str, *, presenter: bool = False) -> Page:
         """Open a page.
 
         Args:
-            name: of the device. The same name again is another page of the same device, as after
-                a reload or in a second tab.
+            name: the device's name. Reusing a name opens another page on the same device, like a
+                reload or a second tab.
             presenter: whether it has the presenter's link.
         """
         source = Source(
@@ -135,9 +134,9 @@ class Room:
         return page
 
     def change_host(self) -> None:
-        """Let another tab take over: it has the committed state, and imports ``app.py`` anew.
+        """Let another tab take over: it has the committed state, and imports ``app.py`` again.
 
-        A server that was given as an object is not imported anew, and keeps its module's variables.
+        A server that was given as an object is not reimported, and keeps its module's variables.
         """
         snapshot = self._machine.snapshot()
         self._machine = Machine()
@@ -145,11 +144,11 @@ class Room:
         self._host = self._begin(self._import())
 
     def wait(self, seconds: float) -> None:
-        """Let time pass for handlers; the test does not wait."""
+        """Advance the handlers' clock, without actually waiting."""
         self.time += seconds
 
     def commit(self, request: Forward) -> Effect:
-        """Run a request and commit what it did; gives its answer. For :class:`Page`."""
+        """Run a request, commit its effects and return its answer. Used by :class:`Page`."""
         with mock.patch("time.time", return_value=self.time):
             handled = asyncio.run_coroutine_threadsafe(self._host.handle(request), self._loop)
             command = handled.result()
@@ -174,8 +173,7 @@ def opened(app: Path | str | Server, state: Any) -> Iterator[Room]:
 
 @contextmanager
 def _loop() -> Iterator[asyncio.AbstractEventLoop]:
-    """An event loop in a thread of its own: the test's thread may have one that runs already, as
-    with Playwright."""
+    """Run an event loop in its own thread, since Playwright may be running one in the test's."""
     running: Future[asyncio.AbstractEventLoop] = Future()
     over = asyncio.Event()
 

@@ -223,7 +223,7 @@ async def test_a_replaced_file_begins_anew(
     (tmp_path / "x.part").write_bytes(bytes(500_000))
     with caplog.at_level(logging.WARNING):
         assert (await get(tmp_path / "x", holders[0])).read_bytes() == CONTENT
-    assert "begins anew" in caplog.text
+    assert "starting over" in caplog.text
 
 
 async def test_a_manifest_that_lies_about_the_whole(tmp_path: Path, holders: list[Holder]) -> None:

@@ -2,10 +2,10 @@
 
 Both follow ``tests/vectors/apart.json``:
 
-1. A member does not leave its history for ``hold`` seconds after its group was seen to go on
-   without a bridge, whatever a bridge says. What was acknowledged would be lost.
-2. A bridge that has begun another history meanwhile has ``meet`` seconds to come over. Until then
-   nothing that it says of its own history counts. If it stays, the tab follows it.
+1. A member stays in its history for ``hold`` seconds after it last saw its group work without a
+   bridge, whatever a bridge says. Leaving would lose acknowledged requests.
+2. A bridge that has begun another history has ``meet`` seconds to join the tab's. Until then the
+   tab ignores frames about the bridge's history. If the bridge does not join, the tab follows it.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from ftweb.protocol import frames
 
 
 class Member(Protocol):
-    """What is used of the tab's replica."""
+    """The properties of the tab's replica that these rules need."""
 
     @property
     def epoch(self) -> int: ...
@@ -32,14 +32,7 @@ class Member(Protocol):
 
 
 class Apart:
-    """See the rules above.
-
-    Args:
-        time: seconds of a steady clock.
-        node: the tab's replica.
-        hold: see rule 1.
-        meet: see rule 2.
-    """
+    """Implements the rules above. ``time`` returns monotonic seconds."""
 
     def __init__(
         self, time: Callable[[], float], node: Member, *, hold: float, meet: float
@@ -49,12 +42,12 @@ class Apart:
         self._hold = hold
         self._meet = meet
         self._seen = (0, float("-inf"))
-        """The epoch in which the group went on without a bridge, and when."""
+        """The epoch in which the group last worked without a bridge, and when."""
         self._meeting: tuple[float, frames.Status | None] | None = None
-        """Since when a bridge has spoken of another history, and its last status."""
+        """When a bridge first reported another history, and its latest status."""
 
     def goes_on(self) -> None:
-        """The group is seen to go on without a bridge."""
+        """Record that the group is working without a bridge."""
         self._seen = self._node.epoch, self._time()
 
     @property
@@ -65,7 +58,7 @@ class Apart:
         return self._node.member and self._node.epoch == epoch > 0 and lately
 
     def is_foreign(self, frame: frames.Frame) -> bool:
-        """Rule 2: whether a frame counts for nothing; asked until the bridge is believed."""
+        """Rule 2: whether to ignore a frame. Called until the tab accepts the bridge's status."""
         if not (self.holds and self._node.lives_on):
             self.over()
             return False
@@ -80,8 +73,7 @@ class Apart:
         return True
 
     def way_to(self, epoch: int) -> Literal["stay", "enter", "renew"]:
-        """How the node comes into the history of a bridge that counts: a new node goes back to an
-        earlier one."""
+        """How to follow a bridge to ``epoch``. Going back to an earlier one takes a new node."""
         own = self._node.epoch
         if 0 in (epoch, own) or epoch == own:
             return "stay"
@@ -89,15 +81,15 @@ class Apart:
 
     @property
     def meets(self) -> bool:
-        """A bridge speaks of another history."""
+        """Whether the bridge reports another history."""
         return self._meeting is not None
 
     def over(self) -> None:
-        """The bridge has come over, or the tab is not at it any more."""
+        """End the meeting: the bridge has joined our history, or the tab has left it."""
         self._meeting = None
 
     def gives_up(self) -> frames.Status | None:
-        """The last status of a bridge that has not come over in time: it counts from now on."""
+        """If the bridge has not joined in time, give in and return its latest status."""
         since, status = self._meeting or (self._time(), None)
         if status is None or self._time() - since < self._meet:
             return None

@@ -39,7 +39,7 @@ LAPTOP: Final = "laptop"
 """The device of the first bridge and of the pages on its machine."""
 
 QUORUM_LOSS: Final = 2.0
-"""Seconds without a quorum after which a bridge goes on: above the detection of silence."""
+"""Seconds without a quorum before a bridge continues alone. Detecting silence takes less."""
 
 
 class Caller(Protocol):
@@ -56,11 +56,11 @@ class Place(End, Protocol):
     """Where a page can join."""
 
     def accept(self, socket: Socket, page: Caller) -> bool:
-        """It connects; False if nobody listens."""
+        """Accept a page's connection; False if nobody is listening."""
 
 
 class SimulatedWire(Wire):
-    """Ends at a page. What is on its way is not counted as backlog."""
+    """The wire to a page. Frames in flight count as backlog only while the link is blocked."""
 
     def __init__(self, socket: Socket, closed: Callable[[], object]) -> None:
         self._socket = socket
@@ -88,7 +88,7 @@ class SimulatedWire(Wire):
 
 
 class _Reached(Switching):
-    """The real one, with a crash point at every step."""
+    """The real storage switch, with a crash point at every step."""
 
     def __init__(self, durable: Durable, reach: Callable[[str], None]) -> None:
         super().__init__(durable)
@@ -106,13 +106,7 @@ class _Reached(Switching):
 
 
 class Bridge(Listener, Place):
-    """A bridge of a schedule, through all its starts.
-
-    Args:
-        setting: where.
-        number: of the bridge; number 0 begins the history, the others join it.
-        new_disk: makes an empty disk.
-    """
+    """A bridge across all its restarts. Number 0 begins the history, and the others join it."""
 
     def __init__(self, setting: Setting, number: int, new_disk: Callable[[], Disk]) -> None:
         self.world = setting.world
@@ -122,7 +116,7 @@ class Bridge(Listener, Place):
         self.process.alive = False
         self.sockets: dict[Socket, Connection] = {}
         self.cables: list[Socket] = []
-        """What links it with other bridges."""
+        """The sockets to other bridges."""
         self.hosts: list[tuple[int, int, str]] = []
         """(epoch, term, host) in the order in which they were seen."""
         self.starts = 0
@@ -200,7 +194,7 @@ class Bridge(Listener, Place):
 
     @property
     def node_id(self) -> str:
-        """Of its replica, now."""
+        """The current id of its replica."""
         return self.node.id
 
     def _new_id(self) -> NodeId:
@@ -256,7 +250,7 @@ class Bridge(Listener, Place):
         try:
             self._go_on(self.node.replica.node_id)
         except StorageError:
-            self.crash()  # the checks count on the new epoch by now
+            self.crash()  # the checks already assume the new epoch
 
     def _go_on(self, node_id: NodeId) -> None:
         self.world.say(f"{self.name} begins an epoch of its own")
@@ -267,7 +261,7 @@ class Bridge(Listener, Place):
     # --- the disk ---------------------------------------------------------------------------
 
     def _load(self) -> Saved | None:
-        """What was saved; damage must be noticed."""
+        """Load the saved replica, and check that any planned damage is detected."""
         disk = self.disk
         before = disk.load()
         if not self.damage_next:
@@ -279,7 +273,7 @@ class Bridge(Listener, Place):
         try:
             after = disk.load()
         except StorageError:
-            # Refused and kept aside. The teacher has a copy of the file.
+            # The damage was detected. Assume that the teacher restores a backup.
             disk.close()
             self.disk = self._new_disk()
             return before
@@ -314,12 +308,12 @@ class Bridge(Listener, Place):
     # --- the end ----------------------------------------------------------------------------
 
     def spare(self) -> None:
-        """No planned end in the middle of something comes true any more."""
+        """Cancel planned crashes and power cuts."""
         self.process.spare()
         self.node.storage.write = at_once
 
     def crash(self) -> None:
-        """Killed: every socket breaks."""
+        """Kill the process, which breaks every socket."""
         if not self.process.alive:
             return
         self.world.say(f"{self.node_id} is killed")

@@ -19,7 +19,7 @@ REDIAL: Final = 300.0
 
 
 class Plug(Wire, End):
-    """One end: the wire of a bridge's link, and what comes out of the socket."""
+    """One end of a cable: connects a bridge's link to the socket."""
 
     backlog = 0
     closing = False
@@ -28,7 +28,7 @@ class Plug(Wire, End):
         self._bridge = bridge
 
     def up(self, peer: Peer, socket: Socket, send: Callable[[str], None]) -> None:
-        """The bridge is told of its link."""
+        """Tell the bridge that the link is up."""
         self._socket = socket
         self._send = send
         self._bridge.cables.append(socket)
@@ -56,15 +56,13 @@ class Plug(Wire, End):
 
 
 class Cable:
-    """See the module."""
-
     def __init__(self, network: Network, one: Bridge, other: Bridge) -> None:
         self.way = Link(network, f"{one.name} to {other.name}", local=False)
         self.ends = one, other
         self._socket: Socket | None = None
 
     def redial(self) -> None:
-        """Link up if that is possible; again after a while, for ever."""
+        """Connect if possible, and schedule the next attempt."""
         world = self.way.network.world
         world.after(REDIAL * (0.5 + world.random.random()), self.redial)
         up = self._socket is not None and self._socket.open

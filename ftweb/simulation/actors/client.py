@@ -23,20 +23,11 @@ from ftweb.simulation.world.network import End, Link, Socket
 from ftweb.simulation.world.world import Process
 
 TICK: Final = 1.0
-"""Seconds between two looks at what has waited too long; the real one takes five, which in a
-short schedule would be mostly waiting."""
+"""Seconds between checks for overdue requests. The real five would waste most of a schedule."""
 
 
 class Client(End):
-    """One page load, without what it has of the server.
-
-    Args:
-        setting: where.
-        place: where it joins at first.
-        number: of the page; names its client.
-        device: the same for all pages of one device.
-        link: the device's way to the bridge.
-    """
+    """One page load, without its replica. It joins at ``place``, over its device's ``link``."""
 
     def __init__(
         self, setting: Setting, place: Place, *, number: int, device: str, link: Link
@@ -64,7 +55,7 @@ class Client(End):
     # --- the socket -------------------------------------------------------------------------
 
     def connect(self) -> None:
-        """Join where it is to join; later, if nobody is there."""
+        """Join at ``place``, or retry later if it is unreachable."""
         way = self.link
         socket = Socket(way, self, self.place)
         if way.up.cut or way.down.cut or not self.place.accept(socket, self):
@@ -106,12 +97,12 @@ class Client(End):
         self.hear(frame)
 
     def hear(self, frame: frames.Frame) -> None:
-        """A frame has come."""
+        """Handle a received frame."""
         self.session.receive(frame, self._now())
         self._flush()
 
     def welcomed(self) -> None:
-        """Somebody has let it in."""
+        """Called when a relay has welcomed this client."""
 
     def lost(self, socket: Socket, code: int) -> None:
         self.process.do(self._socket_gone, socket)
@@ -125,8 +116,7 @@ class Client(End):
         self._connect_later()
 
     def drop_socket(self) -> None:
-        """Another access point: a new socket, while the bridge may still take the old one for
-        open."""
+        """Reconnect, as after roaming. The bridge may still think that the old socket is open."""
         socket = self.socket
         if socket is not None:
             socket.close_page()
@@ -153,11 +143,11 @@ class Client(End):
 
     @property
     def waiting(self) -> Iterable[Request]:
-        """What this page has asked and was not answered yet."""
+        """This page's unanswered requests."""
         return self._requests.values()
 
     def tick(self) -> None:
-        """Look at what has waited too long, now and again."""
+        """Tick the session, and schedule the next tick."""
         if self.socket is not None and not self.session.tick(self._now()):
             self.drop_socket()
         self._flush()
@@ -195,13 +185,13 @@ class Client(End):
     # --- the end ----------------------------------------------------------------------------
 
     def crash(self) -> None:
-        """Gone without a word; the operating system closes its socket."""
+        """End without a goodbye. The operating system closes the socket."""
         self.vanish()
         if self.socket is not None:
             self.socket.close_page()
 
     def vanish(self) -> None:
-        """Gone, and nobody closes its socket: switched off, or out of reach."""
+        """End without closing the socket, like a device that is switched off or out of range."""
         if self.process.alive:
             self.setting.world.say(f"{self.process.name} of {self.device} ends")
         self.process.end()

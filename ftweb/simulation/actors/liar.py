@@ -1,13 +1,12 @@
-"""A page that lies: it says any valid frame at any moment, and hears what all others say.
+"""A malicious page: it sends any valid frame at any moment, and overhears all traffic.
 
-1. It has joined, as anybody may who has the code. What it knows of the others is what goes over the
-   Wi-Fi in plain text: ids, terms, requests, replies. It has none of their keys.
-2. It repeats what somebody has said, or makes a frame of any kind from the values that it has heard
-   under the same names, now and then a bit off.
-3. Where the presenter decides who may host, it says all of that. Where anyone may host, whoever
-   brings a node may vote and lead, and consensus does not survive members who lie: there it brings
-   none.
-4. It goes on to the end, and nothing that must hold for the others is relaxed.
+1. It has the join code. It sees what crosses the Wi-Fi in plain text: ids, terms, requests and
+   replies. It has nobody else's keys.
+2. It replays overheard frames, or builds frames of any kind from overheard field values, sometimes
+   slightly altered.
+3. With trusted hosting it may send anything. Where anyone may host, it announces no node: that node
+   could vote and lead, and consensus does not tolerate lying members.
+4. It stays active to the end, and no invariant is relaxed for the other pages.
 """
 
 from __future__ import annotations
@@ -31,15 +30,15 @@ from ftweb.simulation.world.network import End, Link, Socket
 from ftweb.simulation.world.world import Process, World
 
 PAUSE: Final = 0.01
-"""Seconds between two lies, on the average."""
+"""The average number of seconds between lies."""
 
 PAYLOADS: Final = (
     {"do": "lie"},
     {"ftweb": "offer", "device_id": LIAR},
     {"ftweb": "trust", "device_id": LIAR, "trusted": True},
 )
-"""What it asks in its own name. None of it changes the app's state: what it may ask, everybody may,
-and the others' answers could not be judged."""
+"""Its own requests. None changes the app's state: such a change would be legitimate, but would make
+the other clients' answers impossible to check."""
 
 FROM_CLIENTS: Final = (
     frames.Raft,
@@ -57,10 +56,10 @@ FROM_CLIENTS: Final = (
 """Kinds that a client may send; the others come less often."""
 
 OWN_NODE: Final = ("node_id", "sender", "node")
-"""Fields in which it mostly names a node of its own: as another it is hardly ever listened to."""
+"""Fields in which it usually names its own node, since impersonation is nearly always rejected."""
 
 NEARBY: Final = (0, 0, 0, 0, 0, 1, 1, 2, -1, 50)
-"""How far from what it has heard its numbers mostly are: what is far off is refused at once."""
+"""Offsets added to overheard numbers. Most are small, since large ones are rejected at once."""
 
 KINDS: Final[Sequence[type[Any]]] = frames.Frame.__value__.__args__
 MESSAGES: Final[Sequence[type[Any]]] = messages.Message.__value__.__args__
@@ -70,12 +69,7 @@ _type_info: Final[Callable[[Any], inspect.Type]] = cache(inspect.type_info)
 
 
 class Liar(End):
-    """See the rules above.
-
-    Args:
-        setting: where.
-        places: gives those at which it can join now.
-    """
+    """Implements the rules above. ``places`` returns the relays that it can currently join."""
 
     client_id = device = LIAR
     presenter = local = False
@@ -90,7 +84,7 @@ class Liar(End):
         self._lies = Lies(setting.world)
         self._prover = Prover(frames.Source(client_id=LIAR, device_id=LIAR))
         self._careful = self._has_node = False
-        """It says only what does not end the connection at once; it has told of a node there."""
+        """For this connection: whether it avoids obvious lies, and has announced a node."""
         self._go_on()
 
     def _go_on(self) -> None:
@@ -117,7 +111,7 @@ class Liar(End):
         self._socket.to_bridge(codec.encode(frame))
 
     def _is_obvious(self, frame: frames.Frame) -> bool:
-        """The relay would end the connection at once."""
+        """Whether the relay would close the connection at once."""
         if isinstance(frame, frames.Raft):
             return not self._has_node or frame.sender != LIAR
         if isinstance(frame, frames.NodeUp | frames.NodeUpdate):
@@ -141,18 +135,18 @@ class Liar(End):
 
 
 class Lies:
-    """Makes frames from what was said (rule 2)."""
+    """Builds frames from overheard traffic (rule 2)."""
 
     def __init__(self, world: World) -> None:
         self._said = world.said
         self._draw = world.random
         self._known: dict[str, Any] = {}
-        """Values by the names under which they were heard last."""
+        """The last value overheard for each field name."""
         self._names: list[str] = [LIAR]
-        """Texts that may be somebody's id."""
+        """Strings that may be ids."""
 
     def next(self) -> frames.Frame | None:
-        """The next lie; None if it would be no valid frame."""
+        """The next lie; None if the result is not a valid frame."""
         draw = self._draw
         try:
             text = draw.choice(self._said or [""])
@@ -170,7 +164,7 @@ class Lies:
             return None
 
     def _in_own_name(self, heard: frames.Frame) -> frames.Frame:
-        """What another node has said: entries that fit, but of another leader and term."""
+        """Resend another node's consensus message as the liar's own, with a nearby term."""
         if not isinstance(heard, frames.Raft):
             return heard
         said = codec.decode_message(heard)

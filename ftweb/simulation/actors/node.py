@@ -28,28 +28,28 @@ from ftweb.simulation.world.network import Network
 from ftweb.simulation.world.world import Process, World
 
 TURN: float = 1.5
-"""Milliseconds from a frame's arrival to the turn that deals with it, about what Pyodide takes:
-those that arrive meanwhile share the turn."""
+"""Milliseconds from a frame's arrival to the turn that handles it, roughly as in Pyodide. Frames
+that arrive meanwhile share the turn."""
 
 
 ROUNDING: float = 1e-6
-"""Milliseconds after a deadline at which it is surely over, however clocks were added up."""
+"""Milliseconds added to a deadline, to absorb floating-point error."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Setting:
-    """What all who take part in a schedule share.
+    """The context that all actors of a schedule share.
 
     Attributes:
-        settings: the core's times.
+        settings: the consensus settings.
         sessions: how many a replica keeps.
-        compact_entries: how many applied entries make a snapshot.
-        apart: parts of the class may go on in epochs of their own, and meet again.
-        continues: the app wants to go on without a quorum.
+        compact_entries: how many applied entries trigger a snapshot.
+        apart: parts of the class may continue in separate epochs, and meet again.
+        continues: the app continues without a quorum.
         channels: tabs reach one another without a bridge.
         trusted: the presenter decides who may host, and has let in everybody but the liar.
         standbys: devices that a bridge invites; 0: every tab starts a node without asking.
-        liar: there is one (:mod:`.liar`).
+        liar: a malicious page takes part (:mod:`.liar`).
     """
 
     world: World
@@ -69,12 +69,8 @@ class Setting:
 
 
 class CheckedMachine(Machine):
-    """The real state machine; what it applies is shown to the checks.
-
-    Args:
-        setting: where.
-        node: whose it is; None while a bridge replays what it had saved.
-    """
+    """The real state machine, reporting to the checks. ``node`` is None while a bridge replays its
+    saved log."""
 
     def __init__(self, setting: Setting, node: Node | None = None) -> None:
         super().__init__(sessions=Sessions(most=setting.sessions))
@@ -99,7 +95,7 @@ class CheckedMachine(Machine):
 
 
 class _Replica(Replica):
-    """Its node has to know under which id it goes to another epoch."""
+    """A replica that tells its node when it enters an epoch, and under which id."""
 
     begins: Callable[[int, NodeId], None]
 
@@ -109,14 +105,7 @@ class _Replica(Replica):
 
 
 class Node(Listener):
-    """One replica, driven by the world.
-
-    Args:
-        setting: where.
-        process: it lives and dies with this one.
-
-    The others are the replica's own.
-    """
+    """One replica, running in ``process``. The keyword arguments are passed to the replica."""
 
     _listener: Listener
 
@@ -166,7 +155,7 @@ class Node(Listener):
         self.started = True
 
     def listen(self, listener: Listener) -> None:
-        """Somebody is told what the replica does, as by the real one."""
+        """Forward the replica's events to ``listener``."""
         self._listener = listener
         self.replica.listener = self
 
@@ -207,7 +196,7 @@ class Node(Listener):
     # --- turns ------------------------------------------------------------------------------
 
     def wake(self) -> None:
-        """A turn is needed soon."""
+        """Schedule a turn, unless one is pending."""
         if not self._turn_planned:
             self._turn_planned = True
             self.process.world.after(TURN, self.process.do, self._turn)
@@ -221,7 +210,7 @@ class Node(Listener):
         self._set_alarm()
 
     def _set_alarm(self) -> None:
-        """Plan the turn that the replica needs if nothing comes."""
+        """Schedule a turn for the replica's next deadline."""
         due = self.replica.next_deadline() + self.process.lag + ROUNDING
         if due < self._alarm:
             self._alarm = due
@@ -261,5 +250,5 @@ class Node(Listener):
 
 
 def clock_of(process: Process) -> Clock:
-    """Time and chance of a process, as replicas want them."""
+    """The process's clocks and randomness, as a replica's :class:`Clock`."""
     return Clock(monotonic=process.monotonic, wall=process.wall, jitter=process.world.random.random)

@@ -39,16 +39,16 @@ FOR_NODES: Final = frozenset(
 )
 
 LOOK: Final = 0.5
-"""Seconds between two looks for a bridge."""
+"""Seconds between checks for a bridge."""
 
 HOLD: Final = 6.0
 MEET: Final = 3.0
-"""What HOLD_MS and MEET_MS are in ``static/src/timing.ts``, in seconds. The first is shorter
-here, as elections are: it is there to outlast one."""
+"""HOLD_MS and MEET_MS of ``static/src/timing.ts``, in seconds. HOLD only has to outlast an
+election, and elections are shorter here."""
 
 
 class Guests(Place):
-    """Those who have joined at the relay of a tab, each over a data channel."""
+    """The pages that have joined a tab's relay, each over a data channel."""
 
     def __init__(self, page: Page) -> None:
         self.page = page
@@ -80,18 +80,18 @@ class Guests(Place):
     def lost(self, socket: Socket, code: int) -> None:
         page = self._pages.pop(socket, None)
         if page is not None:
-            # Who has gone elsewhere still has a channel.
+            # A page that moved to another relay still has its channel.
             closed = messages.WireClosed(link=page.client_id, lost=not page.process.alive)
             self.page.process.do(self.page.tab.take, closed)
 
     def tell(self, links: list[str], text: str) -> None:
-        """What the relay here has for them."""
+        """Send a frame from this tab's relay to the given guests."""
         for socket, page in list(self._pages.items()):
             if page.client_id in links:
                 socket.to_page(text)
 
     def end(self, code: int, link: str | None = None) -> None:
-        """The relay here ends it for one of them; or it has ended itself, for all."""
+        """Disconnect one guest, or all of them if ``link`` is None."""
         for socket in self._forget(link):
             socket.close_bridge(code)
 
@@ -103,18 +103,7 @@ class Guests(Place):
 
 
 class Page(Client):
-    """One page load.
-
-    Args:
-        setting: where.
-        bridge: which it joins.
-        pages: all that there are.
-        number: of the page; names its client and its node.
-        device: the same for all pages of one device.
-        link: the device's way to the bridge.
-        replica: it has a node, which may host.
-        visible: in front.
-    """
+    """One page load. With ``replica`` it runs a node and may host. ``pages`` lists all pages."""
 
     tab: TabNode
     """The node worker, once it has started."""
@@ -140,21 +129,21 @@ class Page(Client):
         self.node: Node | None = None
         self.guests = Guests(self)
         self.near = True
-        """It is on its bridge's side of the present cut."""
+        """Whether it is on its bridge's side of the current partition."""
         self._pages = pages
         self._invited = False
         self._announced = False
         self._status: messages.Status | None = None
-        """What the node has said last."""
+        """The node's latest status."""
         self._position: list[frames.Left] = []
         self._claimed: tuple[object, ...] = ()
-        """What the bridge was told of the node."""
+        """What the bridge was last told about the node."""
         self._renewals = 0
         self._heard = False
-        """A status came over the present socket."""
+        """Whether a status has arrived on the current socket."""
         self._apart = Apart(self._now, self, hold=HOLD, meet=MEET)
         self._sought: Page | None = None
-        """The tab at which it has last sought to join."""
+        """The tab that it last tried to join."""
         random, later = setting.world.random.random, self.process.call_later
         if replica and not setting.standbys:
             self._accept()
@@ -216,10 +205,10 @@ class Page(Client):
         return self.node.replica
 
     def _told(self, node_id: str, message: messages.Outgoing) -> None:
-        """The node worker has posted something."""
+        """Handle a message from the node worker."""
         if node_id != self.node_id:
-            return  # an old one
-        # By ``type``: ``match`` is slow with msgspec's classes.
+            return  # from a node that was replaced
+        # Compare types directly, since ``match`` is slow with msgspec's classes.
         if type(message) is messages.FrameOut:
             if self.setting.channels and self._over_channel(message.text):
                 return
@@ -263,27 +252,27 @@ class Page(Client):
         return {"epoch": status.epoch, "leads": leads, "left": status.left}
 
     def _brief(self) -> tuple[object, ...]:
-        """What is worth an update: not the end of a history, which moves with every entry."""
+        """The facts whose change needs an update. The end of the log changes too often to count."""
         status = self._status
         if status is None:
             return 0, None, []
         return status.epoch, status.role == "leader" and status.term, list(status.left)
 
     def show(self, visible: bool) -> None:
-        """The person looks at it, or at something else; a host that is hidden hands over."""
+        """Show or hide the tab. A hidden host hands over."""
         if visible != self.visible:
             self.visible = visible
             if self._announced:
                 self._announce(frames.NodeUpdate)
 
     def _renew(self) -> None:
-        """The node's epoch is over: another one takes its place."""
+        """Start replacing the node, whose epoch is over."""
         if self.node is not None:
             self.guests.end(GOING_AWAY)
             self.tab.take(messages.Over())
 
     def _renewed(self) -> None:
-        """It has handed in what only it may know."""
+        """Boot a new node, now that the old one has handed in what only it may know."""
         self._say_down()
         self.setting.world.counts["nodes replaced"] += 1
         self.node, self._status, self._position = None, None, []
@@ -293,14 +282,14 @@ class Page(Client):
         self.process.call_later(0.05 + 0.1 * self.setting.world.random.random(), self._boot)
 
     def _say_down(self) -> None:
-        """The node ends now, and tells how far it was."""
+        """Tell the relay that the node is ending, and how far its log got."""
         if self._announced:
             left = [*(self._status.left if self._status else ()), *self._position]
             self.say(frames.NodeDown(node_id=self.node_id, reason="leaving", left=left))
 
     @property
     def hosting(self) -> bool:
-        """The app's handlers run here."""
+        """Whether the app's handlers run here."""
         return self.process.alive and self.node is not None and self.node.replica.status.hosting
 
     # --- the socket -------------------------------------------------------------------------
@@ -319,7 +308,7 @@ class Page(Client):
         super()._socket_gone(socket)
 
     def go_to(self, bridge: Bridge) -> None:
-        """Take another bridge."""
+        """Switch to another bridge."""
         self.bridge = self.place = bridge
         self.drop_socket()
 
@@ -336,7 +325,7 @@ class Page(Client):
         if type(frame) is frames.Status and not self._heard:
             self._heard = True
             if 0 < frame.epoch < self.epoch and not self._apart.holds:
-                self._renew()  # it never hears of the bridge's history
+                self._renew()  # the node would never learn the bridge's history
         elif type(frame) is frames.Invite:
             self._accept()
         elif type(frame) is frames.Error and frame.code == "epoch_over":
@@ -345,7 +334,7 @@ class Page(Client):
         if type(frame) is frames.Status and self.setting.channels:
             self._stay_together()
             if self.place is not self.bridge and frame.bridges and self.near:
-                self._go()  # the host has found it
+                self._go()  # the host has found a bridge
 
     # --- with no bridge left (peers/bridgeless.ts) --------------------------------------------
 
@@ -360,7 +349,7 @@ class Page(Client):
         self.reach()
 
     def _host(self) -> Page | None:
-        """Of those on its side the latest host, as channels tell it."""
+        """The most recent host on this side of the partition."""
         hosts = [page for page in self._pages if page.near == self.near and page.hosting]
         return max(hosts, key=lambda page: page._reign, default=None)
 
@@ -374,7 +363,7 @@ class Page(Client):
         self.connect()
 
     def reach(self) -> None:
-        """Its link is cut, or is not any more, by who is on which side."""
+        """Cut or repair the link, depending on which side of the partition its relay is."""
         place = self.place
         cut = self.near != (place.page.near if isinstance(place, Guests) else True)
         if cut != self.link.up.cut:
@@ -383,12 +372,12 @@ class Page(Client):
                 self.link.repair()
 
     def doubt(self) -> None:
-        """It may have noticed by now that nobody answers."""
+        """Drop the socket if the link is cut, as a ping timeout would."""
         if self.link.up.cut:
             self.drop_socket()
 
     def _look(self) -> None:
-        """Now and then: is there a bridge, has it come over, are all there?"""
+        """Periodically decide whether to switch relay, follow the bridge or send guests to it."""
         self.process.call_later(LOOK, self._look)
         if self.socket is None:
             return
@@ -409,7 +398,7 @@ class Page(Client):
             self.tab.take(messages.Bridges(bridges=[there]))
 
     def _over_channel(self, text: str) -> bool:
-        """Carry consensus among tabs that have no bridge. False: it goes by the socket as well."""
+        """Carry consensus between tabs without a bridge. False means: send it by socket too."""
         if not text.startswith('{"type":"raft"'):
             return False
         there = self.place is self.bridge and self.socket is not None and self.near
@@ -426,7 +415,7 @@ class Page(Client):
         return False
 
     def hear_channel(self, frame: frames.Raft) -> None:
-        """A consensus frame over a channel: of the own epoch only."""
+        """Handle a consensus frame from a data channel, unless it is from another epoch."""
         if self.node is not None and frame.epoch == self.epoch:
             self.tab.hear(frame)
 
@@ -446,13 +435,13 @@ class Page(Client):
         return status is not None and status.role == "leader" and status.quorum
 
     def _stay_together(self) -> None:
-        """The group goes on without a bridge, as far as can be seen from here."""
+        """Record it if the group seems to be working without a bridge."""
         quorum = self._heard and self.session.status is not None and self.session.status.quorum
         if self.place is not self.bridge and (quorum or self.lives_on):
             self._apart.goes_on()
 
     def _counts_for_nothing(self, frame: frames.Frame) -> bool:
-        """What a bridge says of another history, at which a host has just arrived."""
+        """Whether to ignore a frame from another history, while this tab holds on to its own."""
         if isinstance(frame, frames.Raft | frames.Enter):
             return frame.epoch != self.epoch and self._apart.holds
         if isinstance(frame, frames.Error):
@@ -465,14 +454,14 @@ class Page(Client):
         return foreign
 
     def _come_over(self, status: frames.Status) -> None:
-        """What was not listened to at this bridge counts now, and all that came before it."""
+        """Accept the bridge's history, and request the state that was ignored meanwhile."""
         self.setting.world.counts["comes over to a bridge"] += 1
         self.hear(status)
         self._follow(status.epoch)
         self.say(frames.Resync())
 
     def _follow(self, epoch: int) -> None:
-        """The bridge's history is ours."""
+        """Move the node to the bridge's epoch."""
         way = self._apart.way_to(epoch)
         if way == "renew":
             self._renew()
@@ -486,7 +475,7 @@ class Page(Client):
         self.guests.end(1006)
 
     def leave(self) -> None:
-        """Closed on purpose: it hands over what it can, and says so."""
+        """Close the page on purpose: hand over if hosting, then say goodbye."""
         if not self.process.alive:
             return
         if self.hosting:

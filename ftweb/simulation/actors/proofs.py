@@ -1,7 +1,7 @@
-"""Who sent a request, as clients prove it to simulated bridges.
+"""Cheap stand-ins for request signatures.
 
-Signatures would take long, and have tests of their own. These are bound to the same words. Where
-nobody lies, a schedule fails if any of them is changed or lost on the way.
+Real signatures are slow, and have their own tests. These checksums cover sender, session, serial
+and payload. Without a liar, a schedule fails if any of those is changed or lost in transit.
 """
 
 from __future__ import annotations
@@ -20,11 +20,7 @@ _SOURCE = msgspec.json.Decoder(Source)
 
 
 class Prover:
-    """What a page has.
-
-    Args:
-        source: who it is.
-    """
+    """Signs a page's requests."""
 
     def __init__(self, source: Source) -> None:
         self._head = msgspec.json.encode(source).decode()
@@ -34,11 +30,7 @@ class Prover:
 
 
 class Verifier:
-    """What a bridge has.
-
-    Args:
-        lies: somebody here makes false ones.
-    """
+    """Checks proofs. A bad one is a violation, unless the schedule has a liar (``lies``)."""
 
     def __init__(self, *, lies: bool) -> None:
         self._lies = lies

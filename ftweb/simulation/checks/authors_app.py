@@ -48,14 +48,14 @@ _MARK: Final = "__ftweb_simulation__"
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Person:
-    """Who asks.
+    """The person who sends a request.
 
     Attributes:
         device_id: as handlers see it in ``source``.
         client_id: as handlers see it in ``source``.
         presenter: has the presenter's token.
-        state: the app's state as this person's page shows it; None before it has come.
-        number: of the request, counted over all persons: good for unique ids.
+        state: the app's state as this person's page shows it; None until it arrives.
+        number: the request's number, counted across all people. Useful for unique ids.
     """
 
     device_id: str
@@ -87,11 +87,8 @@ def invariant[F: Callable[..., Any]](function: F) -> F:
 class AuthorsApp:
     """An app's directory as a :class:`ftweb.simulation.checks.workload.App`.
 
-    Args:
-        directory: holds ``app.py``.
-
     Raises:
-        AppLoadError: the app cannot be imported, or nothing says what people ask for.
+        AppLoadError: the app cannot be imported, or does not have exactly one ``@requests``.
     """
 
     def __init__(self, directory: Path) -> None:
@@ -116,7 +113,7 @@ class AuthorsApp:
                 (self._always if count == 1 else self._finally).append(function)
 
     def server(self) -> Server:
-        # Imported anew, as each tab does: what an app keeps outside of its state shows.
+        # Import it again, as each tab does, to expose data kept outside the state.
         server = load_app(self._directory)
         server.shows_errors = True
         server.ack = "quorum"  # the invariants rely on what was acknowledged
@@ -144,7 +141,7 @@ class AuthorsApp:
 
 
 def _call(function: Callable[..., Any], *arguments: Any) -> Any:
-    """Call a function of the author's; whatever it raises is told with its name, file and line."""
+    """Call an author's function. Turn any exception into a violation with file and line."""
     try:
         return function(*arguments)
     except Exception as error:
@@ -157,7 +154,7 @@ def _call(function: Callable[..., Any], *arguments: Any) -> Any:
 
 
 def _place(error: BaseException, function: Callable[..., Any]) -> str:
-    """The innermost line of the author's file: what it calls is not where to look first."""
+    """The innermost traceback line in the author's own file, the best place to start looking."""
     file = inspect.unwrap(function).__code__.co_filename
     lines = [
         frame.lineno

@@ -10,12 +10,11 @@ from typing import Any, Final
 from ftweb.protocol.frames import Failure
 
 LIAR: Final = "liar"
-"""The client, and the device, of which nothing is believed (:mod:`ftweb.simulation.actors.liar`).
-What it asks in its own name is judged by nobody."""
+"""The client and device id of :mod:`ftweb.simulation.actors.liar`. Its requests are not checked."""
 
 UNKNOWN_CODES = frozenset({"session_expired", "bad_frame", "too_large", "too_deep"})
 """Answers after which nobody knows whether the request was run: the session is gone, or the bridge
-took the client's frames for malformed. Every other error says that nothing was changed."""
+rejected the client's frames as malformed. Every other error says that nothing was changed."""
 
 
 @dataclass(kw_only=True, slots=True, eq=False)
@@ -39,35 +38,35 @@ class Request:
 
     @property
     def answered(self) -> bool:
-        """There is an answer, of whatever kind."""
+        """Whether a reply or an error has arrived."""
         return self.answered_at < math.inf
 
     @property
     def acknowledged(self) -> bool:
-        """The app's handler has answered: what it did must never be lost."""
+        """Whether it succeeded. Its effects must then never be lost."""
         return self.answered and self.error is None
 
     @property
     def refused(self) -> bool:
-        """The answer says that nothing was changed."""
+        """Whether it failed with an error that guarantees that nothing changed."""
         return self.error is not None and self.error.code not in UNKNOWN_CODES
 
 
 @dataclass(kw_only=True, slots=True)
 class History:
-    """All requests of a schedule, in the order in which they were asked."""
+    """All requests of a schedule, in the order sent."""
 
     requests: list[Request] = field(default_factory=list)
     by_serial: dict[tuple[str, int], Request] = field(default_factory=dict)
     messages: dict[str, Counter[bytes]] = field(default_factory=dict)
-    """How often each client was given which message of a handler, as JSON."""
+    """How often each client received each message, keyed by the message's JSON."""
 
     def ask(self, request: Request) -> None:
-        """A client asks."""
+        """Record a new request."""
         self.requests.append(request)
         self.by_serial[request.client, request.serial] = request
 
     @property
     def acknowledged(self) -> list[Request]:
-        """Requests that a handler has answered, and whose client knows."""
+        """The requests whose clients received a successful reply."""
         return [request for request in self.requests if request.acknowledged]

@@ -4,21 +4,21 @@
 invariant               meaning
 ======================  ==========================================================================
 election safety         at most one leader per (epoch, term); a node votes once per term
-log matching            entries of the same (index, term) are the same, and so are their forerunners
+log matching            entries of the same (index, term) are the same, as are their predecessors
 leader completeness     a leader holds every entry that was committed in an earlier term
 state machine safety    every replica applies the same entry at an index, and is then in the
                         same state
 commit needs a quorum   an entry is applied only after a majority of the voters has saved it
-acknowledged too early  a client is answered only what is committed, and the same every time
+acknowledged too early  a client gets only committed answers, and the same one every time
 exactly once            a request changes the state at most once, and not if it was refused; an
                         acknowledged one did
-in order                requests of a client take effect in the order in which it sent them, but for
-                        those repeated from another epoch
+in order                requests of a client take effect in the order in which it sent them, except
+                        those replayed from another epoch
 from nothing            every effect comes from a request that a client has sent
 message once            a client is given each message of a handler at most once, and none that no
                         handler sent it
 linearizability         registers behave as if there were only one copy of them
-storage trust           what was damaged is never loaded; a save cut off by the power leaves what
+storage trust           damaged data is never loaded; a save torn by a power cut leaves what
                         was there before
 honest words count      no replica refuses a message as one that no honest node could send
 convergence             once everything is healed, all requests are answered and all replicas
@@ -47,17 +47,17 @@ from ftweb.replica.storage import Saved
 from ftweb.simulation.checks.history import LIAR, UNKNOWN_CODES, History
 
 DIGEST_EVERY = 16
-"""Every so many log indexes all replicas' states are compared: that walks the whole state, and at
-each index it would be half of a schedule's cost."""
+"""Replicas' states are compared at this interval of log indexes. Comparing at every index would
+take half of a schedule's time."""
 
 
 class Node(Protocol):
-    """A replica, and what the checks note of it."""
+    """A replica, with the checks' bookkeeping."""
 
     id: str
     replica: Replica
     applied_upto: int
-    """Committed entries up to here have been looked at."""
+    """Committed entries up to this index have been checked."""
     seen_epoch: int
     led: tuple[int, int]
     """The last (epoch, term) in which it was seen to lead."""
@@ -92,7 +92,7 @@ class _Log:
         self.terms: dict[int, int] = {}
         self.last = 0
         self.voters: dict[int, list[str]] = {}
-        """Of the configurations among its entries."""
+        """The voters of each configuration entry, by index."""
 
     def holds(self, index: int, term: int) -> bool:
         return index <= self.base or self.terms.get(index) == term
@@ -102,9 +102,9 @@ class Checks:
     """All invariants of one schedule.
 
     Args:
-        history: what clients have asked and were told.
-        apart: parts of the class may go on in epochs of their own. What one decided another may
-            decide otherwise, so answers are compared within each, and messages come again.
+        history: the clients' requests and answers.
+        apart: partitions may continue in separate epochs and decide differently. Answers are then
+            compared within each epoch, and messages may repeat.
     """
 
     def __init__(self, history: History, *, apart: bool = False) -> None:
@@ -115,14 +115,14 @@ class Checks:
         """By epoch and index: the entry, and the term by which it was committed."""
         self.leaders: dict[tuple[int, int], str] = {}
         self._logs: dict[tuple[str, int], _Log] = {}
-        """By node and epoch: what it had saved before it went on to another one counts there."""
+        """By node and epoch. A log still counts in its epoch after the node has moved on."""
         self._entries: dict[tuple[int, int, int], tuple[Entry, int]] = {}
         """(epoch, index, term) → the entry, and the term before it."""
         self._votes: dict[tuple[str, int, int], str] = {}
         self._digests: dict[tuple[int, int], tuple[str, str]] = {}
         self._epoch = 0
         self._branches = {0: None}
-        """Epochs that decide for themselves; 0 where there is but one history."""
+        """The epochs that decide independently; just 0 if there is a single history."""
         self._answers: dict[tuple[int, str, int], tuple[int, Any, Failure | None]] = {}
         """(branch, client, serial) → (log index, payload, error)."""
         self._changed: dict[tuple[int, str, int], int] = {}
@@ -130,8 +130,8 @@ class Checks:
         self._latest: dict[tuple[int, str], int] = {}
         """(branch, client) → the last serial that was run."""
         self._sent: dict[bytes, dict[tuple[int, int], tuple[str, ...] | None]] = {}
-        """Message → where handlers sent it, (log index, position), to whom. Apps send the same
-        words more than once, so a message is known by how often it was sent."""
+        """Message → (log index, position) → recipients. Apps may send identical messages, so
+        deliveries are checked by count."""
 
     # --- saving ---------------------------------------------------------------------------
 
@@ -179,18 +179,17 @@ class Checks:
     # --- applying -------------------------------------------------------------------------
 
     def epoch_begins(self, epoch: int, base: int) -> None:
-        """A bridge starts from what it had saved; what only others had applied never was.
+        """A bridge starts from its saved log. Forget the entries that only others applied.
 
-        Nothing of that can have been acknowledged: the bridge answers by what it has saved.
+        None of them can have been acknowledged, since the bridge answers only after saving.
 
         Args:
             epoch: the new one.
-            base: up to here its saved snapshot reaches; what it had saved after that is replayed
-                next, and shown to :meth:`applied`.
+            base: the last index of its snapshot. Later entries are replayed to :meth:`applied`.
         """
         self._epoch = epoch
         if self._apart:
-            return  # others may still be in the epochs before
+            return  # other nodes may still be in earlier epochs
         self._answers = {key: item for key, item in self._answers.items() if item[0] <= base}
         self._changed = {key: index for key, index in self._changed.items() if index <= base}
         self._latest.clear()
@@ -208,7 +207,7 @@ class Checks:
         data: Json,
         effects: list[Effect],
     ) -> None:
-        """A state machine has applied a command; one without a node replays what was saved."""
+        """Check an applied command. ``node`` is None while a bridge replays its saved log."""
         epoch = self._epoch if node is None else node.replica.epoch
         if epoch != self._epoch and not self._apart:
             return  # it has not heard yet that its epoch is over
@@ -273,12 +272,8 @@ class Checks:
         self._latest[branch, replied.client_id] = replied.serial
 
     def digest(self, node: Node, machine: Machine, text: str | None = None) -> None:
-        """Compare a state machine with the others as of the same index: by what it would save,
-        which is cheaper to make than its digest and stricter, since the order of keys counts.
-
-        Args:
-            text: what it saves, where that was made anyway.
-        """
+        """Compare a state machine with the others at the same index, by its snapshot (``text``, if
+        already made). That is cheaper than a digest, and stricter, since key order counts."""
         key = (node.replica.epoch, machine.applied_index)
         digest = Machine.snapshot(machine) if text is None else text
         other, known = self._digests.setdefault(key, (node.id, digest))
@@ -315,7 +310,7 @@ class Checks:
             raise Violation("election safety", f"{other} and {node.id} both lead in term {term}")
         log = core._state.log
         for index, (entry, committed_in) in self.committed.get(epoch, {}).items():
-            # A vote that comes late can still make a leader of a term that is over.
+            # A late vote can still elect a leader for a term that is over.
             if committed_in < term and index > log.offset and log.term(index) != entry.term:
                 raise Violation(
                     "leader completeness",
@@ -341,12 +336,12 @@ class Checks:
                 )
 
     def _needs_quorum(self, node: Node, entry: Entry) -> None:
-        """By a configuration that may have been in force at the commit: this node's own, or one
-        that the leader has appended since and has not sent it yet."""
+        """Check that a majority saved the entry, in any configuration that may have been in force:
+        this node's, or one that the leader has appended but not yet sent."""
         core = node.replica.node
         epoch = node.replica.epoch
         if self._majority_has_saved(core._state.log._configurations[-1][1].voters, epoch, entry):
-            return  # as nearly always
+            return  # the usual case
         candidates: list[Sequence[str]] = [
             configuration.voters for _, configuration in reversed(core._state.log._configurations)
         ]
@@ -356,7 +351,7 @@ class Checks:
         if any(self._majority_has_saved(voters, epoch, entry) for voters in candidates):
             return
         if entry.kind is EntryKind.CONFIGURATION and entry.index <= 2:
-            return  # what a history begins with
+            return  # the initial configuration of a history
         raise Violation(
             "commit needs a quorum",
             f"{node.id} applied entry {entry.index} (term {entry.term}), which no majority has"
@@ -374,7 +369,7 @@ class Checks:
     # --- clients --------------------------------------------------------------------------
 
     def told(self, client: str, reply: Told) -> None:
-        """A reply has come to its client."""
+        """Check a reply that a client has received."""
         if reply.error is not None and reply.error.code in _LATE_CODES:
             return
         keys = [(branch, client, reply.serial) for branch in self._branches]
@@ -392,7 +387,7 @@ class Checks:
             )
 
     def message(self, client: str, message: Json) -> None:
-        """A message of a handler has come to a client."""
+        """Check a handler's message that a client has received."""
         if self._apart:
             return
         key = msgspec.json.encode(message)
@@ -407,4 +402,4 @@ class Checks:
 
 
 _LATE_CODES = UNKNOWN_CODES | {"serial_acknowledged"}
-"""Errors that answer a repetition, whatever the request's own result was."""
+"""Errors that a resend may get, whatever the original request's result was."""

@@ -22,7 +22,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 BUDGET: Final = 200_000
-"""Positions looked at before the search gives up."""
+"""The search gives up after this many positions."""
 
 
 class SearchTooLongError(Exception):
@@ -34,9 +34,9 @@ class Operation:
     """One call on the object.
 
     Attributes:
-        name: what was called.
-        argument: with what.
-        result: what it gave; meaningless if ``returned`` is infinite.
+        name: the method.
+        argument: its argument.
+        result: its return value; meaningless if ``returned`` is infinite.
         called, returned: times on one clock.
     """
 
@@ -52,8 +52,8 @@ type Model = Callable[[Hashable, str, Any], tuple[Hashable, Any]]
 
 
 def register(state: Hashable, name: str, argument: Any) -> tuple[Hashable, Any]:
-    """A register: ``read``, ``write`` a value (gives None), ``swap`` (expected, new) if it holds
-    the expected value (gives whether it did)."""
+    """A register with ``read``, ``write`` and ``swap``. The last is compare-and-swap: it takes
+    (expected, new) and returns whether it succeeded."""
     match name:
         case "read":
             return state, state
@@ -103,7 +103,7 @@ def _next(
 ) -> list[tuple[int, Hashable]]:
     """The positions that one more operation leads to."""
     found = []
-    earliest = math.inf  # return of the operations left: nothing called later may come first
+    earliest = math.inf  # the first return of any remaining operation; later calls cannot be next
     for place, operation in enumerate(order):
         if operation.called > earliest:
             break

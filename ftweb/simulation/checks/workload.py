@@ -27,29 +27,29 @@ class App(Protocol):
     name: str
 
     def server(self) -> Server:
-        """The app, imported anew: each tab has its own."""
+        """Create a fresh server, since each tab has its own."""
 
     def initial_state(self) -> Any:
-        """The state that it begins with."""
+        """The app's initial state."""
 
     def request(self, person: Person, draw: random.Random) -> Any:
         """What a person asks for next; None for nothing."""
 
     def probe(self, person: Person, draw: random.Random) -> Any:
-        """What is asked at the end, to see that requests are answered."""
+        """A request to send at the end, to check that the server still answers."""
 
     def watch(self, state: Any) -> None:
-        """Look at the state after a change.
+        """Check the state after a change.
 
         Raises:
-            Violation: it can never be like that.
+            Violation: the state is invalid.
         """
 
     def judge(self, state: Any, history: History) -> None:
-        """Look at the final state.
+        """Check the final state.
 
         Raises:
-            Violation: it is not what the answers said.
+            Violation: it contradicts the answers that clients received.
         """
 
     def is_vote(self, payload: Any) -> bool:
@@ -115,7 +115,7 @@ class Workload(App):
         return {"do": "vote", "id": f"v{person.number}", "choice": "yes"}
 
     def watch(self, state: Any) -> None:
-        pass  # the checks see to it
+        pass  # the built-in invariants are enough
 
     def is_vote(self, payload: Any) -> bool:
         return bool(payload["do"] == "vote")
@@ -151,7 +151,7 @@ def _judge_registers(history: History) -> None:
             by_key[request.payload["key"]].append(_operation(request))
     for key, operations in by_key.items():
         if not is_linearizable(operations):
-            raise Violation("linearizability", f"the history of register {key} is not")
+            raise Violation("linearizability", f"the history of register {key} is not linearizable")
 
 
 def _operation(request: Request) -> Operation:

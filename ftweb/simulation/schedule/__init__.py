@@ -1,1 +1,1 @@
-"""A schedule of faults: drawn from a seed, run, and made smaller when it fails."""
+"""Fault schedules: drawn from a seed, run, and shrunk when they fail."""

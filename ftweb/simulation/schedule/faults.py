@@ -28,11 +28,11 @@ from ftweb.tab.messages import Stop
 HOUR: Final = 3_600_000.0
 
 type Happens = Callable[[Room, Fault], bool]
-"""Does a fault; False if there is nobody whom it fits."""
+"""Injects a fault. Returns False if there is no suitable victim."""
 
 
 def happen(room: Room, fault: Fault) -> None:
-    """Do it, and count it if it happened."""
+    """Inject a fault, and count it if it happened."""
     if KINDS[fault.kind](room, fault):
         room.world.counts[fault.kind] += 1
         room.world.say(f"fault: {fault.kind}")
@@ -73,12 +73,12 @@ def _freeze(room: Room, process: Process, fault: Fault) -> bool:
 def _of_page(
     what: Callable[[Room, Fault, Page], object], *, host: float = 0.0, ends: bool = False
 ) -> Happens:
-    """What happens to one page.
+    """Make a fault that hits one page.
 
     Args:
-        what: does it; it did not happen if this gives False.
-        host: in so many of the cases it is the host, if there is one; always with 1.
-        ends: the page is gone then, which a careful schedule does only if it may go.
+        what: injects it, and returns False if it could not.
+        host: the probability of targeting the host. With 1, no other page is ever hit.
+        ends: the fault kills the page, which a careful schedule allows only if a quorum remains.
     """
 
     def happens(room: Room, fault: Fault) -> bool:
@@ -156,8 +156,8 @@ def _page_in_the_middle(room: Room, fault: Fault) -> bool:
 
 
 def _page_restoring(room: Room, fault: Fault) -> bool:
-    """A page crashes while it takes over a whole state: one that joins late, where snapshots are
-    what joiners get; else one that goes over to the epoch of a bridge started again."""
+    """Crash a page while it restores a snapshot. The victim is a late joiner if joiners get
+    snapshots, or else a page that enters the epoch of a restarted bridge."""
     plan = room.plan
     if fault.y < 0.7 and plan.compact_entries < 100 and plan.trailing_entries < 10:
         room.join().process.doom("restored", 1)
@@ -255,11 +255,11 @@ def _power_cut(room: Room, fault: Fault) -> bool:
     return True
 
 
-# --- parts that go on apart -------------------------------------------------------------------
+# --- partitions that continue separately ------------------------------------------------------
 
 
 def _bridges_apart(room: Room, fault: Fault) -> bool:
-    """Some of the bridges, with those who are there, do not reach the others."""
+    """Partition the bridges, each with its pages."""
     sides = 1 + int(fault.x * (2 ** len(room.bridges) - 2))
     side = [bridge for place, bridge in enumerate(room.bridges) if sides >> place & 1]
     cut = [cable.way for cable in room.cables if (cable.ends[0] in side) != (cable.ends[1] in side)]
@@ -270,7 +270,7 @@ def _bridges_apart(room: Room, fault: Fault) -> bool:
 
 
 def _bridge_cut_off(room: Room, fault: Fault) -> bool:
-    """All tabs, or all but one or two, or any, do not reach the bridge and those who still do."""
+    """Cut tabs off from the bridge's side: all, all but one or two, or a random set."""
     near = (0, 0b1, 0b11, int(fault.y * 256))[int(fault.x * 4)]
     room.divide({page for place, page in enumerate(room.pages) if near >> place & 1})
     room.world.after(fault.lasts, room.unite)
@@ -324,7 +324,7 @@ def _overlapping(room: Room, fault: Fault) -> bool:
 
 
 def _clogs(room: Room, fault: Fault) -> bool:
-    """Several directions hold everything; each is freed at a time of its own."""
+    """Stall several link directions, and release each at a different time."""
     ways = [way for page in room.pages for way in (page.link.up, page.link.down)]
     chosen = [way for way in ways if not way.cut and room.world.random.random() < 0.3]
     for way in chosen:

@@ -15,8 +15,7 @@ from ftweb.simulation.schedule.room import Room
 
 
 def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
-    """Whoever leads, or believes so, takes a voter more or one less than upkeep would; or only
-    that one."""
+    """Make every node that thinks it leads, or only ``of``, add or remove one voter."""
     changed = False
     for node in room.nodes() if of is None else [of]:
         core = node.replica.node
@@ -29,8 +28,8 @@ def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
 
 
 def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Configuration | None:
-    """A new voter knows that it is a member, as with upkeep. Other nodes ignore candidates that
-    they have not heard of, so the group could wait for them for ever."""
+    """Add or remove a voter. As in upkeep, a new voter must already know that it is a member. Nodes
+    ignore unknown candidates, so the group could otherwise wait for ever."""
     old = leader.replica.node.configuration
     alive = {node.replica.node_id for node in room.nodes()}
     able = {
@@ -57,7 +56,7 @@ def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Config
 
 
 def deaf_leader(room: Room, fault: Fault) -> bool:
-    """Consensus of the others does not reach it; what it says reaches them."""
+    """Drop consensus messages to the leader, but not those from it."""
     leader = room.leader()
     if leader is None:
         return False
@@ -67,9 +66,8 @@ def deaf_leader(room: Room, fault: Fault) -> bool:
 
 
 def short_reigns(room: Room, fault: Fault) -> bool:
-    """Whoever comes to lead may send a few messages; then it is silent as long as it leads, and the
-    others are told that it has gone. When hasty (0.45 of the cases) it has fewer, and nearly always
-    changes the voters."""
+    """Mute each leader after a few messages, and tell the others that it is gone. In the hasty
+    variant (45 % of cases) it sends fewer, and nearly always changes the voters."""
     if room.world.mute is not None:
         return False
     hasty = fault.x >= 0.55
@@ -104,9 +102,9 @@ def short_reigns(room: Room, fault: Fault) -> bool:
 
 
 def rival_changes(room: Room, fault: Fault) -> bool:
-    """Two leaders change the voters, each heard by few; then the first one leads again. This is
-    what Ongaro's correction of single-server changes (raft-dev, 10 July 2015) is there for: of four
-    voters 1 adds 5, 2 removes 1, and then {2, 3} and {1, 4, 5} are majorities that share nobody."""
+    """Two leaders change the voters, each heard by few; then the first one leads again. This tests
+    Ongaro's fix for single-server changes (raft-dev, 10 July 2015): with four voters, 1 adds 5, 2
+    removes 1, and then {2, 3} and {1, 4, 5} are disjoint majorities."""
     first = room.leader()
     if first is None or room.world.mute is not None:
         return False

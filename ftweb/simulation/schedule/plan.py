@@ -19,9 +19,8 @@ HOST_POINTS: Final = ("handler begins", "handler has run")
 PAGE_POINTS: Final = ("save", "saved", "send", "applied", "restored")
 BRIDGE_POINTS: Final = ("save", "saved", "send", "applied", "released")
 MEETING_POINTS: Final = ("leave", "left", "arrive", "arrived", "restored")
-"""Where a replica touches the outside: the points between append, quorum, apply and reply. Only a
-host runs handlers, only a bridge releases anything; a bridge that restores is a bridge that
-starts, or one that goes over to another epoch."""
+"""Crash points between append, quorum, apply and reply. Only a host runs handlers, and only a
+bridge releases effects. A bridge restores when it starts or enters another epoch."""
 
 IN_THE_MIDDLE: Final = (
     "host crashes in the middle",
@@ -71,13 +70,13 @@ KINDS: Final = (
 
 
 ON_DISK: Final = ("disk damaged", "power cut")
-"""Kinds that only real storage shows."""
+"""Faults that need real storage."""
 
 AIMED: Final = ("short reigns", "rival changes")
-"""Kinds of which only aimed schedules have any."""
+"""Faults that occur only in targeted schedules."""
 
 APART: Final = ("bridges apart", "bridge cut off", "move")
-"""Kinds of which only schedules have any in which parts of the class go on apart."""
+"""Faults that occur only in schedules whose partitions continue separately."""
 
 BY_THE_WAY: Final = (
     *dict.fromkeys(f"crash at {at}" for at in (*HOST_POINTS, *PAGE_POINTS, *BRIDGE_POINTS)),
@@ -95,19 +94,18 @@ BY_THE_WAY: Final = (
     "quorum lost",
     "lie",
 )
-"""What else goes wrong, and is counted when it does: what the kinds above, the weather and the
-small limits lead to."""
+"""Other counted failures: side effects of the faults above, the network and the small limits."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Fault:
-    """Something that happens at some time.
+    """One planned fault.
 
     Attributes:
         at: milliseconds after the beginning.
         kind: one of :data:`KINDS`.
-        lasts: milliseconds, for what ends by itself.
-        x, y: in [0, 1): choose whom it meets and how badly, among those there by then.
+        lasts: its duration in milliseconds, if it ends by itself.
+        x, y: numbers in [0, 1) that select the victim and the severity when it happens.
     """
 
     at: float
@@ -118,7 +116,7 @@ class Fault:
 
 
 def pick[T](items: Sequence[T], x: float) -> T | None:
-    """One of them, chosen by a number in [0, 1); None if there are none."""
+    """Select an item by a number in [0, 1); None if there are no items."""
     return items[int(x * len(items))] if items else None
 
 
@@ -127,27 +125,26 @@ class Plan:
     """One schedule.
 
     Attributes:
-        seed: it was drawn from; also of what is drawn while it runs.
+        seed: determines the plan and all random choices during the run.
         tabs: pages with a replica at the beginning; the first ``local`` are on the laptop.
         clients: pages without one.
-        requests: asked while faults happen.
-        bursts: how many times people ask, all at once.
+        requests: how many are sent while faults happen.
+        bursts: how many bursts those requests form.
         duration: milliseconds of faults; then all is healed.
         low, high: delays of the network, in milliseconds and per hop.
-        loss, repeat, reorder, damage: chances, per frame and hop.
-        heartbeat, election_timeout: of the core's settings.
-        trailing_entries, snapshot_chunk: of the core's settings.
-        one_by_one: each entry has a message of its own, and waits for the answer to the one before:
-            any of them can be the last to arrive.
-        deaf: while all is healed but that, a leader hears nobody; the others must do without.
+        loss, repeat, reorder, damage: probabilities, per frame and hop.
+        heartbeat, election_timeout: consensus settings.
+        trailing_entries, snapshot_chunk: consensus settings.
+        one_by_one: entries are replicated one at a time, so any of them can be the last to arrive.
+        deaf: after healing, the leader hears nobody, and the others must replace it.
         compact_entries: entries between two snapshots.
         sessions: how many are kept; fewer than there are pages means evictions.
         sqlite: the bridge keeps its replica in the real storage.
         careful: crashes spare a majority of the voters.
-        bridges: that are linked. The first begins, the others join it.
-        channels: tabs reach one another without a bridge, and go on when they have none.
-        continues: the app wants to go on without a quorum.
-        liar: one more page says whatever it likes (:mod:`ftweb.simulation.actors.liar`).
+        bridges: how many are linked. The first begins the history, and the others join it.
+        channels: tabs reach one another without a bridge, and continue when they have none.
+        continues: the app continues without a quorum.
+        liar: one more page sends arbitrary frames (:mod:`ftweb.simulation.actors.liar`).
         trusted: the presenter decides who may host, and has let in everybody but the liar.
         standbys: devices that a bridge invites; 0: every tab starts a node without asking.
     """
@@ -185,13 +182,12 @@ class Plan:
 
     @property
     def apart(self) -> bool:
-        """Parts of the class may go on in epochs of their own, and meet again."""
+        """Whether partitions may continue in separate epochs, and merge later."""
         return self.bridges > 1 or self.channels
 
 
 def draw_plan(seed: int) -> Plan:
-    """The schedule of a seed. A few are of an aimed kind: one in a hundred of :func:`unrest`, one
-    of :func:`short_reigns`."""
+    """Draw a seed's plan. One in a hundred is :func:`unrest`, and one is :func:`short_reigns`."""
     plan = _with_invitations(_with_liar(_draw_plan(seed)))
     if seed % 100 == 99:
         return unrest(plan)
@@ -204,18 +200,18 @@ def _with_liar(plan: Plan) -> Plan:
 
 
 def _with_invitations(plan: Plan) -> Plan:
-    """In a tenth of all schedules tabs wait to be invited, to four places or now and then two."""
+    """In a tenth of all schedules, tabs wait for one of four (rarely two) invitations."""
     return replace(plan, standbys=2 if plan.seed % 200 == 8 else 4) if plan.seed % 10 == 8 else plan
 
 
 PERIODS: Final = 15
-"""Of one schedule of :func:`short_reigns`; each third is one of rival changes."""
+"""The number of periods in :func:`short_reigns`. Every third one has rival changes."""
 
 
 def unrest(plan: Plan) -> Plan:
-    """Aimed at elections and changes of the voters, whose bugs need long sequences: nobody dies,
-    but hints without reason make one election after another, each side of each cut has leaders of
-    its own, and whoever leads changes the voters."""
+    """Target elections and membership changes, whose bugs need long sequences. No node dies, but
+    false hints cause one election after another, each partition has its own leaders, and every
+    leader changes the voters."""
     draw = random.Random(f"unrest {plan.seed}")
     faults = []
     cuts = ["partition", "overlapping majorities", "one-way cut", "deaf leader", "link cut"]
@@ -253,10 +249,10 @@ def unrest(plan: Plan) -> Plan:
 
 
 def short_reigns(plan: Plan) -> Plan:
-    """Aimed at what one leader leaves to the next: whoever leads falls silent after a few messages,
-    another is elected at once, and entries have messages of their own. Figure 3.7 of the
-    dissertation is a sequence of five such reigns. The rarest of the bugs that need one shows in
-    one of sixty periods, so there are many."""
+    """Target what one leader leaves to the next: each leader falls silent after a few messages,
+    another is elected at once, and entries are sent one at a time. Figure 3.7 of the dissertation
+    is a sequence of five such reigns. The rarest of the bugs that need one shows in one of sixty
+    periods, so there are many."""
     draw = random.Random(f"reigns {plan.seed}")
     faults = []
     for period in range(PERIODS):
@@ -264,7 +260,7 @@ def short_reigns(plan: Plan) -> Plan:
         kind = "rival changes" if period % 3 == 2 else "short reigns"
         faults.append(Fault(at=at, kind=kind, lasts=900.0, x=draw.random(), y=draw.random()))
         if kind == "rival changes":
-            continue  # a sequence of its own, which others would only disturb
+            continue  # other faults would only disturb this sequence
         for after in range(50, 1_000, 150):
             kind = draw.choice(["voters change", "voters change", "wrong hint", "link cut"])
             x, y = draw.random(), draw.random()
@@ -282,11 +278,11 @@ def short_reigns(plan: Plan) -> Plan:
 
 
 def _draw_plan(seed: int) -> Plan:
-    # A text, so that neighbouring seeds and the run's own generator have nothing in common.
+    # A string seed keeps this independent of neighbouring seeds and of the run's own generator.
     draw = random.Random(f"plan {seed}")
     duration = draw.choice([1_500.0, 2_500.0])
     bad = draw.random() < 0.5
-    one_by_one = draw.random() < 0.05  # and quick, or there would be no time for fifty votes
+    one_by_one = draw.random() < 0.05  # needs a fast network to fit in fifty votes
     low, high = draw.choice([(0.5, 3.0), (1.0, 10.0), (5.0, 40.0), (12.5, 62.5)])
     if one_by_one:
         low, high = 0.5, 3.0
@@ -323,7 +319,7 @@ def _draw_faults(draw: random.Random, duration: float) -> tuple[Fault, ...]:
     kinds = [draw.choice(possible) for _ in range(draw.choice([1, 2, 3, 4, 6, 8]))]
     if draw.random() < 0.6:
         kinds.append(draw.choice(HOST_FAULTS))
-    if draw.random() < 0.35:  # each of their points is to be met by some of any thousand schedules
+    if draw.random() < 0.35:  # so that any thousand schedules hit every crash point
         kinds.append(draw.choice(IN_THE_MIDDLE))
     faults = [
         Fault(
@@ -339,8 +335,8 @@ def _draw_faults(draw: random.Random, duration: float) -> tuple[Fault, ...]:
 
 
 def draw_apart(seed: int) -> Plan:
-    """Several bridges that lose sight of one another and meet again, killed at every step of that
-    (:mod:`ftweb.rejoin.meeting`); tabs go from one to the other."""
+    """Several bridges are partitioned and merge again, with crashes at each step of the merge
+    (:mod:`ftweb.rejoin.meeting`). Tabs move between bridges."""
     draw = random.Random(f"apart {seed}")
     bridges = 2 if draw.random() < 0.6 else 3
     duration = draw.uniform(8_000.0, 14_000.0)
@@ -353,8 +349,8 @@ def draw_apart(seed: int) -> Plan:
 
 
 def draw_cut_off(seed: int) -> Plan:
-    """The only bridge is cut off with some of the tabs, or killed, while the others go on from
-    device to device; people vote on both sides."""
+    """The only bridge is cut off with some of the tabs, or killed, while the others continue over
+    data channels; people vote on both sides."""
     draw = random.Random(f"alone {seed}")
     duration = draw.uniform(10_000.0, 16_000.0)
     faults = _partings(draw, "bridge cut off", duration, from_=4_000.0, most=2)

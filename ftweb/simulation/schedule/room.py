@@ -3,7 +3,7 @@
 A schedule has three parts:
 
 1. *Faults*: pages join, people ask, and the plan's faults happen.
-2. *Healing*: the network is repaired, frozen processes go on, and the bridge is restarted if it
+2. *Healing*: the network is repaired, frozen processes resume, and the bridge is restarted if it
    does not run. If the voters of the newest configuration are gone for good, the teacher follows
    the manual and restarts the bridge.
 3. *Convergence*: every page sends another request. Within ten election timeouts all requests must
@@ -33,28 +33,21 @@ from ftweb.simulation.world.network import Direction, Link, Network, Weather
 from ftweb.simulation.world.world import World
 
 ELECTION_TIMEOUTS = 10
-"""Within so many of them everything must be well again."""
+"""The group must recover within this many election timeouts."""
 
 BURST = 30.0
-"""Milliseconds within which those ask who ask at once, as a class does. Requests that come together
-share log entries' messages, which makes a schedule twice as fast, and pipelines."""
+"""The length of a burst of requests, in milliseconds. Requests in a burst share consensus messages,
+which exercises pipelining and makes a schedule twice as fast."""
 
 ENOUGH = 50
-"""Votes that a schedule is to acknowledge, so that it says something: if fewer were answered while
-things went wrong, the rest is asked for at the end."""
+"""Votes that a schedule should acknowledge to be meaningful. Any shortfall is sent at the end."""
 
 SPARE = 3
-"""Asked for on top of that: of what still waits then, a little is refused."""
+"""Extra votes to send, since a few of the pending ones will be refused."""
 
 
 class Room:
-    """One schedule at work.
-
-    Args:
-        plan: what is to happen.
-        app: what runs.
-        narrate: takes the lines of a transcript.
-    """
+    """Carries out one plan. ``narrate`` receives the lines of a transcript."""
 
     def __init__(
         self, plan: Plan, app: App, *, narrate: Callable[[str], None] | None = None
@@ -124,7 +117,7 @@ class Room:
 
     @property
     def pages(self) -> list[Page]:
-        """Those that live."""
+        """The live pages."""
         living = [page for page in self._pages if page.process.alive]
         if len(living) < len(self._pages):
             self._pages = living
@@ -136,11 +129,11 @@ class Room:
         return len(self.bridges) + sum(page.node is not None for page in self._all_pages)
 
     def names(self) -> list[str]:
-        """The ids of the replicas that live."""
+        """The ids of the live replicas."""
         return [node.id for node in self.nodes()]
 
     def nodes(self) -> list[Node]:
-        """The replicas that live, the bridge's first."""
+        """The live replicas, bridges first."""
         nodes = [bridge.node for bridge in self.bridges if bridge.process.alive]
         return nodes + [page.node for page in self.pages if page.node is not None]
 
@@ -152,20 +145,13 @@ class Room:
         replica: bool = True,
         visible: bool = True,
     ) -> Page:
-        """A page is opened.
-
-        Args:
-            device: on which; None: on one that was not there yet.
-            local: the device is the laptop, if it is not given.
-            replica: it has a node.
-            visible: in front.
-        """
+        """Open a page on ``device``: by default the laptop if ``local``, or else a new phone."""
         self._pages_made += 1
         number = self._pages_made
         if device is None:
             device = LAPTOP if local else f"phone-{number}"
         link = self._links.get(device)
-        if link is None or link.local:  # each tab of the laptop has a way of its own, by loopback
+        if link is None or link.local:  # each tab on the laptop has its own loopback link
             link = self._links[device] = Link(self.network, device, local=local)
         page = Page(
             self.setting,
@@ -183,17 +169,14 @@ class Room:
         return page
 
     def _open_to_all(self) -> list[Place]:
-        """Where anybody can join: also at a tab that hosts, if there are channels."""
+        """The relays that anybody can join: bridges and, with channels, hosting tabs."""
         hosts = [page.guests for page in self.pages if page.hosting and self.plan.channels]
         return [*self.bridges, *hosts]
 
     # --- what happens -----------------------------------------------------------------------
 
     def run(self, happen: Callable[[Room, Fault], None]) -> None:
-        """The whole schedule.
-
-        Args:
-            happen: does a fault to this room.
+        """Run the whole schedule. ``happen`` injects a fault.
 
         Raises:
             Violation: an invariant does not hold.
@@ -242,8 +225,7 @@ class Room:
         )
 
     def sever(self, pairs: set[tuple[str, str]], lasts: float) -> bool:
-        """Lose consensus from each first node to its second for a while. Returns whether any of
-        them still heard one another."""
+        """Drop consensus for these (sender, recipient) pairs. Return whether any cut is new."""
         new = pairs - self.network.severed
         if new:
             self.network.severed |= new
@@ -269,20 +251,16 @@ class Room:
             page.process.call_later(0.3 + 0.6 * self.world.random.random(), page.doubt)
 
     def unite(self) -> None:
-        """All pages reach one another, and their bridge."""
+        """End the partition that :meth:`divide` made."""
         self.divide(set(self._all_pages))
 
     def calm(self) -> None:
-        """The network is as bad as it usually is."""
+        """End a storm."""
         if not self._healed:
             self.network.weather = self._usual
 
     def restart_bridge(self, kill: bool = False) -> None:
-        """Start every bridge that does not run.
-
-        Args:
-            kill: if it runs, kill it first.
-        """
+        """Start every bridge that is down. With ``kill``, kill the running ones first."""
         for bridge in self.bridges:
             if kill:
                 bridge.crash()
@@ -306,7 +284,7 @@ class Room:
         for page in self._all_pages:
             page.link.repair()
             if not page.process.alive and page.socket is not None:
-                page.socket.close_page()  # the bridge's watch over silent sockets
+                page.socket.close_page()  # as the bridge's idle timeout would
                 page.socket = None
         for bridge in self.bridges:
             bridge.spare()
@@ -325,16 +303,15 @@ class Room:
         world.run(world.now + 50.0)
 
     def do_without_the_leader(self) -> None:
-        """All is well but for one thing that does not pass: a tab that leads hears none of the
-        others, while they hear it. Within ten election timeouts they have another leader, or none
-        of them would ever be answered.
+        """Make the leading tab deaf in an otherwise healthy room. The others still hear it, but
+        must elect another leader within ten election timeouts, or no request would be answered.
 
         Raises:
             Violation: ``convergence``.
         """
         leader = self.leader()
         if leader is None or leader is self.bridge.node:
-            return  # without the bridge there is nobody to answer, nor to tell who is there
+            return  # only the bridge can answer clients and report who is present
         if not self._quorum_is_here(without=leader):
             return
         led = leader.replica.epoch, leader.replica.node.term
@@ -348,14 +325,14 @@ class Room:
                 (found.replica.epoch, found.replica.node.term) > led or found is not leader
             )
 
-        # It may have made itself a voter with its last answers. If the others are no majority then,
-        # it can only step down.
+        # The leader may just have made itself a voter. If the others then lack a majority, it can
+        # only step down.
         if not self._wait(another) and (self._quorum_is_here(without=leader) or self.leader()):
             raise Violation("convergence", f"{leader.id} leads on and hears nobody")
         self.network.deaf = None
 
     def converge(self) -> None:
-        """Within ten election timeouts all is answered, and all replicas are equal.
+        """Check that all requests are answered and all replicas equal in ten election timeouts.
 
         Raises:
             Violation: ``convergence``.
@@ -378,14 +355,14 @@ class Room:
         self._compare()
 
     def _votes(self) -> int:
-        """Those that were acknowledged, and those that still will be: their pages are there."""
+        """Count the votes that are acknowledged, or pending on live pages."""
         waiting = [request for page in self.pages for request in page.waiting]
         return sum(
             self.app.is_vote(request.payload) for request in (*self.history.acknowledged, *waiting)
         )
 
     def _everybody_sees_it(self) -> bool:
-        """A link that was slow may still have a change on its way."""
+        """Whether every page has the final state. A slow link may still be delivering a change."""
         state = self.bridge.state()
         return self._is_well() and all(page.session.state.value == state for page in self.pages)
 
@@ -402,7 +379,7 @@ class Room:
         self.restart_bridge(kill=True)
 
     def leader(self) -> Node | None:
-        """Of the newest term, as far as replicas say so of themselves."""
+        """The node that claims to lead in the highest (epoch, term)."""
         leading = [n for n in self.nodes() if n.replica.node.role is Role.LEADER]
         return max(leading, key=lambda n: (n.replica.epoch, n.replica.node.term), default=None)
 
@@ -424,7 +401,7 @@ class Room:
         return not self.plan.apart or self._is_one()
 
     def _is_one(self) -> bool:
-        """All are in one epoch, and of others nothing is still to be done."""
+        """Whether all nodes are in one epoch, with nothing left to replay from others."""
         if len({node.replica.epoch for node in self.nodes()} - {0}) > 1:
             return False
         there = self._alive()
@@ -441,7 +418,7 @@ class Room:
         return {node.replica.node_id for node in self.nodes()}
 
     def _lost_for_good(self) -> bool:
-        """Whoever has the newest log cannot be elected any more."""
+        """Whether the node with the newest log can no longer be elected."""
         alive = self._alive()
         present = [n for n in self.nodes() if n.replica.epoch == self.bridge.node.replica.epoch]
         best = max(
@@ -451,7 +428,7 @@ class Room:
         return not quorum.holds(best.replica.node.configuration.voters, alive)
 
     def _quorum_is_here(self, *, without: Node | None = None) -> bool:
-        """In every configuration that somebody holds."""
+        """Whether a majority is alive in every configuration that some node holds."""
         alive = self._alive() - {without.replica.node_id if without else NodeId("")}
         return all(
             quorum.holds(node.replica.node.configuration.voters, alive)

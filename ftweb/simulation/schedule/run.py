@@ -15,20 +15,20 @@ from ftweb.simulation.schedule.room import Room
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Result:
-    """What came of one schedule.
+    """The result of one schedule.
 
     Attributes:
-        seed: of its plan.
-        digest: of its trace: the same seed gives the same one, anywhere.
+        seed: the plan's seed.
+        digest: a hash of the trace. A seed has the same digest on any machine.
         violation: what did not hold; None if everything did.
-        votes: acknowledged ones.
+        votes: how many were acknowledged.
         nodes: replicas that took part.
-        host_changes: how often another (term, tab) hosted than before.
+        host_changes: how often the host or its term changed.
         counts: how often each kind of fault, and each thing worth counting, happened.
-        events: on the heap.
-        seconds: of virtual time.
-        errors: how often which code was the answer to a request.
-        examples: for each of these codes, what was said first.
+        events: how many were processed.
+        seconds: the virtual time that passed.
+        errors: how often each error code answered a request.
+        examples: the first message for each of these codes.
     """
 
     seed: int
@@ -51,11 +51,11 @@ def run(
 
     Args:
         plan: see :func:`ftweb.simulation.schedule.plan.draw_plan`.
-        app: what runs; by default votes and registers, or only votes where parts go on apart: two
-            histories of a register are not linearizable, nor is that promised.
-        narrate: takes the lines of a transcript.
+        app: by default votes and registers. If partitions continue separately, only votes: ftweb
+            does not promise linearizability across two histories.
+        narrate: receives the lines of a transcript.
 
-    An exception out of the code under simulation is a violation too: nothing there may raise.
+    An exception from the code under simulation is a violation too: nothing there may raise.
     """
     app = app or (Votes() if plan.apart else Workload())
     room = Room(plan, app, narrate=narrate)

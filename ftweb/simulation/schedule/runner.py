@@ -34,16 +34,16 @@ ENOUGH_VOTES: Final = 50
 
 @dataclass(kw_only=True, slots=True)
 class Summary:
-    """What came of many schedules.
+    """The combined results of many schedules.
 
     Attributes:
         violations: the results that have one, in the order of their seeds.
         with_votes: schedules that acknowledged ``ENOUGH_VOTES`` votes.
-        with_host_change: schedules in which another tab hosted than before.
+        with_host_change: schedules in which the host changed.
         with_five_nodes: schedules in which at least five replicas took part.
-        cpu_seconds: of all processes.
-        errors: how often which code was the answer to a request.
-        examples: for each of these codes the lowest seed with it, and what was said there first.
+        cpu_seconds: the total across all processes.
+        errors: how often each error code answered a request.
+        examples: for each of these codes, the lowest seed that has it and its first message.
     """
 
     schedules: int = 0
@@ -62,7 +62,6 @@ class Summary:
     _digests: dict[int, str] = field(default_factory=dict)
 
     def add(self, result: Result, cpu_seconds: float) -> None:
-        """Count one result."""
         self.schedules += 1
         self.votes += result.votes
         self.with_votes += result.votes >= ENOUGH_VOTES
@@ -84,15 +83,14 @@ class Summary:
 
     @property
     def bound(self) -> float:
-        """With 95 % confidence no more than this part of all schedules show a violation."""
+        """The 95 % upper confidence bound on the share of schedules with a violation."""
         if not self.schedules:
             return 1.0
         return min(1.0, upper_bound(len(self.violations)) / self.schedules)
 
     @property
     def digest(self) -> str:
-        """Of all traces, in the order of their seeds: two runs of the same schedules are the same
-        run exactly if these are equal."""
+        """A hash of all traces in seed order. Two runs are identical if their digests are."""
         digests = "".join(digest for _, digest in sorted(self._digests.items()))
         return hashlib.blake2b(digests.encode(), digest_size=16).hexdigest()
 
@@ -148,8 +146,8 @@ def load_app(directory: Path | None) -> App:
 
 
 def plan_for(seed: int, app: App) -> Plan:
-    """The plan of a seed. An author's app always has a presenter, and no liar: what that one asks
-    would change the state, and stand in no history."""
+    """The plan of a seed. An author's app always has a presenter. It has no liar, whose requests
+    could change the state without appearing in the history."""
     plan = draw_plan(seed)
     if isinstance(app, Workload):
         return plan
@@ -157,12 +155,12 @@ def plan_for(seed: int, app: App) -> Plan:
 
 
 def run_seeds(seeds: Sequence[int], app_dir: Path | None = None) -> list[tuple[Result, float]]:
-    """Run some schedules in this process; gives each result with its seconds of CPU."""
-    # Crashes and full disks are what is simulated: nobody wants to read of each.
+    """Run schedules in this process. Return each result with its CPU seconds."""
+    # Simulated crashes and full disks would flood the log.
     before = logging.root.manager.disable
     logging.disable(logging.CRITICAL)
-    # One schedule leaves little garbage; collecting it while it runs costs a tenth, and so does
-    # looking through all modules each time.
+    # A schedule leaves little garbage. Collecting during the run costs a tenth of the time, and so
+    # does scanning all modules at each collection.
     collecting = gc.isenabled()
     gc.disable()
     gc.freeze()
@@ -195,7 +193,7 @@ def run_many(
         seeds: one schedule each.
         jobs: processes; with one, it all happens in this process.
         app_dir: an author's app.
-        on_result: told of each result, in no particular order.
+        on_result: called with each result, in no particular order.
     """
     summary = Summary()
     for results in _results(seeds, jobs, app_dir):
@@ -211,7 +209,7 @@ def _results(seeds: range, jobs: int, app_dir: Path | None) -> Iterator[list[tup
         for chunk in chunks:
             yield run_seeds(chunk, app_dir)
         return
-    # Spawned, not forked: whoever calls may have threads, as a progress bar does.
+    # Spawned, not forked: the caller may have threads, as a progress bar does.
     spawn = multiprocessing.get_context("spawn")
     with ProcessPoolExecutor(max_workers=jobs, mp_context=spawn) as pool:
         # Only a few chunks ahead: a hundred thousand futures would be a lot to hold.

@@ -20,7 +20,7 @@ from ftweb.simulation.schedule.plan import Fault, Plan
 from ftweb.simulation.schedule.run import run
 
 BUDGET: Final = 300
-"""Schedules tried: ten seconds' worth."""
+"""The most schedules to try: about ten seconds' worth."""
 
 _USUAL: Final = Plan(seed=0)
 _SETTINGS: Final = (
@@ -50,15 +50,7 @@ def shrink(
     budget: int | None = None,
     on_try: Callable[[Plan], None] = lambda plan: None,
 ) -> Plan:
-    """Make a plan smaller.
-
-    Args:
-        plan: shows a violation.
-        invariant: of which the violation is.
-        app: what runs.
-        budget: schedules that may be tried; None: ``BUDGET``.
-        on_try: told of each smaller plan that still shows it.
-    """
+    """Shrink a plan that violates ``invariant``, trying at most ``budget`` schedules."""
     budget = BUDGET if budget is None else budget
     tried = 0
     progress = True
@@ -77,7 +69,7 @@ def shrink(
 
 
 def _smaller(plan: Plan) -> Iterator[Plan]:
-    """Plans that have less, the boldest first."""
+    """Yield smaller plans, with the largest reductions first."""
     faults = plan.faults
     size = len(faults)
     while size:
@@ -105,15 +97,14 @@ def _smaller(plan: Plan) -> Iterator[Plan]:
 
 
 def to_json(plan: Plan) -> str:
-    """A plan as text, to be kept."""
     return json.dumps(dataclasses.asdict(plan))
 
 
 def from_json(text: str) -> Plan:
-    """What :func:`to_json` gave.
+    """Parse the output of :func:`to_json`.
 
     Raises:
-        ValueError, TypeError: it is something else.
+        ValueError, TypeError: the text is not a plan.
     """
     content: dict[str, Any] = json.loads(text)
     faults = tuple(Fault(**fault) for fault in content.pop("faults"))

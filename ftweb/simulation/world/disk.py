@@ -18,28 +18,21 @@ from ftweb.replica.storage import Durable, MemoryStorage, Saved, Storage
 
 
 class Disk(Durable, Protocol):
-    """A bridge's, which outlives its process. As it is here, nothing can happen to it."""
+    """A bridge's disk, which outlives its process. By default it cannot be damaged."""
 
     def damage(self, draw: Callable[[], float]) -> str:
-        """Change one character of what is saved, or cut a row short. Returns which; "" if nothing
-        was saved yet, or nothing would notice.
-
-        Otherwise :meth:`load` has to refuse it.
-        """
+        """Corrupt one saved character or truncate a row, so that :meth:`load` must fail. Return
+        which it did, or "" if nothing was damaged."""
         return ""
 
     def tear(self, write: Callable[[], None], draw: Callable[[], float]) -> bool:
-        """Let the power fail while something is written.
-
-        Returns:
-            Whether the disk has only a part of it, so that :meth:`load` must give what it would
-            have given before. Else all of it had come to its place.
-        """
+        """Cut the power during ``write``. Return whether the write was torn, in which case
+        :meth:`load` must return the previous content."""
         write()
         return False
 
     def close(self) -> None:
-        """The schedule is over."""
+        """Release resources at the end of a schedule."""
         return
 
 
@@ -65,17 +58,17 @@ class Kept(MemoryStorage, Disk):
 
 
 def at_once(write: Callable[[], None]) -> None:
-    """Write, and nothing goes wrong."""
+    """Write without a fault."""
     write()
 
 
 class Watched(Storage):
-    """What a replica saves through.
+    """Wraps a replica's storage, to report saves and inject faults.
 
     Args:
-        node: whose.
-        storage: where it goes.
-        saved: told of every save.
+        node: the owner's id.
+        storage: the underlying storage.
+        saved: called after every save.
         reach: called before and after each save, where a crash makes a difference.
     """
 
@@ -90,9 +83,9 @@ class Watched(Storage):
         self.full = False
         """Every save fails from now on."""
         self.node = node
-        """Whose it is; a bridge that changes its epoch gets another id."""
+        """A bridge's id may change with its epoch."""
         self.write: Callable[[Callable[[], None]], None] = at_once
-        """What is called with each write; it may be the last thing that the process does."""
+        """Performs each write. A fault replaces it to crash the process mid-write."""
         self._storage = storage
         self._saved = saved
         self._reach = reach

@@ -24,12 +24,12 @@ from ftweb.simulation.world.world import World
 LOOSE: Final = ('{"type":"raft"', '{"type":"request"', '{"type":"forward"', '{"type":"reply"')
 
 RETRANSMIT: Final = 3.0
-"""A lost ordered frame comes after so many times the usual delay: TCP sent it again."""
+"""A lost ordered frame takes this many times the usual delay, since TCP retransmits it."""
 
 
 @dataclass(kw_only=True, slots=True)
 class Weather:
-    """How the network is at present. All chances are per frame and hop."""
+    """The current network conditions. All probabilities are per frame and hop."""
 
     low: float = 1.0
     high: float = 5.0
@@ -42,7 +42,7 @@ class Weather:
 
 
 class End(Protocol):
-    """Who is told what comes out of a socket."""
+    """The receiver at one end of a socket."""
 
     def took(self, socket: Socket, text: str) -> None:
         """A frame has arrived."""
@@ -53,7 +53,7 @@ class End(Protocol):
 
 @dataclass(kw_only=True, slots=True)
 class Direction:
-    """One way of a link, whatever socket uses it."""
+    """One direction of a link, shared by all its sockets."""
 
     name: str
     cut: bool = False
@@ -62,14 +62,14 @@ class Direction:
     last: float = 0.0
     """When the last ordered frame arrives: the next one comes later."""
     ordered: deque[tuple[Callable[[Any], None], Any]] = field(default_factory=deque)
-    """The ordered frames on their way, and who is given each. Whenever one is due the first of
-    them arrives, so no cut can change their order."""
+    """The ordered frames in flight, with their receivers. Each delivery takes the first, so no cut
+    can reorder them."""
     held: list[tuple[Callable[[Any], None], Any] | None] = field(default_factory=list)
-    """What waits for the end of a cut or a clog; None stands for the first of ``ordered``."""
+    """Frames waiting for a cut or clog to end; None stands for the first of ``ordered``."""
 
 
 class Link:
-    """A page's way to the bridge: outlives its sockets."""
+    """A page's network path to the bridge. It outlives its sockets."""
 
     def __init__(self, network: Network, name: str, *, local: bool) -> None:
         self.network = network
@@ -78,7 +78,7 @@ class Link:
         self.down = Direction(name=f"the bridge to {name}")
 
     def repair(self) -> None:
-        """No cut, no clog; what waited goes on."""
+        """End all faults on this link, and deliver the held frames."""
         for way in (self.up, self.down):
             way.slow = 1.0
             self.network.release(way)
@@ -154,12 +154,7 @@ class Socket:
 
 
 class Network:
-    """Carries frames.
-
-    Args:
-        world: time and chance.
-        weather: as it is at first; may be changed at any time.
-    """
+    """Carries frames. ``weather`` may be replaced at any time."""
 
     def __init__(self, world: World, weather: Weather) -> None:
         self.world = world
@@ -167,8 +162,7 @@ class Network:
         self.severed: set[tuple[str, str]] = set()
         """(sender, addressee): consensus frames between these nodes are lost."""
         self.deaf: str | None = None
-        """This node is given no consensus frames; kept apart, since cuts end at times of their
-        own."""
+        """A node that receives no consensus frames. Unlike ``severed``, no timer resets this."""
 
     def passes(self, sender: str, to: str) -> bool:
         """Whether consensus from one node to another gets through."""
@@ -178,7 +172,7 @@ class Network:
         return False
 
     def carry(self, link: Link, way: Direction, text: str, deliver: Callable[[str], None]) -> None:
-        """Take a frame at one end."""
+        """Send a frame, subject to the current weather."""
         weather, draw, counts = self.weather, self.world.random.random, self.world.counts
         if not text.startswith(LOOSE):
             if weather.damage and draw() < weather.damage / 20:
@@ -207,7 +201,7 @@ class Network:
     def in_order[T](
         self, link: Link, way: Direction, deliver: Callable[[T], None], what: T
     ) -> None:
-        """Deliver after everything that was given to this before, over this way."""
+        """Deliver after all earlier ordered frames in this direction."""
         way.ordered.append((deliver, what))
         if way.cut or way.clogged:
             way.held.append(None)
@@ -219,7 +213,7 @@ class Network:
         self.world.at(way.last, self._next, way)
 
     def release(self, way: Direction) -> None:
-        """End a cut or a clog: what was held goes on, in order."""
+        """End a cut or a clog, and deliver the held frames in order."""
         way.cut = way.clogged = False
         held, way.held = way.held, []
         for loose in held:
@@ -238,14 +232,14 @@ class Network:
             self.world.after(delay, deliver, text)
 
     def _next(self, way: Direction) -> None:
-        if way.cut or way.clogged:  # since it was sent
+        if way.cut or way.clogged:  # blocked after it was sent
             way.held.append(None)
         else:
             deliver, what = way.ordered.popleft()
             deliver(what)
 
     def _deliver(self, way: Direction, deliver: Callable[[str], None], text: str) -> None:
-        if way.cut or way.clogged:  # since it was freed
+        if way.cut or way.clogged:  # blocked again after its release
             way.held.append((deliver, text))
         else:
             deliver(text)

@@ -45,12 +45,8 @@ class KeptInSqlite(SqliteStorage, Disk):
         return how
 
     def tear(self, write: Callable[[], None], draw: Callable[[], float]) -> bool:
-        """Of what ``write`` appends to the
-        write-ahead log, only a part is there after the power comes back.
-
-        That part is a beginning of it, followed by nothing or, as some file systems leave it, by
-        zeros up to the new length.
-        """
+        """Keep only a prefix of what ``write`` appends to the write-ahead log. It may be followed
+        by zeros up to the new length, as on some file systems."""
         if self._directory is None:
             write()
             return False
@@ -58,9 +54,9 @@ class KeptInSqlite(SqliteStorage, Disk):
         main_before, before = self._path.read_bytes(), log.read_bytes()
         write()
         main, after = self._path.read_bytes(), log.read_bytes()
-        if main != main_before:  # moved from the log to its place, which comes after the flush
+        if main != main_before:  # a checkpoint ran, so the log was already flushed
             return False
-        # A log that begins anew after such a move overwrites what it held.
+        # After a checkpoint the log restarts, and overwrites its old content.
         begin = len(before) if after.startswith(before) else 0
         end = len(after)
         while end <= len(before) and after[end - 1] == before[end - 1]:
@@ -68,14 +64,13 @@ class KeptInSqlite(SqliteStorage, Disk):
         cut = begin + int(draw() * (end - begin))
         tail = before[cut:] or bytes(len(after) - cut if draw() < 0.5 else 0)
         torn = after[:cut] + tail
-        self._db.close()  # which would move the log to its place: so both are put back
+        self._db.close()  # closing runs a checkpoint, so restore both files
         self._path.write_bytes(main)
         log.write_bytes(torn)
         self._db = self._open()
         return torn != after  # the end of a page may be zeros anyway
 
     def close(self) -> None:
-        """The schedule is over; nothing is kept."""
         super().close()
         if self._directory is not None:
             self._directory.cleanup()

@@ -1,11 +1,11 @@
-"""Virtual time and chance: one heap of events, one seeded generator, no wall clock.
+"""Virtual time and randomness: one heap of events, one seeded generator, no wall clock.
 
 Rules:
 
-1. Whatever happens is an event on the heap; events of the same instant happen in the order in
-   which they were planned. Nothing else moves the time.
-2. All chance comes from :attr:`World.random`, so a seed determines the whole schedule. Code that
-   depends on hash order, the wall clock or ``secrets`` would break this, and the trace digest
+1. Whatever happens is an event on the heap; events of the same instant happen in the order in which
+   they were scheduled. Nothing else advances the clock.
+2. All randomness comes from :attr:`World.random`, so a seed determines the whole schedule. Code
+   that depends on hash order, the wall clock or ``secrets`` would break this, and the trace digest
    reveals it (:meth:`World.trace`).
 3. A :class:`Process`, such as a page or the bridge, can die, be frozen and have its own clock. Its
    events wait while it is frozen, and never happen once it is dead.
@@ -27,23 +27,22 @@ EPOCH_MS: Final = 1_790_000_000_000
 """Where every wall clock starts, in milliseconds since 1970."""
 
 MOST_EVENTS: Final = 150_000
-"""Of one schedule: thirty times the usual. More means that something goes round in circles."""
+"""The limit per schedule, thirty times the usual count. Exceeding it indicates a livelock."""
 
 LOOK: Final = 5.0
-"""Milliseconds between two looks at whether it is enough."""
+"""Milliseconds between checks of a run's stop condition."""
 
 
 class Crashed(BaseException):
-    """The process ends here and now. Not an Exception, so that no code under simulation can
-    survive it by catching errors."""
+    """Ends a process at once. It is not an Exception, so simulated code does not catch it."""
 
 
 class EndlessError(Exception):
-    """Too much happens: a storm of messages, or a timer that sets itself anew at once."""
+    """Too many events: a message storm, or a timer that keeps firing immediately."""
 
 
 class Timer:
-    """An event of a process, as asyncio's handles: it can be cancelled."""
+    """A cancellable event of a process, like asyncio's ``TimerHandle``."""
 
     __slots__ = ("arguments", "at", "callback", "process")
 
@@ -57,26 +56,20 @@ class Timer:
         self.arguments = arguments
 
     def cancel(self) -> None:
-        """Do nothing when the time comes."""
         self.callback = None
 
     def when(self) -> float:
-        """Seconds of its process's clock, as asyncio's handles have it."""
+        """The due time, in seconds of the process's clock."""
         return (self.at - self.process.lag) / 1000
 
     def ring(self) -> None:
-        """The time has come."""
+        """Run the callback, unless it was cancelled."""
         if self.callback is not None:
             self.process.do(self.callback, *self.arguments)
 
 
 class World:
-    """Time, chance, and the trace of what happened.
-
-    Args:
-        seed: of the one generator.
-        narrate: takes the lines of a readable transcript; None for none.
-    """
+    """Time, randomness and the trace. ``narrate`` receives the lines of a readable transcript."""
 
     def __init__(self, seed: int, *, narrate: Callable[[str], None] | None = None) -> None:
         self.now = 0.0
@@ -86,39 +79,32 @@ class World:
         self.events = 0
         self.most_events = MOST_EVENTS
         self.mute: Callable[[Any], bool] | None = None
-        """Whether what a node wants to send is lost: asked while leaders' reigns are cut short."""
+        """Decides whether to drop a node's outgoing frame. Leader faults set it."""
         self.counts: Counter[str] = Counter()
-        """What happened how often, faults above all."""
+        """How often each fault or other notable event happened."""
         self._heap: list[tuple[float, int, Callable[..., object], tuple[Any, ...]]] = []
         self._order = 0
         self._times = array("d")
         self.said: list[str] = []
-        """Every frame that somebody was given, for the digest; a liar picks from it."""
+        """Every delivered frame, for the digest and for the liar."""
 
     # --- time -----------------------------------------------------------------------------
 
     def at(self, when: float, callback: Callable[..., object], *arguments: Any) -> None:
-        """Plan an event; one that lies in the past happens next."""
+        """Schedule an event. A time in the past means now."""
         if when < self.now:
             when = self.now
         self._order = order = self._order + 1
         heappush(self._heap, (when, order, callback, arguments))
 
     def after(self, delay: float, callback: Callable[..., object], *arguments: Any) -> None:
-        """Plan an event ``delay`` milliseconds from now; none is negative."""
+        """Schedule an event in ``delay`` milliseconds, which must not be negative."""
         self._order = order = self._order + 1
         heappush(self._heap, (self.now + delay, order, callback, arguments))
 
     def run(self, until: float, *, enough: Callable[[], bool] | None = None) -> bool:
-        """Let happen what is planned up to a time.
-
-        Args:
-            until: the time; it is the present when this returns, unless ``enough`` ended it.
-            enough: looked at every ``LOOK`` milliseconds; ends the run when it is true.
-
-        Returns:
-            Whether ``enough`` was true.
-        """
+        """Run events up to the time ``until``, or stop early when ``enough()`` is true. That is
+        checked every ``LOOK`` milliseconds. Return whether it became true."""
         heap = self._heap
         look = self.now if enough is not None else math.inf
         while heap and heap[0][0] <= until:
@@ -138,17 +124,17 @@ class World:
     # --- what happened --------------------------------------------------------------------
 
     def trace(self, what: str) -> None:
-        """Note something, with the time, for the digest."""
+        """Record a frame and the current time for the digest."""
         self._times.append(self.now)
         self.said.append(what)
 
     def say(self, line: str) -> None:
-        """A line of the transcript. Where it costs to make the line, ask for ``narrate`` first."""
+        """Add a line to the transcript. Check ``narrate`` first if the line is costly to build."""
         if self.narrate is not None:
             self.narrate(f"{self.now:10.1f}  {line}")
 
     def digest(self) -> str:
-        """Of all that was noted."""
+        """Hash the trace."""
         times = array("d", self._times)
         if sys.byteorder == "big":
             times.byteswap()
@@ -158,13 +144,8 @@ class World:
 
 
 class Process:
-    """What dies, is frozen and has its own clocks.
-
-    Args:
-        world: where.
-        name: for the transcript.
-        on_crash: called when the process ends by a crash of its own (see :meth:`reach`).
-    """
+    """A process that can die or freeze, and has its own clocks. ``on_crash`` is called when it
+    crashes at a planned point (see :meth:`reach`)."""
 
     def __init__(self, world: World, name: str, on_crash: Callable[[], None]) -> None:
         self.world = world
@@ -181,23 +162,21 @@ class Process:
     # --- clocks ---------------------------------------------------------------------------
 
     def monotonic(self) -> float:
-        """Its own milliseconds; they never go back, and may stand still during sleep."""
+        """Monotonic milliseconds. This clock may stand still during sleep."""
         return self.world.now - self.lag
 
     def wall(self) -> float:
-        """Its own idea of milliseconds since 1970, which may leap."""
+        """Milliseconds since 1970. This clock may jump."""
         return EPOCH_MS + self.world.now + self.wall_offset
 
     def time(self) -> float:
-        """For code that wants asyncio's loop: seconds."""
+        """Monotonic seconds. This and the next two methods stand in for asyncio's loop."""
         return (self.world.now - self.lag) / 1000
 
     def call_soon(self, callback: Callable[..., object], *arguments: Any) -> Timer:
-        """As asyncio's loop has it."""
         return self.call_later(0.0, callback, *arguments)
 
     def call_later(self, delay: float, callback: Callable[..., object], *arguments: Any) -> Timer:
-        """As asyncio's loop has it."""
         world = self.world
         timer = Timer(self, world.now + delay * 1000, callback, arguments)
         world.at(timer.at, timer.ring)
@@ -206,7 +185,7 @@ class Process:
     # --- life -----------------------------------------------------------------------------
 
     def do(self, callback: Callable[..., object], *arguments: Any) -> None:
-        """Let something happen in this process: now, when it thaws, or never."""
+        """Run a callback in this process: now, after it thaws, or never if it is dead."""
         if not self.alive:
             return
         if self.frozen:
@@ -218,15 +197,11 @@ class Process:
             self._on_crash()
 
     def freeze(self) -> None:
-        """Stand still until :meth:`thaw`. What comes meanwhile waits."""
+        """Queue all callbacks until :meth:`thaw`."""
         self.frozen = True
 
     def thaw(self, *, slept: float = 0.0) -> None:
-        """Go on, with all that has come meanwhile.
-
-        Args:
-            slept: for so long the monotonic clock stood still too.
-        """
+        """Run the queued callbacks. The monotonic clock has missed ``slept`` milliseconds."""
         if not self.frozen:
             return
         self.frozen = False
@@ -236,7 +211,6 @@ class Process:
             self.do(callback, *arguments)
 
     def end(self) -> None:
-        """It is gone."""
         self.alive = False
         self._waiting.clear()
 
@@ -247,15 +221,11 @@ class Process:
         self._doom = (point, count)
 
     def spare(self) -> None:
-        """What :meth:`doom` planned does not happen."""
+        """Cancel the crash that :meth:`doom` planned."""
         self._doom = None
 
     def reach(self, point: str) -> None:
-        """Code under simulation has come to a point at which a crash matters.
-
-        Raises:
-            Crashed: this is where it ends.
-        """
+        """Mark a crash point. Raises :class:`Crashed` if :meth:`doom` planned a crash here."""
         if self._doom is None or self._doom[0] != point:
             return
         count = self._doom[1] - 1

@@ -3,10 +3,10 @@ import { defineConfig } from "vite";
 export default defineConfig({
   build: {
     outDir: "../pages",
-    emptyOutDir: false, // while you write, pages are loaded all the time
+    emptyOutDir: false, // pages may reload during a build
     rolldownOptions: {
       input: ["index.html", "presenter.html"],
-      // Browsers ask the bridge whether a file has changed, so its name need not.
+      // Browsers revalidate files with the bridge, so names need no hash.
       output: { entryFileNames: "[name].js", chunkFileNames: "[name].js" },
     },
   },

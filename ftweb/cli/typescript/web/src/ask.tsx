@@ -5,12 +5,12 @@ import { useState } from "preact/hooks";
 interface Props {
   /** What the button says. */
   label: string;
-  /** Asks the server; is given what the fields hold. */
+  /** Sends the form's data to the server. */
   act: (data: FormData) => Promise<unknown>;
   children?: ComponentChildren;
 }
 
-/** A form that takes no second press until the server has answered, and says what went wrong. */
+/** A form that ignores further presses until the server has answered, and shows errors. */
 export function Ask({ label, act, children }: Props) {
   const [busy, setBusy] = useState(false);
   const [problem, setProblem] = useState("");
