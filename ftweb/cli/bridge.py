@@ -19,7 +19,6 @@ import click
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.base.config import load_identity
 from ftweb.bridge.group.join import (
-    Joined,
     Presenter,
     ask,
     join,
@@ -178,7 +177,6 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
 
 def _known(presenter: Presenter, data_dir: Path | None) -> Path | None:
     for folder in [data_dir] if data_dir is not None else _kept_by_default():
-        found: tuple[Joined, object] | None = recall(folder)
-        if found is not None and load_identity(folder).presenter_token == presenter.token:
+        if recall(folder) is not None and load_identity(folder).presenter_token == presenter.token:
             return folder
     return None

@@ -91,15 +91,7 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
     try:
         told = json.loads(done.stdout)
         if done.returncode == 0:
-            return AppFacts(
-                name=told["name"],
-                state=told["state"],
-                options=told["options"],
-                standbys=told["standbys"],
-                messages=told["messages"],
-                serves_http=told["serves_http"],
-                packages=packages,
-            )
+            return AppFacts(**told, packages=packages)
         message, code = str(told["message"]), str(told["code"])
     except (ValueError, KeyError, TypeError):
         said = " ".join(done.stderr.split())[-SHOWN_CHARS:]

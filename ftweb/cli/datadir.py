@@ -40,9 +40,9 @@ def default_data_dir(app_dir: Path, name: str, *, base: Path | None = None) -> P
     return (base or user_data_dir()) / "ftweb" / f"{_slug(name)}-{digest}"
 
 
-def joined_data_dir(name: str, guid: str, *, base: Path | None = None) -> Path:
-    """The data directory of a bridge that joined this server, under ``base`` if given."""
-    return (base or user_data_dir()) / "ftweb" / f"bridge-{_slug(name)}-{guid[:8]}"
+def joined_data_dir(name: str, guid: str) -> Path:
+    """The data directory of a bridge that joined this server."""
+    return user_data_dir() / "ftweb" / f"bridge-{_slug(name)}-{guid[:8]}"
 
 
 def _slug(name: str) -> str:

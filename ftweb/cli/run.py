@@ -122,7 +122,14 @@ def _run(options: RunOptions) -> None:
             "presenter's page.",
             err=True,
         )
-    asyncio.run(_serve(config, options))
+    asyncio.run(
+        serve_and_tell(
+            config,
+            presenter_page=presenter_page(app_dir),
+            as_json=options.as_json,
+            open_browser=options.open_browser,
+        )
+    )
 
 
 def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
@@ -131,15 +138,6 @@ def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
         return None
     with contextlib.redirect_stdout(sys.stderr):  # scripts read the first line of stdout
         return load_app(app_dir)
-
-
-async def _serve(config: BridgeConfig, options: RunOptions) -> None:
-    await serve_and_tell(
-        config,
-        presenter_page=presenter_page(options.app_dir),
-        as_json=options.as_json,
-        open_browser=options.open_browser,
-    )
 
 
 async def serve_and_tell(
@@ -309,9 +307,7 @@ async def _ask(started: Started) -> dict[str, Any] | None:
                     f"GET /healthz HTTP/1.1\r\nHost: {here.netloc}\r\nConnection: close\r\n\r\n"
                 )
                 writer.write(request.encode("ascii"))
-                answer = await reader.read(64 * 1024)
-                while more := await reader.read(64 * 1024):
-                    answer += more
+                answer = await reader.read()
             finally:
                 writer.close()
         report = json.loads(answer.partition(b"\r\n\r\n")[2])

@@ -18,7 +18,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from ftweb.errors import FileError
-from ftweb.files import Fetch, Manifest, Transfer, parse_manifest
+from ftweb.files import Fetch, Manifest, Transfer
 from ftweb.limits import FILE_STALL_SECONDS, PAYLOAD_BYTES
 
 PIECE_BYTES = 256 * 1024
@@ -83,19 +83,6 @@ async def _fetch_part(transfer: Transfer, wanted: Fetch, keep: Keep) -> None:
         await keep(wanted.index, whole)
 
 
-async def get_manifest(origin: str, file_id: str) -> Manifest:
-    """A file's manifest, from one holder.
-
-    Raises:
-        FileError: ``unknown_file``: the holder lacks it; ``bad_manifest``: the response is invalid.
-        OSError: the holder is unreachable.
-    """
-    manifest = parse_manifest(await _get_json(origin, file_id, "manifest"))
-    if manifest.id != file_id:
-        raise FileError("What came is the manifest of another file.")
-    return manifest
-
-
 async def get_chunks(origin: str, manifest: Manifest) -> set[int]:
     """Ask a holder which chunks of a file it has.
 
@@ -103,7 +90,7 @@ async def get_chunks(origin: str, manifest: Manifest) -> set[int]:
         FileError: ``unknown_file``: it has none; ``bad_manifest``: the response is invalid.
         OSError: the holder is unreachable.
     """
-    said = await _get_json(origin, manifest.id, "status")
+    said = await _get_status(origin, manifest.id)
     runs = said.get("missing") if isinstance(said, dict) else None
     if not isinstance(runs, list):
         raise FileError("The response is not a file status.")
@@ -117,10 +104,10 @@ async def get_chunks(origin: str, manifest: Manifest) -> set[int]:
     return have
 
 
-async def _get_json(origin: str, file_id: str, what: str) -> Any:
+async def _get_status(origin: str, file_id: str) -> Any:
     body = bytearray()
     try:
-        async with get(origin, f"/ftweb/files/{file_id}/{what}", {}) as (status, pieces):
+        async with get(origin, f"/ftweb/files/{file_id}/status", {}) as (status, pieces):
             async for piece in pieces:
                 body += piece
                 if len(body) > PAYLOAD_BYTES:
@@ -160,7 +147,7 @@ async def get(
             return await asyncio.shield(running)
         except asyncio.CancelledError:
             # A thread cannot be cancelled. Shut down its socket, and close up when it ends.
-            running.add_done_callback(_heard)
+            running.add_done_callback(_discard_result)
             running.add_done_callback(lambda _: connection.close())
             if connection.sock is not None:
                 with contextlib.suppress(OSError):
@@ -178,7 +165,7 @@ async def get(
         connection.close()
 
 
-def _heard(task: asyncio.Future[Any]) -> None:
+def _discard_result(task: asyncio.Future[Any]) -> None:
     """Retrieve an abandoned task's exception, so that asyncio does not log it."""
     if not task.cancelled():
         task.exception()

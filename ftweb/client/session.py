@@ -246,19 +246,19 @@ class ClientSession:
                 self._enter(frame.epoch)
                 self._changed(self.state.change(frame))
             case frames.Status():
-                self._status_came(frame, now)
+                self._on_status(frame, now)
             case frames.State():
                 self._enter(frame.epoch)
                 self._resyncing = False
                 self._changed(self.state.replace(frame))
             case frames.Outcome():
-                self._outcome_came(frame, now)
+                self._on_outcome(frame, now)
             case frames.Message():
                 if (frame.index, frame.position) > self._last_message:
                     self._last_message = (frame.index, frame.position)
                     self._events.append(Received(payload=frame.payload))
             case frames.Session():
-                self._session_came(frame.session, now)
+                self._on_session(frame.session, now)
             case frames.Pong():
                 if self._pinged is not None and self._pinged[0] == frame.n:
                     self._rtt = (now - self._pinged[1]) * 1000.0
@@ -267,7 +267,7 @@ class ClientSession:
             case frames.Welcome():
                 if self.welcome is not None:
                     if self.welcome.guid != frame.guid:
-                        self._begin_anew()
+                        self._start_over()
                     else:  # keep the first key, so that no later bridge can redirect sealed values
                         frame = msgspec.structs.replace(frame, sealing_key=self.welcome.sealing_key)
                 self.welcome = frame
@@ -331,7 +331,7 @@ class ClientSession:
             self._session_asked_at = now
             self._out.append(frames.OpenSession())
 
-    def _session_came(self, session: int, now: float) -> None:
+    def _on_session(self, session: int, now: float) -> None:
         # A lower number may be newer: the expired session may come from another partition.
         if self._session is not None or session == self._expired_session:
             return
@@ -351,7 +351,7 @@ class ClientSession:
         self._last_outcome = 0
         self._expired_session = 0
 
-    def _status_came(self, status: frames.Status, now: float) -> None:
+    def _on_status(self, status: frames.Status, now: float) -> None:
         self._enter(status.epoch)
         if status != self.status:
             self.status = status
@@ -381,7 +381,7 @@ class ClientSession:
         if reply.error is not None and reply.error.code == "session_expired":
             self._expire(reply.error, now)
 
-    def _outcome_came(self, outcome: frames.Outcome, now: float) -> None:
+    def _on_outcome(self, outcome: frames.Outcome, now: float) -> None:
         """Rule 10. Outcomes may be resent, like messages, so drop duplicates."""
         if outcome.index <= self._last_outcome:
             return
@@ -415,7 +415,7 @@ class ClientSession:
         if self._route is not None:
             self._ask_session(now, again=True)
 
-    def _begin_anew(self) -> None:
+    def _start_over(self) -> None:
         """Rule 8."""
         message = "Another server answers here now; whether the request was handled is not known."
         self._fail_sent(frames.Failure(code="session_expired", message=message))

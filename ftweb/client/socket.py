@@ -130,10 +130,10 @@ class ClientSocket:
             raise FrameError("The bridge sent a binary frame; the protocol has only text.")
         return codec.decode(data, limit=STREAM_BYTES)
 
-    async def close(self, *, close_code: int = 1000, reason: str = "") -> None:
+    async def close(self) -> None:
         """Close the socket. Safe to call again."""
         if self._writer is not None:
             self._writer.cancel()
             self._writer = None
         if self._socket is not None:
-            await self._socket.close(close_code, reason)
+            await self._socket.close()

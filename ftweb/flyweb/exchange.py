@@ -72,7 +72,7 @@ class HttpExchange:
         self._body: Inbox[bytes] = Inbox()
         self._body_ended = ended
         self._asked = not opened.asks
-        self._told_empty = False
+        self._body_delivered = False
         self._over = asyncio.Event()
         """The client is gone, or the response is complete."""
         self._gone = False
@@ -148,7 +148,7 @@ class HttpExchange:
         if not self._asked:
             self._asked = True
             self._sender.send(wire.encode_credit(self._stream, HTTP_UPLOAD_WINDOW), now=True)
-        if self._told_empty:
+        if self._body_delivered:
             await self._over.wait()
         if self._over.is_set():
             return {"type": "http.disconnect"}
@@ -161,7 +161,7 @@ class HttpExchange:
             return {"type": "http.disconnect"}
         body = pieces[0] if len(pieces) == 1 else b"".join(pieces)
         self._receipts.took(len(body))
-        self._told_empty = self._body_ended
+        self._body_delivered = self._body_ended
         return {"type": "http.request", "body": body, "more_body": not self._body_ended}
 
     async def send(self, message: Message) -> None:

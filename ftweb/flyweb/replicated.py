@@ -164,8 +164,6 @@ async def _run(app: App, request: dict[str, Any]) -> dict[str, Any]:
         await app(_scope(request), receive, send)
     except Exception:
         _log.exception("The app failed on %s %s.", request["method"], request["path"])
-        if not response:
-            return _plain(500, "Internal Server Error")
     if not response:
         return _plain(500, "Internal Server Error")
     response["body"] = base64.b64encode(body).decode()

@@ -13,7 +13,7 @@ import re
 from typing import Any, Final
 
 from ftweb.flyweb import wire
-from ftweb.flyweb.exchange import ASGI, App, Message, Scope
+from ftweb.flyweb.exchange import ASGI, App, Message, Scope, http_scope
 from ftweb.flyweb.streams import Credit, Inbox, Receipts, Sender
 from ftweb.flyweb.wire import Kind
 from ftweb.limits import HTTP_UPLOAD_WINDOW
@@ -35,21 +35,14 @@ class ClientDisconnected(OSError):  # noqa: N818 - the name that servers give it
 
 
 def websocket_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
-    """The scope of a WebSocket; see :func:`ftweb.flyweb.exchange.http_scope`."""
+    """The scope of a WebSocket."""
+    scope = http_scope(opened, state)
+    del scope["method"]
     return {
+        **scope,
         "type": "websocket",
         "asgi": {**ASGI, "spec_version": "2.4"},
-        "http_version": opened.http_version,
-        "scheme": opened.scheme,
-        "server": opened.server,
-        "client": opened.client,
-        "root_path": "",
-        "path": opened.path,
-        "raw_path": opened.raw_path,
-        "query_string": opened.query_string,
-        "headers": list(opened.headers),
         "subprotocols": list(opened.subprotocols),
-        "state": dict(state),
         "extensions": {"websocket.http.response": {}},
     }
 

@@ -113,12 +113,9 @@ class Submitter:
             TooManyKeys: the hourly limit is reached.
         """
         client_id = f"{HTTP_CLIENT}key-{key}"
-        opened = self._replica.machine.session_of(client_id)
-        if opened is None:
+        if self._replica.machine.session_of(client_id) is None:
             self._count_key()
-            session = await self._session(client_id)
-        else:
-            session = opened.session
+        session = await self._session(client_id)
         known = self._replica.machine.reply_for(client_id, session, 1)
         if known is not None:
             return known

@@ -105,7 +105,7 @@ class Publisher:
         self._fixed = tuple(interfaces) if interfaces is not None else None
         self._on_host_name = on_host_name
         self._zeroconf: AsyncZeroconf | None = None
-        self._infos: dict[str, AsyncServiceInfo] = {}
+        self._number = 1
         self._broadcasts: list[asyncio.Future[Any]] = []
         self._addresses: tuple[str, ...] = ()
         self._changed = asyncio.Event()
@@ -187,10 +187,10 @@ class Publisher:
         self._zeroconf = None
 
     async def _register(self, zeroconf: AsyncZeroconf, number: int) -> None:
-        infos = {type_: self._info(type_, number) for type_ in TYPES}
+        infos = [self._info(type_, number) for type_ in TYPES]
         taken: list[AsyncServiceInfo] = []
         try:
-            for info in infos.values():
+            for info in infos:
                 self._broadcasts.append(
                     asyncio.ensure_future(
                         await zeroconf.async_register_service(
@@ -203,7 +203,7 @@ class Publisher:
             for info in taken:
                 await (await zeroconf.async_unregister_service(info))
             raise
-        self._infos = infos
+        self._number = number
         if self._on_host_name is not None:
             self._on_host_name(host_name(self._name, number))
 
@@ -233,16 +233,8 @@ class Publisher:
             if zeroconf is None:
                 continue
             self._cancel_broadcasts()
-            for type_, old in list(self._infos.items()):
-                info = AsyncServiceInfo(
-                    type_,
-                    old.name,
-                    port=self._port,
-                    properties=self._record.properties(),
-                    server=old.server or "",
-                    parsed_addresses=list(self._addresses),
-                )
-                self._infos[type_] = info
+            for type_ in TYPES:
+                info = self._info(type_, self._number)
                 self._broadcasts.append(
                     asyncio.ensure_future(await zeroconf.async_update_service(info))
                 )
@@ -255,7 +247,6 @@ class Publisher:
     async def _withdraw(self) -> None:
         zeroconf, self._zeroconf = self._zeroconf, None
         self._cancel_broadcasts()
-        self._infos = {}
         self.published_as = None
         if zeroconf is not None:
             with contextlib.suppress(OSError, RuntimeError):

@@ -229,7 +229,7 @@ class Bridge(Listener, Place):
         loop = cast(asyncio.AbstractEventLoop, self.process)
         continuing = Continuing(
             loop=loop,
-            begin=lambda: self._go_on(self.node.replica.node_id),
+            begin=lambda: self._begin_epoch(self.node.replica.node_id),
             may_begin=lambda: self.meeting is not None and self.meeting.may_begin(),
             seconds=QUORUM_LOSS,
         )
@@ -239,7 +239,7 @@ class Bridge(Listener, Place):
             replica=self.node.replica,
             verifier=self._verifier,
             loop=loop,
-            begin=lambda: self._go_on(self._new_id()),
+            begin=lambda: self._begin_epoch(self._new_id()),
             new_node_id=self._new_id,
             on_quorum=continuing.quorum,
             continues=self._setting.continues,
@@ -248,11 +248,11 @@ class Bridge(Listener, Place):
     def _overrule(self) -> None:
         self.world.counts["overruled"] += 1
         try:
-            self._go_on(self.node.replica.node_id)
+            self._begin_epoch(self.node.replica.node_id)
         except StorageError:
             self.crash()  # the checks already assume the new epoch
 
-    def _go_on(self, node_id: NodeId) -> None:
+    def _begin_epoch(self, node_id: NodeId) -> None:
         self.world.say(f"{self.name} begins an epoch of its own")
         self.world.counts["epochs begun"] += 1
         first = self._beginning(self.disk.load(), node_id, self.relay.leavers.said)
@@ -399,8 +399,7 @@ class Bridge(Listener, Place):
         try:
             hello = codec.decode(text)
         except FrameError:
-            socket.close_bridge(4400)
-            return
+            hello = None
         if not isinstance(hello, frames.Hello):
             socket.close_bridge(4400)
             return

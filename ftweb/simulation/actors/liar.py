@@ -85,13 +85,13 @@ class Liar(End):
         self._prover = Prover(frames.Source(client_id=LIAR, device_id=LIAR))
         self._careful = self._has_node = False
         """For this connection: whether it avoids obvious lies, and has announced a node."""
-        self._go_on()
+        self._schedule_lie()
 
-    def _go_on(self) -> None:
+    def _schedule_lie(self) -> None:
         self.process.call_later(2 * PAUSE * self._world.random.random(), self._act)
 
     def _act(self) -> None:
-        self._go_on()
+        self._schedule_lie()
         if self._socket is None:
             self._join()
             return

@@ -129,7 +129,6 @@ class Node(Listener):
         self._turn_planned = False
         self._serve_planned = False
         self._alarm = math.inf
-        self.applied_upto = self.seen_epoch = 0
         self.led = (0, 0)
         self.storage = Watched(
             node=node_id, storage=storage, saved=setting.checks.saved, reach=process.reach

@@ -193,7 +193,7 @@ class Page(Client):
                 local=self.local,
                 limits=LIMITS,
             ),
-            tell=partial(self._told, self.node_id),
+            tell=partial(self._from_worker, self.node_id),
             make_replica=self._make_replica,
         )
         assert self.node is not None
@@ -204,7 +204,7 @@ class Page(Client):
         self.node = Node(self.setting, self.process, **wiring)
         return self.node.replica
 
-    def _told(self, node_id: str, message: messages.Outgoing) -> None:
+    def _from_worker(self, node_id: str, message: messages.Outgoing) -> None:
         """Handle a message from the node worker."""
         if node_id != self.node_id:
             return  # from a node that was replaced
@@ -313,7 +313,7 @@ class Page(Client):
         self.drop_socket()
 
     def hear(self, frame: frames.Frame) -> None:
-        if self.setting.channels and self._counts_for_nothing(frame):
+        if self.setting.channels and self._ignores(frame):
             return
         if type(frame) in FOR_NODES:
             lost = type(frame) is frames.Raft and not self.setting.network.passes(
@@ -334,7 +334,7 @@ class Page(Client):
         if type(frame) is frames.Status and self.setting.channels:
             self._stay_together()
             if self.place is not self.bridge and frame.bridges and self.near:
-                self._go()  # the host has found a bridge
+                self._rejoin()  # the host has found a bridge
 
     # --- with no bridge left (peers/bridgeless.ts) --------------------------------------------
 
@@ -357,7 +357,7 @@ class Page(Client):
     def _reign(self) -> tuple[int, int]:
         return (self._status.epoch, self._status.term) if self._status else (0, 0)
 
-    def _go(self) -> None:
+    def _rejoin(self) -> None:
         """Join elsewhere, at once."""
         self.drop_socket()
         self.connect()
@@ -387,7 +387,7 @@ class Page(Client):
             host = self._host()
             moved = host is not None and host is not self._sought
             if moved or (self.place is self.guests and self.near and self.bridge.process.alive):
-                self._go()
+                self._rejoin()
             return
         if status is not None and not self._apart.holds:
             self._follow(status.epoch)
@@ -440,7 +440,7 @@ class Page(Client):
         if self.place is not self.bridge and (quorum or self.lives_on):
             self._apart.goes_on()
 
-    def _counts_for_nothing(self, frame: frames.Frame) -> bool:
+    def _ignores(self, frame: frames.Frame) -> bool:
         """Whether to ignore a frame from another history, while this tab holds on to its own."""
         if isinstance(frame, frames.Raft | frames.Enter):
             return frame.epoch != self.epoch and self._apart.holds

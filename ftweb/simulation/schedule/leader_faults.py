@@ -20,14 +20,14 @@ def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
     for node in room.nodes() if of is None else [of]:
         core = node.replica.node
         if core.role is Role.LEADER and not node.process.frozen:
-            new = _another_voter_or_one_less(room, node, fault)
+            new = _add_or_remove_voter(room, node, fault)
             if new is not None and core.change_configuration(new, node.process.monotonic()):
                 node.wake()
                 changed = True
     return changed
 
 
-def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Configuration | None:
+def _add_or_remove_voter(room: Room, leader: Node, fault: Fault) -> Configuration | None:
     """Add or remove a voter. As in upkeep, a new voter must already know that it is a member. Nodes
     ignore unknown candidates, so the group could otherwise wait for ever."""
     old = leader.replica.node.configuration
@@ -82,9 +82,7 @@ def short_reigns(room: Room, fault: Fault) -> bool:
             draw = room.world.random.random
             left[reign] = int(draw() ** (2 if hasty else 1) * 12)
             room.world.after(5.0 + 40.0 * draw(), _tell_lost, room, node.id)
-            if draw() < (
-                0.9 if hasty else 0.6
-            ):  # at the very beginning, before anything of its term is committed
+            if draw() < (0.9 if hasty else 0.6):  # before anything in its term is committed
                 change = Fault(at=0.0, kind="voters change", x=draw(), y=draw())
                 room.world.after(3.0 * draw(), voters_change, room, change)
         left[reign] -= 1

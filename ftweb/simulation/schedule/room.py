@@ -398,9 +398,9 @@ class Room:
             node = by_id.get(member)
             if node is None or node.replica.node.applied_index != core.applied_index:
                 return False
-        return not self.plan.apart or self._is_one()
+        return not self.plan.apart or self._has_merged()
 
-    def _is_one(self) -> bool:
+    def _has_merged(self) -> bool:
         """Whether all nodes are in one epoch, with nothing left to replay from others."""
         if len({node.replica.epoch for node in self.nodes()} - {0}) > 1:
             return False

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, Final
 
@@ -43,12 +43,7 @@ _SETTINGS: Final = (
 
 
 def shrink(
-    plan: Plan,
-    invariant: str,
-    *,
-    app: App | None = None,
-    budget: int | None = None,
-    on_try: Callable[[Plan], None] = lambda plan: None,
+    plan: Plan, invariant: str, *, app: App | None = None, budget: int | None = None
 ) -> Plan:
     """Shrink a plan that violates ``invariant``, trying at most ``budget`` schedules."""
     budget = BUDGET if budget is None else budget
@@ -61,7 +56,6 @@ def shrink(
             result = run(smaller, app=app)
             if result.violation is not None and result.violation.invariant == invariant:
                 plan, progress = smaller, True
-                on_try(plan)
                 break
             if tried >= budget:
                 break
