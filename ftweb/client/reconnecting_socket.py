@@ -45,7 +45,7 @@ NEXT_SECONDS = 0.15
 """Ten LAN round trips. A bridge that has not answered by then may have lost its network."""
 
 BUSY = 1.0
-"""Least wait after a bridge has said that it has too much to do."""
+"""The minimum wait, in seconds, after a bridge has said that it is overloaded."""
 
 LOOK_UP_AGAIN = 3
 """Failed attempts at an address before its name is looked up again."""
@@ -187,9 +187,10 @@ class ReconnectingSocket:
                 self._welcomed.clear()
                 failures = 0
             _LOG.info("connection lost (%s), trying again", error.message)
-            await asyncio.sleep(
-                random.uniform(0, min(RECONNECT_MOST, RECONNECT_FIRST * 2**failures))
-            )
+            least, most = 0.0, min(RECONNECT_MOST, RECONNECT_FIRST * 2**failures)
+            if error.code in _BUSY_CODES:
+                least, most = BUSY, RECONNECT_MOST
+            await asyncio.sleep(random.uniform(least, most))
             failures = min(failures + 1, 16)
 
     def _candidates(self, present: str) -> list[str]:

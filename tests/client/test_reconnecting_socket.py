@@ -12,7 +12,7 @@ import pytest
 
 from ftweb.client import connect
 from ftweb.client.address import Target
-from ftweb.client.reconnecting_socket import MOVE, ReconnectingSocket
+from ftweb.client.reconnecting_socket import BUSY, MOVE, ReconnectingSocket
 from ftweb.errors import ConnectError, RequestError
 from ftweb.protocol import codec, frames
 
@@ -125,8 +125,10 @@ async def test_a_refusal_that_may_pass_is_waited_out(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         await connection.send("a")
         bridge.refuse = frames.Error(code="rate_limited", message="Too fast.")
+        dropped = time.monotonic()
         bridge.drop_all()
         await bridge.until(lambda: bridge.connections >= 3)
+        assert time.monotonic() - dropped >= BUSY, "a busy bridge gets a rest"
         bridge.refuse = None
         assert await connection.send("b", timeout=10) == "b"
 
