@@ -24,6 +24,7 @@ from watchfiles import DefaultFilter, awatch
 from ftweb.app.loader import KEPT
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.bridge.base.private import OURS
 from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import default_data_dir
@@ -95,7 +96,7 @@ class _Run:
         facts = await self._first_version()
         data_dir = self._options.data or default_data_dir(self._app_dir, "dev")
         if start.fresh:
-            shutil.rmtree(data_dir, ignore_errors=True)
+            clear_data(data_dir)
         bundle = make_bundle(self._app_dir)
         config = BridgeConfig.create(
             name=facts.name,
@@ -127,12 +128,12 @@ class _Run:
         return self._next
 
     async def _first_version(self) -> AppFacts:
-        """Wait until the app can be imported."""
+        """Wait until the app can be imported. Scripts (``--json``) get the error instead."""
         while True:
             try:
                 return await asyncio.to_thread(check_app, self._app_dir)
             except AppLoadError as error:
-                if error.code == "app_missing":
+                if error.code == "app_missing" or self._options.as_json:
                     raise
                 _say(f"{error.message} The app starts once you fix that.")
                 await anext(awatch(self._app_dir, watch_filter=_SOURCE))
@@ -186,6 +187,15 @@ class _Run:
                 self._restart(Start())
                 return
             _say(f"{names} taken up.")
+
+
+def clear_data(data_dir: Path) -> None:
+    """Delete only the bridge's own files, since ``--data`` may name a folder that has others."""
+    for path in {path for pattern in OURS for path in data_dir.glob(pattern)}:
+        if path.is_dir():
+            shutil.rmtree(path, ignore_errors=True)
+        else:
+            path.unlink()
 
 
 def _fixed(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
