@@ -20,6 +20,7 @@ An ASGI middleware around the app. Rules:
 
 from __future__ import annotations
 
+import asyncio
 import base64
 import hashlib
 import logging
@@ -52,6 +53,7 @@ class Replicated:
     def __init__(self, server: Server, submitter: Submitter) -> None:
         self.take_up(server)
         self._submitter = submitter
+        self._lifespan_state: dict[str, Any] = {}
         self._responses: dict[tuple[str, int], dict[str, Any]] = {}
         """(client, serial) → response, for requests without a key that the host has run."""
 
@@ -62,6 +64,8 @@ class Replicated:
         server.http_handler = self._handle
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        if scope["type"] == "lifespan":
+            self._lifespan_state = scope["state"]
         key = _key(scope)
         changing = self._server.replicates_http and scope.get("method") in CHANGING
         if scope["type"] != "http" or not (changing or key):
@@ -118,7 +122,7 @@ class Replicated:
         transaction = current[1]
         transaction.request = None
         mark = transaction.recorder.mark()
-        response = await _run(self._app, request)
+        response = await _run(self._app, request, self._lifespan_state)
         keyed = any(name == "idempotency-key" and value for name, value in request["headers"])
         if keyed and payload.size(response) > HTTP_REPLY_BYTES:
             response = _plain(500, "The response is too large to be kept with its key.")
@@ -137,15 +141,17 @@ class Replicated:
         return None
 
 
-async def _run(app: App, request: dict[str, Any]) -> dict[str, Any]:
+async def _run(app: App, request: dict[str, Any], state: dict[str, Any]) -> dict[str, Any]:
     """Run the app on a request and collect its response."""
     response: dict[str, Any] = {}
     body = bytearray()
     told = False
+    complete = asyncio.Event()
 
     async def receive() -> Message:
         nonlocal told
         if told:
+            await complete.wait()  # an earlier disconnect would cancel a streaming response
             return {"type": "http.disconnect"}
         told = True
         return {"type": "http.request", "body": base64.b64decode(request["body"])}
@@ -159,9 +165,11 @@ async def _run(app: App, request: dict[str, Any]) -> dict[str, Any]:
             ]
         elif message["type"] == "http.response.body":
             body.extend(message.get("body", b""))
+            if not message.get("more_body", False):
+                complete.set()
 
     try:
-        await app(_scope(request), receive, send)
+        await app(_scope(request, state), receive, send)
     except Exception:
         _log.exception("The app failed on %s %s.", request["method"], request["path"])
     if not response:
@@ -188,7 +196,7 @@ def _request(scope: Scope, body: bytes) -> dict[str, Any]:
     }
 
 
-def _scope(request: dict[str, Any]) -> Scope:
+def _scope(request: dict[str, Any], state: dict[str, Any]) -> Scope:
     return {
         "type": "http",
         "asgi": dict(ASGI),
@@ -202,7 +210,7 @@ def _scope(request: dict[str, Any]) -> Scope:
         "raw_path": request["raw_path"].encode("latin-1"),
         "query_string": request["query"].encode("latin-1"),
         "headers": [(n.encode("latin-1"), v.encode("latin-1")) for n, v in request["headers"]],
-        "state": {},
+        "state": dict(state),
     }
 
 

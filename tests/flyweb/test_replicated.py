@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator
+from contextlib import asynccontextmanager
 from typing import Any
 
 import httpx
 import pytest
 from starlette.applications import Starlette
 from starlette.requests import Request
-from starlette.responses import JSONResponse, PlainTextResponse, Response
+from starlette.responses import JSONResponse, PlainTextResponse, Response, StreamingResponse
 from starlette.routing import Route
 
 from ftweb.app import Server, init_server
@@ -205,3 +206,32 @@ async def test_a_response_too_large_to_keep_is_refused(tab: Tab, http: httpx.Asy
         "/big", content="x" * (HTTP_WRITE_BYTES + 1), headers={"Idempotency-Key": "two"}
     )
     assert long.status_code == 413
+
+
+async def test_a_write_sees_the_lifespans_state(bridge: Bridge, http: httpx.AsyncClient) -> None:
+    @asynccontextmanager
+    async def lifespan(app: Starlette) -> AsyncIterator[dict[str, str]]:
+        yield {"greeting": "hello"}
+
+    async def greet(request: Request) -> Response:
+        return PlainTextResponse(request.state.greeting)
+
+    server = init_server("counter")
+    server.mount(Starlette(routes=[Route("/greet", greet, methods=["POST"])], lifespan=lifespan))
+    await (await bridge.tab(server)).hosts()
+    assert (await http.post("/greet")).text == "hello"
+
+
+async def test_a_write_may_stream_its_response(bridge: Bridge, http: httpx.AsyncClient) -> None:
+    async def pieces() -> AsyncIterator[str]:
+        for piece in "abc":
+            await asyncio.sleep(0)
+            yield piece
+
+    async def stream(request: Request) -> Response:
+        return StreamingResponse(pieces())
+
+    server = init_server("counter")
+    server.mount(Starlette(routes=[Route("/stream", stream, methods=["POST"])]))
+    await (await bridge.tab(server)).hosts()
+    assert (await http.post("/stream")).text == "abc"
