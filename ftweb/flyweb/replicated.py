@@ -13,12 +13,14 @@ An ASGI middleware around the app. Rules:
    its body differs, the answer is 422.
 5. All replicas hold the log, on other people's phones too. So it keeps a request, to run it again
    when two epochs meet, only if that changed something and no credentials were in the request or
-   its response. Another one is not run again: without its cookie it would be somebody else's. The
-   client's address is not kept, since nobody could vouch for it (:mod:`ftweb.app.asked`).
+   its response. Other requests are not replayed: without their credentials they would run as a
+   different user. The client's address is not kept, since nobody could vouch for it
+   (:mod:`ftweb.app.asked`).
 """
 
 from __future__ import annotations
 
+import asyncio
 import base64
 import hashlib
 import logging
@@ -39,34 +41,31 @@ CHANGING: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 """Methods whose requests may change something (RFC 9110, section 9.2.1)."""
 
 CREDENTIALS: Final = frozenset({"authorization", "cookie", "proxy-authorization", "set-cookie"})
-"""Headers by which an app knows its clients."""
+"""Headers that identify a client to an app."""
 
 FAILURES: Final = {"handler_timeout": 504, "too_large": 413, "state_too_large": 507}
 """Error code of the host → status; 500 for others."""
 
 
 class Replicated:
-    """The middleware.
-
-    Args:
-        server: whose app it is.
-        submitter: the way to the host.
-    """
+    """The middleware around a server's ASGI app."""
 
     def __init__(self, server: Server, submitter: Submitter) -> None:
         self.take_up(server)
         self._submitter = submitter
+        self._lifespan_state: dict[str, Any] = {}
         self._responses: dict[tuple[str, int], dict[str, Any]] = {}
-        """Client and serial → response, of requests without a key that the host has run."""
+        """(client, serial) → response, for requests without a key that the host has run."""
 
     def take_up(self, server: Server) -> None:
-        """Answer by this server's app from now on."""
+        """Switch to this server's app."""
         self._server = server
         self._app: App = server.web
         server.http_handler = self._handle
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
+        if scope["type"] == "lifespan":
+            self._lifespan_state = scope["state"]
         key = _key(scope)
         changing = self._server.replicates_http and scope.get("method") in CHANGING
         if scope["type"] != "http" or not (changing or key):
@@ -117,13 +116,13 @@ class Replicated:
     async def _handle(self, request: Any, source: Any, serial: int = 0) -> Json:
         """The handler of HTTP requests: runs the app, within the host's transaction."""
         if request is None:
-            return None  # run in another epoch, and not kept (rule 5)
+            return None  # a replay of a request that the log did not keep (rule 5)
         current = CURRENT.get()
         assert current is not None
         transaction = current[1]
         transaction.request = None
         mark = transaction.recorder.mark()
-        response = await _run(self._app, request)
+        response = await _run(self._app, request, self._lifespan_state)
         keyed = any(name == "idempotency-key" and value for name, value in request["headers"])
         if keyed and payload.size(response) > HTTP_REPLY_BYTES:
             response = _plain(500, "The response is too large to be kept with its key.")
@@ -137,20 +136,22 @@ class Replicated:
         if keyed:
             return {"request": _digest(request["body"].encode()), "response": response}
         self._responses[source.client_id, serial] = response
-        if len(self._responses) > HTTP_STREAMS:  # of requests that were given up meanwhile
+        if len(self._responses) > HTTP_STREAMS:  # abandoned requests leave theirs behind
             del self._responses[next(iter(self._responses))]
         return None
 
 
-async def _run(app: App, request: dict[str, Any]) -> dict[str, Any]:
+async def _run(app: App, request: dict[str, Any], state: dict[str, Any]) -> dict[str, Any]:
     """Run the app on a request and collect its response."""
     response: dict[str, Any] = {}
     body = bytearray()
     told = False
+    complete = asyncio.Event()
 
     async def receive() -> Message:
         nonlocal told
         if told:
+            await complete.wait()  # an earlier disconnect would cancel a streaming response
             return {"type": "http.disconnect"}
         told = True
         return {"type": "http.request", "body": base64.b64decode(request["body"])}
@@ -164,13 +165,13 @@ async def _run(app: App, request: dict[str, Any]) -> dict[str, Any]:
             ]
         elif message["type"] == "http.response.body":
             body.extend(message.get("body", b""))
+            if not message.get("more_body", False):
+                complete.set()
 
     try:
-        await app(_scope(request), receive, send)
+        await app(_scope(request, state), receive, send)
     except Exception:
         _log.exception("The app failed on %s %s.", request["method"], request["path"])
-        if not response:
-            return _plain(500, "Internal Server Error")
     if not response:
         return _plain(500, "Internal Server Error")
     response["body"] = base64.b64encode(body).decode()
@@ -195,7 +196,7 @@ def _request(scope: Scope, body: bytes) -> dict[str, Any]:
     }
 
 
-def _scope(request: dict[str, Any]) -> Scope:
+def _scope(request: dict[str, Any], state: dict[str, Any]) -> Scope:
     return {
         "type": "http",
         "asgi": dict(ASGI),
@@ -209,7 +210,7 @@ def _scope(request: dict[str, Any]) -> Scope:
         "raw_path": request["raw_path"].encode("latin-1"),
         "query_string": request["query"].encode("latin-1"),
         "headers": [(n.encode("latin-1"), v.encode("latin-1")) for n, v in request["headers"]],
-        "state": {},
+        "state": dict(state),
     }
 
 
@@ -235,10 +236,8 @@ async def _answer(send: Send, response: dict[str, Any]) -> None:
 
 
 async def _read(receive: Receive) -> tuple[bytes | None, bool]:
-    """The body, or what was read of one that is too long, and whether that is all of it.
-
-    None if the client is gone.
-    """
+    """Read the body, stopping once it is too long. Return the bytes (None if the client is gone)
+    and whether they are complete."""
     body = bytearray()
     while len(body) <= HTTP_WRITE_BYTES:
         message = await receive()
@@ -251,7 +250,7 @@ async def _read(receive: Receive) -> tuple[bytes | None, bool]:
 
 
 def _again(body: bytes, ended: bool, receive: Receive) -> Receive:
-    """``receive`` with what was read put back."""
+    """Wrap ``receive`` so that it first returns the bytes already read."""
     waiting = [body]
 
     async def first() -> Message:
@@ -263,7 +262,7 @@ def _again(body: bytes, ended: bool, receive: Receive) -> Receive:
 
 
 def _fits(request: dict[str, Any]) -> bool:
-    """Whether a request can travel as one of the host's: its headers count too."""
+    """Whether a request, including its headers, is within the payload limits."""
     try:
         payload.check(request)
     except LimitError:
@@ -273,7 +272,7 @@ def _fits(request: dict[str, Any]) -> bool:
 
 def _key(scope: Scope) -> bytes:
     for name, value in scope.get("headers", ()):
-        if name == b"idempotency-key" and value:  # an empty one is none
+        if name == b"idempotency-key" and value:  # an empty key counts as none
             return bytes(value)
     return b""
 

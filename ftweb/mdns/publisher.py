@@ -50,12 +50,12 @@ LABEL_BYTES = 63
 """Longest DNS label."""
 
 WATCH_SECONDS = 5.0
-"""How often the interfaces are looked at."""
+"""How often the interfaces are checked."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Record:
-    """What TXT says."""
+    """The content of the TXT record."""
 
     guid: str
     epoch: int
@@ -64,7 +64,7 @@ class Record:
     path: str = "/"
 
     def properties(self) -> dict[str | bytes, str | bytes | None]:
-        """As zeroconf wants it."""
+        """The record in zeroconf's format."""
         return {
             "path": self.path,
             "guid": self.guid,
@@ -84,8 +84,8 @@ class Publisher:
         port: where it listens.
         record: the first TXT.
         interfaces: addresses to publish on; None for those of the LAN.
-        ours: the name is this server's already; do not ask whether it is free.
-        on_host_name: told which ``.local`` name was taken.
+        ours: this server already owns the name, so skip probing for conflicts.
+        on_host_name: called with the ``.local`` name that was registered.
     """
 
     def __init__(
@@ -105,7 +105,7 @@ class Publisher:
         self._fixed = tuple(interfaces) if interfaces is not None else None
         self._on_host_name = on_host_name
         self._zeroconf: AsyncZeroconf | None = None
-        self._infos: dict[str, AsyncServiceInfo] = {}
+        self._number = 1
         self._broadcasts: list[asyncio.Future[Any]] = []
         self._addresses: tuple[str, ...] = ()
         self._changed = asyncio.Event()
@@ -126,17 +126,17 @@ class Publisher:
         await self._withdraw()
 
     def update(self, *, epoch: int, term: int, node: str | None) -> None:
-        """Tell of another host. Returns at once; the announcement follows immediately."""
+        """Announce a change of host, in the background."""
         record = replace(self._record, epoch=epoch, term=term, node=node or "")
         if record != self._record:
             self._record = record
             self._changed.set()
 
     def announce(self) -> None:
-        """Tell again what is published: somebody's goodbye took it out of everybody's cache."""
+        """Announce again, after another bridge's goodbye has removed the records from caches."""
         self._changed.set()
 
-    # --- the task that does it ----------------------------------------------------------------
+    # --- the background task ------------------------------------------------------------------
 
     async def _run(self) -> None:
         while True:
@@ -187,10 +187,10 @@ class Publisher:
         self._zeroconf = None
 
     async def _register(self, zeroconf: AsyncZeroconf, number: int) -> None:
-        infos = {type_: self._info(type_, number) for type_ in TYPES}
+        infos = [self._info(type_, number) for type_ in TYPES]
         taken: list[AsyncServiceInfo] = []
         try:
-            for info in infos.values():
+            for info in infos:
                 self._broadcasts.append(
                     asyncio.ensure_future(
                         await zeroconf.async_register_service(
@@ -203,7 +203,7 @@ class Publisher:
             for info in taken:
                 await (await zeroconf.async_unregister_service(info))
             raise
-        self._infos = infos
+        self._number = number
         if self._on_host_name is not None:
             self._on_host_name(host_name(self._name, number))
 
@@ -218,7 +218,7 @@ class Publisher:
         )
 
     async def _keep(self) -> None:
-        """Announce what changes, until the interfaces are others."""
+        """Announce changes until the machine's addresses change."""
         zeroconf = self._zeroconf
         while True:
             try:
@@ -233,16 +233,8 @@ class Publisher:
             if zeroconf is None:
                 continue
             self._cancel_broadcasts()
-            for type_, old in list(self._infos.items()):
-                info = AsyncServiceInfo(
-                    type_,
-                    old.name,
-                    port=self._port,
-                    properties=self._record.properties(),
-                    server=old.server or "",
-                    parsed_addresses=list(self._addresses),
-                )
-                self._infos[type_] = info
+            for type_ in TYPES:
+                info = self._info(type_, self._number)
                 self._broadcasts.append(
                     asyncio.ensure_future(await zeroconf.async_update_service(info))
                 )
@@ -255,7 +247,6 @@ class Publisher:
     async def _withdraw(self) -> None:
         zeroconf, self._zeroconf = self._zeroconf, None
         self._cancel_broadcasts()
-        self._infos = {}
         self.published_as = None
         if zeroconf is not None:
             with contextlib.suppress(OSError, RuntimeError):
@@ -263,10 +254,10 @@ class Publisher:
 
 
 def check_multicast(addresses: Sequence[str]) -> None:
-    """Find out whether the interfaces with these addresses take part in multicast.
+    """Check that the interfaces with these addresses support multicast.
 
     Raises:
-        OSError: one does not; zeroconf would say the same, and leave sockets open.
+        OSError: one does not; zeroconf would raise too, but leave sockets open.
     """
     for address in addresses:
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as probe:

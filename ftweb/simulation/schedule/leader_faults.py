@@ -15,22 +15,21 @@ from ftweb.simulation.schedule.room import Room
 
 
 def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
-    """Whoever leads, or believes so, takes a voter more or one less than upkeep would; or only
-    that one."""
+    """Make every node that thinks it leads, or only ``of``, add or remove one voter."""
     changed = False
     for node in room.nodes() if of is None else [of]:
         core = node.replica.node
         if core.role is Role.LEADER and not node.process.frozen:
-            new = _another_voter_or_one_less(room, node, fault)
+            new = _add_or_remove_voter(room, node, fault)
             if new is not None and core.change_configuration(new, node.process.monotonic()):
                 node.wake()
                 changed = True
     return changed
 
 
-def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Configuration | None:
-    """A new voter knows that it is a member, as with upkeep. Other nodes ignore candidates that
-    they have not heard of, so the group could wait for them for ever."""
+def _add_or_remove_voter(room: Room, leader: Node, fault: Fault) -> Configuration | None:
+    """Add or remove a voter. As in upkeep, a new voter must already know that it is a member. Nodes
+    ignore unknown candidates, so the group could otherwise wait for ever."""
     old = leader.replica.node.configuration
     alive = {node.replica.node_id for node in room.nodes()}
     able = {
@@ -57,7 +56,7 @@ def _another_voter_or_one_less(room: Room, leader: Node, fault: Fault) -> Config
 
 
 def deaf_leader(room: Room, fault: Fault) -> bool:
-    """Consensus of the others does not reach it; what it says reaches them."""
+    """Drop consensus messages to the leader, but not those from it."""
     leader = room.leader()
     if leader is None:
         return False
@@ -67,9 +66,8 @@ def deaf_leader(room: Room, fault: Fault) -> bool:
 
 
 def short_reigns(room: Room, fault: Fault) -> bool:
-    """Whoever comes to lead may send a few messages; then it is silent as long as it leads, and the
-    others are told that it has gone. When hasty (0.45 of the cases) it has fewer, and nearly always
-    changes the voters."""
+    """Mute each leader after a few messages, and tell the others that it is gone. In the hasty
+    variant (45 % of cases) it sends fewer, and nearly always changes the voters."""
     if room.world.mute is not None:
         return False
     hasty = fault.x >= 0.55
@@ -84,9 +82,7 @@ def short_reigns(room: Room, fault: Fault) -> bool:
             draw = room.world.random.random
             left[reign] = int(draw() ** (2 if hasty else 1) * 12)
             room.world.after(5.0 + 40.0 * draw(), _tell_lost, room, node.id)
-            if draw() < (
-                0.9 if hasty else 0.6
-            ):  # at the very beginning, before anything of its term is committed
+            if draw() < (0.9 if hasty else 0.6):  # before anything in its term is committed
                 change = Fault(at=0.0, kind="voters change", x=draw(), y=draw())
                 room.world.after(3.0 * draw(), voters_change, room, change)
         left[reign] -= 1
@@ -104,9 +100,9 @@ def short_reigns(room: Room, fault: Fault) -> bool:
 
 
 def rival_changes(room: Room, fault: Fault) -> bool:
-    """Two leaders change the voters, each heard by few; then the first one leads again. This is
-    what Ongaro's correction of single-server changes (raft-dev, 10 July 2015) is there for: of four
-    voters 1 adds 5, 2 removes 1, and then {2, 3} and {1, 4, 5} are majorities that share nobody."""
+    """Two leaders change the voters, each heard by few; then the first one leads again. This tests
+    Ongaro's fix for single-server changes (raft-dev, 10 July 2015): with four voters, 1 adds 5, 2
+    removes 1, and then {2, 3} and {1, 4, 5} are disjoint majorities."""
     first = room.leader()
     if first is None or room.world.mute is not None:
         return False
