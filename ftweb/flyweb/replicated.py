@@ -172,7 +172,7 @@ async def _run(app: App, request: dict[str, Any], state: dict[str, Any]) -> dict
         await app(_scope(request, state), receive, send)
     except Exception:
         _log.exception("The app failed on %s %s.", request["method"], request["path"])
-    if not response:
+    if not response or not complete.is_set():
         return _plain(500, "Internal Server Error")
     response["body"] = base64.b64encode(body).decode()
     return response

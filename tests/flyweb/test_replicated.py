@@ -235,3 +235,23 @@ async def test_a_write_may_stream_its_response(bridge: Bridge, http: httpx.Async
     server.mount(Starlette(routes=[Route("/stream", stream, methods=["POST"])]))
     await (await bridge.tab(server)).hosts()
     assert (await http.post("/stream")).text == "abc"
+
+
+async def test_a_write_that_fails_half_way_changes_nothing(
+    bridge: Bridge, http: httpx.AsyncClient
+) -> None:
+    async def pieces() -> AsyncIterator[str]:
+        yield "half"
+        raise RuntimeError
+
+    async def stream(request: Request) -> Response:
+        with server.change() as state:
+            state["half"] = True
+        return StreamingResponse(pieces())
+
+    server = init_server("counter")
+    server.mount(Starlette(routes=[Route("/stream", stream, methods=["POST"])]))
+    tab = await bridge.tab(server)
+    await tab.hosts()
+    assert (await http.post("/stream")).status_code == 500
+    assert "half" not in tab.replica.machine.state
