@@ -178,7 +178,10 @@ export class NodeKeeper {
     if (before !== undefined && this.worker !== undefined) {
       if (before.guid !== welcome.guid || before.bundle !== welcome.bundle) this.end();
     }
-    if (before !== undefined && before.guid !== welcome.guid) this.unreported = this.handed = [];
+    if (before !== undefined && before.guid !== welcome.guid) {
+      this.unreported = [];
+      this.handed = [];
+    }
     this.tellAll();
     this.announce("node_up");
     if (this.worker !== undefined) this.post({ kind: "bridge", httpUrl: this.httpUrl });
