@@ -15,6 +15,7 @@ import contextlib
 import fcntl
 import json
 import os
+import shlex
 import shutil
 import signal
 import subprocess
@@ -81,7 +82,7 @@ class Bridge:
         """What is run on the host."""
         return ["run", self.app, "--no-browser"]
 
-    async def start(self) -> None:
+    async def start(self, patience: float = PATIENCE) -> None:
         """Start it (again, on the same data) and read the line of ``--json``."""
         out = self.directory / "out"
         with out.open("w") as stdout, self.log.open("a") as stderr:
@@ -94,7 +95,7 @@ class Bridge:
                 env={"BROWSER": "none"},
                 cwd=self.directory,
             )
-        async with asyncio.timeout(PATIENCE):
+        async with asyncio.timeout(patience):
             while "\n" not in (text := await asyncio.to_thread(out.read_text)):
                 if self.process.poll() is not None:
                     said = await asyncio.to_thread(self.log.read_text)
@@ -154,15 +155,15 @@ class Bridge:
 class FurtherBridge(Bridge):
     """``ftweb bridge`` on another laptop, with the command that the first one printed."""
 
-    def __init__(self, host: Host, first: Bridge) -> None:
+    def __init__(self, host: Host, first: Bridge, *, options: Sequence[str] = ()) -> None:
         host.lan.demand_hosts()
-        super().__init__(host, first.app, port=first.port)
+        super().__init__(host, first.app, port=first.port, options=options)
         self.first = first
 
     def command(self) -> list[str | Path]:
         if self.info:
             return ["bridge"]  # it has been here before: --data says it all
-        return ["bridge", str(self.first.info["bridge_command"]).split("'")[1]]
+        return [*shlex.split(self.first.info["bridge_command"])[1:]]
 
     async def takes_part(self) -> None:
         """Wait until its replica has joined the history of the first."""
