@@ -107,6 +107,9 @@ replaced at once. That is 110 MB over the room's Wi-Fi; 400 phones would take 3.
 BOOT_SECONDS: Final = 30.0
 """An invited page whose node is not up by then is replaced: it loads at less than 2 Mbit/s."""
 
+VOTERS: Final = 16
+"""Voters that a configuration may name. Honest leaders aim at five."""
+
 TERM_LEAP: Final = 2**20
 """Terms that a node may have missed: an election a second for twelve days."""
 
@@ -357,6 +360,15 @@ their nodes must fit in a frame."""
 
 GROUP_NODES: Final = 4 * GROUP_BRIDGES
 """Nodes in that directory, apart from members: 130 kB. Each bridge reports an equal share."""
+
+DIRECTORY_TABS: Final = 128
+"""Its own tabs that a bridge adds to that directory. Five of them become members."""
+
+CLAIMANTS: Final = 8
+"""Nodes that get the directory because they claim to lead. Honest ones are rarely two."""
+
+MEMBERS: Final = 2 * GROUP_BRIDGES
+"""Nodes that a configuration may name: every bridge and five tabs, with room to spare."""
 
 ROUND_MS_PER_BRIDGE: Final = 4.0
 """With more than ``FEW_BRIDGES`` the host handles requests in rounds, so far apart for each bridge.

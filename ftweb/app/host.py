@@ -238,7 +238,8 @@ class Host:
         return command
 
     def _stamp(self) -> int:
-        return max(int(self._clock()) + self._ahead, self._sessions.clock)
+        now = max(int(self._clock()) + self._ahead, self._sessions.clock)
+        return min(now, payload.SAFE_INTEGER)  # a host that lied may have gone right up to it
 
     # --- requests -----------------------------------------------------------------------------
 

@@ -157,6 +157,7 @@ class _Bridge:
             start=time.time_ns() // 1_000_000,
             helpers=config.helpers,
             standbys=config.standbys,
+            ack=config.ack,
         )
         verifier = Verifier(guid=config.guid, presenter_token=config.identity.presenter_token)
         self._member = Member(

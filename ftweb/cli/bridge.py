@@ -86,6 +86,7 @@ async def _run(options: BridgeOptions) -> None:
         on_quorum_loss=joined.on_quorum_loss,
         serves_http=joined.serves_http,
         standbys=joined.standbys,
+        ack=joined.ack,
         helpers=joined.helpers,
         host=options.host,
         port=options.port,

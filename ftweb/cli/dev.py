@@ -106,6 +106,7 @@ class _Run:
             initial_state=facts.state if start.state is None else start.state,
             on_quorum_loss=facts.options["on_quorum_loss"],
             standbys=facts.standbys,
+            ack=facts.options["ack"],
             helpers=() if facts.options["hosting"] == "trusted" else None,
             serves_http=facts.serves_http,
             checks=app_to_check(self._app_dir, facts),

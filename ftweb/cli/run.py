@@ -102,6 +102,7 @@ def _run(options: RunOptions) -> None:
         data_dir=data_dir,
         initial_state=facts.state,
         standbys=facts.standbys,
+        ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],
         host=options.host,
         port=options.port,

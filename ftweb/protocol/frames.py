@@ -490,6 +490,8 @@ class LinkWelcome(_Frame, frozen=True, tag="link_welcome"):
     epoch: Count = 0
     standbys: Count = STANDBYS
     """How many devices the app wants to stand by."""
+    ack: Literal["quorum", "leader"] = "quorum"
+    """Whether the app allows early replies."""
 
 
 class Neighbour(msgspec.Struct, frozen=True, kw_only=True):

@@ -6,7 +6,7 @@ from typing import Annotated, Final
 
 import msgspec
 
-from ftweb.limits import ID_CHARS, LEFT_EPOCHS, PROOF_CHARS
+from ftweb.limits import ID_CHARS, LEFT_EPOCHS, PROOF_CHARS, VOTERS
 
 Id = Annotated[str, msgspec.Meta(min_length=1, max_length=ID_CHARS)]
 """A node, client, device or server identifier."""
@@ -57,7 +57,7 @@ class Left(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     term: Count
     index: Count
     """The last entry that it had of that epoch's log: it never accepted a later one."""
-    voters: list[Id] = []
+    voters: Annotated[list[Id], msgspec.Meta(max_length=VOTERS)] = []
     """Of the last configuration in that log."""
 
 

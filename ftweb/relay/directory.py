@@ -9,15 +9,18 @@
 3. The directory lists the nodes of all bridges that can be reached. Each of the others reports at
    most LINK_NODES nodes: its members, then the best of the rest. Many bridges share GROUP_NODES.
 4. Benched devices (:mod:`ftweb.relay.referee`) are left out, as long as another tab is there.
+5. One phone can invent hundreds of nodes. So the directory lists DIRECTORY_TABS of the tabs here,
+   and goes to CLAIMANTS of those that claim to lead. Members come first, then addresses take turns.
 """
 
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Callable, Collection
 from typing import Final
 
-from ftweb.limits import GROUP_NODES, LINK_NODES
+from ftweb.limits import CLAIMANTS, DIRECTORY_TABS, GROUP_NODES, LINK_NODES
 from ftweb.protocol import frames
 from ftweb.rejoin.leavers import Leavers
 from ftweb.rejoin.meeting import Meeting, NoMeeting
@@ -109,9 +112,23 @@ class NodeDirectory:
         leader = self._registry.with_node(self._replica.status.leader_id)
         if leader is not None:
             leader.send(directory)
-        for connection in self._registry.nodes():
-            if connection is not leader and connection.node and connection.node.leads:
-                connection.send(directory)
+        claimants = [page for page in self._registry.nodes() if page.node and page.node.leads]
+        for page in self._at_most(CLAIMANTS, claimants):
+            if page is not leader:
+                page.send(directory)
+
+    def _at_most(self, count: int, pages: list[Connection]) -> list[Connection]:
+        """Rule 5."""
+        if len(pages) <= count:
+            return pages
+        members = set(map(self._registry.with_node, self._replica.status.members))
+        turns: Counter[str] = Counter()
+
+        def rank(page: Connection) -> tuple[int, ...]:
+            turns[page.address] += 1
+            return page not in members, not page.presenter, turns[page.address]
+
+        return sorted(pages, key=rank)[:count]
 
     def best(self, members: Collection[str]) -> list[frames.NodeInfo]:
         """The nodes here of which other bridges are told (rule 3), the bridge's own first."""
@@ -139,7 +156,7 @@ class NodeDirectory:
         pages = [page for page in self._registry.nodes() if not page.wire.closing]
         if self._benched:
             pages = [page for page in pages if page.device_id not in self._benched] or pages
-        tabs = [self._info(page) for page in pages]
+        tabs = [self._info(page) for page in self._at_most(DIRECTORY_TABS, pages)]
         return [self._own(), *tabs] if self._bridge else tabs
 
     def _own(self) -> frames.NodeInfo:

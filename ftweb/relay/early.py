@@ -4,7 +4,7 @@
    own replica, before that has saved it. Changes and messages still wait for the commit, so no page
    shows a state that is taken back.
 2. Only the present leader is believed, and only about requests that this relay has passed on. A
-   leader that lies gains nothing by the mark: it could as well claim a commit.
+   leader that lies can give a reply that no log holds. So the mark counts only if the app wants it.
 3. The commit releases the reply again, as always. Clients ignore a second one.
 4. A client does not repeat what was answered. If the entry is lost, its next request acknowledges
    the serial, which becomes a hole in its session (:mod:`ftweb.app.sessions`). So nothing waits for

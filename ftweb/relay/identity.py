@@ -58,6 +58,8 @@ class Here:
     """When it started, in milliseconds since 1970."""
     helpers: Sequence[frames.Helper] | None = None
     """Who may host, as far as it knew then (:mod:`ftweb.relay.trust`); None: any device."""
+    ack: str = "quorum"
+    """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     standbys: int = STANDBYS
     """Devices to invite (:mod:`ftweb.relay.invitations`); with 0 pages are told of none."""
 

@@ -32,6 +32,7 @@ from ftweb.relay.links import Links
 from ftweb.relay.losses import Losses
 from ftweb.relay.requests import Requests
 from ftweb.relay.trust import Trust
+from ftweb.replica.admission import is_node_id
 from ftweb.replica.replica import Replica
 
 OF_NODES: Final = frozenset(
@@ -123,13 +124,15 @@ class Nodes:
         """A node runs behind this connection.
 
         Raises:
-            FrameError: its id is somebody else's, or too many came.
+            FrameError: its id is malformed or somebody else's, or too many came.
         """
         before = connection.node
         if before is not None and before.node_id == frame.node_id:
             self._news(connection, before, frame)
             self._enter(connection)
             return
+        if not is_node_id(frame.node_id):
+            raise FrameError("A node id must be printable.")
         connection.brings_one(self._loop.time())
         if before is not None:
             self._registry.remove_node(connection)

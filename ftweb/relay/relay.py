@@ -247,7 +247,7 @@ class Relay(Listener, links.Listener, Relaying):
 
     def _to_own_node(self, frame: frames.Frame) -> None:
         if not self._replica.status.failed:  # or they would pile up there
-            if type(frame) is frames.Raft and self._replica.checker is None:
+            if type(frame) is frames.Raft and self._here.ack == "leader":
                 self.early.see(frame)
             self._give_own_node(frame)
 

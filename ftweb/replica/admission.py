@@ -11,6 +11,8 @@ be committed.
 3. A snapshot can be restored, and all in it is JSON within the limits. It belongs to where it
    claims to end, and does not leap. Its history is one that other bridges can be told
    (:mod:`ftweb.epochs`).
+4. An honest node must be able to pass on what it accepts. So an entry fits in a frame however its
+   sender wrote the numbers, and the members of a configuration fit in the frames that name them.
 """
 
 from __future__ import annotations
@@ -22,7 +24,7 @@ import msgspec
 from ftweb.app import Machine, commands, payload
 from ftweb.epochs import ENTRIES, Summary
 from ftweb.errors import FrameError, LimitError, StorageError
-from ftweb.limits import JSON_DEPTH
+from ftweb.limits import COMMAND_BYTES, ENVELOPE_BYTES, ID_CHARS, JSON_DEPTH, MEMBERS, VOTERS
 from ftweb.raft import Entry, EntryKind, Snapshot
 from ftweb.raft import configuration as configurations
 from ftweb.raft.types import Index, Json
@@ -35,22 +37,24 @@ _SNAPSHOT_LEVELS = 6 + JSON_DEPTH
 
 
 def check_entries(entries: Iterable[Entry]) -> None:
-    """Rules 1 and 2.
+    """Rules 1, 2 and 4.
 
     Raises:
         FrameError: whoever appended one of them is defective or hostile.
     """
     for entry in entries:
         _check_json(entry.data, levels=_COMMAND_LEVELS)
+        if payload.size(entry.data) > COMMAND_BYTES + ENVELOPE_BYTES:  # hosts add a few flags
+            raise FrameError(f"Entry {entry.index} is too large to be passed on.")
         command = commands.parse(entry.data) if entry.kind is EntryKind.COMMAND else None
         if isinstance(command, commands.Genesis) != (entry.index == 1):
             raise FrameError(f"Entry {entry.index} is a genesis in the wrong place, or none.")
         if entry.kind is EntryKind.CONFIGURATION:
-            configurations.from_data(entry.data)
+            _check_configuration(entry.data)
 
 
 def check_snapshot(snapshot: Snapshot, *, after: Index, epoch: int) -> None:
-    """Rules 2 and 3.
+    """Rules 2 to 4.
 
     Args:
         snapshot: has come whole.
@@ -60,7 +64,7 @@ def check_snapshot(snapshot: Snapshot, *, after: Index, epoch: int) -> None:
     Raises:
         FrameError: whoever made it is defective or hostile.
     """
-    configurations.from_data(configurations.to_data(snapshot.configuration))
+    _check_configuration(configurations.to_data(snapshot.configuration))
     if after and snapshot.last_index > after + ENTRIES:
         raise FrameError("The snapshot ends further on than any log could.")
     machine = Machine()
@@ -72,6 +76,18 @@ def check_snapshot(snapshot: Snapshot, *, after: Index, epoch: int) -> None:
     _check_history(machine.lineage.to_json(), epoch)
     if not machine.guid or machine.applied_index > snapshot.last_index:
         raise FrameError("The snapshot does not belong to where it claims to end.")
+
+
+def is_node_id(text: str) -> bool:
+    """Whether it may name a node. Control characters would take six times the room in JSON."""
+    return 0 < len(text) <= ID_CHARS and text.isprintable()
+
+
+def _check_configuration(data: Json) -> None:
+    found = configurations.from_data(data)
+    too_many = len(found.voters) > VOTERS or len(found.members) > MEMBERS
+    if too_many or not all(map(is_node_id, found.members)):
+        raise FrameError("A configuration has too many members, or a malformed id.")
 
 
 def _check_history(lineage: dict[str, Json], epoch: int) -> None:

@@ -50,7 +50,7 @@ def make_directory(
     *,
     leader: str | None = None,
 ) -> NodeDirectory:
-    status = SimpleNamespace(leader_id=leader)
+    status = SimpleNamespace(leader_id=leader, members=[leader])
     return NodeDirectory(
         here=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop")),
         replica=cast(Any, SimpleNamespace(node_id="bridge", epoch=1, status=status)),

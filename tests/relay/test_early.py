@@ -89,7 +89,9 @@ def test_a_host_that_dies_in_the_window_takes_an_answered_vote_along(
 
 @pytest.mark.parametrize("leads", [False, True])
 def test_only_the_leader_is_believed(leads: bool) -> None:
-    lesson = Class("quorum")
+    lesson = Class("leader")
+    assert lesson.host.node is not None
+    vars(lesson.host.node.replica._server)["ack"] = "quorum"  # so only the copy below is marked
     lesson.cut_off_the_tabs()
     vote, replica = lesson.vote("a"), lesson.bridge.node.replica
     (logged,) = replica.node.entries_after(replica.node.commit_index)

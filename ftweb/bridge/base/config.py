@@ -77,6 +77,8 @@ class BridgeConfig:
     """Another server on this machine may stand in front (:mod:`.security`)."""
     on_quorum_loss: Literal["wait", "continue"] = "wait"
     """What the app wants when a majority of the voters is gone (:mod:`.continuing`)."""
+    ack: Literal["quorum", "leader"] = "quorum"
+    """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     standbys: int = STANDBYS
     """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
     helpers: Sequence[Helper] | None = None

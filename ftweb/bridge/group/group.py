@@ -203,6 +203,7 @@ class Group:
             presenter_page=self._presenter_page,
             on_quorum_loss=config.on_quorum_loss,
             standbys=config.standbys,
+            ack=config.ack,
             serves_http=config.serves_http,
             helpers=None if helpers is None else list(helpers),
             epoch=self._relay.hosting.epoch,

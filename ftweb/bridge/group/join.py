@@ -71,6 +71,7 @@ class Joined:
     presenter_page: str
     on_quorum_loss: Literal["wait", "continue"]
     serves_http: bool
+    ack: Literal["quorum", "leader"] = "quorum"
     standbys: int = STANDBYS
     helpers: list[frames.Helper] | None = None
     """Who might host then (:mod:`ftweb.relay.trust`); None: any device."""
@@ -161,6 +162,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
         presenter_page=welcome.presenter_page,
         on_quorum_loss=welcome.on_quorum_loss,
         serves_http=welcome.serves_http,
+        ack=welcome.ack,
         standbys=welcome.standbys,
         helpers=welcome.helpers,
     )

@@ -36,7 +36,7 @@ from websockets.protocol import State
 from ftweb.bridge.base.security import Receive, Scope, Send
 from ftweb.bridge.group.sealed import SEALED_BYTES, EndedError, Seal, SealedWire, Socket
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
-from ftweb.errors import ConnectError, FrameError
+from ftweb.errors import ConnectError, FrameError, LimitError
 from ftweb.limits import (
     CLOSE_SECONDS,
     HELLO_SECONDS,
@@ -427,7 +427,10 @@ async def _read_link(links: Links, link: Link, wire: SealedWire) -> None:
             return
         if not bucket.take(clock()):
             raise FrameError("Too many frames a second over a link.", code="rate_limited")
-        links.received(link, codec.decode(text), text)
+        try:
+            links.received(link, codec.decode(text), text)
+        except LimitError as error:  # the envelope can make a phone's frame one level too deep
+            _log.debug("Dropped a frame that came over a link: %s", error)
         handled += 1
         if handled % _YIELD_EVERY == 0:
             await asyncio.sleep(0)

@@ -184,6 +184,7 @@ class Bridge(Listener, Place):
                 start=self.starts,
                 helpers=() if setting.trusted else None,
                 standbys=setting.standbys,
+                ack=server.ack,
             ),
             replica=self.node.replica,
             registry=self.registry,
