@@ -339,6 +339,9 @@ SIGNAL_CHARS: Final = 16 * 1024
 """A session description with one data channel has 600 characters, and each candidate 100; a
 laptop with a dozen network interfaces stays far below."""
 
+SIGNAL_BACKLOG_BYTES: Final = SLOW_READER_BYTES // 8
+"""A client with more than this unread gets no signals. It is room for the offers of 500 pages."""
+
 SIGNAL_CANDIDATES: Final = 32
 """Candidates of one description to which a relay adds addresses."""
 

@@ -9,6 +9,8 @@
    networks block that. The relay sees the real address, and adds a copy of each such candidate with
    that address and the same port. The name stays too, since behind a router that rewrites addresses
    the relay sees a different one.
+4. A client that is far behind with reading gets no signals. Otherwise anybody could have it
+   disconnected as a slow reader.
 """
 
 from __future__ import annotations
@@ -17,7 +19,7 @@ from collections.abc import Sequence
 
 import msgspec
 
-from ftweb.limits import SIGNAL_ADDRESSES, SIGNAL_CANDIDATES, SIGNAL_CHARS
+from ftweb.limits import SIGNAL_ADDRESSES, SIGNAL_BACKLOG_BYTES, SIGNAL_CANDIDATES, SIGNAL_CHARS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.links import Links
@@ -30,7 +32,7 @@ _ADDRESS = 4
 def route(
     signal: frames.Signal, sender: Connection, registry: Registry, links: Links | None = None
 ) -> None:
-    """Pass a client's signal on (rules 1 to 3)."""
+    """Pass a client's signal on (rules 1 to 4)."""
     receiver = registry.with_node(signal.to) or registry.client(signal.to)
     node = sender.node
     filled = msgspec.structs.replace(
@@ -40,7 +42,7 @@ def route(
         node_id=None if node is None else node.node_id,
     )
     if receiver is not None and receiver is not sender:
-        receiver.send(filled)
+        arrived(filled, registry)
     elif signal.kind != "offer":
         if receiver is None and links is not None:
             links.broadcast(filled)
@@ -49,9 +51,9 @@ def route(
 
 
 def arrived(signal: frames.Signal, registry: Registry) -> None:
-    """A signal has come from another bridge, which vouches for its sender."""
+    """Deliver a signal for whose sender this relay, or another bridge, vouches."""
     receiver = registry.with_node(signal.to) or registry.client(signal.to)
-    if receiver is not None:
+    if receiver is not None and receiver.wire.backlog <= SIGNAL_BACKLOG_BYTES:
         receiver.send(signal)
 
 

@@ -10,7 +10,7 @@ import pytest
 
 from ftweb.app import machine
 from ftweb.app.sessions import Sessions
-from ftweb.limits import PAGE_SERVERS
+from ftweb.limits import PAGE_SERVERS, SIGNAL_CHARS
 from ftweb.relay import connection
 from tests.attacks.conftest import Attacker, Room
 from tests.attacks.test_requests import hand_in, invented
@@ -85,6 +85,21 @@ async def test_forged_requests_are_not_looked_at_for_ever(narrow_room: Room) -> 
         await hand_in(attacker, **forged)
     await hand_in(attacker, **invented(room.bridge, {"add": 1}))
     await room.stands()
+
+
+async def test_signals_do_not_get_a_slow_phone_disconnected(room: Room) -> None:
+    """They would pile up until the bridge takes it for one that does not read."""
+    slow, attacker = await room.attacker(), await room.attacker(ELSEWHERE)
+    await slow.up()
+    await slow.heard()
+    slow.socket.transport.pause_reading()
+    for _ in range(150):
+        await attacker.say(
+            type="signal", to=slow.node_id, link="l", kind="offer", sdp="\0" * SIGNAL_CHARS
+        )
+    await attacker.heard()
+    slow.socket.transport.resume_reading()
+    assert "offer" in await slow.heard()
 
 
 async def test_published_servers_leave_room_for_other_devices(room: Room) -> None:
