@@ -12,8 +12,11 @@ In dependency order::
     files/       files, stored as chunks
     http/        passes HTTP and WebSockets to a tab
     group/       other bridges of the same server
+    nats/        links between bridges over NATS
     member       the bridge's replica and relay, through all epochs
     health       the state of the bridge
+    metrics      its figures for Prometheus
+    playground   simulated devices and live reload, for ``ftweb dev``
     web          everything that answers at its port
     server       starts and stops all parts in order
 

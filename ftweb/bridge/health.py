@@ -13,8 +13,8 @@ field         meaning
 ``standbys``  tabs that could take over from the host, at all bridges
 ``clients``   that have joined, each page or script once
 ``quorum``    whether requests can be acknowledged
-``spare``     how many voters may be lost before they cannot; the lost ones are replaced within
-              about a second, and then it counts anew
+``spare``     how many voters can fail without losing the quorum; lost voters are replaced
+              within about a second
 ``storage``   ``ok`` or ``failed``
 ============  ==================================================================================
 
@@ -74,11 +74,7 @@ def report(
 
 
 def endpoint(read: Callable[[], dict[str, Any]]) -> Callable[[Request], Any]:
-    """The route's handler.
-
-    Args:
-        read: makes the report.
-    """
+    """The route's handler. ``read`` makes the report."""
 
     async def healthz(request: Request) -> Response:
         found = read()

@@ -44,16 +44,7 @@ _log = logging.getLogger(__name__)
 
 
 class Member:
-    """See the rules above.
-
-    Args:
-        config: of the bridge.
-        storage: where its replica is kept.
-        here: what it tells of itself.
-        registry: of the connections.
-        verifier: checks who has sent requests.
-        on_hosting: told whenever the host, or what is known of the quorum, changes.
-        on_links: told when anything about the other bridges is different.
+    """See the rules above. The callbacks are those of :class:`~ftweb.relay.relay.Relay`.
 
     Raises:
         StorageError: the saved replica cannot be trusted, or nothing can be saved.
@@ -132,7 +123,7 @@ class Member:
         )
 
     def _first_node(self, saved: Saved | None, *, returns: bool) -> NodeId:
-        """Make what was saved what the replica begins with; gives its node's id."""
+        """Prepare the storage for the replica's start (rule 1), and return its node id."""
         if saved is not None and returns:
             take_up(self._storage, saved)
         elif saved is not None or self._config.app_dir is not None:
@@ -140,8 +131,7 @@ class Member:
         return self._new_node()
 
     async def run(self) -> None:
-        """Run the replica. Its end is not the bridge's: pages are still served, and say what is
-        wrong."""
+        """Run the replica. If it fails, the bridge still serves pages, which show the problem."""
         try:
             await drive(self.replica)
         except Exception:
@@ -163,7 +153,7 @@ class Member:
 
     def _on_quorum(self, there: bool) -> None:
         if self._returning is not None and self._returning.listening:
-            return  # whether it is gone is not known yet
+            return  # too early to tell whether the quorum is lost
         self._continuing.quorum(there)
 
     # --- new epochs ---------------------------------------------------------------------------

@@ -1,13 +1,13 @@
-"""``ftweb dev``: pages take up what is saved, and a *playground* shows devices side by side.
+"""``ftweb dev``: pages reload on save, and a *playground* shows devices side by side.
 
 1. Each device has an address of its own, ``http://phone1.ftweb.localhost:8765``. To a browser that
    is another origin with its own storage, so to ftweb it is another device. They share one site
    with the playground, since browsers may deny storage to frames of other sites.
-2. Every page of the app also loads :data:`SCRIPT`. It hears of new versions and of mistakes, and
-   tells the playground how its page is.
-3. Sockets pass through :class:`Wire`. It notes requests, replies and messages, and holds everything
-   while a device is *cut off*: to both ends that is a Wi-Fi that has failed.
-4. Whoever reaches this may do everything, so the bridge has to listen on the loopback interface.
+2. Every page of the app also loads :data:`SCRIPT`, which listens for new versions and errors, and
+   reports the page's status to the playground.
+3. Sockets pass through :class:`Wire`. It logs requests, replies and messages, and holds all traffic
+   while a device is *cut off*. To both ends that looks like a Wi-Fi failure.
+4. There is no access control, so the bridge must listen only on the loopback interface.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ NAMES: Final = (SITE, *(f"{one}.{site}" for one in _DEVICES for site in (SITE, "
 SCRIPT: Final = b'<script type="module" src="/ftweb/dev-page.js"></script>'
 
 LOOK_SECONDS: Final = 0.1
-"""How often to look whether the state has changed, and whether a device can be reached again."""
+"""How often to poll the state, and whether a device is still cut off."""
 
 _SHOWN: Final = re.compile(r'\{"type":"(request|reply|message|outcome)"')
 _NODE_UP: Final = '{"type":"node_up"'
@@ -70,24 +70,14 @@ type Event = dict[str, Any]
 
 
 class Device:
-    """One of the playground's devices.
-
-    Attributes:
-        reached: whether it is not cut off.
-        wires: its sockets.
-    """
+    """One of the playground's devices. ``reached`` is False while it is cut off."""
 
     def __init__(self) -> None:
         self.reached = True
         self.wires: set[Wire] = set()
 
     def cut(self, *, off: bool, dead: bool = False) -> None:
-        """Hold everything on its way to and from the device, or let it go on.
-
-        Args:
-            off: hold it.
-            dead: end its connections, as its system does for a browser that crashes.
-        """
+        """Hold or release the device's traffic. ``dead`` also ends its sockets, as a crash does."""
         if dead:
             for wire in self.wires:
                 wire.abort()
@@ -97,13 +87,7 @@ class Device:
 
 
 class Wire:
-    """A device's socket as the bridge sees it: the real one, and rule 3.
-
-    Args:
-        wire: the real one.
-        device: whose it is.
-        note: takes the text of each frame that goes to the device.
-    """
+    """Wraps a device's socket for rule 3. ``note`` gets each text frame sent to the device."""
 
     def __init__(self, wire: SocketWire, device: Device, note: Callable[[str], None]) -> None:
         self._wire = wire
@@ -115,12 +99,10 @@ class Wire:
         return getattr(self._wire, name)
 
     def write(self, prepared: Prepared) -> None:
-        """See :class:`~ftweb.bridge.sockets.websocket.SocketWire`."""
         self._held.append(prepared)
         self.flush()
 
     def write_binary(self, data: bytes) -> None:
-        """See :class:`~ftweb.bridge.sockets.websocket.SocketWire`."""
         self._held.append(data)
         self.flush()
 
@@ -137,11 +119,11 @@ class Wire:
 
 
 class Playground:
-    """What answers at the bridge's port while an app is being written.
+    """Wraps the bridge's ASGI application during development.
 
     Args:
         stop: set when the bridge has to stop.
-        restart: starts it anew without what was saved: from this state, or the app's initial one.
+        restart: restarts the bridge with fresh data, from the given state or the app's initial one.
     """
 
     def __init__(self, *, stop: asyncio.Event, restart: Callable[[Any], None]) -> None:
@@ -171,7 +153,7 @@ class Playground:
     # --- new versions ---------------------------------------------------------------------------
 
     def prepare(self, bundle: Bundle) -> Bundle:
-        """The first version, as the bridge is to serve it (rule 2)."""
+        """Make this the current version, and add :data:`SCRIPT` to its pages (rule 2)."""
         self._bundle = bundle
         pages = {
             name: content.replace(b"<head>", b"<head>" + SCRIPT, 1)
@@ -182,11 +164,7 @@ class Playground:
         return replace(bundle, pages=pages)
 
     def take_up(self, bundle: Bundle, saved: str) -> None:
-        """Serve and run another version; the state stays.
-
-        Args:
-            bundle: the version.
-            saved: the names of the files that are new in it, for people.
+        """Serve and run a new version, keeping the state. ``saved`` names the changed files.
 
         Raises:
             AppLoadError: a page would hide one of the runtime's own addresses.
@@ -204,7 +182,7 @@ class Playground:
         self._tell({"event": "version", "saved": saved, "pages": sorted(changed)})
 
     def refuse(self, mistake: str) -> None:
-        """Say what is wrong with the version that was saved; the one before it goes on."""
+        """Report an error in the saved version. The previous version keeps running."""
         self._mistake = mistake
         self._tell({"event": "mistake", "message": mistake})
 
@@ -212,10 +190,9 @@ class Playground:
         assert self._bundle is not None
         wire.write(Prepared(codec.encode(frames.NewApp(bundle=self._bundle.sha256))))
 
-    # --- in the place of what answers -------------------------------------------------------------
+    # --- middleware -------------------------------------------------------------------------------
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
         if f"{scope['path']}/".startswith(f"{PATH}/"):
             await self._own(scope, receive, send)
             return
@@ -244,7 +221,7 @@ class Playground:
         await self._app(scope, receive, send_framed)
 
     async def _reach(self, device: Device) -> None:
-        """Wait while a device is cut off, but not when everything ends."""
+        """Wait while a device is cut off, unless the bridge is stopping."""
         while not (device.reached or self._stop.is_set()):  # noqa: ASYNC110 (two of them)
             await asyncio.sleep(LOOK_SECONDS)
 
@@ -292,7 +269,7 @@ class Playground:
         return Response(status_code=202)
 
     async def _news(self, request: Request) -> Response:
-        """Server-sent events. With ``?state`` each state is among them."""
+        """Server-sent events. With ``?state`` they include the app's state."""
         return StreamingResponse(
             self._events(with_state="state" in request.query_params),
             media_type="text/event-stream",
@@ -329,7 +306,7 @@ def _event(event: Event) -> str:
 
 
 def server_part(bundle: Bundle) -> dict[str, int]:
-    """Name and checksum of each file but the pages."""
+    """The name and checksum of every file except the pages."""
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         return {
             info.filename: info.CRC

@@ -1,7 +1,7 @@
 """Starts and stops all parts of a bridge in order.
 
-Start: first everything is checked, namely the app's files, the runtime, the saved replica and the
-port. Then the replica, HTTP and mDNS start.
+Start: it checks the app's files, the runtime, the saved replica and the port. Then it starts the
+    replica, HTTP and mDNS.
 
 Stop (SIGINT, SIGTERM, or the task's cancellation): it says goodbye over mDNS, so that nobody new
 comes, closes every socket with 1001, and stops the replica, HTTP and the database. Everything that
@@ -50,12 +50,12 @@ _log = logging.getLogger(__name__)
 
 
 type Around = Callable[[App, Assets, Machine], App]
-"""Given what answers at the port, what is served and the state, gives what is to answer instead."""
+"""Middleware that wraps the bridge's ASGI application, with access to its assets and state."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Started:
-    """What a running bridge is reached by."""
+    """The addresses and tokens of a running bridge."""
 
     name: str
     guid: str
@@ -63,7 +63,7 @@ class Started:
     urls: tuple[str, ...]
     """Pages for this server, best address first, without tokens."""
     local_url: str
-    """The same for this machine itself: a secure origin, and the best place for a host."""
+    """The URL on this machine: a secure origin, and the best place for a host."""
     join_url: str
     """What a phone opens; holds the join token."""
     presenter_url: str
@@ -75,7 +75,7 @@ class Started:
 
     @property
     def origins(self) -> tuple[str, ...]:
-        """Of the pages at ``urls``."""
+        """The origins of ``urls``."""
         return tuple(address.rstrip("/") for address in self.urls)
 
 
@@ -92,9 +92,9 @@ async def serve(
     Args:
         config: see :class:`~ftweb.bridge.BridgeConfig`.
         on_ready: called once, when the bridge can be reached.
-        on_moved: called when this machine has got other addresses.
+        on_moved: called when this machine's addresses change.
         around: for ``ftweb dev``.
-        stop: ends it, as SIGINT and SIGTERM do, which set it.
+        stop: set it to stop the bridge. SIGINT and SIGTERM set it too.
 
     Raises:
         AppLoadError: the app's files or the runtime are missing or not usable.
@@ -122,7 +122,7 @@ async def serve(
 
 
 class _Bridge:
-    """The parts of a running bridge, joined."""
+    """Wires the parts of a bridge together."""
 
     def __init__(
         self,
@@ -264,7 +264,7 @@ def _stop_on_signals(stop: asyncio.Event) -> Iterator[None]:
     loop = asyncio.get_running_loop()
     taken = []
     for number in (signal.SIGINT, signal.SIGTERM):
-        # Not in every thread, and not on Windows: there the task is cancelled instead.
+        # This works only in the main thread, and not on Windows, where Ctrl-C cancels the task.
         with contextlib.suppress(NotImplementedError, RuntimeError, ValueError):
             loop.add_signal_handler(number, stop.set)
             taken.append(number)
@@ -297,8 +297,8 @@ def _started(config: BridgeConfig, port: int, *, home: str) -> Started:
         urls=tuple(url(address, port) for address in addresses),
         local_url=url(local, port),
         join_url=url(addresses[0], port, f"{home}#{join}"),
-        # With both tokens: a page that publishes a server of its own (flyweb.js) shows that it may
-        # join, and never sends the presenter's.
+        # Both tokens: a page that publishes its own server (flyweb.js) must send the join token,
+        # and never sends the presenter token.
         presenter_url=url(
             local, port, f"/presenter.html#presenter={identity.presenter_token}&{join}"
         ),
@@ -309,5 +309,5 @@ def _started(config: BridgeConfig, port: int, *, home: str) -> Started:
 
 
 def _names(host: str) -> list[str]:
-    """A listening address that is a name is one by which the bridge may be addressed."""
+    """The listening address as an allowed Host, if it is a name."""
     return [host] if host and not host[0].isdigit() and ":" not in host else []

@@ -32,18 +32,12 @@ from ftweb.relay.connection import Registry
 
 
 class Web:
-    """See the module.
+    """Builds the bridge's ASGI application, ``app``.
 
     Args:
-        config: of the bridge.
-        assets: pages and runtime.
-        hosts: who may speak to the bridge.
-        registry: of the connections.
-        verifier: checks who joins.
-        member: the bridge in its group.
         links: answers other bridges.
-        report: says how the bridge is.
-        around: given what answers, gives what is to answer instead.
+        report: returns the body of ``/healthz``.
+        around: middleware, placed just inside :class:`Guard`.
     """
 
     def __init__(
@@ -124,13 +118,12 @@ class Web:
             tasks.create_task(Mirror(self._files, self._others).run(), name="files")
 
     async def close(self) -> None:
-        """Close every socket with a word."""
+        """Close every socket with 1001."""
         self._channels.close()
         self._page_servers.close()
         await self._sockets.close()
 
     def hosting_changed(self) -> None:
-        """Another host."""
         self._channels.hosting_changed()
 
     def _others(self) -> list[str]:

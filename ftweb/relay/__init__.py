@@ -6,6 +6,7 @@ frames works too.
 In dependency order::
 
     wire         the interface to which a relay writes
+    bucket       rate limits
     connection   a client that has joined, and the registry of all clients
     inflight     requests that a host is handling, and those that kill hosts
     stream       sends clients what the replica has applied
@@ -18,6 +19,8 @@ In dependency order::
     early        answers them before they are replicated, if the app wants that
     losses       tells nodes which others have just gone, the host among them
     directory    tells the leader which nodes can be reached
+    trust        decides who may run a node
+    witness      checks the proofs of requests that others pass on
     invitations  decides which pages load Python and stand by
     nodes        the nodes at this relay's sockets
     referee      overrules a host whose results differ from the bridge's

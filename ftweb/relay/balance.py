@@ -25,22 +25,14 @@ from ftweb.relay.links import Links
 from ftweb.replica.replica import Replica
 
 MOVES: Final = 20
-"""Clients asked at a time: a lecture hall of 500 is evened out within a minute."""
+"""How many clients are asked at a time. A lecture hall of 500 is evened out within a minute."""
 
 EVEN_SECONDS: Final = 5.0
-"""How long nothing has to have changed."""
+"""The pause after a change (rule 2)."""
 
 
 class Balance:
-    """Has this bridge ask; see the rules above.
-
-    Args:
-        registry: of its clients.
-        own: its id.
-        loop: tells the time.
-        links: to the other bridges.
-        replica: knows the nodes that take part.
-    """
+    """Applies the rules above at the bridge whose id is ``own``."""
 
     def __init__(
         self,
@@ -60,7 +52,7 @@ class Balance:
         self._since = loop.time()
 
     def consider(self) -> None:
-        """Ask some clients to move, if it is time. To be called every second."""
+        """Ask some clients to move, if it is time. Call this every second."""
         others = {each.bridge: each.clients for each in self._links.routes.bridges}
         now = self._loop.time()
         if others.keys() != self._with:
@@ -78,14 +70,7 @@ class Balance:
 def movers(
     registry: Registry, *, own: str, others: Mapping[str, int], members: Collection[str]
 ) -> list[Connection]:
-    """The clients to ask now.
-
-    Args:
-        registry: of this bridge.
-        own: its id.
-        others: the other bridges that can be reached, each with its number of clients.
-        members: nodes that take part.
-    """
+    """The clients to ask now. ``others`` has the client count of each other reachable bridge."""
     if not 0 < len(others) < LINKED_BRIDGES:
         return []
     mine = len(registry)

@@ -8,13 +8,7 @@ from ftweb.limits import BUCKETS_KEPT
 
 
 class TokenBucket:
-    """Allows ``rate`` events a second on average, and ``burst`` at once.
-
-    Args:
-        rate: tokens that come back each second.
-        burst: tokens there at the start and at most.
-        now: the clock's time in seconds; the caller passes it so that one reading serves many.
-    """
+    """Allows ``rate`` events a second on average, and ``burst`` at once. Times are in seconds."""
 
     __slots__ = ("_at", "_burst", "_rate", "_tokens")
 
@@ -25,8 +19,8 @@ class TokenBucket:
         self._at = now
 
     def take(self, now: float, *, cost: float = 1) -> bool:
-        """Take a token, or as many as ``cost`` says: False when there is none. What is taken beyond
-        the last one has to come back first; 0 only asks."""
+        """Take ``cost`` tokens, or return False if the bucket is empty. The balance may go
+        negative. A cost of 0 only checks."""
         self._tokens = min(self._burst, self._tokens + (now - self._at) * self._rate)
         self._at = now
         if self._tokens < 1:
@@ -35,18 +29,14 @@ class TokenBucket:
         return True
 
     def change(self, *, rate: float, burst: float) -> None:
-        """Set another rate, with all its patience at once."""
+        """Set a new rate and refill the bucket."""
         self._rate = rate
         self._burst = burst
         self._tokens = burst
 
 
 class TokenBuckets:
-    """One bucket for each address, of the ``BUCKETS_KEPT`` that took a token last.
-
-    Args:
-        rate, burst: see :class:`TokenBucket`.
-    """
+    """One bucket for each of the ``BUCKETS_KEPT`` most recently seen addresses."""
 
     def __init__(self, *, rate: float, burst: float) -> None:
         self._rate = rate

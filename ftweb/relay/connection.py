@@ -10,9 +10,9 @@ Rules:
    stays host.
 3. A node id belongs to one connection at a time; only its own client may take it over.
 4. Participants are counted as devices, since two tabs of one browser are one person.
-5. When there are too many client sessions, a new one drives out the one that has been silent the
-   longest. So each address may open only NEW_SESSIONS in an hour, and NEW_SESSIONS_IN_ALL at all
-   bridges together.
+5. When there are too many client sessions, a new one evicts the one that has been idle longest. So
+   each address may open only NEW_SESSIONS in an hour, and NEW_SESSIONS_IN_ALL at all bridges
+   together.
 """
 
 from __future__ import annotations
@@ -56,11 +56,11 @@ CLOSE_CODES = {
 
 GOING_AWAY = 1001
 REPLACED = 4000
-"""The same client has connected anew; the older socket must not come back."""
+"""The same client has connected again. The older socket must not reconnect."""
 MOVE = 4002
-"""Come back to another bridge: this one has more clients than others."""
+"""Reconnect to another bridge: this one has more than its share of clients."""
 CLOSED = 1000
-"""A page closed the socket itself; one that crashes says nothing."""
+"""The page closed the socket itself. A page that crashes sends no close frame."""
 SILENT = 4408
 """Nothing came for SILENCE_SECONDS."""
 
@@ -73,13 +73,13 @@ class NodeHere:
     visible: bool
     since: float
     epoch: int = 0
-    """In which it said to be; 0 for none, or if it does not say."""
+    """The epoch that it reported; 0 for none."""
     leads: Leads | None = None
-    """It says so; the bridge's own replica may not know it."""
+    """Its claim to lead, which the bridge's own replica may not know yet."""
     sockets: int = 0
     """How often its client has changed sockets since it came up."""
     left: list[Left] = field(default_factory=list)
-    """Where it has left the epochs before."""
+    """Its last position in each earlier epoch."""
     leaving: bool = False
     """Its device may not host any more (:mod:`ftweb.relay.trust`)."""
 
@@ -96,30 +96,30 @@ class Connection:
     """It comes from the bridge's own machine."""
     last_heard: float
     address: str = ""
-    """Where its socket comes from."""
+    """The socket's remote address."""
     addresses: tuple[str, ...] = ()
-    """By which other devices reach it, as far as they can be seen from here."""
+    """The addresses at which other devices reach it, as far as this relay can tell."""
     rtt: float = 0.0
     node: NodeHere | None = None
     renewing: str = ""
-    """The node that it was told to replace, and has not yet."""
+    """The id of the node that it has been told to replace, until it does."""
     nodes_since: float = 0.0
     nodes_up: int = 0
-    """Replicas that came up behind it within the minute that began then."""
+    """Replicas announced in the minute that began at ``nodes_since``."""
     sessions: TokenBuckets | None = None
-    """Counts them for each address (rule 5); None before it is in a registry."""
+    """Limits new sessions per address (rule 5). The registry sets it."""
     leaving: bool = False
-    """It said so: its end is no accident."""
+    """The client said ``bye``."""
     gave_up: bool = False
     """One side heard nothing and closed the socket: the network had failed, not the page."""
     state_epoch: int = -1
     state_index: int = 0
-    seen_index: int = 0
-    """Up to which it has been sent all that it may see: at or after ``state_index``."""
-    resync_at: float = float("-inf")
-    """Not before then is it sent another whole state for the asking."""
-    resync_waits: bool = False
     """Which state the client holds; epoch -1 for none."""
+    seen_index: int = 0
+    """It has been sent all that it may see up to this index. At least ``state_index``."""
+    resync_at: float = float("-inf")
+    """The earliest time at which another ``resync`` is answered."""
+    resync_waits: bool = False
 
     @property
     def source(self) -> Source:
@@ -131,7 +131,7 @@ class Connection:
         self.send_prepared(Prepared(codec.encode(frame)))
 
     def send_prepared(self, prepared: Prepared) -> None:
-        """Send a frame that several get; rule 1."""
+        """Send an encoded frame (rule 1)."""
         wire = self.wire
         backlog = wire.backlog
         if backlog and backlog + len(prepared) > SLOW_READER_BYTES:
@@ -140,10 +140,10 @@ class Connection:
             wire.write(prepared)
 
     def brings_one(self, now: float) -> None:
-        """One more replica comes up behind it.
+        """Count a newly announced replica.
 
         Raises:
-            FrameError: ``rate_limited``: it is one too many.
+            FrameError: ``rate_limited``.
         """
         if now - self.nodes_since >= 60.0:
             self.nodes_since, self.nodes_up = now, 0
@@ -155,32 +155,25 @@ class Connection:
             )
 
     def may_open(self, sessions: int) -> bool:
-        """Count new client sessions for its address; False if there were too many before.
-
-        Args:
-            sessions: how many; 0 only asks.
-        """
+        """Count new sessions against its address; False if that is over its limit. 0 only
+        checks."""
         if self.sessions is None:
             return True
         return self.sessions.take(self.address, self.last_heard, cost=sessions)
 
     def fail(self, code: str, message: str) -> None:
-        """Tell the client what it did, then close."""
+        """Send the client a fatal error, then close."""
         fail(self.wire, code, message)
 
 
 def fail(wire: Wire, code: str, message: str) -> None:
-    """Send a fatal ``error`` frame and close with the code that belongs to it."""
+    """Send a fatal ``error`` frame and close with the matching close code."""
     wire.write(Prepared(codec.encode(Error(code=code, message=message))))
     wire.close(CLOSE_CODES[code], code)
 
 
 class Registry:
-    """All sockets of a bridge: counted from the moment they open, found once they have joined.
-
-    Args:
-        places: how many it admits.
-    """
+    """The clients and nodes of one relay. It admits up to ``places`` sockets."""
 
     def __init__(self, places: int = CONNECTIONS) -> None:
         self.places = places
@@ -207,13 +200,13 @@ class Registry:
             del self._open[address]
 
     def share_sessions(self, *, bridges: int) -> None:
-        """An address can open sessions at so many bridges (rule 5)."""
+        """Split each address's allowance of sessions among this many bridges (rule 5)."""
         self._sessions.price = max(1.0, bridges * NEW_SESSIONS / NEW_SESSIONS_IN_ALL)
 
     # --- clients ----------------------------------------------------------------------------
 
     def add(self, connection: Connection) -> Connection | None:
-        """Enter a connection; returns the same client's older one, if there is one (rule 2)."""
+        """Add a connection. Returns the one that it replaces, if any (rule 2)."""
         older = self._clients.get(connection.client_id)
         if older is not None:
             self.remove(older)
@@ -229,7 +222,7 @@ class Registry:
         return older
 
     def remove(self, connection: Connection) -> bool:
-        """Take a connection out; False if it was not, or no longer, in. Its ``node`` stays."""
+        """Remove a connection; False if it was not registered. It keeps its ``node``."""
         if self._clients.get(connection.client_id) is not connection:
             return False
         del self._clients[connection.client_id]
@@ -241,11 +234,10 @@ class Registry:
         return True
 
     def client(self, client_id: str) -> Connection | None:
-        """The connection of a client."""
         return self._clients.get(client_id)
 
     def __iter__(self) -> Iterator[Connection]:
-        """All that have joined; a copy, so that closing one on the way is harmless."""
+        """Iterate over a copy, so that the caller may close connections."""
         return iter(list(self._clients.values()))
 
     def __len__(self) -> int:
@@ -253,7 +245,7 @@ class Registry:
 
     @property
     def devices(self) -> Collection[str]:
-        """Their ids, each once."""
+        """The ids of the devices online."""
         return self._devices.keys()
 
     @property
@@ -269,7 +261,7 @@ class Registry:
     # --- nodes ------------------------------------------------------------------------------
 
     def add_node(self, connection: Connection, node: NodeHere) -> bool:
-        """Enter the replica behind a connection; False if the id is another client's (rule 3)."""
+        """Register a connection's node; False if another client has that id (rule 3)."""
         holder = self._nodes.get(node.node_id)
         if holder is not None and holder is not connection:
             return False

@@ -27,27 +27,15 @@ from ftweb.relay.routes import Routes
 from ftweb.replica.replica import Replica
 
 DIRECTORY_SECONDS: Final = 0.1
-"""Least time between two directories: a class that joins at once costs ten a second, not one
+"""The shortest time between two directories, so that a class that joins at once does not cost one
 per phone."""
 
 SINCE_BASE: Final = 1e9
-"""What the clock of ``since`` shows when a bridge starts: nodes of a bridge that was there before
-are older than that, and times on the wire are never negative."""
+"""The ``since`` clock starts here, so that the nodes of older bridges get no negative times."""
 
 
 class NodeDirectory:
-    """Tells the bridge's own node, and whoever leads behind its sockets, who is there.
-
-    Args:
-        here: of the relay.
-        replica: its own.
-        registry: of the connections.
-        routes: lead to the nodes behind other bridges.
-        loop: runs the timer.
-        to_own_node: hands a frame to the relay's own node.
-        leavers: those of whom the leader has to know that they have left an epoch.
-        meeting: knows whether requests of an epoch that was given up are still repeated.
-    """
+    """Sends the directory to the relay's own node, and to any leader at its sockets."""
 
     def __init__(
         self,
@@ -82,7 +70,7 @@ class NodeDirectory:
                 timer.cancel()
 
     def bench(self, device_id: str, seconds: float) -> None:
-        """Rule 4."""
+        """Leave a device out of the directory for a while (rule 4)."""
         if device_id not in self._benched:
             self._benched[device_id] = self._loop.call_later(seconds, self._pardon, device_id)
 
@@ -91,7 +79,7 @@ class NodeDirectory:
         self.changed()
 
     def changed(self) -> None:
-        """Something about the nodes, or the leader, is different (rule 1)."""
+        """Schedule a directory: the nodes or the leader have changed (rule 1)."""
         if self._timer is None:
             wait = self._sent_at + DIRECTORY_SECONDS - self._loop.time()
             self._timer = self._loop.call_later(max(0.0, wait), self._send)
@@ -114,7 +102,7 @@ class NodeDirectory:
                 connection.send(directory)
 
     def best(self, members: Collection[str]) -> list[frames.NodeInfo]:
-        """The nodes here of which other bridges are told (rule 3), the bridge's own first."""
+        """The local nodes to report to other bridges (rule 3), the bridge's own first."""
         own, *tabs = self._here()
         tabs.sort(
             key=lambda info: (

@@ -1,10 +1,10 @@
 """Answers requests before they are replicated, for apps with ``ack="leader"``.
 
-1. The host marks such entries ``early``. The relay takes the reply from an entry on its way to the
-   own replica, before that has saved it. Changes and messages still wait for the commit, so no page
-   shows a state that is taken back.
-2. Only the present leader is believed, and only about requests that this relay has passed on. A
-   leader that lies gains nothing by the mark: it could as well claim a commit.
+1. The host marks such entries ``early``. The relay takes the reply from an entry before its own
+   replica has saved it. Changes and messages still wait for the commit, so no page shows a state
+   that is later rolled back.
+2. Only the current leader is believed, and only about requests that this relay has forwarded. A
+   lying leader gains nothing from the mark: it could just as well claim a commit.
 3. The commit releases the reply again, as always. Clients ignore a second one.
 4. A client does not repeat what was answered. If the entry is lost, its next request acknowledges
    the serial, which becomes a hole in its session (:mod:`ftweb.app.sessions`). So nothing waits for
@@ -38,13 +38,7 @@ WINDOWS_KEPT: Final = 1_000
 
 
 class EarlyReplies:
-    """See the rules above.
-
-    Args:
-        replica: the relay's own.
-        stream: gives clients their answers.
-        inflight: knows which requests were passed on.
-    """
+    """See the rules above."""
 
     def __init__(self, replica: Replica, stream: Stream, inflight: InFlight) -> None:
         self._replica = replica
@@ -56,7 +50,7 @@ class EarlyReplies:
         self._answered = self._lost = 0
 
     def see(self, frame: frames.Raft) -> None:
-        """A frame is on its way to the own replica."""
+        """Answer the early entries of a frame that is on its way to the relay's replica."""
         if _MARK not in bytes(frame.body):
             return
         status = self._replica.status

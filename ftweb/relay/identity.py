@@ -34,16 +34,16 @@ LIMITS: Final = frames.Limits(
 
 
 DEVICE_CHARS: Final = 12
-"""Of a device's id, to count devices by: with a thousand the count is wrong once in 500 million."""
+"""Devices are counted by a prefix of their ids. Among 1,000, two collide once in 500 million."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Here:
-    """What a bridge tells of itself, but for its node's id, which is its replica's."""
+    """What a relay reports about itself. Its node id comes from its replica."""
 
     bridge: str
-    """Its own id: unlike its node's it outlives restarts and epochs. Empty for a tab, which relays
-    when no bridge is left, and whose node is behind one of the connections."""
+    """The bridge id, which outlives restarts and epochs. Empty for a tab that relays because no
+    bridge is left; that tab's node is behind one of the connections."""
     device_id: str
     name: str
     guid: str
@@ -57,9 +57,10 @@ class Here:
     start: int = 0
     """When it started, in milliseconds since 1970."""
     helpers: Sequence[frames.Helper] | None = None
-    """Who may host, as far as it knew then (:mod:`ftweb.relay.trust`); None: any device."""
+    """Who was allowed to host at the start (:mod:`ftweb.relay.trust`); None means any device."""
     standbys: int = STANDBYS
-    """Devices to invite (:mod:`ftweb.relay.invitations`); with 0 pages are told of none."""
+    """How many devices to invite (:mod:`ftweb.relay.invitations`). With 0, no standby is
+    reported."""
 
 
 class Hosting(Record, frozen=True, kw_only=True):
@@ -72,7 +73,7 @@ class Hosting(Record, frozen=True, kw_only=True):
 
 
 def welcome(here: Here, connection: Connection, *, node_id: str) -> frames.Welcome:
-    """What a client that joins is told; ``node_id`` is the relay's own node's, now."""
+    """The answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
         version=frames.PROTOCOL_VERSION,
         client_id=connection.client_id,
@@ -105,10 +106,10 @@ def participants(registry: Registry, others: Sequence[frames.LinkState]) -> int:
 def bridges(
     here: Here, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
 ) -> list[frames.BridgeAddress]:
-    """What clients are told of the bridges that can be reached, this one first.
+    """The reachable bridges to list for clients, this one first.
 
-    Of more than LINKED_BRIDGES they hear of those whose ids follow this one's, in a ring. So each
-    bridge is the fallback of equally many others.
+    If there are more than LINKED_BRIDGES, it lists those whose ids follow its own in a ring. So
+    every bridge is the fallback for the same number of others.
     """
     if len(others) >= LINKED_BRIDGES:
         ring = sorted(others, key=lambda state: (state.bridge < here.bridge, state.bridge))

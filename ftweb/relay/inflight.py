@@ -45,12 +45,12 @@ POISONOUS = Failure(
 class _Tracked:
     stop_watch: Callable[[], None]
     host: str | None = None
-    """Where it was forwarded to; None while it is nowhere."""
+    """The host that has it, if any."""
     deaths: int = 0
     refusal: Failure | None = None
     """What hosts are to answer, if it is poisonous."""
     reign: tuple[int, int] = (0, 0)
-    """The epoch and term for which it was."""
+    """The epoch and term for which it was forwarded."""
     held: Forward | None = None
     """A suspect that waits for its turn."""
 
@@ -70,14 +70,13 @@ class InFlight:
     _suspects: dict[Key, None] = field(default_factory=dict)
     """In the order in which they became suspects."""
     _reign: tuple[int, int] = (0, 0)
-    """Of what was forwarded last."""
+    """The epoch and term of the latest request."""
 
     def __len__(self) -> int:
         return len(self._tracked)
 
     @property
     def unanswered(self) -> list[Key]:
-        """All requests that are tracked."""
         return list(self._tracked)
 
     def pending(self, client_id: str) -> int:
@@ -142,7 +141,7 @@ class InFlight:
         return None
 
     def acknowledged(self, client_id: str, session: int, serial: int) -> None:
-        """The client has the replies up to ``serial``, however it got them."""
+        """Forget a client's requests up to ``serial``, and those of its other sessions."""
         for key in list(self._by_client.get(client_id, ())):
             if key[1] != session or key[2] <= serial:
                 self._forget(key)
@@ -154,7 +153,7 @@ class InFlight:
             self.poison(key, POISONOUS)
 
     def poison(self, key: Key, refusal: Failure) -> None:
-        """Hosts are to answer a request with this error, without running it."""
+        """Make hosts answer a request with this error, without running it."""
         tracked = self._tracked.get(key)
         if tracked is not None:
             tracked.refusal = refusal
@@ -162,7 +161,7 @@ class InFlight:
             self._suspects.pop(key, None)
 
     def died(self, host: str) -> None:
-        """A node's socket ended without a word (rules 3 and 4)."""
+        """A node's socket ended unexpectedly (rules 3 and 4)."""
         suspects = []
         for key, tracked in self._tracked.items():
             if tracked.host == host:

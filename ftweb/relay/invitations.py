@@ -42,7 +42,7 @@ SILENT_SECONDS: Final = 1.5 * PING_SECONDS
 """A ping is missing. The socket is closed only much later."""
 
 LEFT_SECONDS: Final = 30.0
-"""For so long a device that has left suggests that more will."""
+"""For this long, a device's departure suggests that more will follow."""
 
 REPLACEMENTS_AT_ONCE: Final = 2
 
@@ -52,7 +52,7 @@ LATEST_SECONDS: Final = 1.0
 
 
 class _Shape(IntEnum):
-    """How a device holds its place, best first."""
+    """The state of an invited device, best first."""
 
     UP = 0
     DOUBTFUL = 1
@@ -69,15 +69,7 @@ class Elsewhere:
 
 
 class Invitations:
-    """See the rules above.
-
-    Args:
-        places: how many devices stand by, at all bridges together.
-        registry: of the connections.
-        trust: knows who may run a node.
-        loop: runs the timer.
-        elsewhere: tells of the other bridges.
-    """
+    """See the rules above. ``places`` is the number of standby devices at all bridges together."""
 
     def __init__(
         self,
@@ -95,7 +87,7 @@ class Invitations:
         self._elsewhere = elsewhere
         self._waiting: dict[Connection, frames.Volunteer] = {}
         self._invited: dict[Connection, float] = {}
-        """Since when its node is expected."""
+        """When the wait for each page's node began."""
         self._left: dict[str, float] = {}
         """Devices whose node has just gone with its page, and when."""
         self._timer: asyncio.TimerHandle | None = None
@@ -103,7 +95,7 @@ class Invitations:
         self._reviewed_at = -math.inf
 
     def volunteer(self, connection: Connection, frame: frames.Volunteer) -> None:
-        """A page would stand by, or says what has changed since."""
+        """A page offers to stand by, or updates its offer."""
         if frame.invited:
             self._waiting.pop(connection, None)
             self._invited.setdefault(connection, self._loop.time())
@@ -142,7 +134,7 @@ class Invitations:
         self._left = {device: at for device, at in self._left.items() if now - at < LEFT_SECONDS}
         for connection in self._registry.nodes():
             if connection in self._invited:
-                self._invited[connection] = now  # its next node gets the whole time, too
+                self._invited[connection] = now  # its next node gets the full boot time too
         trusted = self._trust.helpers is not None
         for page in list(self._waiting):
             if self._trust.admits(page) if trusted else _comes_first(page):

@@ -68,14 +68,14 @@ SETTLE_SECONDS: Final = 1.0
 
 _SLOW: Final = 1013
 _RTT_STEP: Final = 2.0
-"""Milliseconds by which a round trip has to change before routes are looked at again."""
+"""A round trip must change by this many milliseconds before routes are recomputed."""
 _LEAVERS_KEPT: Final = 256
-"""Nodes of which it is remembered that they left with a word, until they are seen to be gone."""
+"""How many announced departures are remembered until a report confirms them."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Peer:
-    """The bridge at the other end, proven."""
+    """The authenticated bridge at the other end."""
 
     bridge: str
     start: int
@@ -93,7 +93,7 @@ class Link:
     rtt: float = 0.0
     """Milliseconds; smoothed, so that routes do not flap."""
     routed_rtt: float = 0.0
-    """What the routes go by."""
+    """The round trip that the current routes are based on."""
     pinged_at: float = 0.0
     pings: int = 0
     asked: bool = False
@@ -120,10 +120,10 @@ class Link:
 
 
 class Listener(Protocol):
-    """Who is told what links bring (:class:`ftweb.relay.relay.Relay`)."""
+    """Receives the events of all links (:class:`ftweb.relay.relay.Relay`)."""
 
     def describe(self) -> frames.LinkState:
-        """What to tell of this bridge now; ``seq`` and ``neighbours`` are filled in here."""
+        """This bridge's current report. :class:`Links` fills in ``seq`` and ``neighbours``."""
 
     def clock(self) -> float:
         """The clock to which ``since`` refers, in milliseconds."""
@@ -132,24 +132,17 @@ class Listener(Protocol):
         """A routed frame for this bridge, or for a node behind it, has come."""
 
     def lost(self, nodes: Mapping[str, bool]) -> None:
-        """Nodes elsewhere are gone; each with whether it died (rule 5)."""
+        """Remote nodes are gone. Each value says whether the node died (rule 5)."""
 
     def moved(self, node_id: str) -> None:
-        """A node is at another bridge from now on: if it was behind a socket here, that is old."""
+        """A node has appeared at another bridge, so any socket that it has here is stale."""
 
     def changed(self) -> None:
-        """Something about the other bridges is different."""
+        """Something about the other bridges has changed."""
 
 
 class Links:
-    """See the rules above.
-
-    Args:
-        bridge: this bridge's own id.
-        start: when it started, in milliseconds since 1970.
-        loop: runs the timers.
-        listener: see :class:`Listener`.
-    """
+    """See the rules above. ``start`` is this bridge's start time, in milliseconds since 1970."""
 
     def __init__(
         self, *, bridge: str, start: int, loop: asyncio.AbstractEventLoop, listener: Listener
@@ -181,7 +174,7 @@ class Links:
     # --- links ------------------------------------------------------------------------------
 
     def up(self, peer: Peer, wire: Wire) -> Link | None:
-        """A link has come up; None if it is one too many (rule 4), and then it is closed."""
+        """Add a link. Closes it and returns None if it is a duplicate (rule 4)."""
         if self._closed:
             wire.close(GOING_AWAY, "the bridge is stopping")
             return None
@@ -317,7 +310,7 @@ class Links:
         """A frame has come over a link.
 
         Raises:
-            FrameError: no link carries that.
+            FrameError: links do not carry this kind of frame.
         """
         link.heard_at, link.asked = self._loop.time(), False
         match frame:
@@ -371,7 +364,7 @@ class Links:
                 link.write(Prepared(codec.encode(state)))
 
     def _compare(self, before: Mapping[str, Remote], *, died_at: str | None) -> None:
-        """Tell what is different; what is gone from ``died_at`` without a word has died."""
+        """Report lost nodes. Those that left the bridge ``died_at`` unannounced have died."""
         nodes = self.routes.nodes
         reachable = died_at is not None and self.routes.next_hop(died_at) is not None
         gone: dict[str, bool] = {}
@@ -386,15 +379,15 @@ class Links:
         self._listener.changed()
 
     def left(self, node_id: str) -> None:
-        """A node elsewhere said that it leaves: its end is no death (rule 5)."""
+        """A remote node has announced that it is leaving, so it will not count as dead (rule 5)."""
         self._left[node_id] = None
         if len(self._left) > _LEAVERS_KEPT:
             self._left.popitem(last=False)
 
-    # --- what we tell -------------------------------------------------------------------------
+    # --- our reports --------------------------------------------------------------------------
 
     def tell(self, *, at_once: bool = False) -> None:
-        """Something about this bridge is different: tell the others (rule 1)."""
+        """Report a change at this bridge to the others (rule 1)."""
         self._tell_after(0.0 if at_once else 1 / LINK_STATES_PER_SECOND)
 
     def tell_head_count(self) -> None:
@@ -403,7 +396,7 @@ class Links:
 
     def _tell_after(self, pause: float) -> None:
         if self._closed or not self._links:
-            return  # who links up later is told then
+            return  # a new link gets a report anyway
         now = self._loop.time()
         at = max(now, self._told_at + pause)
         if self._telling is not None:
@@ -411,7 +404,7 @@ class Links:
                 return
             self._telling.cancel()
         self._telling_at = at
-        # Not in this very call: what happens in one turn of the loop is told together.
+        # Deferred, so that one report covers a whole turn of the loop.
         self._telling = (
             self._loop.call_soon(self._tell)
             if at <= now

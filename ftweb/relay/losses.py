@@ -22,23 +22,14 @@ from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
 
 LOST_KEPT_SECONDS: Final = 3.0
-"""How long a loss is news to a node that comes: longer than pages take to find another bridge,
-and by then every other sign of it has been seen."""
+"""How long arriving nodes are told of a loss: longer than a page takes to find another bridge."""
 
 LOST_BACK_SECONDS: Final = 0.2
 """Pages that lost their bridge come to the next one within this time (SPREAD_MS in timing.ts)."""
 
 
 class Losses:
-    """Tells the bridge's own node, and the nodes behind its sockets, who has gone.
-
-    Args:
-        replica: the relay's own.
-        registry: of the connections.
-        routes: lead to the nodes behind other bridges.
-        loop: runs the timers.
-        to_own_node: hands a frame to the relay's own node.
-    """
+    """Reports losses to the relay's own node and to the nodes at its sockets."""
 
     def __init__(
         self,
@@ -56,7 +47,7 @@ class Losses:
         self._to_own_node = to_own_node
         self._lost: dict[str, float] = {}
         self._reminders: dict[Connection, asyncio.TimerHandle] = {}
-        """Those to be told of what they missed, in a moment."""
+        """Timers for the nodes that are about to be told what they missed."""
 
     def close(self) -> None:
         """Stop the timers."""

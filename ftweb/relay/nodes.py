@@ -9,7 +9,7 @@
 5. A device that may not host (:mod:`ftweb.relay.trust`) is told ``not_trusted``, and stays a
    client. If its node is a member, the leader first gives its place to another, since a presenter
    may remove several phones at once. After LEAVE_SECONDS the node goes in any case: it may be the
-   leader, and refuse. So the time runs from when the presenter's request comes by here.
+   leader, and refuse. So the time starts when this relay sees the presenter's request.
 """
 
 from __future__ import annotations
@@ -37,26 +37,14 @@ from ftweb.replica.replica import Replica
 OF_NODES: Final = frozenset(
     {frames.Raft, frames.NodeUp, frames.NodeUpdate, frames.NodeDown, frames.Recalled}
 )
-"""What clients send only for the node in their tab."""
+"""Frames that a client sends only on behalf of its node."""
 
 LEAVE_SECONDS: Final = 10.0
 """A change of the voters takes a second, or a few while one of them does not answer."""
 
 
 class Nodes:
-    """See the rules above.
-
-    Args:
-        here: of the relay.
-        replica: its own.
-        registry: of the connections.
-        links: to other bridges.
-        loop: runs the timers.
-        requests: told of nodes that died while they ran one.
-        meeting: takes what nodes had alone in an epoch that they have left.
-        to_own_node: hands a frame to the relay's own node.
-        changed: told when somebody has come or gone.
-    """
+    """See the rules above. ``changed`` is called when a node has come or gone."""
 
     def __init__(
         self,
@@ -110,9 +98,9 @@ class Nodes:
             elsewhere=self._elsewhere,
         )
         self._entered = 0
-        """The epoch of which all were told."""
+        """The epoch last announced to all nodes."""
         self._ultimatums: dict[str, asyncio.TimerHandle] = {}
-        """Of the nodes that are to leave (rule 5)."""
+        """Deadlines of the nodes that must leave (rule 5)."""
 
     def _elsewhere(self) -> Elsewhere:
         routes = self._links.routes
@@ -123,7 +111,7 @@ class Nodes:
         """A node runs behind this connection.
 
         Raises:
-            FrameError: its id is somebody else's, or too many came.
+            FrameError: the id is taken, or this socket has announced too many nodes.
         """
         before = connection.node
         if before is not None and before.node_id == frame.node_id:
@@ -156,14 +144,14 @@ class Nodes:
         self._changed()
 
     def update(self, connection: Connection, frame: frames.NodeUpdate) -> None:
-        """It says what is new.
+        """A node reports a change.
 
         Raises:
             FrameError: there is no such node here.
         """
         node = connection.node
         if node is None and connection.renewing:
-            if frame.epoch == self._replica.epoch:  # it held on to its own, and came after all
+            if frame.epoch == self._replica.epoch:  # the old node has entered this epoch after all
                 fields = {name: getattr(frame, name) for name in frame.__struct_fields__}
                 self.up(connection, frames.NodeUp(**fields))
             return
@@ -190,16 +178,16 @@ class Nodes:
         return machine.lineage.forks if self._is_bridge and machine.guid else None
 
     def recall(self) -> None:
-        """The own replica may know by now what those here have to be asked for."""
+        """Retry the recalls: the relay's replica may now know what to ask these nodes for."""
         for connection in self._registry.nodes():
             if connection.node is not None:
                 self.recalling.note(connection, connection.node.left)
 
     def down(self, connection: Connection, frame: frames.NodeDown) -> None:
-        """It has ended."""
+        """A client reports that its node has ended."""
         node = connection.node
         if node is None or node.node_id != frame.node_id:
-            # It had gone already; how far it was may have been said to nobody yet.
+            # The node is already gone, but its last position may still be news.
             elsewhere = self._links.routes.is_of_another(frame.node_id, connection.client_id)
             here = self._registry.with_node(frame.node_id) is not None
             if not (here or elsewhere) and self.leavers.note(frame.node_id, frame.left):
@@ -215,7 +203,7 @@ class Nodes:
         self._changed()
 
     def gone(self, node_id: str, *, died: bool) -> None:
-        """It is not behind any socket here any more (rule 4)."""
+        """Report that a node is lost (rule 4)."""
         if died:
             self._requests.inflight.died(node_id)
         self._links.routes.released_here(node_id)
@@ -239,7 +227,7 @@ class Nodes:
     # --- trust --------------------------------------------------------------------------------
 
     def refuse(self, connection: Connection, frame: frames.Frame) -> bool:
-        """Whether a frame counts for nothing, since this client may not run a node (rule 5)."""
+        """Whether to drop a frame because this client may not run a node (rule 5)."""
         if type(frame) not in OF_NODES or self.trust.admits(connection):
             return False
         node = connection.node
@@ -249,21 +237,21 @@ class Nodes:
         return node is None
 
     def asked(self, source: frames.Source, request: frames.Request | frames.Forward) -> None:
-        """A request is on its way to the host, which may be the one that it removes (rule 5)."""
+        """Act on a presenter's decision before the host does: it may remove that host (rule 5)."""
         key = source.client_id, request.session, request.serial
         new = source.presenter and self._replica.machine.reply_for(*key) is None
         if new and self.trust.decides(request.payload):
             self.review()
 
     def review(self) -> None:
-        """Who may host, or who is a member, may be different (rule 5)."""
+        """Apply rule 5 after a change of the helpers or the members."""
         if self.trust.helpers is None:
             return
         self.invitations.changed()
         for connection in self._registry.nodes():
             node = connection.node
             if node is None or node.node_id == self._replica.node_id:
-                continue  # a tab that relays goes on until there is a bridge again
+                continue  # a relaying tab stays until a bridge is back
             leaves = not self.trust.admits(connection)
             if leaves and node.node_id not in self._replica.status.members:
                 self._turn_away(connection)
@@ -298,7 +286,7 @@ class Nodes:
     # --- epochs -------------------------------------------------------------------------------
 
     def entered(self) -> None:
-        """The own replica may be in another epoch (rule 2)."""
+        """Announce the replica's epoch if it has changed (rule 2)."""
         if self._replica.epoch != self._entered:
             self._entered = self._replica.epoch
             for connection in self._registry.nodes():
@@ -309,14 +297,14 @@ class Nodes:
             connection.send(frames.Enter(epoch=self._replica.epoch))
 
     def replace_all(self) -> None:
-        """Those that are not in the present epoch cannot come there (rule 3)."""
+        """Replace all nodes that are not in the current epoch (rule 3)."""
         for connection in self._registry.nodes():
             node = connection.node
             if node is not None and node.epoch != self._replica.epoch:
                 self.replace(connection, node)
 
     def replace(self, connection: Connection, node: NodeHere) -> None:
-        """Rule 3."""
+        """Tell a client to replace its node (rule 3)."""
         self._registry.remove_node(connection)
         self._links.routes.released_here(node.node_id)
         connection.renewing = node.node_id

@@ -10,13 +10,7 @@ from ftweb.replica.replica import Replica
 
 
 class Reach:
-    """See the module.
-
-    Args:
-        replica: the relay's own.
-        registry: of the connections here.
-        links: to other bridges.
-    """
+    """One view of the nodes at this relay and at linked bridges."""
 
     def __init__(self, *, replica: Replica, registry: Registry, links: Links) -> None:
         self._replica = replica
@@ -24,12 +18,12 @@ class Reach:
         self._links = links
 
     def send(self, node_id: str, text: str) -> None:
-        """Send a frame to a node, wherever it is; nowhere if it cannot be reached."""
+        """Send a frame to a node, wherever it is. Drops the frame if the node is unreachable."""
         if not self.send_here(node_id, text):
             self._links.send(node_id, text)
 
     def send_here(self, node_id: str, text: str) -> bool:
-        """The same, if the node is behind a connection of this relay."""
+        """Send a frame to a node at this relay; False if it is not here."""
         receiver = self._registry.with_node(node_id)
         if receiver is not None:
             receiver.send_prepared(Prepared(text))
@@ -44,9 +38,8 @@ class Reach:
         return leader if remote is not None and remote.info.kind == "tab" else None
 
     def way_to_host(self) -> tuple[str, int, bool] | None:
-        """The bridge behind which the host is (empty for this one), how often its client has
-        changed sockets there, and whether that bridge is reached directly. When that changes, what
-        was on its way may have been lost."""
+        """The host's bridge (empty for this one), its count of socket changes, and whether the link
+        is direct. When any of these changes, frames in transit may have been lost."""
         host = self.host()
         connection, remote = self._registry.with_node(host), self._remote(host)
         if connection is not None and connection.node is not None:
@@ -56,7 +49,7 @@ class Reach:
         return remote.bridge, remote.info.sockets, self._links.linked(remote.bridge)
 
     def host_elsewhere(self) -> str | None:
-        """The origin of the bridge behind which the host is; None if it is this one, or unknown."""
+        """The origin of the host's bridge; None if that is this bridge, or unknown."""
         host = self.host()
         if host is None or self._registry.with_node(host) is not None:
             return None
@@ -80,13 +73,11 @@ class Reach:
     # --- the quorum ---------------------------------------------------------------------------
 
     def has_quorum(self) -> bool:
-        """Whether there can be progress: a majority of the voters is here. Between two hosts
-        there is no leader for a moment, and yet nothing is wrong."""
+        """Whether a majority of the voters is reachable. This stays true during a takeover."""
         return not self._replica.status.failed and self.spare() >= 0
 
     def spare(self) -> int:
-        """How many of the voters may be lost now, with no time to be replaced, before nothing can
-        be acknowledged. Negative when that is so already."""
+        """How many voters can fail at once without losing the quorum; negative if it is lost."""
         voters = self._replica.status.voters
         return sum(map(self._is_here, voters)) - (len(voters) // 2 + 1)
 
@@ -98,7 +89,7 @@ class Reach:
         )
 
     def voters_in_words(self) -> str:
-        """Who of the voters can be reached and who leads, for the log."""
+        """Describe the voters and the leader, for the log."""
         status = self._replica.status
         away = [voter[:8] for voter in status.voters if not self._is_here(voter)]
         leader = f"node {status.leader_id[:8]} leads" if status.leader_id else "nobody leads"

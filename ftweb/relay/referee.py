@@ -6,11 +6,11 @@ itself. So its log is the truth, whatever the tabs say: one phone can pose as a 
 1. The bridge ends every dispute in the same way: it begins a new epoch from its own log. That
    deposes the host, and undoes any configuration or snapshot that it gave to others. Requests that
    only tabs have are run again (:mod:`ftweb.rejoin.recall`).
-2. The device that disagreed is no member for BENCH_SECONDS, unless no other tab is there.
-3. A request that is disputed twice is answered ``not_repeatable``. Its handler probably gives
-   another result each time, and would depose one host after another.
-4. The relay does nothing that rests on a tab's word alone. It answers nothing early, never goes
-   over to the tabs' epoch, and runs even those requests again that tabs say were refused.
+2. The device that disagreed cannot be a member for BENCH_SECONDS, unless there is no other tab.
+3. A request that is disputed twice is answered ``not_repeatable``. Its handler probably returns a
+   different result each time, and would depose one host after another.
+4. The relay does nothing on a tab's word alone. It answers nothing early, never adopts the tabs'
+   epoch, and reruns even the requests that tabs say were refused.
 """
 
 from __future__ import annotations
@@ -36,20 +36,11 @@ _log = logging.getLogger(__name__)
 NOT_REPEATABLE: Final = Failure(code="not_repeatable", message=CODES["not_repeatable"])
 
 OBJECTION_SECONDS: Final = 0.5
-"""An objection waits so long: the bridge may yet refuse the same entry, and blame the host."""
+"""How long an objection waits: the bridge may yet refuse the same entry, and blame the host."""
 
 
 class Referee(Arbiter):
-    """See the rules above.
-
-    Args:
-        replica: the bridge's own.
-        registry: of the connections.
-        directory: tells the leader who may be a member.
-        inflight: tells the host which requests to refuse.
-        loop: runs the timers.
-        begin_epoch: from what the bridge has saved.
-    """
+    """See the rules above. ``begin_epoch`` starts a new epoch from what the bridge has saved."""
 
     def __init__(
         self,
@@ -82,7 +73,7 @@ class Referee(Arbiter):
         self._plan(0.0, node_id, error)  # not in the middle of the replica's turn
 
     def objection(self, node_id: str) -> None:
-        """A tab has refused an entry. It cannot go on in this epoch."""
+        """A tab has refused an entry, so it cannot continue in this epoch."""
         if node_id in self._replica.node.configuration.members:
             self._plan(OBJECTION_SECONDS, node_id, DisputeError("it refuses the host's entries"))
 

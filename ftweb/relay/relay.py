@@ -2,9 +2,9 @@
 
 1. **Consensus** frames go to their addressee: the bridge's own replica, a node at one of its
    sockets, or a node at another bridge, over a link. A frame is dropped if it names a sender other
-   than the socket's node, or another epoch, or if somebody speaks in it as a leader who cannot be
-   one (:mod:`ftweb.raft.membership`), or tells of requests that were never made
-   (:mod:`ftweb.relay.witness`). A replica without an epoch takes the first one that it hears from.
+   than the socket's node, or another epoch. So is a leader's message from a node that may not lead
+   (:mod:`ftweb.raft.membership`), or one with forged requests (:mod:`ftweb.relay.witness`). A
+   replica without an epoch takes the first one that it hears from.
 2. **Requests** go to the host, wherever it is (:mod:`ftweb.relay.requests`).
 3. :mod:`ftweb.relay.directory` tells nodes here, and over links, **who can be reached**.
 4. **Signals** go from client to client (:mod:`ftweb.relay.signaling`).
@@ -54,26 +54,22 @@ _log = logging.getLogger(__name__)
 
 
 LEADERS_WORDS: Final = ("append_entries", "install_snapshot")
-"""Kinds of consensus messages that a newcomer has to believe: it does not know who is a member."""
+"""Consensus messages that a newcomer must take on trust, since it does not know the members."""
 
 CROWD: Final = 100
-"""Clients at one bridge from which on rule 8 applies. It always does with many bridges."""
+"""Rule 8 applies above this many clients at a linked bridge, and always with many bridges."""
 
 
 class Relay(Listener, links.Listener, Relaying):
-    """Routes frames; is told what its replica does, unless somebody else passes that on.
+    """Routes frames, and listens to its own replica.
 
     Args:
-        here: see :class:`Here`.
-        replica: the relay's own.
-        registry: of the connections.
-        loop: runs the timers.
-        meeting: what is done about other epochs; None in a tab.
+        meeting: deals with other epochs; None in a tab.
         verifier: checks who has sent requests; None in a tab.
-        to_own_node: hands a frame to the own node, if that is not just given to the replica.
-        on_hosting: told whenever the host, or what is known of the quorum, changes.
-        on_links: told when anything about the other bridges is different.
-        begin_epoch: from what the bridge has saved; None in a tab.
+        to_own_node: delivers a frame to the relay's node; ``replica.receive`` by default.
+        on_hosting: called when the host or the quorum changes.
+        on_links: called when anything about the other bridges changes.
+        begin_epoch: starts a new epoch from what the bridge has saved; None in a tab.
     """
 
     def __init__(
@@ -168,7 +164,7 @@ class Relay(Listener, links.Listener, Relaying):
     # --- clients ------------------------------------------------------------------------------
 
     def join(self, connection: Connection, hello: frames.Hello) -> None:
-        """A client joins; an older connection of the same one gives way."""
+        """Add a client, and close its older connection if it has one."""
         older = self._registry.add(connection)
         if older is not None:
             older.wire.close(REPLACED, "replaced by a newer connection")
@@ -269,14 +265,14 @@ class Relay(Listener, links.Listener, Relaying):
             self.reach.send(frame.to, text)
 
     def _may_lead(self, node_id: str) -> bool:
-        """By the own replica's word; one that has stopped knows nothing of what came since."""
+        """A stopped replica's membership is out of date, so it lets any node lead."""
         replica = self._replica
         return replica.status.failed or replica.node.membership.may_lead(NodeId(node_id))
 
     # --- the meeting of two epochs ------------------------------------------------------------
 
     def others(self) -> list[frames.LinkState]:
-        """What the other bridges that can be reached told last, nearest first."""
+        """The latest reports of the other reachable bridges, nearest first."""
         return self.links.routes.bridges
 
     def histories(self) -> list[Summary]:
@@ -284,7 +280,7 @@ class Relay(Listener, links.Listener, Relaying):
 
     def claims(self) -> list[Summary]:
         if self._referee is not None:
-            return []  # going over would mean believing their state
+            return []  # adopting the tabs' epoch would mean trusting their state
         leading = [c.node.leads for c in self._registry.nodes() if c.node and c.node.leads]
         return [leads.history for leads in leading if leads.history is not None]
 
@@ -359,13 +355,13 @@ class Relay(Listener, links.Listener, Relaying):
 
     def lost(self, nodes: Mapping[str, bool]) -> None:
         for node_id, died in nodes.items():
-            if self._registry.with_node(node_id) is None:  # else it has come over to us
+            if self._registry.with_node(node_id) is None:  # otherwise it has moved here
                 self._nodes.gone(node_id, died=died)
 
     def moved(self, node_id: str) -> None:
         connection = self._registry.with_node(node_id)
         if not connection or self.links.routes.is_of_another(node_id, connection.client_id):
-            return  # another client's claim to it counts for nothing
+            return  # ignore another client's claim to this id
         self._registry.remove_node(connection)
         self.links.routes.released_here(node_id)
         self._nodes.told(at_once=True)
@@ -397,7 +393,7 @@ class Relay(Listener, links.Listener, Relaying):
     # --- nodes --------------------------------------------------------------------------------
 
     def move(self, *, urls: tuple[str, ...], join_url: str) -> None:
-        """This machine has other addresses now: tell pages and bridges."""
+        """Tell pages and bridges this machine's new addresses."""
         self._here = dataclasses.replace(self._here, urls=urls, join_url=join_url)
         self._nodes.told(at_once=True)
         self._tell_hosting()
@@ -408,7 +404,7 @@ class Relay(Listener, links.Listener, Relaying):
         return self._here.urls
 
     def tell_bridges(self, bridges: list[frames.BridgeAddress]) -> None:
-        """Bridges that clients may go to."""
+        """Tell clients of the bridges that a relaying tab has found."""
         self._found = bridges
         self._tell_hosting()
 

@@ -8,7 +8,7 @@
    newer ones wait.
 4. :mod:`ftweb.relay.inflight` finds requests that kill hosts. This includes replayed ones, since a
    request may hang on another epoch's state.
-5. What may not travel (:mod:`ftweb.app.payload`) is answered here. A host could neither run it nor
+5. An invalid payload (:mod:`ftweb.app.payload`) is refused here. A host could neither run it nor
    log it.
 6. A client without a session gets one only if its address may open another
    (:mod:`ftweb.relay.connection`). It is counted once, however often it asks or comes back. If it
@@ -35,15 +35,7 @@ from ftweb.replica.replica import Replica
 
 
 class Requests:
-    """See the rules above.
-
-    Args:
-        stream: gives clients their answers.
-        replica: the relay's own.
-        reach: leads to the host.
-        meeting: knows whose requests have to wait (rule 3).
-        verifier: checks the proofs; None in a tab.
-    """
+    """See the rules above. A tab has no ``verifier``."""
 
     def __init__(
         self,
@@ -60,10 +52,10 @@ class Requests:
         self._meeting = meeting
         self._verifier = verifier
         self._held: dict[str, dict[int, tuple[Connection, frames.Request, str]]] = {}
-        """Client id → serial → what waits."""
+        """Client id → serial → waiting request (rule 3)."""
         self._held_chars = 0
         self._counted: dict[str, None] = {}
-        """Clients that were counted, the first one first (rule 6)."""
+        """Clients already counted, oldest first (rule 6)."""
         self.inflight = InFlight()
 
     def open_session(self, connection: Connection) -> None:
@@ -94,7 +86,7 @@ class Requests:
         """A client sends, or repeats, a request.
 
         Raises:
-            FrameError: ``bad_proof``: it is somebody else's, or not what its sender made.
+            FrameError: ``bad_proof``: the request is another client's, or was altered.
         """
         try:
             payload.check(request.payload, what="The request")
@@ -118,7 +110,7 @@ class Requests:
             return
         known = connection.client_id in self._replica.machine.sessions
         if not (known or self._may_open(connection)):
-            return  # a session of another epoch would go on here as a new one
+            return  # a session from another epoch counts as a new one here
         if self.inflight.pending(connection.client_id) >= PENDING_REQUESTS:
             # Replies that came in a snapshot were not seen here one by one.
             self.inflight.acknowledged(key[0], request.session, request.acknowledged)
@@ -146,7 +138,7 @@ class Requests:
             raise FrameError("This request is another client's.", code="bad_proof")
 
     def _hold(self, connection: Connection, request: frames.Request, text: str) -> None:
-        """Keep a request until :meth:`release`; one too many is dropped, and repeated."""
+        """Keep a request until :meth:`release`. Over the limit, drop it: its client repeats it."""
         held = self._held.setdefault(connection.client_id, {})
         before = held.get(request.serial)
         chars = self._held_chars + len(text) - (0 if before is None else len(before[2]))
@@ -155,11 +147,7 @@ class Requests:
             self._held_chars = chars
 
     def release(self, client: Callable[[str], Connection | None]) -> None:
-        """Nothing has to wait any more.
-
-        Args:
-            client: gives a client's connection; who has another one by now repeats by itself.
-        """
+        """Forward the held requests. A client that has reconnected repeats its own."""
         held, self._held, self._held_chars = self._held, {}, 0
         for requests in held.values():
             for _, (connection, request, text) in sorted(requests.items()):
@@ -167,11 +155,7 @@ class Requests:
                     self.request(connection, request, text)
 
     def replay(self, forward: frames.Forward) -> bool:
-        """Send a request of another epoch to the present host; False if there is none now.
-
-        Args:
-            forward: complete but for epoch and term, which are set here.
-        """
+        """Send a request from another epoch to the current host; False if there is none."""
         host = self._reach.host()
         if host is None:
             return False
@@ -196,8 +180,7 @@ class Requests:
             self._send(host, released)
 
     def restored(self) -> None:
-        """The replica got a snapshot: replies in it were not applied one by one. Clients that wait
-        for them would ask again only after seconds."""
+        """Send the replies that came in a snapshot. Their clients would take seconds to retry."""
         for key in self.inflight.unanswered:
             replied = self._replica.machine.reply_for(*key)
             if replied is not None and not self._meeting.holds(replied.client_id):

@@ -41,23 +41,19 @@ class Remote:
 class _Known:
     state: frames.LinkState
     offset: float
-    """What its clock is behind ours, as of the first word of this start."""
+    """How far its clock is behind ours, measured at its first report since it started."""
     neighbours: dict[str, float]
     """Their round trips."""
 
 
 class Routes:
-    """What one bridge knows of the others.
-
-    Args:
-        bridge: its own id.
-    """
+    """What the bridge with the id ``bridge`` knows about the others."""
 
     def __init__(self, bridge: str) -> None:
         self._bridge = bridge
         self._known: dict[str, _Known] = {}
         self._claims: dict[str, list[str]] = {}
-        """Node id → bridges that claim it, the latest to begin last."""
+        """Node id → the bridges that claim it, newest claim last."""
         self._direct: dict[str, float] = {}
         self._next: dict[str, str] = {}
         self._cost: dict[str, float] = {}
@@ -66,7 +62,7 @@ class Routes:
     # --- in ---------------------------------------------------------------------------------
 
     def told(self, state: frames.LinkState, now: float) -> bool:
-        """A bridge tells of itself; False if that is known already, or is about us."""
+        """Record a bridge's report; False if it is old, is our own, or there is no room."""
         if state.bridge == self._bridge:
             return False
         known = self._known.get(state.bridge)
@@ -100,7 +96,7 @@ class Routes:
         self._recompute()
 
     def released_here(self, node_id: str) -> None:
-        """It is not any more."""
+        """Withdraw this bridge's claim to a node."""
         claims = self._claims.get(node_id)
         if claims is not None and self._bridge in claims:
             claims.remove(self._bridge)
@@ -111,19 +107,19 @@ class Routes:
     # --- out --------------------------------------------------------------------------------
 
     def next_hop(self, to: str) -> str | None:
-        """The direct neighbour by which a node or a bridge is reached; None if it is not."""
+        """The neighbour on the path to a node or a bridge; None if there is no path."""
         remote = self._nodes.get(to)
         return self._next.get(to if remote is None else remote.bridge)
 
     def node(self, node_id: str | None, *, epoch: int | None = None) -> Remote | None:
-        """A node behind another bridge that can be reached; in an epoch, if one is given."""
+        """A reachable node at another bridge, optionally only in the given epoch."""
         remote = None if node_id is None else self._nodes.get(node_id)
         if remote is None or epoch is None or self.epoch_of(remote.bridge) == epoch:
             return remote
         return None
 
     def is_of_another(self, node_id: str, client_id: str) -> bool:
-        """Whether a node is elsewhere, and behind another client than this one."""
+        """Whether a remote node belongs to a different client."""
         remote = self._nodes.get(node_id)
         return remote is not None and remote.info.client != client_id
 
@@ -133,7 +129,7 @@ class Routes:
         return None if known is None else known.state
 
     def neighbours_of(self, bridge: str) -> KeysView[str]:
-        """The bridges with which it has a link, by that report."""
+        """A bridge's neighbours, according to its latest report."""
         known = self._known.get(bridge)
         return ({} if known is None else known.neighbours).keys()
 
@@ -143,28 +139,28 @@ class Routes:
         return 1 + max(len(self._cost), len(self._direct))
 
     def epoch_of(self, bridge: str) -> int | None:
-        """The epoch in which a bridge said that it is."""
+        """The epoch that a bridge last reported."""
         known = self._known.get(bridge)
         return None if known is None else known.state.epoch
 
     def known_in(self, epoch: int) -> list[frames.NodeInfo]:
-        """The nodes behind other bridges of an epoch, and behind those of none yet."""
+        """The remote nodes whose bridge is in this epoch, or in none yet."""
         found = self._nodes.values()
         return [remote.info for remote in found if self.epoch_of(remote.bridge) in (0, epoch)]
 
     @property
     def nodes(self) -> Mapping[str, Remote]:
-        """All nodes behind other bridges that can be reached. Replaced, never changed."""
+        """All reachable remote nodes. The mapping is replaced, never modified."""
         return self._nodes
 
     @property
     def bridges(self) -> list[frames.LinkState]:
-        """What the other bridges that can be reached told last, nearest first."""
+        """The latest reports of the other reachable bridges, nearest first."""
         return [self._known[bridge].state for bridge in sorted(self._cost, key=self._rank)]
 
     @property
     def ever(self) -> list[frames.LinkState]:
-        """The same of all that were ever heard of."""
+        """The latest reports of all known bridges, reachable or not."""
         return [known.state for known in self._known.values()]
 
     # --- inside -----------------------------------------------------------------------------
@@ -225,11 +221,11 @@ class Routes:
         self._nodes = nodes
 
     def _shortest_paths(self) -> None:
-        """Dijkstra's, from ourselves."""
+        """Dijkstra's algorithm, starting at this bridge."""
         self._next, self._cost = {}, {}
         queue: list[tuple[float, str, str]] = []
         for bridge, rtt in self._direct.items():
-            # Our own word is the newest about our own links; the peer's follows in a moment.
+            # Our own links count at once, without waiting for the peer to report them.
             if bridge in self._known:
                 heapq.heappush(queue, (rtt + HOP_COST, bridge, bridge))
         # No detour beats a link that is cheaper than any two. That is nearly all of a full mesh.

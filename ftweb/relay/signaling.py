@@ -56,11 +56,7 @@ def arrived(signal: frames.Signal, registry: Registry) -> None:
 
 
 def with_addresses(sdp: str, addresses: Sequence[str]) -> str:
-    """Rule 3.
-
-    Returns:
-        The description, or what was given if it would become too long.
-    """
+    """Apply rule 3. Returns the description unchanged if it would become too long."""
     lines: list[str] = []
     hidden = 0
     for line in sdp.split("\r\n"):

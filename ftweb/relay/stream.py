@@ -10,7 +10,7 @@ Rules:
    is sent once.
 3. A change is encoded once for all clients with the same state, which usually means the whole
    class: 500 clients cost one encoding and 500 writes. Only presenters, and devices whose own part
-   has changed, get frames of their own: nobody is sent what is hidden from him
+   has changed, get frames of their own: no client is sent what is hidden from it
    (:mod:`ftweb.app.view`).
 4. A client that is too far behind, or has the state of another epoch, gets the whole state, which
    is also encoded once. A client with unread frames gets no change until it has read them, and then
@@ -18,13 +18,13 @@ Rules:
 5. The last OUTBOX_REPLAY messages, and outcomes of what was answered provisionally, are kept. A
    client that returns names the entry of its last message, gets everything from there on, and
    ignores what it has seen. A new client gets no old messages.
-6. Who sees nothing of a change is sent nothing, and goes on holding an earlier index. Before the
-   bridge forgets what came after that, it is moved on by an empty change.
+6. A client that sees nothing of a change is sent nothing, and keeps its earlier index. Once the
+   bridge has dropped the patches after that index, an empty change moves the client forward.
 7. A new host, a lost or restored quorum, and changes of the bridges are reported at once, head
    counts and successors at most STATUS_PER_SECOND times a second. The lack of a host is reported
    only after HOSTLESS_SECONDS, unless there is a new one by then. So a hand-over wakes each page
-   once, not three times, while waiting votes need the air. If the same host returns, or
-   is reached over another socket, its absence is reported first: requests were lost meanwhile, and
+   once, not three times, while waiting votes need the bandwidth. If the same host returns, or is
+   reached over another socket, its absence is reported first: requests were lost meanwhile, and
    pages repeat them when they see a change. A crowd hears head counts less often.
 """
 
@@ -64,18 +64,18 @@ class _Entry(Record, frozen=True):
 
     index: int
     seen: bytes
-    """What everybody sees of it: operations in JSON, without the brackets around them."""
+    """The public part: JSON operations, without the enclosing brackets."""
     size: int
     overwrites: tuple[str, ...] | None
-    """The paths in ``seen``, if it does nothing but replace them by numbers."""
+    """The paths in ``seen``, if it only replaces their values with numbers."""
     patch: list[dict[str, Any]] | None = None
-    """All of it, if something is hidden from somebody."""
+    """The full patch, if any of it is hidden."""
     owners: frozenset[str] = frozenset()
-    """Devices that see something else of it than everybody."""
+    """Devices whose view of it differs from the public one."""
 
 
 class _News:
-    """What happened after an index, for all who have seen what came before."""
+    """The changes after an index, shared by all clients at that index."""
 
     def __init__(self, entries: list[_Entry]) -> None:
         self._entries = entries
@@ -86,15 +86,15 @@ class _News:
             for device_id in entries[place].owners:
                 self._of[device_id].append(place)
         self.seen = _patch(self._seen)
-        """What everybody sees of it."""
+        """The public patch."""
         self.frames: dict[int, Prepared] = {}
-        """With that, by the index that clients hold."""
+        """Frames with the public patch, by the index that a client holds."""
 
     def own(self, device_id: str, *, presenter: bool) -> bytes | None:
-        """What a presenter or a device sees of it; None if that is what everybody sees.
+        """The patch for a presenter or a device; None if it is the public one.
 
-        After a question to a class of 500 each of them has an own part. So only what differs is
-        translated and encoded anew.
+        After a question to a class of 500, every device has a private part. So only the entries
+        that differ are encoded again.
         """
         places = self._hiding if presenter else self._of.get(device_id)
         if not places:
@@ -107,7 +107,7 @@ class _News:
 
 
 def _latest(entries: list[_Entry]) -> list[bytes]:
-    """What everybody sees of each entry; nothing of those that a later one overwrites (rule 2)."""
+    """The public part of each entry; empty if a later entry overwrites it (rule 2)."""
     seen: list[bytes] = []
     later: set[tuple[str, ...]] = set()
     for entry in reversed(entries):
@@ -137,12 +137,7 @@ def _patch(encoded: Iterable[bytes]) -> bytes:
 
 
 class Stream:
-    """Turns effects of the replica into frames for the clients.
-
-    Args:
-        registry: of the connections.
-        loop: runs the timers.
-    """
+    """Turns the replica's effects into frames for clients."""
 
     def __init__(self, *, registry: Registry, loop: asyncio.AbstractEventLoop) -> None:
         self._registry = registry
@@ -159,7 +154,7 @@ class Stream:
         self._shown: view.Shown | None = None
         """The state in that frame; None if nothing in it is hidden from anybody."""
         self._messages: deque[tuple[int, tuple[str, ...] | None, Prepared, bool]] = deque()
-        """Log index, to whom, the frame, and whether also who is new here gets it."""
+        """Log index, recipients, frame, and whether clients that are new here get it too."""
         self._message_bytes = 0
         self._first_seen: OrderedDict[str, int] = OrderedDict()
         self._flush_timer: asyncio.TimerHandle | None = None
@@ -168,7 +163,7 @@ class Stream:
         self._status: frames.Status | None = None
         self._told: frames.Status | None = None
         self._status_frame: Prepared | None = None
-        """What all were told."""
+        """The status last sent to everyone."""
         self._status_timer: asyncio.TimerHandle | None = None
         self._status_due = 0.0
         self._status_at = float("-inf")
@@ -195,7 +190,7 @@ class Stream:
         self._want_flush()
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        """An entry was applied: release what it released."""
+        """Send clients the effects of an applied entry."""
         if self._head == 0:  # the first entry made the first state
             self._head = self._base = index
             self._state_frame = None
@@ -235,7 +230,7 @@ class Stream:
     # --- state ------------------------------------------------------------------------------
 
     def join(self, connection: Connection, hello: frames.Hello) -> None:
-        """Bring a client that has just joined to the present."""
+        """Bring a client that has just joined up to date."""
         if hello.epoch == self._epoch and self._base <= hello.state_index <= self._head:
             connection.state_epoch = hello.epoch
             connection.state_index = connection.seen_index = hello.state_index
@@ -248,15 +243,14 @@ class Stream:
         handled = hello.message_index if hello.epoch == self._epoch else 0
         for index, to, prepared, anyway in self._messages:
             if (index <= first_seen and not anyway) or index < handled:
-                continue  # of the entry ``handled`` itself it may have seen only the first message
+                continue  # entry ``handled`` is sent again: it may hold several messages
             if to is None or connection.client_id in to:
                 connection.send_prepared(prepared)
         if self._status_frame is not None:
             connection.send_prepared(self._status_frame)
 
     def resync(self, connection: Connection) -> None:
-        """The client asks for the whole state: what it held did not fit. Who asks again at once
-        gets it in a moment: it may have 4 MiB."""
+        """Send the whole state on request. It can be 4 MiB, so repeated requests must wait."""
         wait = connection.resync_at - self._loop.time()
         if connection.resync_waits:
             return
@@ -267,7 +261,7 @@ class Stream:
             self._send_all(connection)
 
     def _resync_late(self, connection: Connection) -> None:
-        # Whatever the clock says: a timer may ring a little early.
+        # Do not check the clock again: a timer may fire a little early.
         connection.resync_waits = False
         if self._registry.client(connection.client_id) is connection:
             self._send_all(connection)
@@ -296,7 +290,7 @@ class Stream:
             )
         self._patches.append(entry)
         self._patch_bytes += entry.size
-        # A new state as a whole is as large as the frame for it, which is made for all at once.
+        # A patch that replaces everything is no smaller than the shared state frame.
         whole = any(operation["path"] == "" for operation in patch)
         while self._patches and (whole or self._patch_bytes > CHANGES_KEPT_BYTES):
             oldest = self._patches.popleft()
@@ -323,7 +317,7 @@ class Stream:
             self._want_flush()
 
     def _bring_up(self, connection: Connection, news: dict[int, _News]) -> bool:
-        """Send what leads to the head; False if the client has too much unread for it."""
+        """Bring a client up to date; False if it has too much unread data."""
         if self._head == 0 or self._machine is None:
             return True
         seen = connection.seen_index if connection.state_epoch == self._epoch else -1
@@ -422,10 +416,10 @@ class Stream:
     # --- status -----------------------------------------------------------------------------
 
     def status(self, status: frames.Status, *, way: object = None) -> None:
-        """Tell everybody, when rule 7 says.
+        """Send the status to everyone, now or later (rule 7).
 
         Args:
-            way: how the host is reached; what was under way on another one may be lost.
+            way: the path to the host. If it changes, requests in transit may be lost.
         """
         told, untold = self._told, self._status
         lost = way != self._way or (untold is not None and untold.host is None)
@@ -458,7 +452,7 @@ class Stream:
             self._status_timer.cancel()
             self._status_timer = None
         if self._status == self._told:
-            return  # heads came and went
+            return  # the changes cancelled out
         self._status_at = self._loop.time()
         assert self._status is not None
         self._told = self._status
@@ -473,12 +467,12 @@ def _size(prepared: Prepared) -> int:
 
 
 def _route(status: frames.Status) -> tuple[int, int, str | None]:
-    """What clients look at to repeat their requests."""
+    """Clients repeat their requests when this changes."""
     return status.epoch, status.term, status.host
 
 
 def _pause(told: frames.Status, status: frames.Status) -> float:
-    """Rule 7: the seconds between two that are not urgent. Many bridges make a status long."""
+    """The seconds between non-urgent statuses (rule 7). Many bridges make a status long."""
     if (status.successors, status.presenters) != (told.successors, told.presenters):
         return 1 / STATUS_PER_SECOND
     cost = status.participants * max(1, len(status.bridges) / FEW_BRIDGES)
@@ -486,7 +480,7 @@ def _pause(told: frames.Status, status: frames.Status) -> float:
 
 
 def _is_urgent(told: frames.Status, status: frames.Status) -> bool:
-    """Rule 7: whether what is new cannot wait."""
+    """Whether the new status must be sent at once (rule 7)."""
     host, term = (told.host, told.term) if status.host is None else (status.host, status.term)
     return _urgent_of(told) != msgspec.structs.replace(_urgent_of(status), host=host, term=term)
 

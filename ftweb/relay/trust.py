@@ -1,13 +1,12 @@
-"""Whose nodes take part, if the app leaves that to the presenter (:mod:`ftweb.app.trust`).
+"""Decides who may run a node, if the app leaves that to the presenter (:mod:`ftweb.app.trust`).
 
-1. Presenters' pages may run a node, and devices that a presenter has let in. What anybody else
-   says as a node, or to nodes, goes nowhere. So nobody hears of such a node, and no leader can make
-   it a member.
-2. The end of the own replica's log decides: a bridge that comes back has applied little of it yet.
-3. While that replica has no log at all, since the bridge is new or goes over to another epoch, what
-   was known before decides. The others may have nobody else through whom to reach it.
-4. A device that a presenter removes is out as soon as the request comes by here, and until the log
-   says so too. It may be the host, which would have to write that.
+1. Presenters' pages may run a node, and so may devices that a presenter has let in. Node frames
+   from anyone else are dropped, so no leader hears of such a node or makes it a member.
+2. The end of the replica's log decides, since a bridge that has just returned has applied little.
+3. The replica has no log while the bridge is new or is switching epochs. Then the last known list
+   applies: those devices may be the group's only way to reach this bridge.
+4. A device is out as soon as this relay sees the presenter's request to remove it. Waiting for the
+   log would not do: the device may be the host, which writes the log.
 """
 
 from __future__ import annotations
@@ -22,22 +21,18 @@ from ftweb.replica.replica import Replica
 
 
 class Trust:
-    """See the rules above.
-
-    Args:
-        helpers: those known when this relay started; None: any device may run a node.
-        replica: the relay's own.
-    """
+    """See the rules above. ``helpers`` is the list at the start; None lets any device run a
+    node."""
 
     def __init__(self, helpers: Sequence[Helper] | None, replica: Replica) -> None:
         self._helpers = helpers
         self._replica = replica
         self._removed: set[str] = set()
-        """Devices that the log still lets host (rule 4)."""
+        """Removed devices that the log still lists (rule 4)."""
 
     @property
     def helpers(self) -> Sequence[Helper] | None:
-        """Who has been let in, and who offers to help; None: nobody has to be let in."""
+        """The devices that are let in or offer to help; None if any device may host."""
         if self._helpers is not None and self._replica.node.last_index:
             known = self._replica.helpers
             self._helpers = list(known.values())
@@ -53,7 +48,7 @@ class Trust:
         return trusted and device_id not in self._removed
 
     def decides(self, payload: Any) -> bool:
-        """A presenter asks for this; whether it is about who may host (rule 4)."""
+        """Note a presenter's request. Returns whether it decides who may host (rule 4)."""
         asked = trust.read(payload)
         if type(asked) is not trust.Decision:
             return False

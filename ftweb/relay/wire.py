@@ -15,7 +15,7 @@ class Prepared:
 
     Attributes:
         text: the frame, encoded.
-        framed: for a wire that has to wrap the text and does so once for all its kind.
+        framed: a cache for wires that wrap the text, so that they do so only once.
     """
 
     __slots__ = ("framed", "text")
@@ -25,7 +25,7 @@ class Prepared:
         self.framed: bytes | None = None
 
     def __len__(self) -> int:
-        """Its size in characters: what bounds are compared with."""
+        """The size in characters, which limits are checked against."""
         return len(self.text)
 
 

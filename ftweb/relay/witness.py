@@ -1,17 +1,18 @@
-"""Sees to it that the requests of which others tell were made: by their senders' proofs.
+"""Checks the senders' proofs of requests that others pass on, to stop forgeries.
 
-1. Only a bridge can check proofs. It passes on no request without one, and no log entry that holds
-   such a request, so nobody saves it. Whoever sent it is disconnected.
-2. Tabs that go on without a bridge can check nothing, and what they have committed counts. So while
-   a bridge sees no quorum it believes every leader, and for CATCH_UP_SECONDS after that. Only the
-   leader could say when all of it has come, and one that lies would never say so.
-3. What this bridge has committed is not checked again: honest leaders send it to new members long
-   after. One that lies may send them something else in its place, or just as well a false snapshot.
-4. Tabs may also have gone on while this bridge stood still for a second, and lost nobody. Then all
-   of them have what it refuses. So when it has refused one leader's log it believes the next one:
-   what was refused was not passed on, so nobody has it from the first.
-5. Log entries that come over a link were checked by the bridge there. To drop them would leave the
-   replica here behind for good.
+1. Only a bridge can check proofs. It forwards no request without one, and no log entry that holds
+   such a request, so no replica saves it. The node that sent it is disconnected.
+2. Tabs that continue without a bridge can check nothing, and their commits count. So a bridge
+   trusts every leader while it sees no quorum, and for CATCH_UP_SECONDS afterwards. Only the leader
+   could say when the bridge has caught up, and a liar never would.
+3. Entries that this bridge has committed are not checked again: honest leaders send them to new
+   members much later. A liar could send other entries in their place, but it could just as well
+   send a false snapshot.
+4. Tabs may also have continued while this bridge stalled for a second without losing a socket. Then
+   they all have the entries that it refuses. So after refusing one leader's log it trusts the next
+   leader, which cannot have got the refused entries through this bridge.
+5. Entries that come over a link were checked by the other bridge. Dropping them would leave this
+   replica behind for good.
 """
 
 from __future__ import annotations
@@ -30,17 +31,11 @@ from ftweb.raft.messages import AppendEntries
 from ftweb.replica.replica import Replica
 
 CATCH_UP_SECONDS: Final = 20.0
-"""A bridge that comes back is taken in, and has the whole log, within a few seconds."""
+"""A returning bridge becomes a member and gets the whole log within a few seconds."""
 
 
 class Witness:
-    """See the module.
-
-    Args:
-        replica: the bridge's own.
-        verifier: checks the proofs; None in a tab.
-        loop: has the clock.
-    """
+    """See the rules above. A tab has no ``verifier``, and checks nothing."""
 
     def __init__(
         self, replica: Replica, verifier: Verifier | None, loop: asyncio.AbstractEventLoop
@@ -50,22 +45,22 @@ class Witness:
         self._loop = loop
         self._believes_until = math.inf
         self._refused = ""
-        """The leader who is not believed all the same (rule 4)."""
+        """The refused leader, which is still checked (rule 4)."""
         self._checked = b""
         """The entries that passed last, as JSON: a leader sends the same to every member."""
 
     def sees(self, *, quorum: bool) -> None:
-        """Whether a quorum can be reached now."""
+        """Note whether a quorum is reachable (rule 2)."""
         if not quorum:
             self._believes_until, self._refused = math.inf, ""
         elif self._replica.status.role is Role.LEADER:
-            self._believes_until = -math.inf  # whoever leads has everything
+            self._believes_until = -math.inf  # a leader has the whole log
         else:
             until = self._loop.time() + CATCH_UP_SECONDS
             self._believes_until = min(self._believes_until, until)
 
     def check_log(self, frame: frames.Raft) -> None:
-        """What a client's node tells of the log.
+        """Check the log entries that a client's node sends.
 
         Raises:
             FrameError: ``bad_proof``; or the frame is malformed.
@@ -90,7 +85,7 @@ class Witness:
         self._checked = encoded
 
     def check_request(self, forward: frames.Forward) -> None:
-        """A request that another bridge passes on.
+        """Check a request that another bridge has forwarded.
 
         Raises:
             FrameError: ``bad_proof``.

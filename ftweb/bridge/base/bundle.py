@@ -2,12 +2,11 @@
 
 Rules:
 
-1. It holds every file below the app's directory that a phone could need: neither hidden ones (a
-   name that begins with a dot), ``__pycache__`` and compiled Python, nor what serves development
-   (:data:`NOT_SENT`). Links are followed only inside the directory. The packages that the app has
-   asked for are in ``site-packages``.
-2. Entries are sorted by path; time stamps, permissions and the maker's system are fixed, and
-   nothing is compressed: deflate gives other bytes with another zlib. HTTP compresses instead.
+1. It holds every file in the app's directory except hidden files, ``__pycache__``, compiled Python,
+   wheels and development files (:data:`NOT_SENT`). Symbolic links are followed only inside the
+   directory. The app's dependencies are in ``site-packages``.
+2. Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
+   compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
 3. Its name is the SHA-256 of its bytes.
 4. Names that differ only in case or Unicode form are refused, since some machines would take them
    for one file.
@@ -35,7 +34,7 @@ NOT_SENT: Final = frozenset(
 """Names at the top of an app's directory that stay on the laptop."""
 
 PACKAGES: Final = f"{KEPT}/{TABS}/{SITE}"
-"""Within an app's directory: what it has asked for, as tabs can run it."""
+"""The folder in an app's directory that holds its dependencies for tabs."""
 
 _EPOCH = (1980, 1, 1, 0, 0, 0)
 _UNIX = 3
@@ -43,7 +42,7 @@ _UNIX = 3
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Bundle:
-    """An app as it travels."""
+    """A zipped app."""
 
     sha256: str
     data: bytes
@@ -91,14 +90,10 @@ def make_bundle(app_dir: Path) -> Bundle:
 
 
 def read_bundle(data: bytes, *, sha256: str) -> Bundle:
-    """Take a bundle that another bridge served.
-
-    Args:
-        data: what came.
-        sha256: what was asked for.
+    """Verify and read a bundle from another bridge.
 
     Raises:
-        AppLoadError: ``app_broken``: it is another file, too large, or not made by rules 1 and 2.
+        AppLoadError: ``app_broken``: it has the wrong hash, is too large, or is damaged.
     """
     if len(data) > BUNDLE_BYTES or hashlib.sha256(data).hexdigest() != sha256:
         raise AppLoadError("The app that came from the other bridge is not what it announced.")

@@ -10,7 +10,7 @@ from typing import Final
 from ftweb.limits import CONNECTION_BYTES, CONNECTIONS, HTTP_CONCURRENCY, HTTP_IDLE
 
 OTHER_FILES: Final = HTTP_CONCURRENCY + HTTP_IDLE + 2_000
-"""Open files that clients leave free: for those who have not joined, links and the disk."""
+"""File descriptors reserved for connections that have not joined, for links and for the disk."""
 
 
 def make_room() -> int:

@@ -36,13 +36,13 @@ _TOKEN = re.compile(r"[A-Za-z0-9_-]{16,64}")
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Identity:
-    """Who a server is, across restarts."""
+    """A server's identity, which survives restarts."""
 
     guid: str
     join_token: str
-    """128 random bits: whoever has it may join."""
+    """128 random bits that let a client join."""
     presenter_token: str
-    """Whoever has it may join as a presenter."""
+    """Lets a client join as a presenter."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -56,7 +56,7 @@ class BridgeConfig:
     """The server's name, shown to people and published over mDNS."""
     identity: Identity = field(repr=False)
     bridge_id: str
-    """Which of the server's bridges this is; see the module."""
+    """Distinguishes this bridge from the server's others."""
     app_dir: Path | None
     """Holds ``app.py`` and ``pages/``; None for a bridge that joined others: it has ``bundle``."""
     data_dir: Path
@@ -74,14 +74,13 @@ class BridgeConfig:
     names: tuple[str, ...] = ()
     """Host names by which it may be addressed, besides its own."""
     fronted: bool = False
-    """Another server on this machine may stand in front (:mod:`.security`)."""
+    """A proxy on this machine may stand in front (:mod:`.security`)."""
     on_quorum_loss: Literal["wait", "continue"] = "wait"
-    """What the app wants when a majority of the voters is gone (:mod:`.continuing`)."""
+    """What to do when a majority of the voters is gone (:mod:`ftweb.rejoin.quorum_loss`)."""
     standbys: int = STANDBYS
     """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
     helpers: Sequence[Helper] | None = None
-    """Who may host beside presenters' pages, as far as is known (:mod:`ftweb.relay.trust`); None:
-    any device."""
+    """Who may host besides presenters (:mod:`ftweb.relay.trust`); None means any device."""
     serves_http: bool = False
     """The app answers HTTP (:mod:`ftweb.flyweb`). Otherwise no tab is asked for anything."""
     checks: Server | None = None
@@ -94,19 +93,13 @@ class BridgeConfig:
     runtime_dir: Path | None = None
     """Where the built browser runtime is; None finds it."""
     settings: Settings = field(default_factory=Settings)
-    """The times of the consensus core."""
+    """The timing of the consensus core."""
 
     @classmethod
     def create(
         cls, *, name: str, app_dir: Path | None, data_dir: Path, **rest: Any
     ) -> BridgeConfig:
-        """A configuration with the identity that the data directory holds, or a new one.
-
-        Args:
-            name: see the field.
-            app_dir: see the field.
-            data_dir: created if it is missing.
-            **rest: the other fields.
+        """Make a configuration. Creates the data directory and its identity if they are missing.
 
         Raises:
             StorageError: the data directory cannot be used, or its identity file is damaged.
@@ -127,7 +120,7 @@ class BridgeConfig:
 
 
 def load_bridge_id(data_dir: Path) -> str:
-    """Read the bridge id kept in a data directory, or make and keep a new one: 32 hex digits.
+    """Read a data directory's bridge id (32 hex digits), or create and save one.
 
     Raises:
         StorageError: ``storage_failed``: the directory cannot be read or written.
@@ -146,7 +139,7 @@ def load_bridge_id(data_dir: Path) -> str:
 
 
 def load_identity(data_dir: Path) -> Identity:
-    """Read the identity kept in a data directory, or make and keep a new one.
+    """Read a data directory's identity, or create and save one.
 
     Raises:
         StorageError: ``storage_failed``: the directory cannot be read or written;
@@ -169,7 +162,7 @@ def load_identity(data_dir: Path) -> Identity:
 
 
 def keep_identity(data_dir: Path, identity: Identity) -> None:
-    """Keep the identity that another bridge of the server told.
+    """Save the identity received from another bridge.
 
     Raises:
         StorageError: ``storage_failed``: the directory cannot be written.
@@ -211,7 +204,7 @@ def _parse(path: Path) -> Identity:
             " (old QR codes will then no longer work).",
             code="storage_untrusted",
         )
-    path.chmod(FILE)  # tokens are secrets also when the file was copied carelessly
+    path.chmod(FILE)  # a careless copy may have left the tokens readable
     return identity
 
 

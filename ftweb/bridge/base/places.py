@@ -1,10 +1,10 @@
 """Shares places among addresses, so that one device cannot take them all.
 
-1. When no place is free, a newcomer gets one of the address that has most: the one held longest.
-   So an address that floods the bridge displaces only itself.
-2. Devices behind a router share one address, and the one that floods may be among them. So its
-   newcomers displace older ones too, but nobody within the first ``seconds``: else many slow ones
-   would displace one another for ever.
+1. When no place is free, a newcomer takes the oldest place of the address that holds the most. So
+   an address that floods the bridge displaces only itself.
+2. Devices behind a router share one address, and one of them may be flooding. So newcomers also
+   displace holders at their own address, but not within the first ``seconds``. Otherwise many slow
+   clients would displace one another for ever.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from collections.abc import Callable
 
 
 class Place:
-    """One that is held."""
+    """A place that is taken."""
 
     __slots__ = ("_held", "give_way", "since")
 
@@ -24,31 +24,22 @@ class Place:
         self.give_way = give_way
 
     def leave(self) -> None:
-        """It is free again; may be said more than once."""
+        """Free the place. Safe to call more than once."""
         self._held.pop(self, None)
 
 
 class Places:
-    """See the rules above.
-
-    Args:
-        most: how many there are.
-        seconds: see rule 2.
-    """
+    """Hands out up to ``most`` places by the rules above."""
 
     def __init__(self, most: int, *, seconds: float = 0.0) -> None:
         self._most = most
         self._seconds = seconds
         self._held: dict[str, dict[Place, None]] = {}
-        """Of each address, the one held longest first."""
+        """Each address's places, oldest first."""
 
     def take(self, address: str, give_way: Callable[[], object]) -> Place | None:
-        """Take a place; None if there is none.
-
-        Args:
-            address: whose it is.
-            give_way: called when somebody else gets it.
-        """
+        """Take a place; None if there is none. ``give_way`` is called if a newcomer takes it
+        over."""
         self._held = {each: places for each, places in self._held.items() if places}
         held = self._held.get(address, {})
         if sum(map(len, self._held.values())) >= self._most:

@@ -1,6 +1,6 @@
 """Keeps a bridge's data from the other accounts of its machine: folders 0700, files 0600.
 
-On Windows these modes mean nothing; there a user's folders are private by themselves.
+Windows ignores these modes, but a user's folders are private there by default.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ OURS: Final = (
 
 
 def write_private(path: Path, data: bytes) -> None:
-    """Write a file so that it is there in whole or as it was, and never readable by others.
+    """Write a file atomically, readable only by its owner.
 
     Raises:
         OSError: it cannot be written.
@@ -50,9 +50,9 @@ def write_private(path: Path, data: bytes) -> None:
 
 
 def make_private(data_dir: Path) -> None:
-    """Take from others what an earlier version or a careless copy has left open to them.
+    """Tighten permissions that an earlier version or a careless copy has left open.
 
-    A folder with anything else in it keeps its own mode: somebody may have given their home.
+    A directory that also holds other files keeps its own mode: it may be someone's home directory.
     """
     try:
         found = list(data_dir.iterdir())

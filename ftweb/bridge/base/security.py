@@ -13,13 +13,13 @@
 3. A pure ASGI middleware in front of everything checks both, using the parsed ``scope`` and never a
    URL rebuilt from it. It also limits the head of a request to HTTP_HEADER_BYTES, or answers 431
    (``head_too_large``), and takes only targets that begin with a slash, or answers 400
-   (``bad_target``). Targets are appended to the origins of other bridges, and ``@`` at their start
-   would make another host of that.
+   (``bad_target``). Targets are appended to the origins of other bridges, where a leading ``@``
+   would change the host.
 4. **The join token** is compared in constant time. A presenter needs none: it proves that it has
    the presenter token, which is never sent (:mod:`ftweb.protocol.proof`).
-5. A **hello** proves who joins, over the endpoint, the Host, and a nonce that the bridge sent first
-   on that socket. So nobody can join with one that was read, and whoever runs another bridge cannot
-   pass one on.
+5. A **hello** proves who is joining. The proof covers the endpoint, the Host, and a nonce that the
+   bridge sent on that socket. So an eavesdropper cannot replay it, and another bridge cannot
+   forward it.
 """
 
 from __future__ import annotations
@@ -48,15 +48,15 @@ type Send = Callable[[MutableMapping[str, Any]], Awaitable[None]]
 type App = Callable[[Scope, Receive, Send], Awaitable[None]]
 
 REREAD_SECONDS = 1.0
-"""How often an unknown Host may make us read the interfaces again (a laptop that joined another
-network); more often would let anybody make us work."""
+"""An unknown Host makes us read the interfaces again, in case the laptop has changed networks.
+Anyone can send one, so this happens at most this often."""
 
 HOST_CHARS = 255
-"""Longest Host looked at: the longest DNS name."""
+"""The longest DNS name."""
 
 
 FORMER_ORIGINS = 32
-"""Kept of addresses that the machine had before; a laptop has a few at a time."""
+"""How many of this machine's former origins are remembered. A laptop has a few at a time."""
 
 
 class AllowedHosts:
@@ -66,7 +66,7 @@ class AllowedHosts:
         port: the port it listens on.
         names: host names besides ``localhost`` and the machine's own ``.local`` name.
         fronted: see rule 2.
-        read_ips: reads the machine's addresses; another one in tests.
+        read_ips: returns the machine's addresses.
         monotonic: the clock, in seconds.
     """
 
@@ -94,11 +94,11 @@ class AllowedHosts:
         self._names.add(name.lower().rstrip("."))
 
     def set_linked(self, origins: Iterable[str]) -> None:
-        """The origins of the other bridges of this server, also of those that are gone."""
+        """Allow the origins of this server's other bridges, including those that are gone."""
         self._linked = frozenset(origin.encode("ascii", "replace") for origin in origins)
 
     def keep_former(self, origins: Iterable[str]) -> None:
-        """Pages that were loaded from here when the machine had other addresses may come back."""
+        """Keep allowing pages that were loaded before this machine's addresses changed."""
         self._former.extend(origin.encode("ascii", "replace") for origin in origins)
 
     def allows_host(self, value: bytes | None) -> bool:
@@ -141,19 +141,13 @@ class AllowedHosts:
 
 
 class Guard:
-    """The middleware of rules 1 to 3, and the headers that every response has.
-
-    Args:
-        app: what is guarded.
-        hosts: the allow-list.
-    """
+    """Middleware that enforces rules 1 to 3, and adds security headers to every response."""
 
     def __init__(self, app: App, hosts: AllowedHosts) -> None:
         self._app = app
         self._hosts = hosts
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
         if scope["type"] not in ("http", "websocket"):
             await self._app(scope, receive, send)
             return
@@ -170,7 +164,7 @@ class Guard:
         await self._app(scope, receive, send_with_headers)
 
     def _refusal(self, scope: Scope) -> tuple[int, str, str] | None:
-        if _head_bytes(scope) > HTTP_HEADER_BYTES:  # the parser sees only those that come in parts
+        if _head_bytes(scope) > HTTP_HEADER_BYTES:  # h11 limits only heads that arrive in parts
             return 431, "head_too_large", "The request line and headers are too long."
         hosts = [value for name, value in scope["headers"] if name == b"host"]
         if len(hosts) != 1 or not self._hosts.allows_host(hosts[0]):
@@ -194,15 +188,15 @@ class Guard:
 
 _ALWAYS = (
     (b"x-content-type-options", b"nosniff"),
-    # Not "no-referrer": with that a browser posts a form with ``Origin: null``, also to where the
-    # page came from (Fetch, "append a request Origin header"), and rule 2 would refuse it.
+    # With "no-referrer", browsers post even same-origin forms with ``Origin: null`` (Fetch, "append
+    # a request Origin header"), and rule 2 would refuse them.
     (b"referrer-policy", b"same-origin"),
     (b"cross-origin-resource-policy", b"same-origin"),
 )
 
 
 def _head_bytes(scope: Scope) -> int:
-    """What the request line and headers came to, but for a few bytes."""
+    """The approximate size of the request line and headers."""
     line = len(scope["raw_path"]) + len(scope["query_string"])
     return line + sum(len(name) + len(value) + 4 for name, value in scope["headers"])
 
@@ -236,7 +230,7 @@ def may_join(token: str, identity: Identity) -> bool:
 
 
 def challenge(wire: Wire) -> str:
-    """Say the first frame of a socket; returns its nonce, which the hello has to prove (rule 5)."""
+    """Send a socket's first frame. Returns the nonce that the hello must sign (rule 5)."""
     nonce = secrets.token_hex(16)
     wire.write(Prepared(codec.encode(Challenge(nonce=nonce))))
     return nonce
@@ -252,16 +246,7 @@ def who_joins(
     identity: Identity,
     verifier: Verifier,
 ) -> Source:
-    """The sender of a hello over a WebSocket that :class:`Guard` has let in (rule 5).
-
-    Args:
-        scope: the handshake.
-        endpoint: as :meth:`ftweb.protocol.proof.Prover.hello` has it.
-        nonce: see :func:`challenge`.
-        proof: of the hello.
-        token: of the hello.
-        identity: holds the join token.
-        verifier: checks the proof.
+    """Authenticate a hello's ``proof`` and ``token``, behind :class:`Guard` (rule 5).
 
     Raises:
         FrameError: ``bad_proof`` or ``bad_token``.

@@ -33,7 +33,7 @@ from ftweb.limits import (
 )
 
 GRACE_SECONDS: Final = 1.5 * FILES_TOLD_SECONDS
-"""In this time every tab has told once."""
+"""Every tab reports at least once in this time."""
 
 _KEY = re.compile(r"[0-9a-f]{32}")
 _ID = re.compile(r"[0-9a-f]{64}")
@@ -41,14 +41,14 @@ _ID = re.compile(r"[0-9a-f]{64}")
 
 @dataclass(frozen=True, slots=True)
 class Told:
-    """What a tab tells.
+    """A tab's report.
 
     Args:
-        browser: the same for all tabs of a browser; no secret.
+        browser: an id shared by all tabs of a browser; not a secret.
         tab: one page load.
-        most: bytes of the largest file that it would keep for others; 0: none at all.
-        room: bytes that it would still keep for others in all.
-        files: ids of the files that it holds as a whole.
+        most: the size of the largest file that it would keep for others; 0 for none.
+        room: the bytes that it has left for others' files.
+        files: the ids of its complete files.
     """
 
     browser: str
@@ -89,9 +89,9 @@ class Answer:
     """What a tab is asked to do.
 
     Args:
-        copy: id of a file to fetch and keep, also while it is being fetched.
-        give: ids of files of which the bridge lacks something.
-        named: ids of those it holds that the app's state names.
+        copy: the id of a file to fetch and keep; repeated until the tab has it.
+        give: the ids of files to upload, because the bridge lacks chunks.
+        named: the ids of its files that the app's state names.
     """
 
     copy: str | None = None
@@ -117,10 +117,10 @@ class _Asked:
 
 
 class Keepers:
-    """Hears the tabs of one bridge.
+    """Answers the reports of one bridge's tabs.
 
     Args:
-        clock: seconds, from any beginning.
+        clock: a monotonic clock, in seconds.
         lacks: whether a part of a file is missing on this bridge.
     """
 
@@ -133,26 +133,25 @@ class Keepers:
         self._copying: dict[str, _Asked] = {}
         self._giving: dict[str, _Asked] = {}
         self._failed: dict[tuple[str, str], float] = {}
-        """Files and browsers that were asked for them in vain, and until when that counts."""
+        """(File, browser) → when the browser may be asked again after a failed copy."""
         self._since = 0.0
 
     def browsers(self, file_id: str) -> int:
-        """How many browsers have told that they hold a file."""
+        """How many browsers report that they hold a file."""
         self._expire(self._clock())
         return len(self._keepers.get(file_id, ()))
 
     def counts(self, files: Mapping[str, Manifest]) -> dict[str, int]:
-        """The same for each of these files that a browser holds."""
+        """How many browsers hold each of these files. Omits files that none holds."""
         self._expire(self._clock())
         return {one: len(browsers) for one, browsers in self._keepers.items() if one in files}
 
     def hear(self, told: Told, files: Mapping[str, Manifest], *, near: bool) -> Answer:
-        """A tab tells what it holds.
+        """Record a tab's report, and decide what it should do.
 
         Args:
-            told: by the tab.
-            files: those that the app's state names, by their ids.
-            near: it runs on this machine.
+            files: the files that the app's state names, by id.
+            near: whether the tab runs on this machine.
         """
         now = self._clock()
         self._expire(now)
@@ -206,7 +205,7 @@ class Keepers:
         )
 
     def _another_can(self, file_id: str, manifest: Manifest) -> bool:
-        """Whether there is a browser on another machine for it."""
+        """Whether a browser on another machine could keep the file."""
         return any(
             not tab.near and self._can(tab.told, file_id, manifest) for tab in self._tabs.values()
         )

@@ -35,12 +35,7 @@ _log = logging.getLogger(__name__)
 
 
 class Mirror:
-    """Keeps one bridge's files complete.
-
-    Args:
-        files: where they are kept.
-        origins: gives the origins of the other bridges.
-    """
+    """Keeps one bridge's files complete. ``origins`` returns those of the other bridges."""
 
     def __init__(self, files: Files, origins: Callable[[], Iterable[str]]) -> None:
         self._files = files
@@ -55,7 +50,7 @@ class Mirror:
         """Why files were not mirrored in the last round."""
 
     async def run(self) -> None:
-        """Look after the files for as long as the bridge runs: forget some, fetch others."""
+        """Delete unused files and fetch missing ones, until cancelled."""
         swept = time.monotonic()
         while True:
             await asyncio.sleep(MIRROR_SECONDS)

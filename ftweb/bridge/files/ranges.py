@@ -25,7 +25,7 @@ type Span = tuple[int, int]
 
 _SPEC = re.compile(r"(\d*)-(\d*)", re.ASCII)
 _DIGITS = 18
-"""Longest number looked at: an exabyte."""
+"""Enough digits for an exabyte."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -38,12 +38,11 @@ class Answer:
 
 
 def decide(headers: Mapping[str, str], *, etag: str, size: int) -> Answer:
-    """What a GET or HEAD with these headers gets.
+    """Decide how to answer a GET or HEAD for ``size`` bytes of content.
 
     Args:
         headers: names in lower case; repeated ones joined by commas.
-        etag: of the content, with its quotes; a strong one.
-        size: of the content.
+        etag: the content's strong ETag, with its quotes.
     """
     whole = Answer(status=200, spans=((0, size),))
     if_match = headers.get("if-match")
@@ -65,7 +64,8 @@ def decide(headers: Mapping[str, str], *, etag: str, size: int) -> Answer:
 
 
 def parse_range(header: str, size: int) -> tuple[Span, ...] | None:
-    """The satisfiable ranges of a Range header; none of them: refuse; None: ignore the header."""
+    """The satisfiable ranges of a Range header. Empty means refuse; None means ignore the
+    header."""
     unit, equals, specs = header.partition("=")
     if not equals or unit.strip().lower() != "bytes":
         return None
@@ -98,8 +98,7 @@ def parse_range(header: str, size: int) -> tuple[Span, ...] | None:
 def parts_of(
     answer: Answer, spans: list[Span], *, size: int, media_type: str
 ) -> tuple[list[tuple[bytes, bytes]], list[tuple[bytes, Span]], bytes]:
-    """How a body is made of spans: the headers that say so, each span with what goes before it,
-    and what comes last."""
+    """Lay out a response: its content headers, each span with its prefix, and the closing bytes."""
     if len(spans) == 1:
         headers = [(b"content-type", media_type.encode())]
         if answer.status == 206:

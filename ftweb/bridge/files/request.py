@@ -16,7 +16,7 @@ type Headers = list[tuple[bytes, bytes]]
 
 
 class FileRequest:
-    """One request: reading its body within a time, and answering it."""
+    """Wraps ASGI. The CORS headers in ``cross`` are added to the response."""
 
     def __init__(self, scope: Scope, receive: Receive, send: Send, *, cross: Headers) -> None:
         self.scope = scope
@@ -51,7 +51,7 @@ class FileRequest:
         """The body, as JSON of at most PAYLOAD_BYTES.
 
         Raises:
-            FileError: it is not that.
+            FileError: it is too large, incomplete, or not JSON.
         """
         body = bytearray()
         async for piece in self.body():
@@ -65,7 +65,7 @@ class FileRequest:
 
     @contextlib.asynccontextmanager
     async def watched(self) -> AsyncIterator[asyncio.Event]:
-        """Tells when the client has gone, so that nothing is read for nobody."""
+        """Yield an event that is set when the client disconnects."""
         gone = asyncio.Event()
 
         async def watch() -> None:

@@ -38,7 +38,7 @@ from ftweb.limits import FILE_DOWNLOADS, FILE_UPLOAD_SECONDS, FILE_UPLOADS
 PREFIX: Final = "/ftweb/files/"
 
 NAMED_SECONDS: Final = 1.0
-"""How old the list of files in the state may be that tabs' reports are compared with."""
+"""How long the list of files in the state is cached for tabs' reports."""
 
 _INERT = re.compile(r"(?:audio|font|image|video)/.+|text/plain|application/(?:pdf|zip)")
 _STATUS: Final = {
@@ -60,9 +60,8 @@ class Files:
 
     Args:
         folder: where chunks are kept.
-        identity: whose join token opens it.
         hosts: which pages may read from here.
-        state: gives the app's state as this bridge knows it.
+        state: returns the app's state as this bridge knows it.
 
     Raises:
         StorageError: the folder cannot be used.
@@ -89,11 +88,10 @@ class Files:
         self._uploads = Places(FILE_UPLOADS, seconds=FILE_UPLOAD_SECONDS)
 
     def sweep(self) -> None:
-        """Forget what nobody names any more."""
+        """Delete the files that the state no longer names."""
         self.store.sweep(manifest.id for manifest in find_manifests(self.state()))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
         if scope["type"] != "http":
             await receive()
             await send({"type": "websocket.close"})
@@ -173,8 +171,8 @@ class Files:
         return manifest
 
     def _at(self, names: list[str]) -> Manifest:
-        """The file whose manifest stands at a place in the app's state, or just below it. Anybody
-        may ask, so what is hidden is not looked at."""
+        """The manifest at a path in the app's state, or under its ``manifest`` key. Any client may
+        ask, so hidden parts are excluded."""
         value = None if any(name.startswith(view.HIDDEN) for name in names) else self.state()
         for name in names:
             if isinstance(value, dict):
@@ -209,12 +207,12 @@ class Files:
     # --- uploads ----------------------------------------------------------------------------
 
     async def _put_kept(self, request: FileRequest) -> None:
-        """A tab tells which files it holds, and is told what to do: see :mod:`.keepers`."""
+        """Answer a tab's report of the files that it holds (:mod:`.keepers`)."""
         self._check_token(request)
         told = Told.parse(await request.json())
         now = time.monotonic()
         if now - self._named_at >= NAMED_SECONDS:
-            # Tabs are asked to fetch these, so only what everybody sees is among them.
+            # Tabs are asked to fetch these, so only public files are included.
             self._named = {one.id: one for one in find_manifests(view.view(self.state()))}
             self._named_at = now
         client = request.scope.get("client")
@@ -239,7 +237,7 @@ class Files:
             raise FileError(f"This chunk has {size} bytes, not {length}.", code="bad_chunk")
         if self.store.has(sha256):
             async for _ in request.body():
-                pass  # read to its end, since a browser would else call the upload a failure
+                pass  # drain the body, or the browser reports a failed upload
             await request.send_all(204, b"", None)
             return
         try:
@@ -274,7 +272,7 @@ class Files:
     async def _get(
         self, request: FileRequest, manifest: Manifest, start: int, end: int, *, fixed: bool
     ) -> None:
-        """Answer with bytes ``start`` to ``end`` of a file, or what was asked for of them."""
+        """Serve bytes ``start`` to ``end`` of a file, or the requested ranges within them."""
         etag = f'"{manifest.id}"'
         size = end - start
         answer = decide(request.headers, etag=etag, size=size)
@@ -327,7 +325,8 @@ class Files:
             raise _BrokenError from None
 
     async def _check_spans(self, manifest: Manifest, spans: Iterable[Span]) -> None:
-        """See that every chunk is here before anything is promised, and the first is right."""
+        """Before responding, check that all chunks are here and that each span's first is
+        intact."""
         for first, last in spans:
             if first == last:
                 continue
@@ -391,11 +390,11 @@ class _BrokenError(Exception):
 
 @contextlib.asynccontextmanager
 async def _place(places: Places, request: FileRequest) -> AsyncIterator[None]:
-    """Hold a place meanwhile.
+    """Hold a place during the block.
 
     Raises:
         FileError: ``too_many_connections``: there is none.
-        TimeoutError: somebody else has got it.
+        TimeoutError: a newcomer has taken it over.
     """
     async with asyncio.timeout(None) as held:
         place = places.take(
@@ -425,7 +424,7 @@ def _index(text: str, manifest: Manifest) -> int | None:
 
 
 def _is_index(text: str) -> bool:
-    """Whether it can be the index of anything here. Python refuses to read very long numbers."""
+    """Whether this is a short decimal number. ``int`` raises on very long ones."""
     return text.isascii() and text.isdecimal() and len(text) <= 9
 
 

@@ -48,7 +48,7 @@ READ_BYTES = 256 * 1024
 
 
 class FileStore:
-    """What a bridge has of which files.
+    """A bridge's manifests and chunks.
 
     Args:
         folder: made if it is missing.
@@ -118,7 +118,7 @@ class FileStore:
         return self._manifests.get(file_id)
 
     def keep(self, manifest: Manifest) -> bool:
-        """Know this file from now on. Returns whether it is new here.
+        """Save a manifest. Returns whether it is new here.
 
         Raises:
             FileError: ``files_full``.
@@ -146,8 +146,8 @@ class FileStore:
         return [at for at, sha256 in enumerate(manifest.chunks) if sha256 not in self._chunks]
 
     def sweep(self, named: Iterable[str]) -> None:
-        """Forget files that are not named, unless something of them came within the last
-        FILES_UNNAMED_SECONDS: they may not have been announced yet."""
+        """Delete the files that are not named. Spares those written to in the last
+        FILES_UNNAMED_SECONDS, which may not have been announced yet."""
         now = self._clock()
         for file_id in self._manifests.keys() - set(named):
             if now - self._touched[file_id] >= FILES_UNNAMED_SECONDS:
@@ -158,19 +158,17 @@ class FileStore:
     # --- chunks -----------------------------------------------------------------------------
 
     def has(self, sha256: str) -> bool:
-        """Whether a chunk is here."""
         return sha256 in self._chunks
 
     def path(self, sha256: str) -> Path:
-        """Where a chunk is."""
         return self._folder / "chunks" / sha256[:2] / sha256
 
     def is_checked(self, sha256: str) -> bool:
-        """Whether a chunk was found right since the start."""
+        """Whether a chunk has been verified since the start."""
         return sha256 in self._checked
 
     def check(self, sha256: str) -> bool:
-        """Read a chunk and compare its hash. For a thread; tell :meth:`checked` the outcome."""
+        """Verify a chunk's hash. Run this in a thread, and pass the result to :meth:`checked`."""
         digest = hashlib.sha256()
         try:
             with self.path(sha256).open("rb") as file:
@@ -181,7 +179,7 @@ class FileStore:
         return digest.hexdigest() == sha256
 
     def checked(self, sha256: str, *, right: bool) -> None:
-        """The outcome of :meth:`check`. A chunk that is not right is dropped."""
+        """Record the result of :meth:`check`, and drop a damaged chunk."""
         if right:
             self._checked.add(sha256)
         elif sha256 in self._chunks:
@@ -227,12 +225,12 @@ class FileStore:
     def _drop(self, sha256: str) -> None:
         self._used -= self._chunks.pop(sha256, 0)
         self._checked.discard(sha256)
-        with suppress(PermissionError):  # Windows, while somebody reads it: the next start does it
+        with suppress(PermissionError):  # on Windows, while it is open; the next start retries
             self.path(sha256).unlink(missing_ok=True)
 
     def _drop_orphans(self) -> None:
-        """Drop what no manifest names with the size that it has here. One that names another size
-        says nothing: anybody may have written it, and the chunk belongs to others too."""
+        """Drop the chunks that no manifest lists with their actual size. A manifest with a wrong
+        size cannot remove a chunk: anyone can upload one, and other files may share the chunk."""
         wanted = {
             (sha256, manifest.chunk_size(index))
             for manifest in self._manifests.values()
@@ -246,7 +244,7 @@ class FileStore:
 
 
 class Incoming:
-    """One chunk on its way to the disk; :meth:`close` it whatever happens."""
+    """A chunk being written. Always :meth:`close` it."""
 
     def __init__(self, store: FileStore, sha256: str, size: int, path: Path) -> None:
         self._store = store
@@ -257,17 +255,17 @@ class Incoming:
         self._written = 0
         self._open = True
         self._lock = threading.Lock()
-        """Who closes waits for a thread that writes: the number of a closed file may be that of
-        another one, of the database even, a moment later."""
+        """Closing waits for a writing thread, since a closed descriptor may be reused at once, even
+        for the database."""
         # Windows would write a carriage return before each line feed.
         binary = getattr(os, "O_BINARY", 0)
         self._file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE)
 
     def write(self, data: bytes) -> None:
-        """Add bytes. For a thread, one call at a time.
+        """Append bytes. Run this in a thread, one call at a time.
 
         Raises:
-            FileError: ``files_full``; ``bad_chunk``: these are too many, or it is closed.
+            FileError: ``files_full``; ``bad_chunk``: too many bytes, or already closed.
         """
         with self._lock:
             self._write(data)
@@ -287,7 +285,7 @@ class Incoming:
             raise _full(error) from error
 
     def finish(self) -> None:
-        """All has been written: give it its name, if it is what it should be.
+        """Verify the chunk and move it into place.
 
         Raises:
             FileError: ``bad_chunk``; ``files_full``.

@@ -7,10 +7,10 @@
 3. Of the linked bridges the one that started first publishes the server over mDNS, so that the name
    rarely moves. When it is gone, the next one claims the name at once, without checking that it is
    free.
-4. If two bridges publish without being linked, because the network was in parts, the one with the
-   higher (epoch, term) keeps the name. The other withdraws until they are linked or the name is
-   free. :mod:`ftweb.mdns.rivals` finds out who answers for the name. A bridge that has withdrawn
-   keeps asking, since the other may die without a word.
+4. If two bridges publish without being linked, as after a partition, the one with the higher
+   (epoch, term) keeps the name. The other withdraws until they are linked or the name is free.
+   :mod:`ftweb.mdns.rivals` finds out who answers for the name. A bridge that has withdrawn keeps
+   asking, since the other may crash.
 5. If two bridges publish the same records, a goodbye removes them from every cache. So the other
    bridge announces them again.
 6. With NATS, links go over NATS, and rules 1 and 3 apply only to bridges that were heard over mDNS.
@@ -47,27 +47,17 @@ from ftweb.relay.relay import Relay
 _log = logging.getLogger(__name__)
 
 LINK_FIRST_SECONDS: Final = 2.0
-"""A bridge that knows others gives a link this long before it publishes by itself."""
+"""A bridge that knows others waits this long for a link before it publishes the server."""
 
 RECHECK_SECONDS: Final = 5.0
-"""How often it is asked whether another bridge still has the name."""
+"""How often to check whether a rival still has the name."""
 
 BROWSE_AGAIN_SECONDS: Final = 30.0
 """Multicast that does not work now may do so on the next network."""
 
 
 class Group:
-    """See the rules above.
-
-    Args:
-        config: of this bridge.
-        here: what it tells of itself.
-        port: where it listens.
-        presenter_page: its path.
-        hosts: whose pages may connect.
-        relay: has the links.
-        bundle: the app, for newcomers on NATS.
-    """
+    """See the rules above. ``bundle`` is the app, for newcomers on NATS."""
 
     def __init__(
         self,
@@ -100,11 +90,11 @@ class Group:
         self._rivals: tuple[Rival, ...] = ()
         """Bridges that publish this server and are not linked."""
         self._asked_from: list[str] = []
-        """Our own addresses then."""
+        """This bridge's origins at the last search for rivals."""
         self._doubt = asyncio.Event()
-        """Somebody else may hold the name, or may hold it no more."""
+        """Set when another bridge may have claimed or released the name."""
         self._others = False
-        """There were others: what they published is the group's to claim."""
+        """Other bridges have been seen, so the name already belongs to this group."""
         self._changed = asyncio.Event()
         self.endpoint = LinkEndpoint(links=relay.links, seal=seal, welcome=self._welcome)
         self._same_subnet: set[str] = set()
@@ -142,10 +132,10 @@ class Group:
         """For ``/healthz``."""
         return {} if self._nats is None else self._nats.report()
 
-    # --- told by the relay --------------------------------------------------------------------
+    # --- the relay's events -------------------------------------------------------------------
 
     def links_changed(self) -> None:
-        """Something about the other bridges is different."""
+        """Something about the other bridges has changed."""
         known = self._links.routes.ever
         self._note_subnet({rival.origin for rival in self._rivals})
         for state in self._nearby(known):
@@ -161,7 +151,7 @@ class Group:
         self._changed.set()
 
     def hosting_changed(self, hosting: Hosting) -> None:
-        """Another host, epoch or term."""
+        """The host, epoch or term has changed."""
         if self._publisher is not None:
             self._publisher.update(epoch=hosting.epoch, term=hosting.term, node=hosting.host)
         self._changed.set()
@@ -194,7 +184,7 @@ class Group:
             self._dialer.add(origins)
 
     def _welcome(self) -> frames.LinkWelcome:
-        if self._config.checks is not None:  # a further one would get its state from a tab
+        if self._config.checks is not None:  # a second bridge would get its state from a tab
             raise FrameError(CODES["one_bridge_only"], code="one_bridge_only")
         config, helpers = self._config, self._relay.trust.helpers
         return frames.LinkWelcome(

@@ -48,7 +48,7 @@ FETCH_SECONDS: Final = 30.0
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Presenter:
-    """Where the first bridge is, and what proves that we belong to it."""
+    """The first bridge's address, and the token for linking with it."""
 
     origin: str
     token: str = field(repr=False)
@@ -67,24 +67,20 @@ class Joined:
 
     name: str
     bundle: str
-    """SHA-256 of the app's."""
+    """The SHA-256 of the app's bundle."""
     presenter_page: str
     on_quorum_loss: Literal["wait", "continue"]
     serves_http: bool
     standbys: int = STANDBYS
     helpers: list[frames.Helper] | None = None
-    """Who might host then (:mod:`ftweb.relay.trust`); None: any device."""
+    """Who was allowed to host then (:mod:`ftweb.relay.trust`); None means any device."""
 
 
 def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
-    """Understand what the first bridge printed: ``http://HOST:PORT/#presenter=TOKEN``.
-
-    Args:
-        address: the same, or ``HOST:PORT`` with the token given apart.
-        token: the presenter token, unless it is in the address.
+    """Parse ``http://HOST:PORT/#presenter=TOKEN``, or ``HOST:PORT`` with a separate token.
 
     Raises:
-        ConnectError: ``connect_failed``: it is no address; ``bad_token``: there is no token.
+        ConnectError: ``connect_failed``: the address is invalid; ``bad_token``: there is no token.
     """
     given = address.strip()
     parts = urlsplit(given if "://" in given else f"http://{given}")
@@ -110,14 +106,14 @@ def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
 
 
 async def ask(presenter: Presenter) -> frames.LinkWelcome:
-    """Have the first bridge tell about its server (rule 1).
+    """Ask the first bridge about its server (rule 1).
 
     Raises:
-        ConnectError: it cannot be reached, or the token is not its own.
+        ConnectError: it cannot be reached, or the token is wrong.
     """
     hello = frames.LinkHello(
         version=frames.PROTOCOL_VERSION,
-        # Not ours yet: where that is kept depends on the server. This link ends at once.
+        # A throwaway id: the real one is in a data directory that depends on the answer.
         bridge=secrets.token_hex(16),
         start=0,
         guid="",
@@ -131,11 +127,11 @@ async def ask(presenter: Presenter) -> frames.LinkWelcome:
 
 
 async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path) -> Bundle:
-    """Keep in a data directory all that the bridge needs to start (rules 2 to 4).
+    """Save everything that the bridge needs to start in a data directory (rules 2 to 4).
 
     Raises:
         StorageError: it cannot be written, or belongs to another server.
-        AppLoadError: the bundle did not come whole.
+        AppLoadError: the bundle could not be downloaded intact.
     """
     identity = Identity(
         guid=welcome.guid, join_token=welcome.join_token, presenter_token=presenter.token
@@ -169,11 +165,11 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
 
 
 def recall(data_dir: Path) -> tuple[Joined, Bundle] | None:
-    """What an earlier :func:`join` kept there; None if there was none.
+    """Load what an earlier :func:`join` saved; None if there was none.
 
     Raises:
         StorageError: ``storage_untrusted``: it is damaged.
-        AppLoadError: the bundle is.
+        AppLoadError: the bundle is missing or damaged.
     """
     path = data_dir / SERVER_FILE
     if not path.exists():
@@ -195,7 +191,8 @@ def recall(data_dir: Path) -> tuple[Joined, Bundle] | None:
 
 
 def known_bridges(data_dir: Path) -> tuple[str, ...]:
-    """Origins of other bridges of this server that were known once; a hint, so never an error."""
+    """The saved origins of this server's other bridges. They are only hints, so this never
+    raises."""
     try:
         found = json.loads((data_dir / BRIDGES_FILE).read_bytes())
     except (OSError, ValueError):
@@ -207,7 +204,7 @@ def known_bridges(data_dir: Path) -> tuple[str, ...]:
 
 
 def keep_bridges(data_dir: Path, origins: tuple[str, ...]) -> None:
-    """Keep them for :func:`known_bridges`."""
+    """Save origins for :func:`known_bridges`."""
     try:
         _write(data_dir / BRIDGES_FILE, json.dumps(origins).encode() + b"\n")
     except StorageError as error:
@@ -234,7 +231,7 @@ def _kept_bundle(data_dir: Path, sha256: str) -> Bundle | None:
 
 
 def _fetch(origin: str, sha256: str) -> bytes:
-    """The bundle over HTTP; in a thread, since it waits."""
+    """Download the bundle over HTTP. Blocks, so run it in a thread."""
     url = f"{origin}/ftweb/bundle/{sha256}.zip"
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:

@@ -62,7 +62,7 @@ RETRY_MOST: Final = 4.0
 """The n-th attempt waits a random part of FIRST * 2**n seconds, at most MOST."""
 
 REFUSED_SECONDS: Final = 15.0
-"""Who belongs to another server now will still do so in a moment."""
+"""A bridge that has refused a link is unlikely to accept one soon."""
 
 YIELD_SECONDS: Final = 0.5
 """How long the higher id leaves the first attempt to the lower (rule 2)."""
@@ -71,17 +71,11 @@ _YIELD_EVERY: Final = 64
 """Frames of one link handled in a row before others get their turn."""
 
 
-# --- being asked ------------------------------------------------------------------------------
+# --- accepting --------------------------------------------------------------------------------
 
 
 class LinkEndpoint:
-    """ASGI application for the ``websocket`` scopes of LINK_PATH.
-
-    Args:
-        links: where links go.
-        seal: of this server.
-        welcome: makes what a bridge that may link is told.
-    """
+    """ASGI application for LINK_PATH. ``welcome`` makes the answer to a bridge's hello."""
 
     def __init__(
         self, *, links: Links, seal: Seal, welcome: Callable[[], frames.LinkWelcome]
@@ -91,7 +85,6 @@ class LinkEndpoint:
         self._welcome = welcome
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3: the life of one link."""
         if (await receive())["type"] != "websocket.connect":
             return
         await send({"type": "websocket.accept"})
@@ -159,7 +152,7 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
     return Peer(bridge=hello.bridge, start=hello.start, initiator=hello.bridge)
 
 
-# --- asking -----------------------------------------------------------------------------------
+# --- dialing ----------------------------------------------------------------------------------
 
 
 async def greet(wire: SealedWire, hello: frames.LinkHello, where: str) -> frames.LinkWelcome:
@@ -196,22 +189,17 @@ async def carry_dialed(links: Links, there: frames.LinkWelcome, wire: SealedWire
 
 
 class _Connect(connect):
-    """Follows no redirect: an impostor must not choose what this bridge asks of whom."""
+    """Follows no redirects, so that an impostor cannot send this bridge elsewhere."""
 
     def process_redirect(self, exc: Exception) -> Exception:
         return exc
 
 
 class Dialed:
-    """A link opened to another bridge: an async context manager.
-
-    Args:
-        origin: ``http://ADDRESS:PORT``.
-        seal: of the server to which the other bridge has to belong.
-        hello: what to say of ourselves.
+    """A link to the bridge at ``http://ADDRESS:PORT``, as an async context manager.
 
     Raises (on entering):
-        ConnectError: ``connect_failed``: nobody answers there; else the code of a refusal.
+        ConnectError: ``connect_failed`` if nothing answers, or the code of a refusal.
     """
 
     welcome: frames.LinkWelcome
@@ -300,13 +288,7 @@ class _Target:
 class Dialer:
     """Keeps this bridge linked with all others that it knows (rules 2 to 4).
 
-    Use as an async context manager.
-
-    Args:
-        links: where links go.
-        seal: of this server.
-        hello: what this bridge says of itself.
-        own: the origins of this bridge itself.
+    Use as an async context manager. ``own`` are this bridge's origins, which are never dialed.
     """
 
     def __init__(
@@ -328,7 +310,7 @@ class Dialer:
         await asyncio.gather(*self._tasks, return_exceptions=True)
 
     def add(self, origins: Iterable[str], *, bridge: str | None = None) -> None:
-        """Another bridge, or another address of one; returns at once."""
+        """Add a bridge, or update its addresses. Dials in the background."""
         wanted = [origin for origin in origins if origin not in self._own]
         if not wanted or bridge == self._links.bridge:
             return
@@ -386,7 +368,7 @@ class Dialer:
 
 
 def _reason(error: Exception) -> str:
-    """Why nobody answers, without the words of the operating system's interface."""
+    """Why a connection failed, in plain words."""
     if isinstance(error, OSError) and error.errno:
         return os.strerror(error.errno)
     return str(error) or "no answer in time"
@@ -400,7 +382,7 @@ async def _carry(links: Links, peer: Peer, wire: SealedWire) -> None:
     """Read a link until it ends.
 
     Raises:
-        FrameError: the peer sent what no link carries.
+        FrameError: the peer broke the protocol.
         EndedError: the link has ended.
     """
     link = links.up(peer, wire)

@@ -48,12 +48,12 @@ _LENGTH_BYTES: Final = 4
 
 
 class Seal:
-    """What a bridge that knows a presenter token proves itself with (rule 1)."""
+    """The TLS certificate and contexts derived from a presenter token (rule 1)."""
 
     def __init__(self, presenter_token: str) -> None:
         key = key_pair("link", presenter_token)
         self.certificate = _certify(key)
-        # The ssl module reads keys from files only. Without the password this one is of no use.
+        # The ssl module reads keys only from files, so encrypt it with a throwaway password.
         password = secrets.token_bytes(32)
         encrypted = key.private_bytes(
             Encoding.PEM, PrivateFormat.PKCS8, BestAvailableEncryption(password)
@@ -63,7 +63,7 @@ class Seal:
             path.write_bytes(encrypted + self.certificate.encode())
             self.asking = self._context(ssl.PROTOCOL_TLS_CLIENT, path, password)
             self.answering = self._context(ssl.PROTOCOL_TLS_SERVER, path, password)
-        self.answering.num_tickets = 0  # no resumption: each link is proved anew
+        self.answering.num_tickets = 0  # no resumption: every link does a full handshake
 
     def _context(self, protocol: ssl._SSLMethod, path: Path, password: bytes) -> ssl.SSLContext:
         context = ssl.SSLContext(protocol)
@@ -76,7 +76,7 @@ class Seal:
 
 
 def _certify(key: Ed25519PrivateKey) -> str:
-    """A certificate for a key: every bridge has to make the same one, to the last bit."""
+    """A self-signed certificate. Every bridge must produce exactly the same bytes."""
     name = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, "ftweb")])
     certificate = (
         x509.CertificateBuilder()
@@ -92,7 +92,7 @@ def _certify(key: Ed25519PrivateKey) -> str:
 
 
 _UNPROVEN: Final = frozenset({"CERTIFICATE_VERIFY_FAILED", "PEER_DID_NOT_RETURN_A_CERTIFICATE"})
-"""OpenSSL's words for a peer that does not know the presenter token."""
+"""OpenSSL's error reasons for a peer that does not know the presenter token."""
 
 
 class EndedError(Exception):
@@ -114,13 +114,7 @@ class Socket(Protocol):
 
 
 class SealedWire(Wire):
-    """One end of a link.
-
-    Args:
-        socket: carries the link.
-        receive: gives the socket's next message, or None when it has ended.
-        context: this side's.
-    """
+    """One end of a link. ``receive`` returns the socket's next message, or None at its end."""
 
     def __init__(
         self,
@@ -160,9 +154,8 @@ class SealedWire(Wire):
         """Have both sides prove that they know the presenter token.
 
         Raises:
-            FrameError: ``bad_token``: the other side does not know it. ``bad_frame``: it does not
-                even try.
-            EndedError: see there.
+            FrameError: ``bad_token``: the peer does not know it; ``bad_frame``: it sent no TLS.
+            EndedError: the link has ended.
         """
         await self._do(self._tls.do_handshake, most=PROVING_MESSAGES)
 
@@ -170,8 +163,8 @@ class SealedWire(Wire):
         """The next frame's text.
 
         Raises:
-            FrameError: ``too_large``, no text, or not what the other side sent.
-            EndedError: see there.
+            FrameError: the frame is too large, is not UTF-8, or was tampered with.
+            EndedError: the link has ended.
         """
         length = int.from_bytes(await self._read(_LENGTH_BYTES))
         if length > FRAME_BYTES:
@@ -191,7 +184,7 @@ class SealedWire(Wire):
         return found
 
     async def _do[T](self, step: Callable[[], T], *, most: float = math.inf) -> T:
-        """Do a step of TLS, with as many messages as it takes."""
+        """Run a TLS operation, feeding it up to ``most`` messages."""
         while True:
             try:
                 return step()
@@ -225,5 +218,5 @@ def _failure(error: ssl.SSLError) -> FrameError | EndedError:
             code="bad_token",
         )
     if "_ALERT_" in said:
-        return EndedError(said)  # the other side's word that it gives up
+        return EndedError(said)  # the peer has given up
     return FrameError(f"What came over a link is not what a bridge of this server sent ({said}).")

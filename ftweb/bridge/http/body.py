@@ -16,7 +16,7 @@ from ftweb.limits import HTTP_REPLAY_BYTES, HTTP_STALL_SECONDS
 
 
 class UploadError(Exception):
-    """The body cannot be had: the status that says so; 0 if nobody is there to be told."""
+    """The body cannot be read. ``status`` is the HTTP answer, or GONE if the client has left."""
 
     def __init__(self, status: int) -> None:
         super().__init__(f"status {status}")
@@ -27,12 +27,7 @@ GONE: Final = 0
 
 
 class Upload:
-    """A request's body.
-
-    Args:
-        receive: ASGI's.
-        limit: most bytes.
-    """
+    """A request's body, of at most ``limit`` bytes."""
 
     def __init__(self, receive: Receive, *, limit: int) -> None:
         self._receive = receive
@@ -57,7 +52,7 @@ class Upload:
         """The next piece; None at the end.
 
         Raises:
-            UploadError: there is none.
+            UploadError: the body stalled, broke off, or is too large.
         """
         if self._position < len(self._kept):
             piece = self._kept[self._position]

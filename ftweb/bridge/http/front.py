@@ -4,10 +4,10 @@
 2. A page file of the bundle answers GET and HEAD.
 3. Everything else belongs to the app, if it declares that it answers HTTP: other addresses, other
    methods, WebSockets. For an app that does not, no tab can answer anything.
-4. The presenter's page is at ``localhost`` and keeps its token there, and whoever hosts writes what
-   the app answers. So none of that is shown as a page at ``localhost``: a browser that asks for one
-   is sent to ``127.0.0.1``, which is the same bridge and another origin. Requests of a page's own
-   scripts are answered, since what they get does not run.
+4. The presenter's page keeps its token at ``localhost``, and the host controls the app's responses.
+   So those are never shown as pages at ``localhost``: the browser is redirected to ``127.0.0.1``,
+   which is the same bridge but another origin. Requests from a page's scripts are answered, since
+   those responses are not executed.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ftweb.mdns.addresses import url
 
 
 class Front:
-    """ASGI application that chooses.
+    """ASGI application that applies the rules above.
 
     Args:
         own: answers the runtime's addresses and the page files.
@@ -43,7 +43,6 @@ class Front:
         self._serves_http = serves_http
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
         if not (self._serves_http and self._for_app(scope)):
             await self._own(scope, receive, send)
         elif origin := _apart(scope):
@@ -60,10 +59,10 @@ class Front:
 
 
 def _apart(scope: Scope) -> str | None:
-    """Where a browser is to show what it asks for, if that is not here (rule 4)."""
+    """The origin to redirect a navigation to, if rule 4 applies."""
     headers = dict(scope["headers"])
     name, _, port = headers[b"host"].decode("ascii").partition(":")
-    # Without the first header it is an older browser, or none: curl does not ask for HTML.
+    # Older browsers send no Sec-Fetch-Mode. Nor does curl, but it does not ask for HTML.
     mode = headers.get(b"sec-fetch-mode")
     shown = mode == b"navigate" or (mode is None and b"text/html" in headers.get(b"accept", b""))
     if scope["type"] != "http" or name.lower() != "localhost" or not shown:

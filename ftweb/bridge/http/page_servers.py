@@ -71,7 +71,7 @@ type Serve = Callable[[App, socket.socket], AbstractAsyncContextManager[None]]
 
 
 class Publish(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
-    """What a page says first."""
+    """A page's first message."""
 
     token: Annotated[str, msgspec.Meta(max_length=ID_CHARS)]
     name: Annotated[str, msgspec.Meta(max_length=255)]
@@ -80,24 +80,23 @@ class Publish(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
 
 
 class Said(msgspec.Struct, frozen=True):
-    """What a page says later: that it is there, or the new state."""
+    """A page's later messages: a sign of life, or a new state."""
 
     state: Any = None
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class PageRecord(Record):
-    """TXT of a page's server: FlyWeb's, nothing of ours."""
+    """The TXT record of a page's server, with only FlyWeb's fields."""
 
     def properties(self) -> dict[str | bytes, str | bytes | None]:
-        """As zeroconf wants it."""
         return {"path": self.path}
 
 
 class _Pages:
-    """The pages of one server: the first answers, the next one does when it has gone.
+    """The pages of one server. The first answers, and the others stand by.
 
-    Finds the page that answers, as :class:`ftweb.bridge.http.tabs.Channels` does among tabs.
+    Implements :class:`ftweb.bridge.http.tabs.Hosts`.
 
     Attributes:
         home: the address of the device that published the server.
@@ -143,7 +142,7 @@ class _Pages:
             await self.changes()
 
     def close(self, code: int, reason: str) -> None:
-        """End it for all pages."""
+        """Disconnect all pages."""
         for page in self._pages:
             page.socket.close(code, reason)
             page.close()
@@ -170,7 +169,7 @@ class _Pages:
 
 
 def _without_cookies(app: App) -> App:
-    """Keep cookies from an application, and its own from browsers."""
+    """Strip cookies from an application's requests and responses."""
 
     def others(headers: Headers) -> Headers:
         return [each for each in headers if each[0].lower() not in (b"cookie", b"set-cookie")]
@@ -226,7 +225,6 @@ class PageServers:
         self._standbys = Places(PAGE_STANDBYS, seconds=math.inf)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3: the life of one published server."""
         if (await receive())["type"] != "websocket.connect":
             return
         await send({"type": "websocket.accept"})
@@ -249,7 +247,7 @@ class PageServers:
     async def _publish(
         self, wanted: Publish, page: Channel, address: str, receive: Receive
     ) -> None:
-        """Serve while any page is there for it, not only this first one."""
+        """Serve until the last page has gone, which may be later than this one."""
         pages = _Pages(wanted.name, address, wanted.state)
         place = self._places.take(address, lambda: pages.close(REFUSED, "too_many_servers"))
         if place is None:
@@ -262,7 +260,7 @@ class PageServers:
             async with self._published(wanted, pages):
                 await self._carry(pages, page, receive)
                 await pages.gone()
-                # Before all that ends: a page that is loaded again publishes at once.
+                # Free the name before the teardown: a reloaded page publishes again at once.
                 self._free(wanted.name, pages)
         finally:
             place.leave()
@@ -350,7 +348,7 @@ class PageServers:
             yield
 
     async def _carry(self, pages: _Pages, page: Channel, receive: Receive) -> None:
-        """Take what a page says until it has gone."""
+        """Read a page's messages until it has gone."""
         loop, wire = asyncio.get_running_loop(), page.socket
         heard_at = loop.time()
         asking: asyncio.TimerHandle
@@ -380,7 +378,7 @@ class PageServers:
 
 
 def _state_in(text: str) -> Json:
-    """The new state; None if the page says only that it is there.
+    """The new state; None for a mere sign of life.
 
     Raises:
         FrameError: it is neither.

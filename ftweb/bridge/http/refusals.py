@@ -32,7 +32,7 @@ one is back.</p>
 </main>
 </html>
 """
-"""In place of the text of a 503, for a person who opens a page."""
+"""Replaces the plain text of a 503 when a browser asks for a page."""
 
 
 async def refuse(scope: Scope, receive: Receive, send: Send, status: int) -> None:
@@ -65,7 +65,7 @@ async def refuse(scope: Scope, receive: Receive, send: Send, status: int) -> Non
 
 
 async def redirect(scope: Scope, send: Send, origin: str) -> None:
-    """Send a request to the same address at another origin, as it is (307)."""
+    """Redirect to the same path at another origin. 307 keeps the method and body."""
     query: bytes = scope["query_string"]
     location = origin.encode() + scope["raw_path"] + (b"?" + query if query else b"")
     headers = [(b"location", location), (b"content-length", b"0"), (b"cache-control", b"no-store")]

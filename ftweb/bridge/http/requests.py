@@ -53,25 +53,19 @@ from ftweb.limits import (
 _log = logging.getLogger(__name__)
 
 IDEMPOTENT: Final = frozenset({"GET", "HEAD", "OPTIONS", "TRACE", "PUT", "DELETE"})
-"""Methods that mean the same when they are carried out twice."""
 
 REFUSED_SECONDS: Final = 0.05
 """Pause before a host that refused is asked again, unless there is another one by then."""
 
 
 class Forwarder:
-    """ASGI application that has the host's app answer.
-
-    Args:
-        channels: finds the host.
-    """
+    """ASGI application that forwards requests and WebSockets to the host."""
 
     def __init__(self, channels: Hosts) -> None:
         self._channels = channels
         self._open: Counter[str] = Counter()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3: one request or one WebSocket."""
         address = str((scope["client"] or ("", 0))[0])
         with self._counted(address) as status:
             if status:
@@ -83,7 +77,7 @@ class Forwarder:
 
     @property
     def window(self) -> int:
-        """What a new response may be granted (see HTTP_BUFFER_BYTES)."""
+        """The flow-control window for a new response (see HTTP_BUFFER_BYTES)."""
         share = HTTP_BUFFER_BYTES // (self._open.total() or 1)
         return max(HTTP_WINDOW_MIN, min(HTTP_WINDOW_MAX, share))
 
@@ -128,11 +122,10 @@ class _Request:
             elif name == b"transfer-encoding":
                 self._has_body = True
             elif name == b"idempotency-key":
-                self._safe_again |= bool(value)  # an empty one is none
+                self._safe_again |= bool(value)
         self._progress = Progress(scope)
 
     async def answer(self) -> None:
-        """Answer it."""
         if self._too_large:
             await self._refuse(413)
             return
@@ -159,7 +152,7 @@ class _Request:
                 return
 
     async def _may_go_on(self, status: str) -> bool:
-        """After a host that refused or was lost: whether the next one is asked."""
+        """Whether to retry after a host refused or was lost. If not, this ends the response."""
         if status == "lost":
             self._deaths += 1
         if status == "refused":
@@ -169,7 +162,7 @@ class _Request:
                 await self._refuse(503)
                 return False
             self._upload.rewind()
-            # It hosts no more, or not yet; here that is not known yet.
+            # That tab is not the host now, and this bridge has yet to learn who is.
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(REFUSED_SECONDS):
                     await self._channels.changes()
@@ -191,7 +184,7 @@ class _Request:
     # --- towards the tab --------------------------------------------------------------------
 
     async def _pump(self, stream: Stream, *, asks: bool) -> None:
-        """Pass on the body, then watch for the client's going."""
+        """Forward the body, then wait for the client to disconnect."""
         try:
             if asks:
                 await stream.credit.ready()
@@ -269,7 +262,7 @@ class _Request:
                         return LOST
 
     async def _start(self, head: wire.Head, stream: Stream) -> bool:
-        """Pass on the head, or, of a response that goes on, check it."""
+        """Forward the response's head, or only check it if the download is being resumed."""
         progress = self._progress
         if progress.begun:
             if progress.fits(head):
@@ -293,10 +286,10 @@ class _Request:
         )
 
     async def _guarded(self, message: dict[str, Any], stream: Stream | None) -> bool:
-        """Send a message; False, with the connection closed, if it is not HTTP."""
+        """Send a message. If it is invalid HTTP, close the connection and return False."""
         try:
             await self._send(message)
-        except Exception as error:  # h11's, of which there are several
+        except Exception as error:  # h11 raises several types
             _log.warning("The app's response to %s is no HTTP: %s", self._scope["path"], error)
             if stream is not None:
                 stream.send_part(Kind.RESET, wire.Reset(why="gone"))
@@ -318,5 +311,5 @@ class _Request:
             await refuse(self._scope, self._receive, self._send, status)
 
     def _abort(self) -> None:
-        """End the client's connection within the response."""
+        """Close the client's connection in mid-response."""
         self._scope["extensions"][ABORT]()

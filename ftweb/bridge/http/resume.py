@@ -4,9 +4,9 @@ This needs a response that allows a request for the rest of the same bytes:
 
 1. It answers a GET with 200, a strong ``ETag``, ``Content-Length``, and ``Accept-Ranges: bytes``;
    or with 206 of one range, with a strong ``ETag`` and ``Content-Range``. It is not encoded.
-2. The rest is asked for with ``Range`` and ``If-Range`` (RFC 9110, sections 13.1.5 and 14): a host
-   that has the same file answers 206 with the rest; one that has another file, or none, answers
-   otherwise, and the download ends there, broken, never mixed.
+2. The rest is requested with ``Range`` and ``If-Range`` (RFC 9110, sections 13.1.5 and 14). A host
+   with the same file answers 206. Any other answer aborts the download, so two files are never
+   mixed.
 """
 
 from __future__ import annotations
@@ -21,14 +21,7 @@ _CONTENT_RANGE: Final = re.compile(rb"bytes (\d+)-(\d+)/(\d+|\*)")
 
 
 class Progress:
-    """How far the response to one request is.
-
-    Args:
-        scope: of the request.
-
-    Attributes:
-        sent: bytes of the body that were passed on.
-    """
+    """Tracks one response. ``sent`` counts the body bytes forwarded so far."""
 
     def __init__(self, scope: Scope) -> None:
         self._scope = scope
@@ -68,7 +61,7 @@ class Progress:
                 self._first, self._last = int(found[1]), int(found[2])
 
     def headers(self) -> wire.Headers:
-        """The request's headers, for the rest."""
+        """The request headers that ask for the rest."""
         left_out = (b"range", b"if-range", b"if-none-match", b"if-modified-since", b"if-match")
         kept = [(name, value) for name, value in self._scope["headers"] if name not in left_out]
         rest = b"bytes=%d-%d" % (self._first + self.sent, self._last)
@@ -87,6 +80,6 @@ class Progress:
 
 
 def _one(headers: wire.Headers, name: bytes) -> bytes:
-    """The value of a header that is there once; else nothing."""
+    """A header's value; empty unless it occurs exactly once."""
     values = [value for found, value in headers if found.lower() == name]
     return values[0].strip() if len(values) == 1 else b""

@@ -1,6 +1,6 @@
 """The tabs' sockets for HTTP, and the streams on them: the bridge's side of ``/ftweb/http``.
 
-1. A socket belongs to a node at this bridge. Its hello must prove to be of the client that runs the
+1. A socket belongs to a node at this bridge. Its hello must come from the client that runs the
    node, or nothing is sent to it.
 2. A node has one such socket, and a newer one replaces it.
 3. A tab may send only as much as its credit allows. If it sends more, the socket is closed, and the
@@ -34,10 +34,10 @@ NOT_HERE: Final = 4404
 """No such node behind that client: its main socket may not be there yet."""
 
 JOINED_BYTES: Final = 1024
-"""Up to here pieces of a body are joined while they wait."""
+"""Waiting pieces of a body are merged up to this size."""
 
 TOGETHER_BYTES: Final = 256 * 1024
-"""Pieces of a response that wait go on together, up to this size."""
+"""Waiting pieces of a response are forwarded together, up to this size."""
 
 LOST: Final = wire.Frame(kind=0, flags=0, stream=0, payload=b"")
 """In a stream's inbox: the tab is gone."""
@@ -65,7 +65,7 @@ class Stream:
         """The tab sent a frame of this stream.
 
         Raises:
-            FrameError: it may not.
+            FrameError: the frame is malformed, or exceeds the tab's credit.
         """
         if frame.kind == Kind.CREDIT:
             self.credit.grant(wire.decode_credit(frame))
@@ -94,10 +94,9 @@ class Stream:
         self.inbox.put(frame)
 
     def joined(self, first: wire.Frame) -> tuple[bytes, bool]:
-        """A DATA frame with those after it that are there already, and whether that is the end.
+        """Join a DATA frame with those waiting behind it. Also returns whether the body ends.
 
-        What comes while the client's side is busy goes on at once: each piece costs the HTTP server
-        as much as a hundred kilobytes.
+        Each separate write costs the HTTP server as much as a hundred kilobytes.
         """
         end = bool(first.flags & wire.END)
         pieces, size = [first.payload], len(first.payload)
@@ -112,12 +111,12 @@ class Stream:
         return pieces[0] if len(pieces) == 1 else b"".join(pieces), end
 
     def took(self, count: int) -> None:
-        """The client has taken so many bytes of the response."""
+        """The client has taken this many more bytes of the response."""
         self._room += count
         self.receipts.took(count)
 
     async def send_data(self, data: bytes, flags: int = 0) -> None:
-        """Send a piece to the tab, as it takes it."""
+        """Send data to the tab as its credit allows."""
         await self.channel.sender.send_data(self.number, data, self.credit, flags)
 
     def send_part(self, kind: Kind, part: wire.Close | wire.Reset) -> None:
@@ -125,7 +124,7 @@ class Stream:
         self.channel.sender.send(wire.encode_part(kind, self.number, part), now=True)
 
     def end(self) -> None:
-        """Nothing more is wanted of it."""
+        """Ignore any further frames of this stream."""
         self.channel.forget(self.number)
 
 
@@ -141,12 +140,7 @@ class Channel:
         self.closed = False
 
     def open(self, opened: wire.Open, *, ended: bool) -> Stream:
-        """Open a stream.
-
-        Args:
-            opened: the request.
-            ended: it has no body.
-        """
+        """Open a stream for a request. ``ended`` means that it has no body."""
         self._last += 1
         stream = self._streams[self._last] = Stream(self, self._last, opened)
         self.sender.send(
@@ -161,7 +155,7 @@ class Channel:
         self._streams.pop(number, None)
 
     def received(self, message: bytes) -> None:
-        """Take a message of the tab.
+        """Handle a message from the tab.
 
         Raises:
             FrameError: it breaks the protocol.
@@ -183,11 +177,8 @@ class Channels:
     """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts.
 
     Args:
-        registry: knows which node is behind which client.
-        identity: holds the join token.
-        verifier: checks whose node it is.
-        host: the node that hosts, as the relay sees it; None if there is none.
-        elsewhere: the origin of the bridge behind which that node is, if it is not this one.
+        host: returns the host's node id, or None.
+        elsewhere: returns the origin of the host's bridge, if that is another one.
     """
 
     def __init__(
@@ -230,12 +221,12 @@ class Channels:
         return stream.channel is self.hosting()
 
     async def changes(self) -> None:
-        """Wait until another tab may host."""
+        """Wait until the host may have changed."""
         self._changed.clear()
         await self._changed.wait()
 
     def hosting_changed(self) -> None:
-        """There is another host, or none. Whose main socket is gone is gone here too."""
+        """Wake waiting requests, and close the channels of nodes that have gone."""
         for channel in list(self._channels.values()):
             if self._registry.with_node(channel.node_id) is None:
                 channel.socket.close(GOING_AWAY, "its node is gone")
@@ -245,7 +236,6 @@ class Channels:
     # --- the sockets ------------------------------------------------------------------------
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3: the life of one socket."""
         if (await receive())["type"] != "websocket.connect":
             return
         await send({"type": "websocket.accept"})
@@ -309,7 +299,7 @@ class Channels:
 
 
 class Hosts(Protocol):
-    """Finds who answers (:class:`Channels`)."""
+    """Finds the tab or page that answers requests (:class:`Channels`)."""
 
     def elsewhere(self) -> str | None:
         """The origin of another bridge, if the host is behind that one."""
@@ -318,20 +308,14 @@ class Hosts(Protocol):
         """Wait for the host's channel; None if there is none in time, or it is elsewhere."""
 
     def is_host(self, stream: Stream) -> bool:
-        """Whether a stream leads to who hosts now."""
+        """Whether a stream leads to the current host."""
 
     async def changes(self) -> None:
-        """Wait until another one may host."""
+        """Wait until the host may have changed."""
 
 
 def opening(scope: Scope, *, window: int, headers: wire.Headers | None = None) -> wire.Open:
-    """What the tab is told of a request.
-
-    Args:
-        scope: as the HTTP server parsed it.
-        window: granted for the response.
-        headers: other ones than the scope's.
-    """
+    """Describe a request for the tab. ``headers``, if given, replace those of the scope."""
     sent: wire.Headers = list(scope["headers"]) if headers is None else headers
     return wire.Open(
         kind=scope["type"],

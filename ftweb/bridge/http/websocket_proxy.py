@@ -38,7 +38,7 @@ SERVICE_RESTART: Final = 1012
 _VIA: Final = "1.1 ftweb"
 
 _HANDSHAKE: Final = frozenset({"host", "origin", "connection", "upgrade", "via"})
-"""Headers that belong to one connection, or are said anew for the next; with sec-websocket-*."""
+"""Hop-by-hop headers, which are not copied. Nor are ``sec-websocket-*`` headers."""
 
 _NO_CLOSE_FRAME: Final = (1005, 1006)
 
@@ -49,13 +49,7 @@ def passed_on(scope: Scope) -> bool:
 
 
 async def pass_on(origin: str, scope: Scope, receive: Receive, send: Send) -> bool:
-    """Serve a WebSocket that waits to be accepted by way of another bridge.
-
-    Args:
-        origin: of that bridge.
-        scope: the handshake.
-        receive: ASGI's.
-        send: ASGI's.
+    """Proxy a WebSocket that is not yet accepted to the bridge at ``origin``.
 
     Returns:
         False if that bridge cannot be reached, and the client was told nothing.
@@ -97,11 +91,11 @@ async def pass_on(origin: str, scope: Scope, receive: Receive, send: Send) -> bo
 
 
 def _headers(scope: Scope, origin: str) -> list[tuple[str, str]]:
-    """The client's headers, as the other bridge is to see them."""
+    """The client's headers, rewritten for the other bridge."""
     headers = [("Via", _VIA)]
     for name, value in scope["headers"]:
         text = name.decode("latin-1")
-        if text == "origin":  # a page of ours, which Guard has seen to; there it is one of theirs
+        if text == "origin":  # Guard has checked it; the other bridge expects its own
             headers.append(("Origin", origin))
         elif text not in _HANDSHAKE and not text.startswith("sec-websocket-"):
             headers.append((text, value.decode("latin-1")))
@@ -109,7 +103,7 @@ def _headers(scope: Scope, origin: str) -> list[tuple[str, str]]:
 
 
 def _kept(response: Response) -> list[tuple[bytes, bytes]]:
-    """The headers of an answer to a handshake that are the app's."""
+    """The app's own headers in a handshake response."""
     return [
         (name.encode("latin-1"), value.encode("latin-1"))
         for name, value in response.headers.raw_items()
@@ -119,7 +113,7 @@ def _kept(response: Response) -> list[tuple[bytes, bytes]]:
 
 
 async def _deny(response: Response, send: Send) -> None:
-    """Pass on a no."""
+    """Forward a refusal of the handshake."""
     await send(
         {
             "type": "websocket.http.response.start",
@@ -136,7 +130,7 @@ async def _talk(socket: ClientConnection, receive: Receive, send: Send) -> None:
     async def up() -> None:
         while (message := await receive())["type"] == "websocket.receive":
             text = message.get("text")
-            with contextlib.suppress(ConnectionClosed):  # the other direction tells of it
+            with contextlib.suppress(ConnectionClosed):  # down() reports it
                 await socket.send(message.get("bytes") or b"" if text is None else text)
         code = int(message.get("code") or 1005)
         if code in _NO_CLOSE_FRAME:
@@ -158,7 +152,7 @@ async def _talk(socket: ClientConnection, receive: Receive, send: Send) -> None:
 
     reading = asyncio.get_running_loop().create_task(up())
     try:
-        # It is gone, broke a rule of ours, or the other bridge sent what is no WebSocket.
+        # The client has gone or broken a rule, or the other bridge broke the protocol.
         with contextlib.suppress(OSError, RuntimeError, ValueError, WebSocketException):
             await down()
     finally:

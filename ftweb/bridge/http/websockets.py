@@ -38,23 +38,15 @@ TOO_BIG: Final = 1009
 ANOTHER_SECONDS: Final = 0.05
 """Pause before the next attempt, unless there is another host by then."""
 _CLIENT: Final = -1
-"""Kind of what the reading side puts into the inbox when the client has gone."""
+"""A pseudo frame kind: the client has gone."""
 _SILENT: Final = -2
-"""Kind of what stands for an answer that has not come in time."""
+"""A pseudo frame kind: the tab did not answer in time."""
 
 
 async def serve_websocket(
     channels: Hosts, scope: Scope, receive: Receive, send: Send, window: int
 ) -> None:
-    """Serve one WebSocket of a client.
-
-    Args:
-        channels: finds the host.
-        scope: the handshake.
-        receive: ASGI's.
-        send: ASGI's.
-        window: granted for what the tab sends.
-    """
+    """Serve a client's WebSocket. ``window`` is the tab's initial credit."""
     if (await receive())["type"] != "websocket.connect":
         return
     client = _Client(receive)
@@ -66,7 +58,7 @@ async def serve_websocket(
         if origin is not None and not late:
             if await pass_on(origin, scope, receive, send):
                 return
-            await _another(channels)  # that bridge is gone, and here it is not known yet
+            await _another(channels)  # that bridge is gone, but the relay has yet to notice
             continue
         if channel is None or late:
             await refuse(scope, receive, send, 503)
@@ -76,17 +68,17 @@ async def serve_websocket(
         try:
             answer = await _answer(stream, channels)
             if answer is None:
-                continue  # it was not begun there
+                continue  # the tab refused before its app saw it
             if await _accepted(answer, stream, scope, receive, send):
                 client.accepted.set()
                 await _write(stream, send)
             return
-        except OSError:  # the client has gone, which the reading side may not have come to
+        except OSError:  # the client has gone, and the reader may not have noticed
             await _stopped(reading)
             await client.leave(stream)
             return
         except (WebSocketException, RuntimeError, ValueError, FrameError) as error:
-            # Also when the bridge itself has closed it meanwhile, since the client broke a rule.
+            # This also happens if the bridge has closed the socket because the client broke a rule.
             _log.info("The app's end of the WebSocket %s is over: %s", scope["path"], error)
             stream.send_part(Kind.RESET, wire.Reset(why="gone"))
             return
@@ -101,18 +93,18 @@ async def _stopped(task: asyncio.Task[None]) -> None:
 
 
 class _Client:
-    """What the client says, over as many hosts as it takes."""
+    """Reads the client's messages, across attempts at several hosts."""
 
     def __init__(self, receive: Receive) -> None:
         self.accepted = asyncio.Event()
         self._receive = receive
         self._held: MutableMapping[str, Any] | None = None
-        """Read, but told to no host that has accepted."""
+        """A message that has been read but not yet forwarded."""
         self._told: Stream | None = None
-        """The host that knows that it has gone."""
+        """The stream that has been told of the client's disconnect."""
 
     async def read(self, stream: Stream) -> None:
-        """Pass on to a host what the client says once it is accepted, and its end at any time."""
+        """Forward messages once the socket is accepted, and a disconnect at any time."""
         while True:
             if self._held is None:
                 self._held = await self._receive()
@@ -126,9 +118,9 @@ class _Client:
         self._tell(message, stream)
 
     async def leave(self, stream: Stream) -> None:
-        """Tell a host at once that the client has gone, though it has not taken what came before.
+        """Tell the host at once that the client has gone, dropping any unsent messages.
 
-        Nothing else would tell it: an app that talks and does not listen would wait for credit.
+        Otherwise an app that sends but never receives would wait for credit for ever.
         """
         while (message := self._held or await self._receive())["type"] == "websocket.receive":
             self._held = None
@@ -142,7 +134,7 @@ class _Client:
 
 
 async def _answer(stream: Stream, channels: Hosts) -> wire.Frame | None:
-    """The tab's yes or no; None if it should be asked elsewhere."""
+    """The tab's answer to the handshake; None to try the next host."""
     try:
         async with asyncio.timeout(HTTP_HEAD_SECONDS):
             frame = await stream.inbox.get()
@@ -155,7 +147,7 @@ async def _answer(stream: Stream, channels: Hosts) -> wire.Frame | None:
 
 
 async def _another(channels: Hosts) -> None:
-    """Give another host a moment to be known."""
+    """Wait briefly for a new host."""
     with contextlib.suppress(TimeoutError):
         async with asyncio.timeout(ANOTHER_SECONDS):
             await channels.changes()
@@ -164,7 +156,7 @@ async def _another(channels: Hosts) -> None:
 async def _accepted(
     answer: wire.Frame, stream: Stream, scope: Scope, receive: Receive, send: Send
 ) -> bool:
-    """Pass on what the tab said to the handshake."""
+    """Forward the tab's answer to the handshake. Returns whether it accepted."""
     match answer.kind:
         case Kind.ACCEPT:
             accept = wire.decode_part(answer, wire.Accept)
@@ -193,8 +185,7 @@ async def _accepted(
 
 
 async def _deny(head: wire.Head, stream: Stream, send: Send) -> None:
-    """The app refuses with a response of its own; with one that breaks off there is none, since
-    nobody should take a part for the whole."""
+    """Forward the app's own refusal. If it breaks off, the client gets none of it."""
     await send(
         {
             "type": "websocket.http.response.start",
@@ -222,7 +213,7 @@ async def _forward(message: MutableMapping[str, Any], stream: Stream) -> None:
 
 
 async def _write(stream: Stream, send: Send) -> None:
-    """Pass on what the tab says until one side ends."""
+    """Forward the tab's messages until either side ends."""
     pieces = bytearray()
     while True:
         frame = await stream.inbox.get()
@@ -234,7 +225,9 @@ async def _write(stream: Stream, send: Send) -> None:
                     await send({"type": "websocket.close", "code": TOO_BIG})
                     return
                 if not frame.flags & wire.END:
-                    stream.took(len(frame.payload))  # or one that exceeds the window would hang
+                    stream.took(
+                        len(frame.payload)
+                    )  # or a message larger than the window would hang
                     continue
                 data = bytes(pieces)
                 pieces.clear()

@@ -64,7 +64,7 @@ class Endpoint:
         heard: gets each new beacon.
         accept: gets each stream that another endpoint opens.
         bridge: this bridge's id; empty for a newcomer.
-        urls: gives its origins.
+        urls: returns its origins.
         here: the address at which an embedded server listens.
     """
 
@@ -134,7 +134,7 @@ class Endpoint:
         return self._add_stream(to, next(self._numbers), service)
 
     def received(self, message: bytes) -> None:
-        """Take a NATS message, from whomever."""
+        """Handle a NATS message, which anyone may have sent."""
         if len(message) > PACKET_BYTES:
             return
         try:

@@ -36,16 +36,7 @@ PREFER_SECONDS: Final = 1.0
 
 
 class NatsLinks:
-    """See the rules above.
-
-    Args:
-        config: of this bridge.
-        relay: has the links.
-        seal: of this server.
-        hello: what this bridge says of itself.
-        answering: takes the links that others open.
-        bundle: the app, for newcomers.
-    """
+    """See the rules above. ``answering`` accepts links, and ``bundle`` is the app for newcomers."""
 
     def __init__(
         self,

@@ -42,7 +42,7 @@ PIECE_BYTES = 64 * 1024
 """Uvicorn's high-water mark: a larger piece would be copied whole into its buffer."""
 
 GZIP_MINIMUM = 512
-"""Below a packet's size compressing gains nothing."""
+"""Compressing less than a packet gains nothing."""
 
 PUBLIC = (
     "client.js",
@@ -58,7 +58,7 @@ PUBLIC = (
     "playground.css",
     "playground.js",
 )
-"""What pages load from ``/ftweb/``, whatever the build."""
+"""Runtime files that also have a stable address directly below ``/ftweb/``."""
 
 IMMUTABLE = b"public, max-age=31536000, immutable"
 REVALIDATE = b"no-cache"
@@ -88,8 +88,7 @@ _TYPES = {
     ".woff2": "font/woff2",
     ".zip": "application/zip",
 }
-"""Written here, since the system's table differs from machine to machine and a module script
-with the wrong type does not run."""
+"""The system's table varies by machine, and a module script with the wrong type does not run."""
 
 _PACKED = frozenset({".gif", ".jpeg", ".jpg", ".mp3", ".mp4", ".png", ".webp", ".whl", ".woff2"})
 
@@ -103,18 +102,11 @@ class Asset:
     media_type: str
     cache: bytes
     etag: bytes
-    """A strong one, of the content; the compressed form has one of its own."""
+    """A strong ETag. The gzipped form adds a suffix to it."""
 
     @classmethod
     def of(cls, name: str, body: bytes, *, cache: bytes, gzipped: bytes | None = None) -> Asset:
-        """An asset of a file's content.
-
-        Args:
-            name: the file's name; its suffix decides the media type.
-            body: the content.
-            cache: the Cache-Control header.
-            gzipped: the content compressed beforehand, if it was.
-        """
+        """Make an asset. ``name`` decides the media type; ``cache`` is the Cache-Control header."""
         suffix = PurePosixPath(name).suffix.lower()
         if gzipped is None and suffix not in _PACKED and len(body) >= GZIP_MINIMUM:
             gzipped = gzip.compress(body, 6, mtime=0)
@@ -137,15 +129,11 @@ _ICON = Asset.of(
     b'<circle cx="23" cy="21" r="4"/></g></svg>\n',
     cache=REVALIDATE,
 )
-"""Browsers ask for an icon that no page names, and log a 404 if there is none."""
+"""Browsers request an icon even if the page names none, and log a 404 if it is missing."""
 
 
 class Assets:
     """The table of everything that is served, and the ASGI application that serves it.
-
-    Args:
-        runtime_dir: where the built browser runtime is (see :func:`find_runtime`).
-        bundle: the app.
 
     Raises:
         AppLoadError: the runtime is not built, or not complete.
@@ -176,7 +164,7 @@ class Assets:
         self._newest: dict[str, Asset] = {}
 
     def take_up(self, bundle: Bundle) -> None:
-        """Serve another version of the app from now on, while somebody writes it.
+        """Serve a new version of the app, for ``ftweb dev``.
 
         Raises:
             AppLoadError: a page would hide one of the runtime's own addresses.
@@ -184,11 +172,10 @@ class Assets:
         self._newest = _of_app(bundle)
 
     def find(self, path: str) -> Asset | None:
-        """The asset at a path of the address, exactly."""
+        """The asset at exactly this URL path."""
         return self._newest.get(path) or self._table.get(path)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3."""
         if scope["type"] != "http":
             await receive()
             await send({"type": "websocket.close"})  # no WebSocket here: answered 403
@@ -267,14 +254,9 @@ def _of_app(bundle: Bundle) -> dict[str, Asset]:
 def policy(path: str, media_type: str) -> bytes:
     """The Content-Security-Policy of a response.
 
-    WebSockets may go anywhere (``ws:``): to bridges that are not known yet when the page is
-    loaded, under which it has to go on when its own is gone. Nothing can be fetched from elsewhere.
-    A worker's script carries the worker's own policy; ``'wasm-unsafe-eval'`` lets Pyodide compile
-    WebAssembly and nothing else.
-
-    Args:
-        path: the request's.
-        media_type: of the response.
+    WebSockets may connect anywhere (``ws:``), since a page may have to move to a bridge that was
+    unknown when it loaded. Pages cannot fetch from other origins. A worker uses the policy of its
+    script. ``'wasm-unsafe-eval'`` lets Pyodide compile WebAssembly and nothing else.
     """
     if media_type.startswith("text/html"):
         return (

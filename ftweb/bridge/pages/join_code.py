@@ -1,4 +1,4 @@
-"""The join code: six characters that can be typed where no camera reads the QR code.
+"""The join code: six characters to type on a device that cannot scan the QR code.
 
 ``POST /ftweb/join`` with the code answers with the join token. All bridges of a server have the
 same code, since it is made from the token; it does not give the token away.
@@ -7,8 +7,8 @@ Rules:
 
 1. Guessing is slow. An address has JOIN_CODE_GUESSES at once and then one every JOIN_CODE_SECONDS,
    all addresses together ten times as many. So a tenth of all codes takes weeks.
-2. A flood of guesses shuts out nobody at other addresses. Whoever has joined, or scans the QR code,
-   needs no code. Whoever types it has JOIN_CODE_FIRST guesses that no other address can use up.
+2. A flood of guesses locks out no other address. Clients that have joined or scan the QR code need
+   no code, and each address has JOIN_CODE_FIRST guesses that no other can use up.
 3. The right code costs no guess, so a class of any size may come from one address.
 """
 
@@ -27,7 +27,7 @@ from ftweb.limits import BUCKETS_KEPT, JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_
 from ftweb.relay.bucket import TokenBucket, TokenBuckets
 
 ALPHABET: Final = "34679ACDEFGHJKMNPQRTWXY"
-"""None of these is taken for another."""
+"""No two of these look alike."""
 
 LENGTH: Final = 6
 
@@ -35,7 +35,6 @@ _SAYS: Final = {
     "wrong_code": "That is not the code on the board. Look again.",
     "too_many_guesses": "Too many codes were tried. Wait a few seconds, or scan the QR code.",
 }
-"""For whoever typed it."""
 
 
 def join_code(identity: Identity) -> str:
@@ -47,12 +46,7 @@ def join_code(identity: Identity) -> str:
 
 
 class JoinCodes:
-    """The endpoint.
-
-    Args:
-        identity: holds the token.
-        now: the clock, in seconds.
-    """
+    """The endpoint ``/ftweb/join``. ``now`` is a clock in seconds."""
 
     def __init__(self, identity: Identity, *, now: Callable[[], float]) -> None:
         self._token = identity.join_token

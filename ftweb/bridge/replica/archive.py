@@ -1,5 +1,5 @@
-"""Keeps for ``ftweb audit`` the log entries that a replica drops. Only with ``ftweb run --audit``:
-entries hold all that was ever sent, even what the app has deleted since.
+"""Archives the log entries that a replica drops, for ``ftweb audit``. This needs ``ftweb run
+--audit``, since entries hold everything ever sent, even what the app has deleted.
 
 1. Before a snapshot or a new epoch replaces entries, they are written to a numbered file, with the
    snapshot that they follow. So each file can be checked by itself.

@@ -3,7 +3,7 @@
 1. :mod:`ftweb.rejoin.genesis` has the first entries. At first this bridge is the only voter.
 2. A restarted bridge is a new node with a new id, and tabs that are still there join its new epoch.
    No acknowledged request is lost, since a bridge saves an entry before it releases the reply.
-   Nobody may know whether the last entries were committed. They count as committed, and a client
+   It may be unknown whether the last entries were committed. They count as committed, and a client
    that repeats such a request gets the reply from them.
 3. A running bridge does the same if its quorum is lost for good and the app wants to go on
    (:mod:`ftweb.rejoin.quorum_loss`).
@@ -37,19 +37,13 @@ _log = logging.getLogger(__name__)
 EPOCH_FILE = "epoch"
 NODES_FILE = "nodes"
 OWN_NODES: Final = 16
-"""Ids kept: more than there are starts while one of them is still a voter."""
+"""How many past node ids are kept: enough to cover any that is still a voter."""
 
 
 def begin_epoch(storage: SqliteStorage, genesis: Genesis, *, data_dir: Path) -> NodeId:
-    """Make the saved replica the beginning of a new epoch with a new node as its only voter.
+    """Save the start of a new epoch whose only voter is a new node. Returns that node's id.
 
-    Args:
-        storage: what was saved is taken up.
-        genesis: the app as it is now; the initial state counts only when nothing was saved.
-        data_dir: where the last epoch is kept.
-
-    Returns:
-        The id of the node that the new epoch begins with.
+    The initial state in ``genesis`` is used only if nothing was saved.
 
     Raises:
         StorageError: the saved replica cannot be trusted, or the new one cannot be saved.
@@ -61,10 +55,10 @@ def begin_epoch(storage: SqliteStorage, genesis: Genesis, *, data_dir: Path) -> 
 
 
 def new_node_id(data_dir: Path) -> NodeId:
-    """128 random bits: a node's id is never used again.
+    """Create and record a node id: 128 random bits, never reused.
 
     Raises:
-        StorageError: it cannot be kept.
+        StorageError: it cannot be saved.
     """
     node_id = NodeId(secrets.token_hex(16))
     _keep(data_dir, NODES_FILE, "\n".join([*own_nodes(data_dir), node_id][-OWN_NODES:]))
@@ -72,7 +66,7 @@ def new_node_id(data_dir: Path) -> NodeId:
 
 
 def own_nodes(data_dir: Path) -> list[str]:
-    """Ids of the last nodes that the bridge of this directory was."""
+    """This bridge's most recent node ids."""
     return _read(data_dir, NODES_FILE).split()
 
 
@@ -84,13 +78,10 @@ def next_epoch(
     node_id: NodeId,
     left: Iterable[Left] = (),
 ) -> Saved:
-    """What the next epoch would begin with; its number is used up, nothing else changes.
+    """Build the start of the next epoch from the saved replica. Only its number is saved.
 
     Args:
-        storage: what was saved is taken up.
-        genesis: the app as it is now.
-        data_dir: where the last epoch is kept.
-        node_id: of its first voter.
+        node_id: its first voter.
         left: nodes that are known to have left an epoch.
 
     Raises:
@@ -113,8 +104,8 @@ def next_epoch(
 
 
 def tell_of_saved(state: Any, config: BridgeConfig) -> None:
-    """Say that an app goes on with a saved state, and whether that lacks what ``app.py`` begins
-    with: an author who adds to the initial state would wonder why it is not there."""
+    """Log that the saved state is used. Warn if it lacks keys of the initial state, since an author
+    who has just added them would wonder where they are."""
     initial = config.initial_state
     missing = []
     if isinstance(state, dict) and isinstance(initial, dict):

@@ -76,7 +76,7 @@ class SqliteStorage(Durable):
 
     Raises:
         StorageError: ``storage_failed``: it cannot be opened, or another process has it;
-            ``storage_untrusted``: it is no replica of ours, or damaged.
+            ``storage_untrusted``: it is damaged, or not an ftweb replica.
     """
 
     def __init__(self, path: Path) -> None:
@@ -94,8 +94,8 @@ class SqliteStorage(Durable):
             tables = db.execute("SELECT count(*) FROM sqlite_schema").fetchone()[0]
             if tables:
                 self._check_kind(db)  # first, so that somebody else's file stays as it is
-            with suppress(OSError):  # there is no file in memory
-                self._path.chmod(FILE)  # SQLite gives it to those that it makes beside this one
+            with suppress(OSError):  # an in-memory database has no file
+                self._path.chmod(FILE)  # SQLite copies the mode to its journal files
             db.execute("PRAGMA locking_mode=EXCLUSIVE")
             db.execute("PRAGMA journal_mode=WAL")
             db.execute("PRAGMA synchronous=FULL")
@@ -242,7 +242,7 @@ class SqliteStorage(Durable):
             self._put("snapshot", _encode(snapshot))
             self._db.execute("DELETE FROM log WHERE idx <= ?", (snapshot.last_index,))
 
-    # --- what is to be replayed -------------------------------------------------------------
+    # --- requests to replay -----------------------------------------------------------------
 
     def replace(self, saved: Saved, replays: Sequence[str]) -> None:
         with self._transaction():
@@ -284,7 +284,7 @@ class SqliteStorage(Durable):
             )
 
     def keep_aside(self) -> Path:
-        """Copy the whole file as it is; gives the copy's path.
+        """Copy the database, and return the copy's path.
 
         Raises:
             StorageError: ``storage_failed``: it could not be copied.
@@ -321,7 +321,7 @@ class SqliteStorage(Durable):
 
 
 class _DamageError(Exception):
-    """What was read cannot be what was written."""
+    """The stored data is corrupt."""
 
 
 @contextmanager

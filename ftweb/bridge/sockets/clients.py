@@ -46,20 +46,16 @@ from ftweb.relay.wire import Wire
 _log = logging.getLogger(__name__)
 
 _YIELD_EVERY = 64
-"""Frames of one socket handled in a row before the others get their turn: reading a queue that
-is not empty never waits by itself."""
+"""How many frames of one socket are handled before others get a turn. Reading from a non-empty
+queue never yields."""
 
 
 class Sockets:
     """ASGI application for ``websocket`` scopes.
 
     Args:
-        registry: of all sockets.
-        relay: takes their frames, and has bridges share clients evenly.
-        identity: holds the join token.
-        verifier: checks who joins.
         owns_ip: whether an address is this machine's own.
-        own_addresses: by which other devices reach this machine, best first.
+        own_addresses: returns this machine's addresses on the LAN, best first.
     """
 
     def __init__(
@@ -83,7 +79,6 @@ class Sockets:
         self._empty = asyncio.Event()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """ASGI 3: the life of one socket."""
         if (await receive())["type"] != "websocket.connect":
             return
         await send({"type": "websocket.accept"})
@@ -209,7 +204,7 @@ class Sockets:
             due = _now() + 1
             await asyncio.sleep(1)
             now = _now()
-            if now - due < LATE_SECONDS:  # else what came while we stood still is yet to be read
+            if now - due < LATE_SECONDS:  # after a stall, frames may still be waiting to be read
                 self._close_silent(now - SILENCE_SECONDS)
             if balance:
                 self._relay.balance.consider()
@@ -220,7 +215,7 @@ class Sockets:
                 connection.wire.close(SILENT, "nothing heard")
 
     async def close(self) -> None:
-        """Close every socket with 1001 and let the closes go out; new ones get the same."""
+        """Close every socket with 1001 and wait for them to end. New sockets are closed at once."""
         self._stopping = True
         for wire in list(self._wires):
             wire.close(GOING_AWAY, "the bridge is stopping")
@@ -239,7 +234,7 @@ def _read_hello(text: str | None) -> frames.Hello:
     try:
         frame = codec.decode(checked)
     except FrameError:
-        # A hello of another version need not look like ours; its version does.
+        # A hello of another version may differ in everything except its version field.
         if _claimed_version(checked) not in (None, frames.PROTOCOL_VERSION):
             raise _wrong_version() from None
         raise

@@ -28,7 +28,7 @@ from ftweb.limits import (
 )
 
 ABORT: Final = "ftweb.abort"
-"""Where an HTTP scope's ``extensions`` hold what ends the connection within a response."""
+"""The key in a scope's ``extensions`` of a function that closes the connection in mid-response."""
 
 _CONNECTION: Final = "ftweb.connection"
 
@@ -37,15 +37,15 @@ STOP_SECONDS: Final = 5
 
 IDLE: Final = Places(HTTP_IDLE)
 ASKING: Final = Places(HTTP_CONCURRENCY)
-"""Places for connections of those who have not joined: without a request, and with one or a
-WebSocket. All servers of this process share them, as they share its open files."""
+"""Places for connections that have not joined: idle ones, and those with a request or a WebSocket.
+All servers in this process share them, as they share its file descriptors."""
 
 
 class Connection(H11Protocol):
-    """Uvicorn's connection, which ends if no request is made on it or nobody takes the response;
-    and which takes WebSockets over.
+    """Uvicorn's connection, plus timeouts for idle and stalled clients, and our own WebSockets.
 
-    Uvicorn copies ``app_state`` into the ``state`` of each scope: so a request finds it.
+    A request finds its connection in the scope's ``state``, which uvicorn copies from
+    ``app_state``.
     """
 
     def __init__(self, *, app_state: dict[str, Any], **others: Any) -> None:
@@ -58,7 +58,7 @@ class Connection(H11Protocol):
         self._place: Place | None = None
 
     async def answer(self, app: App, scope: Scope, receive: Receive, send: Send) -> None:
-        """Have an app answer a request whose head is here."""
+        """Run the app for a request whose head has arrived."""
         self._answering += 1
         if is_handshake(scope):
             self._socket = SocketWire(self.transport, on_joined=self._leave_place)
@@ -66,7 +66,7 @@ class Connection(H11Protocol):
         self._set_timer()
 
         async def send_unless_closing(message: Any) -> None:
-            if not self.transport.is_closing():  # the body was no HTTP, and has been answered
+            if not self.transport.is_closing():  # a malformed body has already been answered
                 await send(message)
 
         try:
@@ -83,11 +83,10 @@ class Connection(H11Protocol):
                 await self._lost.wait()  # uvicorn would log that a response is not complete
 
     def _end_early(self) -> None:
-        """End the connection within the response that is under way, so that the client sees that
-        something is missing; what was written before still goes out."""
+        """Close the connection in mid-response, so that the client sees that it is incomplete."""
         if self.scope["http_version"] == "1.1":
             self.transport.close()
-        else:  # there the end of the connection may be the end of the body
+        else:  # in HTTP/1.0 a clean close may mark the end of the body
             self.transport.abort()
 
     def _take_place(self, places: Places) -> None:
@@ -139,8 +138,8 @@ class Connection(H11Protocol):
 
     @override
     def send_400_response(self, msg: str) -> None:
-        """Uvicorn's answer to what is no HTTP; 431 to a head that is too long (RFC 6585), and none
-        within a response."""
+        """Answer malformed HTTP with 400, or an oversized head with 431 (RFC 6585). Just close if a
+        response has begun."""
         if self.conn.our_state not in (h11.IDLE, h11.SEND_RESPONSE):
             self.transport.close()
         elif len(self.conn.trailing_data[0]) < HTTP_HEADER_BYTES:
@@ -166,7 +165,7 @@ class Server(uvicorn.Server):
 
 
 def uvicorn_config(app: App) -> uvicorn.Config:
-    """How every HTTP server of a bridge is set up."""
+    """The settings shared by all HTTP servers of a bridge."""
 
     async def answer(scope: Scope, receive: Receive, send: Send) -> None:
         connection: Connection = scope["state"].pop(_CONNECTION)
@@ -175,12 +174,12 @@ def uvicorn_config(app: App) -> uvicorn.Config:
     return uvicorn.Config(
         answer,
         http=Connection,
-        ws="none",  # WebSockets come as requests of HTTP, and Connection takes them over
+        ws="none",  # Connection handles WebSocket handshakes itself
         lifespan="off",
         log_config=None,
         log_level="error",  # it warns of every malformed request, and anybody may send those
         access_log=False,
-        proxy_headers=False,  # nobody may say where a connection comes from but the connection
+        proxy_headers=False,  # clients could forge their address
         server_header=False,
         h11_max_incomplete_event_size=HTTP_HEADER_BYTES,
         timeout_graceful_shutdown=STOP_SECONDS,
@@ -189,11 +188,11 @@ def uvicorn_config(app: App) -> uvicorn.Config:
 
 @contextlib.contextmanager
 def listen(host: str, port: int) -> Iterator[socket.socket]:
-    """Take the port, so that its being in use is known before anything starts."""
+    """Bind the port early, so that a conflict is reported before anything starts."""
     family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    # With the protocol named: asyncio switches Nagle's algorithm off only on sockets that say TCP,
-    # and accepted ones say what their listener says. With it on, small frames wait for the other
-    # side's delayed acknowledgement, 40 ms a hop.
+    # asyncio disables Nagle's algorithm only if the socket names IPPROTO_TCP, and accepted sockets
+    # inherit that from the listener. With Nagle on, small frames wait 40 ms a hop for a delayed
+    # acknowledgement.
     listener = socket.socket(family, socket.SOCK_STREAM, socket.IPPROTO_TCP)
     try:
         if os.name != "nt":  # there it would let us take a port in use

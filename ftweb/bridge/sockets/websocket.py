@@ -65,12 +65,7 @@ def _decoded(headers: Iterable[tuple[bytes, bytes]]) -> list[tuple[str, str]]:
 
 
 class SocketWire(asyncio.Protocol):
-    """One WebSocket: a :class:`ftweb.relay.wire.Wire`, and ASGI's ``receive`` and ``send``.
-
-    Args:
-        transport: on which the handshake came.
-        on_joined: called when its client is known to belong here.
-    """
+    """One WebSocket: a :class:`ftweb.relay.wire.Wire`, and ASGI's ``receive`` and ``send``."""
 
     def __init__(self, transport: asyncio.Transport, *, on_joined: Callable[[], None]) -> None:
         self._on_joined = on_joined
@@ -85,7 +80,7 @@ class SocketWire(asyncio.Protocol):
         self._message: list[Frame] = []
         self._accepted = self._closing = self._lost = False
         self.end_code: int | None = None
-        """Of the first close frame, ours or the peer's. A page that crashes sends none."""
+        """The code of the first close frame, ours or the peer's. A page that crashes sends none."""
         self._control = TokenBucket(
             rate=REPLICA_FRAMES_PER_SECOND,
             burst=REPLICA_FRAMES_PER_SECOND * RATE_BURST_SECONDS,
@@ -115,9 +110,10 @@ class SocketWire(asyncio.Protocol):
             self._transport.write(Frame(Opcode.BINARY, data).serialize(mask=False))
 
     def close(self, code: int, reason: str = "") -> None:
-        """Start closing: the reader gets its disconnect, a peer that does not answer is cut."""
+        """Start closing. The reader gets a disconnect, and a peer that does not answer is cut
+        off."""
         if not self.closing:
-            if self._protocol.state is State.OPEN:  # else the peer's close came along
+            if self._protocol.state is State.OPEN:  # otherwise the peer has already sent its close
                 self._protocol.send_close(code, reason)
             self._end(code, reason)
 
@@ -129,15 +125,15 @@ class SocketWire(asyncio.Protocol):
         self._loop.call_later(CLOSE_SECONDS, self.abort)
 
     def abort(self) -> None:
-        """End it without a word."""
+        """Drop the connection without a close frame."""
         if not self._lost:  # else the transport may raise an error
             self._transport.abort()
 
     # --- reading ----------------------------------------------------------------------------
 
     def joined(self, *, size: int = FRAME_BYTES) -> None:
-        """Its client has shown a token: nobody takes its place, and its messages may have so many
-        bytes."""
+        """Mark the client as authenticated. Newcomers can no longer displace it, and its messages
+        may be up to ``size`` bytes."""
         self._on_joined()
         self._protocol.max_message_size = size
 
@@ -188,7 +184,7 @@ class SocketWire(asyncio.Protocol):
             self._transport.pause_reading()
 
     def _broken(self, close: Close) -> None:
-        """The peer broke WebSocket itself (too large, bad framing).
+        """The peer broke the WebSocket protocol (too large, bad framing).
 
         The rest of what it sends is read and dropped: closing with unread data would reset the
         connection, and the peer would never learn why.
@@ -201,7 +197,7 @@ class SocketWire(asyncio.Protocol):
             )
             self.write(Prepared(codec.encode(error)))
         self._end(close.code, close.reason)
-        self._transport.write_eof()  # its answer is not looked for any more
+        self._transport.write_eof()  # we no longer wait for its close frame
 
     def pause_writing(self) -> None:
         self._writable.clear()
@@ -219,13 +215,8 @@ class SocketWire(asyncio.Protocol):
     # --- ASGI -------------------------------------------------------------------------------
 
     async def serve(self, app: App, scope: Scope) -> None:
-        """Have an application answer the handshake, and talk. The connection ends soon afterwards.
-
-        Args:
-            app: is called with a scope for WebSockets.
-            scope: the handshake, a request of HTTP.
-        """
-        self._own = scope["path"].startswith("/ftweb/")  # elsewhere an error of ours is no message
+        """Run an application for the handshake in an HTTP ``scope``, then close the connection."""
+        self._own = scope["path"].startswith("/ftweb/")  # the app's sockets get no error frames
         self._transport.set_protocol(self)
         self._transport.resume_reading()  # the HTTP server has paused after the handshake
         headers = Headers()
@@ -250,19 +241,19 @@ class SocketWire(asyncio.Protocol):
             else:
                 self._transport.write(self._answer.serialize())
         finally:
-            if not self._closing:  # an end without a word, as of an app that failed
+            if not self._closing:  # no close frame, as when an app fails
                 self._transport.close()
                 self._loop.call_later(CLOSE_SECONDS, self.abort)
 
     async def receive(self) -> MutableMapping[str, Any]:
-        """ASGI's: the next message, or the end."""
+        """ASGI's ``receive``."""
         message = await self._inbox.get()
         if self._inbox.empty():
             self._transport.resume_reading()
         return message
 
     async def send(self, message: MutableMapping[str, Any]) -> None:
-        """ASGI's.
+        """ASGI's ``send``.
 
         Raises:
             OSError: the connection has ended.
