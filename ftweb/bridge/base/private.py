@@ -27,6 +27,8 @@ OURS: Final = (
     "epoch",
     "files",
     "identity.json",
+    "nats-*.conf",
+    "nats-servers",
     "nodes",
     "replica*.sqlite3*",
     "server.json",

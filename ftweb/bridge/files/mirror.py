@@ -75,6 +75,7 @@ class Mirror:
                 continue
             if not self._files.store.missing(manifest):
                 self._failures.pop(file_id, None)
+                self._later.pop(file_id, None)
                 continue
             try:
                 complete = await self._fetch(manifest)
@@ -84,7 +85,7 @@ class Mirror:
             if complete:
                 continue
             self._failures[file_id] += 1
-            wait = min(2.0 ** (self._failures[file_id] - 1) - 1, RETRY_SECONDS_MOST)
+            wait = min(2 ** (self._failures[file_id] - 1) - 1, RETRY_SECONDS_MOST)
             self._later[file_id] = time.monotonic() + wait
         for file_id in self._failures.keys() - manifests.keys():
             del self._failures[file_id], self._later[file_id]

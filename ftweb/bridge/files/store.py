@@ -123,8 +123,8 @@ class FileStore:
         Raises:
             FileError: ``files_full``.
         """
-        self._touched[manifest.id] = self._clock()
         if manifest.id in self._manifests:
+            self._touched[manifest.id] = self._clock()
             return False
         if len(self._manifests) >= FILES_KEPT:
             raise FileError(
@@ -139,6 +139,7 @@ class FileStore:
         except OSError as error:
             raise _full(error) from error
         self._manifests[manifest.id] = manifest
+        self._touched[manifest.id] = self._clock()
         return True
 
     def missing(self, manifest: Manifest) -> list[int]:

@@ -174,3 +174,13 @@ async def test_two_linked_bridges_hold_the_same_files(remote: Remote) -> None:
     finally:
         await other.http.aclose()
         await second.stop()
+
+
+async def test_a_file_that_is_missing_for_days_does_not_end_the_bridge(
+    config: BridgeConfig,
+) -> None:
+    _, mirror = mirroring(config, "http://127.0.0.1:9")
+    await mirror.round()
+    mirror._failures[MANIFEST.id] = 5_000
+    await mirror.round()
+    assert mirror._failures[MANIFEST.id] == 5_001

@@ -183,6 +183,7 @@ def test_the_number_of_files(rig: Rig) -> None:
     with pytest.raises(FileError) as caught:
         rig.store.keep(MANIFEST)
     assert caught.value.code == "files_full"
+    assert len(rig.store._touched) == FILES_KEPT, "a refused manifest takes no memory"
     assert not rig.store.keep(cut(b"", "7"))
 
 
