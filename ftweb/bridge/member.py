@@ -135,7 +135,7 @@ class Member:
         try:
             await drive(self.replica)
         except Exception:
-            _log.exception("The bridge's replica met what it cannot apply, and has stopped.")
+            _log.exception("The bridge's replica hit an unexpected error and has stopped.")
             self.replica.stop()
 
     def close(self) -> None:

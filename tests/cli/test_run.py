@@ -136,11 +136,9 @@ def test_a_saved_state_is_told_and_what_it_lacks(
     assert "saved" not in run("{'ballots': {}}")
     again = run("{'ballots': {}}")
     data = tmp_path / "home" / "data"
-    assert f"Goes on with the state saved in {data}. To start fresh, delete that folder." in again
+    assert f"Using the state saved in {data}. To start fresh, delete that folder." in again
     assert "has no" not in again
-    assert "That state has no 'names', with which app.py begins" in run(
-        "{'ballots': {}, 'names': {}}"
-    )
+    assert "That state lacks 'names' from the initial state" in run("{'ballots': {}, 'names': {}}")
 
 
 async def test_what_people_see(ftweb: Any, app: Path, port: int) -> None:

@@ -79,7 +79,7 @@ def make_bundle(app_dir: Path) -> Bundle:
             if size > BUNDLE_BYTES:
                 raise AppLoadError(
                     f"{app_dir} holds more than {BUNDLE_BYTES // 2**20} MiB (at {name}). Every"
-                    " tab loads it all: move large files elsewhere, or do with fewer packages."
+                    " tab loads it all: move large files elsewhere, or use fewer packages."
                 )
             contents[name] = path.read_bytes()
     except OSError as error:

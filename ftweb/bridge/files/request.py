@@ -57,7 +57,7 @@ class FileRequest:
         async for piece in self.body():
             body += piece
             if len(body) > PAYLOAD_BYTES:
-                raise FileError(f"This has {PAYLOAD_BYTES} bytes at most.", code="too_large")
+                raise FileError(f"The body exceeds {PAYLOAD_BYTES} bytes.", code="too_large")
         try:
             return json.loads(bytes(body))
         except (ValueError, RecursionError) as error:

@@ -186,7 +186,7 @@ class Files:
         try:
             return parse_manifest(value)
         except FileError:
-            raise FileError("No file stands there in the state.", code="unknown_file") from None
+            raise FileError("The state has no file at that path.", code="unknown_file") from None
 
     def _status(self, manifest: Manifest) -> dict[str, Any]:
         missing = self.store.missing(manifest)
@@ -202,7 +202,7 @@ class Files:
     def _check_token(self, request: FileRequest) -> None:
         scheme, _, token = request.headers.get("authorization", "").partition(" ")
         if scheme.lower() != "bearer" or not may_join(token.strip(), self._identity):
-            raise FileError("This takes the join token: scan the code again.", code="bad_token")
+            raise FileError("This needs the join token: scan the code again.", code="bad_token")
 
     # --- uploads ----------------------------------------------------------------------------
 
@@ -225,7 +225,7 @@ class Files:
         self._check_token(request)
         manifest = parse_manifest(await request.json())
         if manifest.id != file_id:
-            raise FileError("This manifest has another id than the address.")
+            raise FileError("The manifest's id does not match the address.")
         new = self.store.keep(manifest)
         await request.send_json(201 if new else 200, self._status(manifest))
 
@@ -244,7 +244,7 @@ class Files:
             async with _place(self._uploads, request):
                 await self.write_chunk(manifest, index, request.body())
         except TimeoutError:
-            raise FileError("Others wait; send it again.", code="too_many_connections") from None
+            raise FileError("Too many uploads; try again.", code="too_many_connections") from None
         await request.send_all(204, b"", None)
 
     async def write_chunk(self, manifest: Manifest, index: int, body: AsyncIterator[bytes]) -> None:
@@ -290,7 +290,7 @@ class Files:
                 await request.end()
                 return
             case 412:
-                body = b"file_replaced: The file is another one now; begin anew.\n"
+                body = b"file_replaced: The file has changed; download it again.\n"
                 await request.send_all(412, body, b"text/plain; charset=utf-8", headers)
                 return
             case 416:
@@ -380,7 +380,7 @@ class _RangeError(FileError):
     code = "bad_range"
 
     def __init__(self, size: int) -> None:
-        super().__init__(f"That is not in the {size} bytes of it, or is too many ranges.")
+        super().__init__(f"The range lies outside the {size} bytes, or there are too many ranges.")
         self.size = size
 
 
@@ -401,7 +401,7 @@ async def _place(places: Places, request: FileRequest) -> AsyncIterator[None]:
             str((request.scope["client"] or ("", 0))[0]), lambda: held.reschedule(0.0)
         )
         if place is None:
-            raise FileError("Too many of these at once; try again.", code="too_many_connections")
+            raise FileError("Too many transfers at once; try again.", code="too_many_connections")
         try:
             yield
         finally:

@@ -184,7 +184,7 @@ class FileStore:
         if right:
             self._checked.add(sha256)
         elif sha256 in self._chunks:
-            _log.warning("The chunk %s was damaged on the disk; it is fetched anew.", sha256)
+            _log.warning("The chunk %s was damaged on the disk; it will be fetched again.", sha256)
             self._drop(sha256)
 
     def receive(self, sha256: str, size: int) -> Incoming:

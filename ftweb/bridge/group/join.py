@@ -90,7 +90,7 @@ def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
         port = 0
     if parts.scheme != "http" or not parts.hostname or not port:
         raise ConnectError(
-            f"{address!r} is no address of a bridge. Copy the command that the first laptop's"
+            f"{address!r} is not a bridge's address. Copy the command that the first laptop's"
             " `ftweb run` printed: ftweb bridge 'http://192.0.2.7:8765/#presenter=…'."
         )
     found = token or parse_qs(parts.fragment).get("presenter", [""])[0]
@@ -138,7 +138,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     )
     if (data_dir / IDENTITY_FILE).exists() and load_identity(data_dir) != identity:
         raise StorageError(
-            f"{data_dir} holds the data of another server than {welcome.name!r}. Give another"
+            f"{data_dir} belongs to another server, not to {welcome.name!r}. Give another"
             " directory with --data.",
             code="storage_untrusted",
         )

@@ -173,7 +173,7 @@ async def greet(wire: SealedWire, hello: frames.LinkHello, where: str) -> frames
     if isinstance(answer, frames.Error):
         raise ConnectError(answer.message, code=answer.code)
     if not isinstance(answer, frames.LinkWelcome):
-        raise ConnectError("A link goes on with link_welcome.", code="bad_frame")
+        raise ConnectError("The answer to link_hello must be link_welcome.", code="bad_frame")
     return answer
 
 

@@ -298,7 +298,7 @@ class PageServers:
             async with asyncio.timeout(HELLO_SECONDS):
                 message = await receive()
         except TimeoutError:
-            raise _Refused("hello_timeout", "Nothing was said.") from None
+            raise _Refused("hello_timeout", "No first message came in time.") from None
         if message["type"] != "websocket.receive":
             return None
         try:

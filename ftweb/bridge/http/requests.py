@@ -267,7 +267,7 @@ class _Request:
         if progress.begun:
             if progress.fits(head):
                 return True
-            _log.info("A download of %s could not go on: it has changed.", self._scope["path"])
+            _log.info("A download of %s could not resume: it has changed.", self._scope["path"])
             stream.send_part(Kind.RESET, wire.Reset(why="gone"))
             self._abort()
             return False
@@ -290,7 +290,7 @@ class _Request:
         try:
             await self._send(message)
         except Exception as error:  # h11 raises several types
-            _log.warning("The app's response to %s is no HTTP: %s", self._scope["path"], error)
+            _log.warning("The app's response to %s is invalid: %s", self._scope["path"], error)
             if stream is not None:
                 stream.send_part(Kind.RESET, wire.Reset(why="gone"))
             self._abort()

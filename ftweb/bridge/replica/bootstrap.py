@@ -110,12 +110,10 @@ def tell_of_saved(state: Any, config: BridgeConfig) -> None:
     missing = []
     if isinstance(state, dict) and isinstance(initial, dict):
         missing = [repr(key) for key in initial if key not in state]
-    _log.info(
-        "Goes on with the state saved in %s. To start fresh, delete that folder.", config.data_dir
-    )
+    _log.info("Using the state saved in %s. To start fresh, delete that folder.", config.data_dir)
     if missing:
         _log.warning(
-            "That state has no %s, with which app.py begins: it is of an earlier app.py, or of "
+            "That state lacks %s from the initial state. It was saved by an earlier app.py or by "
             "another app. Handle that in the app, or start fresh.",
             ", ".join(missing),
         )

@@ -113,7 +113,7 @@ class SqliteStorage(Durable):
             raise
         except sqlite3.DatabaseError as error:
             db.close()
-            raise self._set_aside(f"it is no intact database ({error})") from error
+            raise self._set_aside(f"the database is damaged ({error})") from error
         except StorageError:
             db.close()
             raise
