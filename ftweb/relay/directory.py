@@ -89,7 +89,8 @@ class NodeDirectory:
         self._sent_at = self._loop.time()
         here = self._here()
         known = {info.node_id for info in here}
-        elsewhere = [info for info in self._elsewhere() if info.node_id not in known]
+        remote = self._routes.known_in(self._replica.epoch)
+        elsewhere = [info for info in remote if info.node_id not in known]
         directory = frames.Directory(
             nodes=here + elsewhere, epoch=self._replica.epoch, left=self._leavers.wanted()
         )
@@ -119,9 +120,6 @@ class NodeDirectory:
     def now(self) -> float:
         """The clock of ``since``, in milliseconds."""
         return SINCE_BASE + (self._loop.time() - self._started_at) * 1000
-
-    def _elsewhere(self) -> list[frames.NodeInfo]:
-        return self._routes.known_in(self._replica.epoch)
 
     def _here(self) -> list[frames.NodeInfo]:
         pages = [page for page in self._registry.nodes() if not page.wire.closing]

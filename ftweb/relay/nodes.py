@@ -34,7 +34,7 @@ from ftweb.relay.requests import Requests
 from ftweb.relay.trust import Trust
 from ftweb.replica.replica import Replica
 
-OF_NODES: Final = frozenset(
+NODE_FRAMES: Final = frozenset(
     {frames.Raft, frames.NodeUp, frames.NodeUpdate, frames.NodeDown, frames.Recalled}
 )
 """Frames that a client sends only on behalf of its node."""
@@ -228,7 +228,7 @@ class Nodes:
 
     def refuse(self, connection: Connection, frame: frames.Frame) -> bool:
         """Whether to drop a frame because this client may not run a node (rule 5)."""
-        if type(frame) not in OF_NODES or self.trust.admits(connection):
+        if type(frame) not in NODE_FRAMES or self.trust.admits(connection):
             return False
         node = connection.node
         if isinstance(frame, frames.NodeUp) and (node is None or node.node_id != frame.node_id):

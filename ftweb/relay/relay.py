@@ -53,7 +53,7 @@ from ftweb.replica.replica import Listener, NodeStatus, Replica
 _log = logging.getLogger(__name__)
 
 
-LEADERS_WORDS: Final = ("append_entries", "install_snapshot")
+LEADER_MESSAGES: Final = ("append_entries", "install_snapshot")
 """Consensus messages that a newcomer must take on trust, since it does not know the members."""
 
 CROWD: Final = 100
@@ -261,7 +261,7 @@ class Relay(Listener, links.Listener, Relaying):
             self._referee.objection(frame.sender)
         elif frame.to == self._replica.node_id:
             self._to_own_node(frame)
-        elif frame.kind not in LEADERS_WORDS or self._may_lead(frame.sender):
+        elif frame.kind not in LEADER_MESSAGES or self._may_lead(frame.sender):
             self.reach.send(frame.to, text)
 
     def _may_lead(self, node_id: str) -> bool:

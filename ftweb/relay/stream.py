@@ -321,9 +321,7 @@ class Stream:
         if self._head == 0 or self._machine is None:
             return True
         seen = connection.seen_index if connection.state_epoch == self._epoch else -1
-        if seen == self._head:
-            return True
-        if connection.wire.closing:
+        if seen == self._head or connection.wire.closing:
             return True
         if connection.wire.backlog > UNREAD_BYTES:
             return False

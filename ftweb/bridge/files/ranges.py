@@ -86,8 +86,6 @@ def parse_range(header: str, size: int) -> tuple[Span, ...] | None:
             start, end = int(first), min(size, int(last) + 1) if last else size
         if start < end:
             spans.append((start, end))
-        elif not first and int(last) == 0:
-            continue  # the last zero bytes: not satisfiable
     if not any(parts):
         return None
     if len([part for part in parts if part]) > FILE_RANGES or _overlaps(spans) > 2:

@@ -295,8 +295,6 @@ class Files:
                 return
             case 416:
                 raise _RangeError(size)
-            case _:
-                pass
         media_type = manifest.media_type
         if not _INERT.fullmatch(media_type):
             media_type = "application/octet-stream"

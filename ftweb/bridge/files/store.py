@@ -170,14 +170,11 @@ class FileStore:
 
     def check(self, sha256: str) -> bool:
         """Verify a chunk's hash. Run this in a thread, and pass the result to :meth:`checked`."""
-        digest = hashlib.sha256()
         try:
             with self.path(sha256).open("rb") as file:
-                while piece := file.read(READ_BYTES):
-                    digest.update(piece)
+                return hashlib.file_digest(file, "sha256").hexdigest() == sha256
         except OSError:
             return False
-        return digest.hexdigest() == sha256
 
     def checked(self, sha256: str, *, right: bool) -> None:
         """Record the result of :meth:`check`, and drop a damaged chunk."""

@@ -16,7 +16,6 @@ import asyncio
 import json
 import logging
 import secrets
-import urllib.error
 import urllib.request
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -237,7 +236,7 @@ def _fetch(origin: str, sha256: str) -> bytes:
     try:
         with opener.open(url, timeout=FETCH_SECONDS) as answer:
             data: bytes = answer.read(BUNDLE_BYTES + 1)
-    except (OSError, urllib.error.URLError, ValueError) as error:
+    except (OSError, ValueError) as error:
         raise AppLoadError(
             f"The app could not be fetched from {origin} ({error}). Start again.",
             code="app_missing",

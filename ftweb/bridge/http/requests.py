@@ -148,10 +148,10 @@ class _Request:
                 stream.end()
             if status is None:
                 return
-            if not await self._may_go_on(status):
+            if not await self._may_retry(status):
                 return
 
-    async def _may_go_on(self, status: str) -> bool:
+    async def _may_retry(self, status: str) -> bool:
         """Whether to retry after a host refused or was lost. If not, this ends the response."""
         if status == "lost":
             self._deaths += 1
@@ -210,7 +210,7 @@ class _Request:
             try:
                 frame = await self._next(stream, started=started)
             except TimeoutError:
-                stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+                stream.cancel()
                 await self._refuse(504)
                 return None
             if frame is LOST:
@@ -224,7 +224,7 @@ class _Request:
                 case Kind.DATA if started:
                     body, end = stream.joined(frame)
                     if not await self._body(body, more=not end):
-                        stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+                        stream.cancel()
                         return None
                     stream.took(len(body))
                     if end:
@@ -236,7 +236,7 @@ class _Request:
                     await self._refuse(502)
                     return None
                 case -1:  # the client's side
-                    stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+                    stream.cancel()
                     if frame.flags != GONE:
                         await self._refuse(frame.flags)
                     return None
@@ -258,7 +258,7 @@ class _Request:
                 except TimeoutError:
                     if not self._channels.is_host(stream):
                         # The tab may be alive, and its app would wait for ever.
-                        stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+                        stream.cancel()
                         return LOST
 
     async def _start(self, head: wire.Head, stream: Stream) -> bool:
@@ -268,7 +268,7 @@ class _Request:
             if progress.fits(head):
                 return True
             _log.info("A download of %s could not resume: it has changed.", self._scope["path"])
-            stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+            stream.cancel()
             self._abort()
             return False
         progress.began(head)
@@ -292,7 +292,7 @@ class _Request:
         except Exception as error:  # h11 raises several types
             _log.warning("The app's response to %s is invalid: %s", self._scope["path"], error)
             if stream is not None:
-                stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+                stream.cancel()
             self._abort()
             return False
         return True

@@ -87,7 +87,7 @@ class Stream:
                 return
         if len(self.inbox) >= HTTP_STREAM_FRAMES:
             self.end()
-            self.send_part(Kind.RESET, wire.Reset(why="gone"))
+            self.cancel()
             self.inbox.clear()
             failed = wire.encode_part(Kind.RESET, self.number, wire.Reset(why="failed"))
             frame = next(wire.split(failed))
@@ -122,6 +122,10 @@ class Stream:
     def send_part(self, kind: Kind, part: wire.Close | wire.Reset) -> None:
         """Send a CLOSE or a RESET."""
         self.channel.sender.send(wire.encode_part(kind, self.number, part), now=True)
+
+    def cancel(self) -> None:
+        """Tell the tab that nobody is waiting for the rest."""
+        self.send_part(Kind.RESET, wire.Reset(why="gone"))
 
     def end(self) -> None:
         """Ignore any further frames of this stream."""

@@ -25,7 +25,7 @@ from websockets.exceptions import WebSocketException
 from ftweb.bridge.base.security import Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
 from ftweb.bridge.http.tabs import LOST, Hosts, Stream, opening
-from ftweb.bridge.http.websocket_proxy import pass_on, passed_on
+from ftweb.bridge.http.websocket_proxy import SERVICE_RESTART, pass_on, passed_on
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.wire import Kind
@@ -33,7 +33,6 @@ from ftweb.limits import HTTP_HEAD_SECONDS, HTTP_HOST_SECONDS, HTTP_MESSAGE_BYTE
 
 _log = logging.getLogger(__name__)
 
-SERVICE_RESTART: Final = 1012
 TOO_BIG: Final = 1009
 ANOTHER_SECONDS: Final = 0.05
 """Pause before the next attempt, unless there is another host by then."""
@@ -80,7 +79,7 @@ async def serve_websocket(
         except (WebSocketException, RuntimeError, ValueError, FrameError) as error:
             # This also happens if the bridge has closed the socket because the client broke a rule.
             _log.info("The app's end of the WebSocket %s is over: %s", scope["path"], error)
-            stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+            stream.cancel()
             return
         finally:
             await _stopped(reading)
@@ -175,7 +174,7 @@ async def _accepted(
         case -1:  # see _CLIENT
             pass
         case -2:  # see _SILENT
-            stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+            stream.cancel()
             await refuse(scope, receive, send, 504)
         case _ if answer is LOST:
             await refuse(scope, receive, send, 503)
@@ -221,7 +220,7 @@ async def _write(stream: Stream, send: Send) -> None:
             case Kind.DATA:
                 pieces += frame.payload
                 if len(pieces) > HTTP_MESSAGE_BYTES:
-                    stream.send_part(Kind.RESET, wire.Reset(why="gone"))
+                    stream.cancel()
                     await send({"type": "websocket.close", "code": TOO_BIG})
                     return
                 if not frame.flags & wire.END:
