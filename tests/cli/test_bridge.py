@@ -75,7 +75,7 @@ def test_what_it_says_when_it_cannot(ftweb: Ftweb, app: Path) -> None:
     refused(origin, code="bad_token", says="presenter token is missing")
     refused(f"{origin}#join=x", code="bad_token", says="join token of the phones is not enough")
     refused(origin, "--token", "x" * 22, code="bad_token", says="Copy the command")
-    refused("ftp://x", code="connect_failed", says="no address of a bridge")
+    refused("ftp://x", code="connect_failed", says="not a bridge's address")
     refused("http://127.0.0.1:1/#presenter=x", code="connect_failed", says="1 (Connection refused)")
     refused(code="server_not_found", says="Give its address")
     other = ftweb.start("run", app, "--no-browser", "--json", *listen, "--data", "other")
