@@ -98,8 +98,8 @@ class Wire:
     def __getattr__(self, name: str) -> Any:
         return getattr(self._wire, name)
 
-    def write(self, prepared: Prepared) -> None:
-        self._held.append(prepared)
+    def write(self, *prepared: Prepared) -> None:
+        self._held.extend(prepared)
         self.flush()
 
     def write_binary(self, data: bytes) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import Any, cast
 
+from ftweb.bridge.playground import Device, Wire
 from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.limits import PAYLOAD_BYTES
 from ftweb.protocol import codec, frames
@@ -56,3 +57,10 @@ async def test_large_requests_do_not_make_a_frame_that_the_host_refuses() -> Non
     await asyncio.sleep(0)
     came = [one for (frame,) in socket.writes for one in getattr(frame, "requests", [frame])]
     assert came == sent
+
+
+async def test_a_batch_passes_through_the_playground() -> None:
+    socket, reply = Socket(), frames.Reply(serial=1)
+    socket.wire = BatchingWire(cast(Any, Wire(cast(Any, socket), Device(), lambda _: None)))
+    socket.send(reply, frames.Pong(n=1))
+    assert socket.writes == [[reply], [frames.Pong(n=1)]]
