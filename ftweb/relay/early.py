@@ -4,7 +4,7 @@
    replica has saved it. Changes and messages still wait for the commit, so no page shows a state
    that is later rolled back.
 2. Only the current leader is believed, and only about requests that this relay has forwarded. A
-   lying leader gains nothing from the mark: it could just as well claim a commit.
+   lying leader can send a reply that no log holds, so the mark counts only if the app allows it.
 3. The commit releases the reply again, as always. Clients ignore a second one.
 4. A client does not repeat what was answered. If the entry is lost, its next request acknowledges
    the serial, which becomes a hole in its session (:mod:`ftweb.app.sessions`). So nothing waits for

@@ -58,6 +58,8 @@ class Here:
     """When it started, in milliseconds since 1970."""
     helpers: Sequence[frames.Helper] | None = None
     """Who was allowed to host at the start (:mod:`ftweb.relay.trust`); None means any device."""
+    ack: str = "quorum"
+    """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     standbys: int = STANDBYS
     """How many devices to invite (:mod:`ftweb.relay.invitations`). With 0, no standby is
     reported."""

@@ -32,6 +32,7 @@ from ftweb.relay.links import Links
 from ftweb.relay.losses import Losses
 from ftweb.relay.requests import Requests
 from ftweb.relay.trust import Trust
+from ftweb.replica.admission import is_node_id
 from ftweb.replica.replica import Replica
 
 NODE_FRAMES: Final = frozenset(
@@ -111,13 +112,15 @@ class Nodes:
         """A node runs behind this connection.
 
         Raises:
-            FrameError: the id is taken, or this socket has announced too many nodes.
+            FrameError: the id is malformed or taken, or this socket has announced too many nodes.
         """
         before = connection.node
         if before is not None and before.node_id == frame.node_id:
             self._news(connection, before, frame)
             self._enter(connection)
             return
+        if not is_node_id(frame.node_id):
+            raise FrameError("A node id must be printable.")
         connection.brings_one(self._loop.time())
         if before is not None:
             self._registry.remove_node(connection)

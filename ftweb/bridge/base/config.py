@@ -77,6 +77,8 @@ class BridgeConfig:
     """A proxy on this machine may stand in front (:mod:`.security`)."""
     on_quorum_loss: Literal["wait", "continue"] = "wait"
     """What to do when a majority of the voters is gone (:mod:`ftweb.rejoin.quorum_loss`)."""
+    ack: Literal["quorum", "leader"] = "quorum"
+    """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     standbys: int = STANDBYS
     """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
     helpers: Sequence[Helper] | None = None
