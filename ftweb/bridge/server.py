@@ -1,7 +1,7 @@
 """Starts and stops all parts of a bridge in order.
 
 Start: it checks the app's files, the runtime, the saved replica and the port. Then it starts the
-    replica, HTTP and mDNS.
+replica, HTTP and mDNS.
 
 Stop (SIGINT, SIGTERM, or the task's cancellation): it says goodbye over mDNS, so that nobody new
 comes, closes every socket with 1001, and stops the replica, HTTP and the database. Everything that

@@ -49,7 +49,7 @@ type App = Callable[[Scope, Receive, Send], Awaitable[None]]
 
 REREAD_SECONDS = 1.0
 """An unknown Host makes us read the interfaces again, in case the laptop has changed networks.
-Anyone can send one, so this happens at most this often."""
+Anyone can send one, so rereads are at least this far apart."""
 
 HOST_CHARS = 255
 """The longest DNS name."""

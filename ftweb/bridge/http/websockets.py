@@ -224,9 +224,7 @@ async def _write(stream: Stream, send: Send) -> None:
                     await send({"type": "websocket.close", "code": TOO_BIG})
                     return
                 if not frame.flags & wire.END:
-                    stream.took(
-                        len(frame.payload)
-                    )  # or a message larger than the window would hang
+                    stream.took(len(frame.payload))  # a message may be larger than the window
                     continue
                 data = bytes(pieces)
                 pieces.clear()
