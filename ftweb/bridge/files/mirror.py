@@ -35,12 +35,7 @@ _log = logging.getLogger(__name__)
 
 
 class Mirror:
-    """Keeps one bridge's files complete.
-
-    Args:
-        files: where they are kept.
-        origins: gives the origins of the other bridges.
-    """
+    """Keeps one bridge's files complete. ``origins`` returns those of the other bridges."""
 
     def __init__(self, files: Files, origins: Callable[[], Iterable[str]]) -> None:
         self._files = files
@@ -55,7 +50,7 @@ class Mirror:
         """Why files were not mirrored in the last round."""
 
     async def run(self) -> None:
-        """Look after the files for as long as the bridge runs: forget some, fetch others."""
+        """Delete unused files and fetch missing ones, until cancelled."""
         swept = time.monotonic()
         while True:
             await asyncio.sleep(MIRROR_SECONDS)
@@ -80,6 +75,7 @@ class Mirror:
                 continue
             if not self._files.store.missing(manifest):
                 self._failures.pop(file_id, None)
+                self._later.pop(file_id, None)
                 continue
             try:
                 complete = await self._fetch(manifest)
@@ -89,7 +85,7 @@ class Mirror:
             if complete:
                 continue
             self._failures[file_id] += 1
-            wait = min(2.0 ** (self._failures[file_id] - 1) - 1, RETRY_SECONDS_MOST)
+            wait = min(2 ** (self._failures[file_id] - 1) - 1, RETRY_SECONDS_MOST)
             self._later[file_id] = time.monotonic() + wait
         for file_id in self._failures.keys() - manifests.keys():
             del self._failures[file_id], self._later[file_id]

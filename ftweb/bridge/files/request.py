@@ -16,7 +16,7 @@ type Headers = list[tuple[bytes, bytes]]
 
 
 class FileRequest:
-    """One request: reading its body within a time, and answering it."""
+    """Wraps ASGI. The CORS headers in ``cross`` are added to the response."""
 
     def __init__(self, scope: Scope, receive: Receive, send: Send, *, cross: Headers) -> None:
         self.scope = scope
@@ -51,13 +51,13 @@ class FileRequest:
         """The body, as JSON of at most PAYLOAD_BYTES.
 
         Raises:
-            FileError: it is not that.
+            FileError: it is too large, incomplete, or not JSON.
         """
         body = bytearray()
         async for piece in self.body():
             body += piece
             if len(body) > PAYLOAD_BYTES:
-                raise FileError(f"This has {PAYLOAD_BYTES} bytes at most.", code="too_large")
+                raise FileError(f"The body exceeds {PAYLOAD_BYTES} bytes.", code="too_large")
         try:
             return json.loads(bytes(body))
         except (ValueError, RecursionError) as error:
@@ -65,7 +65,7 @@ class FileRequest:
 
     @contextlib.asynccontextmanager
     async def watched(self) -> AsyncIterator[asyncio.Event]:
-        """Tells when the client has gone, so that nothing is read for nobody."""
+        """Yield an event that is set when the client disconnects."""
         gone = asyncio.Event()
 
         async def watch() -> None:
