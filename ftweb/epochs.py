@@ -9,28 +9,28 @@ ancestors, each with the last entry (term, index) that this branch has of it. Ru
 2. **Indexes jump.** A new epoch's log skips a salted number of indexes (:func:`first_index`). A
    session number is an index, so it shows which branch issued it: one in a gap, or beyond the end
    of the log, comes from another branch.
-3. **Who stays.** Of two epochs, the one whose branch has more of the last common ancestor's log, by
-   (term, index), survives. By Raft's argument that log holds every entry that a quorum of the
-   ancestor had accepted, so nothing that was acknowledged there is missing. An epoch that *is* the
-   ancestor survives, since it has the whole log. If the branches are equal, their numbers decide.
-   This is a total order, so both sides reach the same result, for any number of epochs in any order
-   of meeting. Facts that change during a meeting (the length of a history, who can be heard) are
-   left out on purpose.
-4. **Who cannot go.** A branch can be given up only if its requests can be run again in the other
-   one: its journal reaches back to the common ancestor, or it has no requests of its own. If one
-   branch cannot be given up, the other one is. If neither can, rule 3 decides, and the loser's data
-   is set aside.
-5. **Who has nothing of its own** is a bridge without a quorum whose log of an ancestor ends before
-   the other branch left it. Everything that it ever acknowledged is in the other branch, so it may
-   simply join that.
+3. **Which survives.** Of two epochs, the one whose branch has more of the last common ancestor's
+   log, by (term, index), survives. By Raft's argument that log holds every entry that a quorum of
+   the ancestor had accepted, so nothing that was acknowledged there is missing. An epoch that *is*
+   the ancestor survives, since it has the whole log. If the branches are equal, their numbers
+   decide. This is a total order, so both sides reach the same result, for any number of epochs in
+   any order of meeting. Facts that change during a meeting (the length of a history, who can be
+   heard) are left out on purpose.
+4. **Which can be given up.** A branch can be given up only if its requests can be run again in the
+   other one: its journal reaches back to the common ancestor, or it has no requests of its own. If
+   one branch cannot be given up, the other one is. If neither can, rule 3 decides, and the loser's
+   data is set aside.
+5. **Nothing to lose.** A bridge has nothing of its own if it lacks a quorum and its log of an
+   ancestor ends before the other branch left it. Everything that it ever acknowledged is in the
+   other branch, so it may simply join that.
 6. A bridge moves to the other epoch only while that one has a quorum; otherwise both wait. If only
-   the one that would move has a quorum, the other's voters may have gone there, and not come back:
-   so the other one begins a new epoch, which can be joined (:func:`is_awaited`).
-7. **A tab's word.** A tab that went on without a bridge tells of its history as bridges do, but
-   anybody can open a tab. So its history counts only if an honest group could have it
-   (:func:`may_be`): it goes back to an epoch in which this bridge was, and does not leap. And a
-   bridge never sets its own data aside for it: while others may be going on, all that it would give
-   up is in the journal (:mod:`ftweb.app.lineage`).
+   the side that would move has a quorum, the other's voters may have gone there for good. The other
+   side then begins a new epoch that can be joined (:func:`is_awaited`).
+7. **Claims by tabs.** A tab that continued without a bridge reports its history as bridges do, but
+   anybody can open a tab. So the history counts only if an honest group could have it
+   (:func:`may_be`): it shares an epoch with this bridge and is not implausibly far ahead. A bridge
+   never sets its own data aside for such a claim: while others may be running, everything it would
+   give up is in the journal (:mod:`ftweb.app.lineage`).
 """
 
 from __future__ import annotations
@@ -45,18 +45,18 @@ import msgspec
 from ftweb.limits import ID_CHARS, LINEAGE
 
 SALTS: Final = 2**20
-"""Numbers of one generation. With it, 2**33 generations fit into what JavaScript holds exactly."""
+"""Epoch numbers per generation. 2**33 generations fit in JavaScript's safe integers."""
 
 GAP: Final = 2**16
-"""Step by which a salt moves the beginning of a log: more than the entries that may be on their
-way. 100,000 epochs still fit into 53 bits."""
+"""The step by which a salt shifts the start of a log. It exceeds the number of entries in flight,
+and 100,000 epochs still fit in 53 bits."""
 
 LEAST_GAPS: Final = 256
-"""Least distance between the logs of two epochs, in steps: 16 million entries, more than one epoch
-appends while another one is begun beside it."""
+"""Minimum distance between two epochs' logs, in steps. That is 16 million entries, more than an
+epoch appends while another starts in parallel."""
 
 ENTRIES: Final = LEAST_GAPS * GAP
-"""More than one epoch appends."""
+"""Upper bound on the entries in one epoch."""
 
 LEAP: Final = 2**16
 """Generations that others may be ahead: a bridge that begins an epoch a minute for six weeks."""
@@ -65,7 +65,7 @@ Count = Annotated[int, msgspec.Meta(ge=0, le=2**53 - 1)]
 
 
 def generation_of(epoch: int) -> int:
-    """How many epochs there were up to this one: what people are shown."""
+    """The epoch's ordinal number, as shown to users."""
     return epoch // SALTS
 
 
@@ -74,13 +74,13 @@ def next_epoch(after: int, salt: int) -> int:
 
     Args:
         after: the highest number known.
-        salt: random; whoever begins an epoch elsewhere draws another one.
+        salt: random, so that epochs begun independently differ.
     """
     return (generation_of(after) + 1) * SALTS + salt % SALTS
 
 
 def first_index(last: int, epoch: int) -> int:
-    """Up to where the log of an epoch counts as compacted, if it goes on from ``last``."""
+    """The index of an epoch's initial snapshot, if the previous log ended at ``last``."""
     return last + (LEAST_GAPS + epoch % SALTS) * GAP
 
 
@@ -91,18 +91,18 @@ class Fork(msgspec.Struct, frozen=True, kw_only=True):
     """The ancestor."""
     term: Count
     index: Count
-    """The last entry that this branch has of it."""
+    """The ancestor's last entry in this branch."""
     base: Count
-    """What followed has higher indexes than this; none lies between (rule 2)."""
+    """The next epoch's entries start above this index; those in between are skipped (rule 2)."""
 
 
 class Summary(msgspec.Struct, frozen=True, kw_only=True):
-    """What a bridge tells others of its history, or a tab that leads without a bridge."""
+    """A history, as reported by a bridge or by a tab that leads without a bridge."""
 
     bridge: Annotated[str, msgspec.Meta(min_length=1, max_length=ID_CHARS)]
     """The bridge's own id, or the tab's node."""
     epoch: Count
-    """0 for a newcomer, who has no history yet."""
+    """0 for a newcomer with no history yet."""
     lineage: Annotated[list[Fork], msgspec.Meta(max_length=LINEAGE)] = []
     """The ancestors, oldest first."""
     since: Count = 0
@@ -116,7 +116,7 @@ class Summary(msgspec.Struct, frozen=True, kw_only=True):
     """A majority of the voters can be reached from here."""
 
     def __post_init__(self) -> None:
-        """Refuse, also from the wire, what no history can be: one that does not rise."""
+        """Reject a history whose epochs do not increase. Also runs when a frame is decoded."""
         path = [0, *_path(self)] if self.epoch else [0]
         if any(later <= earlier for earlier, later in pairwise(path)):
             raise ValueError("the epochs of a history rise")
@@ -129,17 +129,17 @@ class Verdict(enum.Enum):
     """They are in the same epoch."""
     STAY = "stay"
     JOIN = "join"
-    """Give up the own epoch, run what is in its journal again in the other."""
+    """Give up our epoch and replay its journal in the other one."""
     ASIDE = "aside"
-    """Give up the own epoch, which cannot be run again: keep its data aside."""
+    """Give up our epoch and set its data aside, since it cannot be replayed."""
     WAIT = "wait"
-    """The other one stays, but has no quorum to join yet."""
+    """The other epoch survives, but cannot be joined until it has a quorum."""
 
 
 def judge(mine: Summary, theirs: Summary) -> Verdict:
-    """What ``mine`` does now that it knows ``theirs`` (rules 3 to 6).
+    """Decide what ``mine`` does on meeting ``theirs`` (rules 3 to 6).
 
-    Whatever one side is told to do, the other side is not told to come over.
+    At most one side is told to move.
     """
     if mine.epoch == theirs.epoch:
         return Verdict.TOGETHER
@@ -159,7 +159,7 @@ def judge(mine: Summary, theirs: Summary) -> Verdict:
 
 
 def may_be(told: Summary, mine: Summary) -> bool:
-    """Whether a tab's history counts at a bridge that has this one (rule 7)."""
+    """Whether a bridge with history ``mine`` can believe what a tab has ``told`` it (rule 7)."""
     if not mine.epoch or told.epoch == mine.epoch:
         return True
     return (
@@ -170,7 +170,7 @@ def may_be(told: Summary, mine: Summary) -> bool:
 
 
 def common_ancestor(one: Summary, other: Summary) -> int:
-    """The last epoch in which both were; 0 if there is none."""
+    """The last epoch that both share; 0 if there is none."""
     theirs = set(_path(other))
     return next((epoch for epoch in reversed(_path(one)) if epoch in theirs), 0)
 
@@ -180,8 +180,7 @@ def _path(summary: Summary) -> list[int]:
 
 
 def _left(summary: Summary, ancestor: int) -> tuple[tuple[int, int], int] | None:
-    """Where this branch left an ancestor, and the number of the epoch that it went to; None if it
-    is still there."""
+    """Where this branch left an ancestor, and for which epoch; None if it has not left."""
     path = _path(summary)
     for place, fork in enumerate(summary.lineage):
         if fork.epoch == ancestor:
@@ -190,18 +189,18 @@ def _left(summary: Summary, ancestor: int) -> tuple[tuple[int, int], int] | None
 
 
 def _rank(one: Summary, other: Summary) -> tuple[int, tuple[int, int], int]:
-    """Rule 3: the higher one stays."""
+    """Rule 3: the higher rank survives."""
     ancestor = common_ancestor(one, other)
     if not ancestor:
-        # Two beginnings of one server, as when a data directory was lost: no order is better than
-        # another, but there has to be one.
+        # The server was started from scratch twice, perhaps after losing its data directory. Any
+        # consistent order will do.
         return 0, (0, 0), _path(one)[0]
     left = _left(one, ancestor)
     return (1, (0, 0), 0) if left is None else (0, *left)
 
 
 def _can_go(one: Summary, other: Summary) -> bool:
-    """Rule 4: whether all that this branch alone has is in its journal."""
+    """Rule 4: whether the journal has every request that is unique to this branch."""
     if not one.since:
         return False
     ancestor = common_ancestor(one, other)
@@ -220,9 +219,9 @@ def _has_nothing_of_its_own(one: Summary, other: Summary) -> bool:
 def begins(mine: Summary, linked: list[Summary]) -> bool:
     """Whether a bridge whose quorum is gone for good is the one to begin a new epoch.
 
-    Of those that are linked, in the same epoch and without a quorum, the one whose log reaches
-    furthest is: so the others have nothing of their own (rule 5) and join it. A bridge that can
-    go to somebody else's epoch goes there and begins none.
+    Among linked bridges in the same epoch, the one with the longest log begins. The others then
+    have nothing of their own (rule 5) and join it. A bridge that can join an existing epoch does
+    that instead.
     """
     for other in linked:
         verdict = judge(mine, other)
@@ -236,7 +235,7 @@ def begins(mine: Summary, linked: list[Summary]) -> bool:
 
 
 def is_awaited(mine: Summary, linked: Iterable[Summary]) -> bool:
-    """Whether others would join this history if only it had a quorum, as theirs has."""
+    """Whether a bridge with a quorum is waiting to join this history."""
     return any(other.quorum and judge(other, mine) is Verdict.WAIT for other in linked)
 
 

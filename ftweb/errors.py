@@ -1,15 +1,15 @@
-"""All errors of ftweb: the exceptions, and the codes in the protocol.
+"""ftweb's exceptions and the protocol's error codes.
 
 ::
 
-    FtwebError                    anything of ours; has a documented ``code``
+    FtwebError                    the base class; has a documented ``code``
     ├── Refusal                   raised by a handler: "no", with a code of the app's own
     ├── RequestError              a client's request was answered with an error
     ├── FrameError                a frame broke the protocol (the peer's fault)
-    ├── LimitError                a bound of ``ftweb.limits`` was passed
-    ├── NotLeaderError            asked a node to propose that does not lead
+    ├── LimitError                a limit in ``ftweb.limits`` was exceeded
+    ├── NotLeaderError            a proposal went to a node that is not the leader
     ├── StorageError              the replica could not be saved or read
-    ├── FileError                 a file, its description or a part of it is not as it should be
+    ├── FileError                 a file, manifest or chunk is invalid
     ├── AppLoadError              the app cannot be imported or is not an app
     └── ConnectError              a client could not reach or join a server
 
@@ -100,7 +100,7 @@ CODES: Final[dict[str, str]] = {
 
 
 class FtwebError(Exception):
-    """Base of all errors of ftweb.
+    """Base class of all ftweb errors.
 
     Args:
         message: what went wrong, whose fault it is, and the next step, in plain words.
@@ -121,7 +121,7 @@ class FtwebError(Exception):
 
 
 class Refusal(FtwebError):  # noqa: N818 - app authors raise a refusal, not an error
-    """Raised by an app's handler to say no: nothing is committed, the sender gets the code.
+    """Raised by a handler to refuse a request. Nothing changes, and the sender gets the code.
 
     Args:
         code: the app's own short code, such as ``"poll_closed"``.
@@ -141,13 +141,13 @@ class FrameError(FtwebError):
 
 
 class LimitError(FrameError):
-    """The peer, or the app, went past a bound of :mod:`ftweb.limits`."""
+    """The peer or the app exceeded a limit in :mod:`ftweb.limits`."""
 
     code = "too_large"
 
 
 class NotLeaderError(FtwebError):
-    """The node does not lead; ask the one that does."""
+    """The node is not the leader."""
 
     code = "not_leader"
 
@@ -159,7 +159,7 @@ class StorageError(FtwebError):
 
 
 class FileError(FtwebError):
-    """A file, its description or a part of it is not as it should be."""
+    """A file, manifest or chunk is invalid."""
 
     code = "bad_manifest"
 

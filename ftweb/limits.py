@@ -1,4 +1,4 @@
-"""All limits of ftweb, each with its reason.
+"""ftweb's limits, each with its reason.
 
 Any number that limits what a peer can cause belongs here. The codec, the bridge and the app layer
 import them, and the browser runtime gets those that it needs in the ``welcome`` frame.
@@ -33,10 +33,10 @@ ID_CHARS: Final = 64
 """Longest identifier (node, client, device, guid). Ours have 32 characters."""
 
 PROOF_CHARS: Final = 235
-"""A presenter's proof of who sent something; others' have 150 (:mod:`ftweb.protocol.proof`)."""
+"""Length of a presenter's proof; other proofs have 150 (:mod:`ftweb.protocol.proof`)."""
 
 PROOFS_KNOWN: Final = 8_192
-"""Proofs that a bridge need not check again: a request comes by itself and in the log. 3 MB."""
+"""Verified proofs that a bridge caches (3 MB), since it sees each request again in the log."""
 
 # --- replicated state -------------------------------------------------------------------
 
@@ -60,12 +60,12 @@ SNAPSHOT_CHUNK_CHARS: Final = 48 * 1024
 and as UTF-8 it stays below FRAME_BYTES."""
 
 SNAPSHOT_CHARS: Final = 6 * STATE_BYTES
-"""Largest snapshot that a replica puts together. State, replies and journal may have
-``STATE_BYTES`` each; a full table of sessions takes 10 MB."""
+"""Largest snapshot that a replica assembles. State, replies and journal may have ``STATE_BYTES``
+each; a full table of sessions takes 10 MB."""
 
 SESSIONS: Final = 50_000
-"""Client sessions kept. One per page load: 10,000 phones that load a page five times. The one
-silent for longest goes first, by log order. All replicas must drop the same one, so this number
+"""Client sessions kept. One per page load: 10,000 phones that load a page five times. The least
+recently used is evicted first, by log order. All replicas must drop the same one, so this number
 cannot depend on the machine, and a phone must be able to hold them all."""
 
 SESSION_SECONDS: Final = 12 * 3600
@@ -85,20 +85,18 @@ this bounds what clients that never acknowledge can make every replica keep and 
 carry. Beyond it the session that holds most loses its oldest replies."""
 
 SESSION_NUMBERS: Final = 8
-"""Numbers by which one session is known. One was given by its own history; each other epoch in
-which its client was served while they were apart may have given one more."""
+"""Numbers that one session may have: its own, and one from each other epoch that served its client
+during a partition."""
 
 SESSIONS_ADOPTED: Final = 2 * SESSIONS
-"""Sessions of other epochs of which it is remembered that they went on in this one, so that none
-does so twice: as many as there are, once more. The one adopted first is forgotten first."""
+"""Adopted session numbers that are remembered, so none is adopted twice. The oldest goes first."""
 
 SESSION_HOLES: Final = 64
-"""Ranges of serials, in one session, that were answered in another epoch and may still come to be
-run here. A client that stays with one bridge leaves one. The lowest range is forgotten first."""
+"""Ranges of serials per session that were answered in another epoch and may still be replayed here.
+A client that stays with one bridge leaves one range. The lowest is dropped first."""
 
 HELPERS: Final = 16
-"""Devices that the presenter has let in to host, and offers that wait: three times the tabs that
-are members, and few enough to be read on one screen."""
+"""Trusted devices plus pending offers: three times the member tabs, and few enough for a screen."""
 
 STANDBYS: Final = 12
 """Devices that load Python unless the app says otherwise: five tabs are members, and each can be
@@ -113,59 +111,58 @@ TERM_LEAP: Final = 2**20
 # --- epochs -------------------------------------------------------------------------------
 
 LINEAGE: Final = 256
-"""Ancestors of an epoch that are known by name; the oldest is forgotten first. One per restart of
-a bridge: years of lessons, and 20 kB in a snapshot."""
+"""Ancestors kept for an epoch; the oldest is dropped first. Each bridge restart adds one, so this
+covers years of lessons in 20 kB of a snapshot."""
 
 KNOWN_BRIDGES: Final = 256
 """Bridges that ever belonged to one history: the largest group, and a replacement for each."""
 
 RESTS: Final = 16
-"""Epochs that are remembered as ones in which voters may go on by themselves: one for each time
-that a bridge begins another without having heard them. The oldest is forgotten first."""
+"""Earlier epochs that are tracked because their voters may still be running. A bridge adds one
+whenever it begins an epoch without hearing from them. The oldest is dropped first."""
 
 REST_SECONDS: Final = 3600.0
-"""A bridge that comes back to a log without an entry for so long waits for nobody any more: the
-lesson is over, and its tabs are closed."""
+"""A restarted bridge stops waiting for old voters if its last entry is this old: the lesson is
+over, and its tabs are closed."""
 
 LEFT_EPOCHS: Final = 4
-"""The latest epochs of which a node tells where it left them: a bridge may have crashed since it
-was told, and another one want to know."""
+"""Past epochs for which a node reports where it left them. The bridge that it first told may have
+crashed, and another may need to know."""
 
 LEAVERS: Final = 256
-"""Nodes of which a relay remembers where they left an epoch: several times the members."""
+"""Reports of leaving an epoch that a relay keeps: several times the number of members."""
 
 JOURNAL_CHARS: Final = 4 * 1024 * 1024
-"""Requests of a provisional epoch kept for being run again, as JSON: 15,000 votes. It is part of
-every snapshot, so it must not outgrow the state. An epoch whose journal is full settles."""
+"""Size of a provisional epoch's journal, as JSON: 15,000 votes. It is in every snapshot, so it must
+not outgrow the state. An epoch whose journal is full becomes firm."""
 
 JOURNAL_REQUESTS: Final = 20_000
-"""Requests in it. Repeated in another epoch at 200 a second they take less than two minutes."""
+"""Requests in the journal. Replaying them at 200 a second takes less than two minutes."""
 
 PENDING_CHARS: Final = 4 * JOURNAL_CHARS
-"""Requests that wait at a bridge for being run again: its own journal, and what tabs had."""
+"""Size of a bridge's replay backlog: its own journal, plus requests recalled from tabs."""
 
 REMEMBERED_CHARS: Final = JOURNAL_CHARS
-"""Entries of the present epoch that a node keeps though its log has compacted them, and as much of
-the epoch before: a bridge may lack them (ftweb/replica/retained_log.py)."""
+"""Size of the compacted entries that a node retains, for each of the current and the previous
+epoch. A bridge may lack them (:mod:`ftweb.replica.retained_log`)."""
 
 RECALL_CHARS: Final = 64 * 1024
-"""Recalled requests in one frame, and one more: with the largest payload and reply that is still
-less than FRAME_BYTES. A laptop's bridge checks the 200 proofs in it in 20 ms."""
+"""Size at which a frame of recalled requests is cut. The last request may overshoot it, but never
+FRAME_BYTES. A laptop verifies the frame's 200 proofs in 20 ms."""
 
 REPLAY_WINDOW: Final = 32
-"""Replayed requests under way at once: enough to fill batches, and the live requests of those who
-are there already hardly wait behind them."""
+"""Replayed requests in flight: enough to fill batches, too few to hold up live requests."""
 
 HELD_CHARS: Final = 16 * 1024 * 1024
-"""Frames of requests that a bridge holds back meanwhile: 16 kB for each of a thousand clients. What
-is dropped beyond is repeated by its client."""
+"""Request frames that a bridge holds back during a replay: 16 kB for each of a thousand clients.
+Further ones are dropped, and their clients retry."""
 
 REPLAY_SECONDS: Final = 1.0
-"""After so long without an answer a replayed request is sent again."""
+"""A replayed request is resent after this long without an answer."""
 
 ARRIVE_SECONDS: Final = 5.0
-"""How long a bridge that has given up its epoch waits for another that it cannot reach any more,
-before it goes back to what it had: longer than a Wi-Fi blip."""
+"""How long a bridge tries to reach the epoch it is joining before it falls back on its own data.
+Longer than a Wi-Fi blip."""
 
 # --- traffic ------------------------------------------------------------------------------
 
@@ -176,27 +173,27 @@ JOIN_CODE_GUESSES: Final = 60
 """Join codes that one address may try at once: a class behind one address, some typing twice."""
 
 JOIN_CODE_SECONDS: Final = 5.0
-"""After which it may try another one."""
+"""Time until that address gets another guess."""
 
 JOIN_CODE_FIRST: Final = 6
-"""Wrong codes that an address may try first, whatever others do. All addresses that are remembered
-try 25,000 so: one in 6,000 of all codes."""
+"""Wrong codes that an address may try regardless of other addresses. All tracked addresses together
+get 25,000 such guesses, or one in 6,000 codes."""
 
 BUCKETS_KEPT: Final = 4096
-"""Addresses of which it is remembered how many codes they tried, or sessions they opened."""
+"""Addresses whose guesses and new sessions are counted."""
 
 NEW_SESSIONS: Final = 3_000
 """Client sessions that one address may open at once: 500 phones behind a router, and each reloads
-five times. More would drive out the sessions of others."""
+five times. More would evict other clients' sessions."""
 
 NEW_SESSIONS_IN_ALL: Final = SESSIONS // 2
 """The same at all bridges together. Each bridge grants an equal share of it."""
 
 NEW_SESSIONS_SECONDS: Final = 3600.0
-"""After which it may open as many again."""
+"""Time in which those allowances refill."""
 
 EARLY_REQUESTS: Final = 256
-"""Requests that a host keeps until an earlier one of the same client has come: 16 MB at most."""
+"""Out-of-order requests that a host buffers until their predecessors arrive: 16 MB at most."""
 
 CLIENT_FRAMES_PER_SECOND: Final = 100
 """Frames a second that a socket without a replica may send, averaged over
@@ -207,12 +204,11 @@ REPLICA_FRAMES_PER_SECOND: Final = 4_000
 (five peers, 200 requests a second, two frames each, and a factor of two)."""
 
 NODES_PER_MINUTE: Final = 20
-"""Replicas that may come up one after another behind one socket. Each that ends is told to all
-members; a tab whose replica keeps failing waits longer each time, and is at ten."""
+"""Replicas that one socket may start per minute. All members are notified when one ends. A tab
+whose replica keeps failing backs off, and starts about ten."""
 
 LOSSES_KEPT: Final = 64
-"""Nodes that have just gone and of which those are told who come a moment later: all members of a
-bridge that is gone, several times."""
+"""Recently lost nodes that are reported to late arrivals: several times a lost bridge's members."""
 
 RATE_BURST_SECONDS: Final = 2.0
 """How long a socket may exceed its rate before it is closed."""
@@ -234,31 +230,31 @@ SLOW_READER_BYTES: Final = 2 * STATE_BYTES
 plus what comes while it is being read."""
 
 UNREAD_BYTES: Final = 64 * 1024
-"""A client with more than this unread gets no state change until it has read: then it gets one
-for all that happened. A screenful of changes; more would be outdated when it arrives."""
+"""A client with more unread data gets no state changes until it catches up, and then one combined
+change. This is a screenful; more would be stale on arrival."""
 
 UNSENT_BYTES: Final = 128 * 1024
-"""What the operating system may queue for one connection before it is on its way. Left alone it
-takes megabytes for a phone with bad reception; this way a slow reader is seen early."""
+"""Unsent data that the operating system may buffer per connection. By default it buffers megabytes
+for a phone with bad reception, which hides slow readers."""
 
 CHANGES_KEPT_BYTES: Final = 128 * 1024
-"""State changes kept for those who are behind; who is further behind gets the whole state. More
-costs as much as most states, and takes a phone longer to apply."""
+"""State changes kept for lagging clients; a client further behind gets the whole state. A longer
+patch would be as large as most states, and slower for a phone to apply."""
 
 CLOSE_SECONDS: Final = 2.0
 """How long a closing socket may take to flush and answer before it is cut off."""
 
 MESSAGE_FRAGMENTS: Final = 1_024
 """Fragments of one WebSocket message. Browsers cut at tens of kilobytes; empty fragments have no
-size, so the limit of bytes alone would not end them."""
+size, so a byte limit alone would not stop them."""
 
 FRAGMENT_BYTES: Final = 1024
 """A fragment of this size or more is not counted against a socket's rate: the size of its message
 is bounded, and with it their number."""
 
 REQUESTS_TRACKED: Final = 16 * CONNECTIONS
-"""Unanswered requests that a bridge keeps in mind to find those that kill hosts: 16 for each
-of a thousand clients. The oldest is forgotten first."""
+"""Unanswered requests that a bridge tracks to find those that kill hosts: 16 for each of a thousand
+clients. The oldest is forgotten first."""
 
 CHANGES_PER_SECOND: Final = 20
 """State frames a second to one client. More cannot be seen; replies never wait for it."""
@@ -270,40 +266,39 @@ thousand small frames a second, and the votes share the air with them. Up to 100
 since the last."""
 
 RESYNC_SECONDS: Final = 1.0
-"""A client that asks for the whole state is sent it once in so many seconds: it asks when something
-was lost, which is rare."""
+"""Minimum interval between whole states sent at a client's request. Honest clients rarely ask."""
 
 STATUS_PER_SECOND: Final = 4
-"""Status frames a second for mere head counts. A change of host is told at once."""
+"""Status frames a second that only update the head count. A new host is announced at once."""
 
 HEAD_COUNTS_PER_SECOND: Final = 2_000
 """Such frames a second to all clients of all bridges. In a crowd somebody is always coming or
 going: 500 clients hear of it four times a second, 10,000 every five seconds."""
 
 HOSTLESS_SECONDS: Final = 0.1
-"""How long pages are not told that nobody hosts: after a loss the next host is there within 60 ms,
-and a page says so to a person only after a quarter of a second."""
+"""Delay before pages are told that there is no host. A successor takes over within 60 ms, and a
+page waits a quarter of a second before it tells the user."""
 
 HELLO_SECONDS: Final = 5.0
-"""A socket that has not said a valid hello by then is closed (4408)."""
+"""A socket that has not sent a valid hello by then is closed (4408)."""
 
 SILENCE_SECONDS: Final = 20.0
-"""A socket from which nothing came for so long is closed: the runtime pings every 5 s from
-a worker, whose timers are never throttled."""
+"""A socket that is silent for this long is closed: the runtime pings every 5 s from a worker, whose
+timers are never throttled."""
 
 PING_SECONDS: Final = 5.0
 """How often the runtime pings its bridge."""
 
 LISTEN_SECONDS: Final = 6.0
-"""How long a bridge that comes back waits for a group that has gone on without it. Its host looks
-for it every second, an attempt at a machine that is off takes five, taking it in less than one."""
+"""How long a restarted bridge waits for a group that continued without it. The host dials every
+second, a dial to a dead machine takes five, and joining takes less than one."""
 
 QUORUM_LOSS_SECONDS: Final = 5.0
 """How long a majority of the voters must be gone before an app that wants to continue does so in
 a new epoch. Longer than a Wi-Fi blip or a page's reload; short enough for a class to wait."""
 
 LATE_SECONDS: Final = 1.0
-"""A timer that is so late tells of this process's own standstill, not of the others'."""
+"""A timer this late means that our own process stalled, not the others."""
 
 HANDLER_SECONDS: Final = 1.0
 """Longest a handler may run. Below the election timeout (1.5 s), so that the request that
@@ -313,14 +308,14 @@ RERUN_SECONDS: Final = 3 * HANDLER_SECONDS
 """Longest a handler may run when its result is checked. It is traced then, which slows it down."""
 
 BENCH_SECONDS: Final = 600.0
-"""For so long a device whose result differed from the bridge's is no member. Not for ever: the app
-may be at fault."""
+"""How long a device is barred from membership after its result differed from the bridge's. The ban
+expires because the app may be at fault."""
 
 ARCHIVE_BYTES: Final = 256 * 1024 * 1024
 """Log entries that a bridge keeps for an audit, if it is asked to: some 300,000 votes."""
 
 HOST_DEATHS_PER_REQUEST: Final = 2
-"""A request that was running on so many hosts that died is refused by the next one."""
+"""Once this many hosts have died while running a request, the next host refuses it."""
 
 OUTBOX_MESSAGES: Final = 256
 """Messages that one request may send."""
@@ -329,8 +324,8 @@ OUTBOX_REPLAY: Final = 1_000
 """Recent outgoing messages that a bridge keeps to send again to clients that reconnect."""
 
 OUTBOX_BYTES: Final = STATE_BYTES // 2
-"""All of those together. Who comes back may get them with a whole state at once, and must not be
-taken for a slow reader (SLOW_READER_BYTES): it would be sent the same at each return."""
+"""Total size of those messages. A reconnecting client may get them all plus a whole state. That
+must stay below SLOW_READER_BYTES, or it would be dropped at every reconnect."""
 
 SIGNAL_CHARS: Final = 16 * 1024
 """A session description with one data channel has 600 characters, and each candidate 100; a
@@ -340,13 +335,13 @@ SIGNAL_CANDIDATES: Final = 32
 """Candidates of one description to which a relay adds addresses."""
 
 SIGNAL_ADDRESSES: Final = 4
-"""Addresses that are added for each of them: a laptop with Wi-Fi, cable and their like."""
+"""Addresses added per candidate: enough for a laptop with several network interfaces."""
 
 # --- links between bridges ------------------------------------------------------------------
 
 FEW_BRIDGES: Final = 4
-"""A laptop in each corner of a hall. A larger group collects news and requests before it sends
-them, since each message costs every bridge something."""
+"""A laptop in each corner of a hall. A larger group batches reports and requests, since each
+message costs every bridge something."""
 
 LINKED_BRIDGES: Final = 16
 """Bridges that dial one another on one LAN, and bridges that a page is told of."""
@@ -359,26 +354,25 @@ GROUP_NODES: Final = 4 * GROUP_BRIDGES
 """Nodes in that directory, apart from members: 130 kB. Each bridge reports an equal share."""
 
 ROUND_MS_PER_BRIDGE: Final = 4.0
-"""With more than ``FEW_BRIDGES`` the host handles requests in rounds, so far apart for each bridge.
-A round costs it three messages a bridge, however many requests it holds: 750 a second at most."""
+"""With more than ``FEW_BRIDGES`` the host handles requests in rounds, this far apart per bridge. A
+round costs it three messages a bridge, however many requests it holds: 750 a second at most."""
 
 LINK_DEVICES: Final = 1_000
 """Devices that a bridge names to the others, so that none is counted twice: 15 kB. If it has more,
 they count each of its clients as a device."""
 
 LINK_HOPS: Final = 8
-"""Links that a frame may pass. Routes are short; while two bridges do not agree yet about who is
-where, this ends what goes round in circles."""
+"""Links that a frame may cross. This ends routing loops while bridges disagree about routes."""
 
 ENVELOPE_BYTES: Final = 1024
-"""Room in a frame between bridges for what is around a node's: an id of 64 characters, escaped."""
+"""Room for the envelope of a frame routed between bridges: an id of 64 characters, escaped."""
 
 LINK_NODES: Final = 64
-"""Nodes that a bridge tells the others of: the members and the next best. Five of all become
-members; the rest of a lecture hall would only make each ``link_state`` longer."""
+"""Nodes that a bridge reports to the others: members and the best candidates. Only five become
+members, so listing a whole lecture hall would just bloat each ``link_state``."""
 
 LINK_STATES_PER_SECOND: Final = 10
-"""How often a bridge tells of those who come, at most. Losses do not wait for it."""
+"""Maximum rate at which a bridge reports arrivals. Losses are reported at once."""
 
 LINK_FRAMES_PER_SECOND: Final = 20_000
 """Frames a second over one link, averaged over RATE_BURST_SECONDS: consensus and requests of
@@ -388,13 +382,13 @@ LINK_PING_SECONDS: Final = 0.25
 """How often bridges ping one another."""
 
 LINK_SILENCE_SECONDS: Final = 1.25
-"""A link on which nothing came for so long is down. Below the election timeout, so that a laptop
-whose network is gone is replaced as soon as a tab that fell silent would be; four pings, so that a
-bridge that writes to a slow disk is not given up."""
+"""A link that is silent for this long is down. It is below the election timeout, so a disconnected
+laptop is replaced as fast as a silent tab. It spans four pings, so a bridge with a slow disk is not
+dropped."""
 
 NAME_ANSWERS: Final = 256
-"""Packets that are read when it is asked who publishes a server: whatever is multicast in those two
-seconds comes along, and whoever floods us is not read for longer."""
+"""Packets read per query for a server's publisher. This allows for two seconds of unrelated
+multicast traffic, and cuts a flood short."""
 
 # --- HTTP ---------------------------------------------------------------------------------
 
@@ -402,26 +396,26 @@ HTTP_HEADER_BYTES: Final = 16 * 1024
 """Request line and headers. No route of the runtime needs more than 2 kB."""
 
 HTTP_CONCURRENCY: Final = 4 * CONNECTIONS
-"""Connections with a request or a WebSocket of somebody who has not joined: a browser opens up to
+"""Connections with a request, or with a WebSocket that has not joined yet. A browser opens up to
 six at once for a page, and a lecture hall scans the QR code in the same minute. Beyond it the
-address that has most loses its oldest."""
+address with the most loses its oldest."""
 
 HTTP_IDLE: Final = CONNECTIONS
-"""Connections without a request; the same. Browsers open another when one is gone."""
+"""Idle connections, evicted in the same way. Browsers simply open another."""
 
 HTTP_STALL_SECONDS: Final = 30.0
-"""A download of which nothing was taken for so long is cut off: a phone that left the room would
-otherwise keep its connection for a quarter of an hour."""
+"""A download that stalls for this long is cut off: a phone that left the room would otherwise keep
+its connection for a quarter of an hour."""
 
 BUNDLE_BYTES: Final = 16 * 1024 * 1024
 """Largest app bundle, with the app's packages: it is loaded by every tab that may host. Django is
-14 MiB. Only the laptop where the app is makes one; tabs and other bridges check its hash."""
+14 MiB. Only the laptop with the app's source builds one; tabs and other bridges check its hash."""
 
 # --- files ----------------------------------------------------------------------------------
 
 FILE_CHUNK_BYTES: Final = 1024 * 1024
-"""How files are cut: what a phone loses at most when a holder lies, what a tab holds in memory
-per stream, and a tenth of a second on a 100 Mbit/s Wi-Fi."""
+"""Default chunk size: the most that a lying holder can waste, a tab's memory per stream, and a
+tenth of a second on a 100 Mbit/s Wi-Fi."""
 
 FILE_CHUNKS: Final = 512
 """Chunks of one file, so that a manifest with all its hashes (35 kB) fits into a request, and with
@@ -445,77 +439,73 @@ FILE_STREAMS: Final = 4
 slow, few enough for a browser's six connections to a server."""
 
 FILE_STALL_SECONDS: Final = 4.0
-"""A holder that sends nothing for so long is left for another one: longer than a Wi-Fi roams, far
-shorter than a person waits."""
+"""A download switches holders after this much silence: longer than Wi-Fi roaming takes, and far
+shorter than a user will wait."""
 
 FILE_STALL_SECONDS_MOST: Final = 32.0
-"""How long a page waits at most, after several such silences in a row, before it gives an upload
-or a download up for another try. Browsers tell how much of an upload the system took, not how much
-has arrived: a chunk of 4 MiB may lie in a send buffer for half a minute on a Wi-Fi of 1 Mbit/s."""
+"""Longest that a page waits before it retries a transfer, after repeated stalls. Browsers report
+how much of an upload was buffered, not how much arrived. A 4 MiB chunk can sit in a send buffer for
+half a minute at 1 Mbit/s."""
 
 FILE_PAUSE_SECONDS: Final = 0.25
-"""How long a holder is let alone after it failed; doubled each time it fails again."""
+"""Backoff after a holder fails; it doubles with each further failure."""
 
 FILE_PAUSE_SECONDS_MOST: Final = 4.0
-"""Longest such pause: a bridge that is back is used again within so many seconds."""
+"""Longest backoff: a bridge that recovers is used again within this time."""
 
 FILES_KEPT: Final = 1_000
 """Manifests that a bridge keeps: a school year of one class."""
 
 FILES_DISK_BYTES: Final = 16 * 1024 * 1024 * 1024
-"""What the chunks of all files may take on a bridge's disk."""
+"""Disk space for all chunks on a bridge."""
 
 FILES_FREE_BYTES: Final = 512 * 1024 * 1024
-"""What files leave free on the disk: the replica is saved there too, and without it nothing is
-acknowledged."""
+"""Disk space that files leave free for the replica, which must save before it acknowledges."""
 
 FILES_UNNAMED_SECONDS: Final = 3600.0
-"""A file that the app's state does not name is forgotten so long after it was last written: it is
-being uploaded, or the app has dropped it."""
+"""A file that is not in the app's state is deleted this long after its last write. Until then it
+may be an upload in progress."""
 
 FILE_RANGES: Final = 8
-"""Ranges of one request. More is nothing that a player or a download asks for (CVE-2025-62727 was a
-server that took any number)."""
+"""Ranges per request. No player or download needs more, and no limit means CVE-2025-62727."""
 
 FILE_UPLOADS: Final = 32
-"""Chunks that may be on their way to a bridge at the same time: eight devices with four each. What
-they have sent so far stands on the disk, not in memory."""
+"""Concurrent chunk uploads per bridge: eight devices with four each. They are buffered on disk."""
 
 FILE_UPLOAD_SECONDS: Final = 30.0
 """A chunk that takes longer gives way to others of the same address: 1 MiB at 280 kbit/s."""
 
 FILE_DOWNLOADS: Final = 256
-"""Files that a bridge sends at the same time: with half a MiB each in memory, 128 MiB. Who comes
-later is told to try again in a second, or asks another bridge."""
+"""Files that a bridge sends at the same time: with half a MiB each in memory, 128 MiB. Further
+clients are told to retry in a second, or ask another bridge."""
 
 FILE_TAB_BYTES: Final = 300_000_000
 """What sharing or fetching a file may add to the memory of a tab's process, whatever its size:
-``FILE_STREAMS`` chunks of 4 MiB, their copies on the way to the disk, and mostly what the browser's
-collector lets lie while data comes at hundreds of MB a second. Not enforced: tests measure it."""
+``FILE_STREAMS`` chunks of 4 MiB, their copies on the way to the disk, and mostly uncollected
+garbage while data arrives at hundreds of MB a second. Not enforced: tests measure it."""
 
 FILES_KEPT_IN_TAB_BYTES: Final = 1024 * 1024 * 1024
-"""What a tab keeps of files that it has downloaded or shared, so that it can give them back.
-Browsers allow a tenth of the disk and more; the least recently used go first."""
+"""Storage for files that a tab has downloaded or shared, kept so that it can restore them. Browsers
+allow a tenth of the disk and more; the least recently used go first."""
 
 FILE_BROWSERS: Final = 2
 """How many browsers keep each file, besides the bridges: the one that shared it and one more, so
 that a bridge and either of them may be lost."""
 
 FILE_COPY_BYTES: Final = 64 * 1024 * 1024
-"""Largest file that a browser fetches for others without anybody having asked it to: half a minute
-of a phone's Wi-Fi."""
+"""Largest file that a browser copies unprompted for others: half a minute on a phone's Wi-Fi."""
 
 FILES_COPIED_BYTES: Final = 256 * 1024 * 1024
-"""What a browser keeps for others in all; it is part of FILES_KEPT_IN_TAB_BYTES."""
+"""Total size of those copies. It counts towards FILES_KEPT_IN_TAB_BYTES."""
 
 FILES_TOLD_SECONDS: Final = 10.0
-"""How often a tab tells which files it holds: 40 tabs are four small requests a second."""
+"""How often a tab reports which files it holds: 40 tabs are four small requests a second."""
 
 FILES_TOLD_LEASE_SECONDS: Final = 30.0
-"""A tab that tells nothing for so long has left, or sleeps: two that got lost are forgiven."""
+"""A tab that has not reported for this long is gone or asleep. This tolerates two lost reports."""
 
 FILE_COPY_SECONDS: Final = 600.0
-"""How long a browser that was asked to keep a file may take for it: the largest at 1 Mbit/s."""
+"""Time allowed for a browser to copy a file: enough for the largest at 1 Mbit/s."""
 
 # --- HTTP answered by a tab (ftweb.flyweb) -------------------------------------------------
 
@@ -531,13 +521,13 @@ HTTP_FRAME_BYTES: Final = 1024 * 1024
 every process on the way some 50 us, whatever its size; only members of the cluster have one."""
 
 HTTP_BUFFER_BYTES: Final = 16 * 1024 * 1024
-"""What all responses under way may fill: each new one is granted a share of it as its window,
+"""Buffer space for all responses in progress. Each new one gets a share of it as its window,
 between the two bounds below. With every stream open that is 110 MiB at worst, all of it held by
 clients that do not read."""
 
 HTTP_WINDOW_MAX: Final = 4 * 1024 * 1024
 """Largest window of a response. Bridge, network process and tab take turns on few cores, so a round
-trip takes some 8 ms while much is under way: this lets through 500 MB a second."""
+trip takes some 8 ms under load. This window allows 500 MB a second."""
 
 HTTP_WINDOW_MIN: Final = 64 * 1024
 """Smallest window of a response."""
@@ -569,11 +559,11 @@ HTTP_REPLY_BYTES: Final = 60 * 1024
 
 HTTP_KEYS_PER_HOUR: Final = 2_000
 """New idempotency keys that a host takes in an hour (429 beyond). Each has a client session: more
-would drive out those of pages."""
+would evict those of pages."""
 
 HTTP_HEAD_SECONDS: Final = 60.0
-"""How long a tab may take to begin its response, once it has the whole request; then 504. As long
-as gateways usually wait: an app may hold a request until there is news."""
+"""How long a tab may take to begin its response, once it has the whole request; then 504. This is
+the usual gateway timeout: an app may hold a request until there is news."""
 
 HTTP_HOST_SECONDS: Final = 5.0
 """How long a request waits for a tab that hosts; then 503. A takeover takes about a second."""
@@ -588,13 +578,11 @@ PAGE_STATE_BYTES: Final = 64 * 1024
 """Largest state of such a server, as JSON: all of it travels with each change."""
 
 PAGE_PING_SECONDS: Final = 1.0
-"""How often a page that publishes a server is asked whether it is there."""
+"""How often a page that publishes a server is pinged."""
 
 PAGE_SILENCE_SECONDS: Final = 4.0
-"""A page from which nothing came for so long is not there: cut off, frozen, or its phone locked.
-Less than the 5 s that FlyWeb's discovery took; more than a script of a page should ever run in one
-go."""
+"""A page that is silent for this long is disconnected, frozen or on a locked phone. This is less
+than FlyWeb's 5 s discovery, and more than a page's script should ever block."""
 
 HTTP_MOVED_SECONDS: Final = 2.0
-"""When another tab hosts, a former host from which nothing came for so long is given up: frozen
-tabs keep their sockets open."""
+"""A former host is dropped after this much silence, since frozen tabs keep their sockets open."""

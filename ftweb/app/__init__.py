@@ -19,11 +19,14 @@ module                        concept
 :mod:`~ftweb.app.draft`       the state as a dict or list that records its changes
 :mod:`~ftweb.app.recorder`    those changes as JSON Patch, and how to undo them
 :mod:`~ftweb.app.patch`       hand-written patches, and patches from the log
-:mod:`~ftweb.app.payload`     which values may travel
-:mod:`~ftweb.app.transaction` one request in the making
+:mod:`~ftweb.app.payload`     which values can be sent
+:mod:`~ftweb.app.view`        what each viewer sees of the state
+:mod:`~ftweb.app.transaction` one request in progress
 :mod:`~ftweb.app.commands`    log entries of the app layer
 :mod:`~ftweb.app.sessions`    exactly once
-:mod:`~ftweb.app.asked`       who asked for what is in a log
+:mod:`~ftweb.app.asked`       verifying the senders of logged requests
+:mod:`~ftweb.app.trust`       which devices may host
+:mod:`~ftweb.app.lineage`     a history's ancestors, and its journal
 :mod:`~ftweb.app.effects`     what an applied entry releases
 :mod:`~ftweb.app.machine`     the replicated state machine
 :mod:`~ftweb.app.host`        running handlers on the leader

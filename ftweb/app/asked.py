@@ -1,13 +1,13 @@
-"""Who made a request that somebody else tells of: a log, a journal, another bridge.
+"""Verifies the sender of a second-hand request: one from a log, a journal or another bridge.
 
-1. Whoever hosts writes the log, and may write of more than there was. So only the proof counts that
-   the sender gave with the request (:mod:`ftweb.protocol.proof`).
-2. A request over HTTP has none, since its sender has no keys. It is believed without: it speaks for
-   no device and no presenter, reaches the app's routes only, and anybody on the network may make
-   the same. But nobody can vouch for the address that it came from, so a log keeps none.
-3. Tabs can check nothing. What they have committed without a bridge is believed, or no bridge could
-   follow them afterwards: :mod:`ftweb.relay.witness` knows when.
-4. Who may host is for presenters to decide, and whoever hosts cannot do it for them.
+1. The host writes the log and could invent requests. So only the sender's own proof counts
+   (:mod:`ftweb.protocol.proof`).
+2. An HTTP request needs no proof, since its sender has no keys. It speaks for no device or
+   presenter, reaches only the app's routes, and anybody on the network could send it. Its source
+   address cannot be verified, so the log omits that.
+3. Tabs cannot verify proofs. Entries that they committed without a bridge are trusted, or no bridge
+   could follow them later (:mod:`ftweb.relay.witness`).
+4. Only presenters decide who may host. The host cannot decide for them.
 """
 
 from __future__ import annotations
@@ -26,13 +26,13 @@ HTTP_DEVICE: Final = "http"
 
 
 class Verifier(Protocol):
-    """A :class:`ftweb.protocol.proof.Verifier`, or what a simulator has instead."""
+    """A :class:`ftweb.protocol.proof.Verifier`, or a substitute in tabs and the simulator."""
 
     def request(self, proof: str, *, session: int, serial: int, payload: Any) -> Source:
-        """Who sent a request.
+        """Return the sender of a request.
 
         Raises:
-            FrameError: ``bad_proof`` or ``bad_token``: nobody, as far as this proves.
+            FrameError: ``bad_proof`` or ``bad_token``: the proof is invalid.
         """
 
 
@@ -52,7 +52,7 @@ class Asked(Protocol):
 
 
 def who_asked(asked: Asked, verifier: Verifier) -> Source | None:
-    """The sender of a request; None if nobody has ever asked for that."""
+    """Return the sender of a request, or None if it is forged."""
     if asked.client_id.startswith(HTTP_CLIENT):
         if isinstance(asked.request, dict) and asked.request.get("client") is not None:
             return None
@@ -67,10 +67,10 @@ def who_asked(asked: Asked, verifier: Verifier) -> Source | None:
 
 
 def check_forwarded(forward: Forward, verifier: Verifier) -> None:
-    """A request that comes from another bridge; serial 0 only opens a session.
+    """Verify a request from another bridge. Serial 0 only opens a session and needs no proof.
 
     Raises:
-        FrameError: ``bad_proof``: it is not by whom it says.
+        FrameError: ``bad_proof``: the claimed sender did not sign it.
     """
     asked = Replayable(
         client_id=forward.source.client_id,
@@ -84,7 +84,7 @@ def check_forwarded(forward: Forward, verifier: Verifier) -> None:
 
 
 def check_appended(entries: Iterable[Entry], verifier: Verifier) -> None:
-    """The requests in log entries.
+    """Verify the requests in log entries.
 
     Raises:
         FrameError: ``bad_proof``: the leader has invented a request, or granted one that its sender
@@ -100,7 +100,7 @@ def check_appended(entries: Iterable[Entry], verifier: Verifier) -> None:
 
 
 def _is_backed(command: commands.Request, verifier: Verifier) -> bool:
-    """Whether its sender has asked for what was done, and may."""
+    """Whether the sender made this request and, if it was granted, was entitled to it."""
     source = who_asked(command, verifier)
     if source is None:
         return False

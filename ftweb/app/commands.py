@@ -1,4 +1,4 @@
-"""The commands in log entries: making and reading them.
+"""Builds and parses the commands in log entries.
 
 ====================  ======================================================================
 kind                  when
@@ -6,7 +6,7 @@ kind                  when
 ``genesis``           first in every history: which app this is, and its initial state
 ``open``              a client asks for a session; the entry's index becomes its number
 ``request``           a request was handled, or is answered with an error
-``bridges``           a bridge belongs to the history from now on, or was heard of again
+``bridges``           a bridge joins the history, or a missing one returns
 ====================  ======================================================================
 
 A command is a JSON object. ``at`` is the leader's wall clock in milliseconds since 1970; replicas
@@ -66,35 +66,35 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     serial: Count
     acknowledged: Count
     request: Any = None
-    """What was asked: kept for replaying it when two epochs meet."""
+    """The request's payload, kept for verification and replay."""
     change: list[dict[str, Any]] = []
     outbox: list[Outgoing] = []
     reply: Any = None
     error: Failure | None = None
     seed: Count | None = None
-    """Of ``server.random``, if the handler used that."""
+    """The seed of ``server.random``, if the handler used it."""
     proof: OwnProof = ""
-    """Of who asked, as it came with the request; empty for HTTP (:mod:`ftweb.app.asked`)."""
+    """The sender's proof; empty for HTTP (:mod:`ftweb.app.asked`)."""
     device_id: BriefId = ""
     presenter: bool = False
-    """Only in logs from before there were proofs, as ``device_id``: nothing follows from them."""
+    """Ignored, like ``device_id``. Both appear only in logs that predate proofs."""
     adopt: bool = False
-    """The session's number was given in another epoch: the client is to have one by that number."""
+    """Another epoch issued the session number, and this one adopts it."""
     replay: bool = False
     """It was handled before, in an epoch that has been given up."""
     outcome: bool = False
-    """There its client was told something else: tell it what holds now."""
+    """That epoch gave the client a different answer, so send it the new one."""
     early: bool = False
     """Its reply need not wait for the commit (:mod:`ftweb.relay.early`)."""
 
 
 class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
     joined: list[Id] = []
-    """Bridges that become part of this history: their replicas may be counted on from now on."""
+    """Bridges that join this history and may now become members."""
     heard: list[Id] = []
-    """Bridges that had not been heard when the epoch began, and have nothing more to add."""
+    """Bridges that were missing when the epoch began, and have finished replaying."""
     left: list[Left] = []
-    """Voters of an epoch before that have left it: they take part in nothing there any more."""
+    """Voters that have left an earlier epoch for good."""
 
 
 type Command = Genesis | Open | Request | Bridges
@@ -115,7 +115,7 @@ def genesis(
         bundle: SHA-256 of the app bundle.
         state: the app's initial state.
         at: wall clock, milliseconds since 1970.
-        bridge: the own id of the bridge that begins it.
+        bridge: the persistent id of the founding bridge.
 
     Raises:
         LimitError: the initial state is too large for one log entry.
@@ -134,14 +134,13 @@ def genesis(
 
 
 def open_session(*, client_id: str, at: float) -> dict[str, Any]:
-    """A client asks for a session."""
     return _build(Open(client_id=client_id, at=int(at)))
 
 
 def bridges(
     *, joined: Sequence[str], heard: Sequence[str], left: Sequence[Left] = (), at: float
 ) -> dict[str, Any]:
-    """Bridges that become part of the history, or have been heard of again; voters likewise."""
+    """Record bridges that have joined or returned, and voters that have left earlier epochs."""
     return _build(Bridges(joined=list(joined), heard=list(heard), left=list(left), at=int(at)))
 
 
@@ -163,10 +162,10 @@ def request(
     replay: bool = False,
     outcome: bool = False,
 ) -> dict[str, Any]:
-    """A request with what came of it.
+    """A request with its result.
 
     Raises:
-        LimitError: ``too_large``: everything together does not fit in a log entry.
+        LimitError: ``too_large``: the command does not fit in a log entry.
     """
     return check_size(
         _build(
@@ -195,11 +194,11 @@ def parse(data: Json) -> Command:
     """Read a command from a log entry.
 
     Raises:
-        FrameError: ``bad_frame``: it is none; whoever appended it is defective or hostile.
+        FrameError: ``bad_frame``: the data is not a valid command.
     """
     kind = data.get("kind") if isinstance(data, dict) else None
     try:
-        # By its class: msgspec takes a union apart anew at each call, which is ten times as dear.
+        # Pick the class here: msgspec analyses a union on every call, which is ten times slower.
         command: Command = msgspec.convert(data, type=_KINDS.get(str(kind), Open))
     except msgspec.ValidationError as error:
         raise FrameError(f"A log entry holds no command: {error}.") from None

@@ -1,21 +1,21 @@
 """Drafts: a dict and a list that record what is done to them.
 
-``with server.change() as state:`` gives a draft of the state. It works like the dict or list behind
-it. Each change is made in the state at once, and the :class:`~ftweb.app.recorder.Recorder` notes
-it. Drafts differ from plain values on purpose:
+``with server.change() as state:`` yields a draft of the state. It works like the dict or list
+behind it. Each change is made in the state at once, and the :class:`~ftweb.app.recorder.Recorder`
+notes it. Drafts differ from plain values on purpose:
 
 1. **Assigning copies.** ``state["a"] = value`` checks ``value`` and stores a copy. Changing
    ``value`` afterwards changes nothing; take ``state["a"]`` and change that.
    Assigning one part of a draft to another place copies too: the state is a tree.
-2. **What is taken out is plain.** ``pop``, ``popitem``, ``copy`` and ``+`` return plain copies that
+2. **Extracted values are plain.** ``pop``, ``popitem``, ``copy`` and ``+`` return plain copies that
    belong to the caller.
 3. **A part that was removed or replaced is detached.** A draft of it can still be read, but writing
    to it raises an error, since the change would be lost.
-4. **Drafts end.** They can be written until the ``with`` block ends and read until the handler
+4. **Drafts expire.** They can be written until the ``with`` block ends and read until the handler
    does.
 5. Writing a value that is already there changes nothing. ``1``, ``1.0`` and ``True`` are different
    values.
-6. A draft is no ``dict`` or ``list`` for ``isinstance``; replies and messages may contain drafts,
+6. A draft is not an instance of ``dict`` or ``list``. Replies and messages may contain drafts, but
    ``json.dumps`` needs ``.copy()``.
 """
 
@@ -58,7 +58,7 @@ class Scope:
 
 
 class _Draft:
-    """What both kinds share: where in the state they are."""
+    """Base class that tracks a draft's position in the state."""
 
     __slots__ = ("_data", "_parent", "_scope", "_step")
 
@@ -124,7 +124,7 @@ class _Draft:
         return self._read()
 
     def _rewrite(self, content: Container) -> None:
-        """Give the container this whole content, keeping its identity."""
+        """Replace the container's content in place."""
         path, _, fresh = self._place()
         data = self._data
         if payload.same(data, content):
@@ -171,7 +171,7 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
         data = self._data
         exists = key in data
         if exists and isinstance(value, _Draft) and value._data is data[key]:
-            return  # what `state["list"] += …` ends with
+            return  # the final step of `state["list"] += …`
         copied = payload.plain(value, what=f"The state's {path}/{key}", depth=depth + 1)
         recorder = self._scope.recorder
         if exists:
@@ -217,7 +217,7 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
         raise KeyError(key)
 
     def setdefault(self, key: str, default: Any = None) -> Any:
-        """The value of a key, after setting it if it is missing: a draft, unlike ``default``."""
+        """Like ``dict.setdefault``, but returns a draft of the stored copy of ``default``."""
         if key not in self._read():
             self[key] = default
         return self[key]
@@ -233,7 +233,7 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
         self._rewrite({})
 
     def copy(self) -> dict[str, Json]:
-        """A plain copy of all of it."""
+        """Return a plain deep copy."""
         return cast(dict[str, Json], payload.clone(self._read()))
 
     def __or__(self, other: Any) -> Any:
@@ -311,7 +311,7 @@ class DraftList(_Draft, MutableSequence[Any]):
             recorder.note("remove", f"{path}/{position}")
 
     def insert(self, index: SupportsIndex, value: Any) -> None:
-        """Insert before an index; one out of range means an end, as in a list."""
+        """Insert before an index, which is clamped as in ``list.insert``."""
         path, depth, fresh = self._place()
         data = self._data
         position = slice(index, None).indices(len(data))[0]
@@ -323,11 +323,10 @@ class DraftList(_Draft, MutableSequence[Any]):
             recorder.note("add", f"{path}/{position}", copied)
 
     def append(self, value: Any) -> None:
-        """Add one item at the end."""
         self.insert(len(self._read()), value)
 
     def extend(self, values: Iterable[Any]) -> None:
-        """Add items at the end; all of them or, if one is no JSON, none."""
+        """Append all items, or none if any of them is not JSON."""
         _, depth, _ = self._place()
         copied = payload.plain(list(values), what="The items added to the state", depth=depth)
         if len(copied) >= max(4, len(self._data)):
@@ -347,7 +346,6 @@ class DraftList(_Draft, MutableSequence[Any]):
         return value
 
     def remove(self, value: Any) -> None:
-        """Remove the first item that equals a value."""
         del self[self.index(value)]
 
     def clear(self) -> None:
@@ -355,11 +353,11 @@ class DraftList(_Draft, MutableSequence[Any]):
         self._rewrite([])
 
     def reverse(self) -> None:
-        """Turn the order around, as one operation."""
+        """Reverse the list, as one operation."""
         self._rewrite(self._read()[::-1])
 
     def sort(self, *, key: Callable[[Any], Any] | None = None, reverse: bool = False) -> None:
-        """Sort, as one operation; ``key`` is given what indexing would give."""
+        """Sort, as one operation. ``key`` receives drafts of containers."""
         data = self._read()
         order: list[int] = sorted(
             range(len(data)),
@@ -369,16 +367,14 @@ class DraftList(_Draft, MutableSequence[Any]):
         self._rewrite([data[i] for i in order])
 
     def copy(self) -> list[Json]:
-        """A plain copy of all of it."""
+        """Return a plain deep copy."""
         return cast(list[Json], payload.clone(self._read()))
 
     def index(self, value: Any, start: int = 0, stop: int | None = None) -> int:
-        """Position of the first item that equals a value."""
         data = self._read()
         return cast(int, data.index(_view(value), start, len(data) if stop is None else stop))
 
     def count(self, value: Any) -> int:
-        """How many items equal a value."""
         return cast(int, self._read().count(_view(value)))
 
     def __contains__(self, value: object) -> bool:
@@ -461,8 +457,7 @@ def draft_to_plain(value: Any) -> Json:
 
 
 def _view(value: Any) -> Any:
-    """What a value compares as: the draft's data itself; drafts within plain lists compare by
-    their own equality."""
+    """Unwrap a draft for comparison. Drafts nested in plain values use their own ``__eq__``."""
     return value._read() if isinstance(value, _Draft) else value
 
 

@@ -1,7 +1,7 @@
 """The effects of an applied log entry. A bridge turns them into frames for its clients.
 
-Within an entry the change comes first, then the messages, then the reply. Clients can be given the
-same effect twice: they know a reply by its serial, and a message by its index and position.
+Within an entry the change comes first, then the messages, then the reply. Clients may get the same
+effect twice. They recognize a reply by its serial, and a message by its index and position.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ from ftweb.raft.types import Index, Json, Record
 
 
 class SessionOpened(Record, frozen=True, kw_only=True):
-    """A client has a session; also when it had one already."""
+    """A client has a session, new or existing."""
 
     client_id: str
     session: int
@@ -22,7 +22,7 @@ class Changed(Record, frozen=True, kw_only=True):
 
     index: Index
     patch: list[dict[str, Json]]
-    """RFC 6902: ``add``, ``remove`` and ``replace`` only. Not to be changed by who gets it."""
+    """RFC 6902: ``add``, ``remove`` and ``replace`` only. Read-only."""
 
 
 class Sent(Record, frozen=True, kw_only=True):
@@ -47,7 +47,7 @@ class Replied(Record, frozen=True, kw_only=True):
 
 
 class Outcome(Record, frozen=True, kw_only=True):
-    """A request that was answered provisionally has another answer now."""
+    """A request's final answer differs from its provisional one."""
 
     index: Index
     client_id: str

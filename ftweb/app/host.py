@@ -4,9 +4,9 @@ A host begins when a new leader has applied its whole log, and ends when it stop
 a *head*: the state and the sessions as they will be once all the commands it has returned are
 applied. Rules:
 
-1. One request at a time, in the order in which :meth:`Host.handle` was called. Those of one client
-   run in the order of their serials: one that overtook another waits for it (:meth:`Host.next`).
-   Replayed ones run in their old order, whoever sent them: each names the one before it.
+1. Requests run one at a time, in the order of the calls to :meth:`Host.handle`. A client's requests
+   run in serial order: one that arrives early waits (:meth:`Host.next`). Replayed requests keep
+   their original order across clients, since each names its predecessor.
 2. A handler changes the head state in place, and a request that fails is undone there. The state is
    copied only once, when the host begins.
 3. The head sessions take the same steps as the replicas' will, with the same time stamps, so both
@@ -49,16 +49,16 @@ ERROR_CHARS: Final = 300
 """Longest text of an exception that is sent to a presenter; the whole traceback is in the log."""
 
 _PLAIN: Final = frozenset({dict, list, str, int, bool, type(None)})
-"""What most handlers return. It is slow to find out that something cannot be awaited."""
+"""Common return types. They skip ``inspect.isawaitable``, which is slow when it returns False."""
 
 _OWN_CODES: Final = frozenset({"bad_reply", "bad_change"})
-"""Codes that an error of ours keeps when a handler lets it through."""
+"""Error codes that are preserved when a handler does not catch the error."""
 
 _FOR_APPS: Final = frozenset({"bad_message", "presenters_only"})
-"""Codes of ours with which an app may refuse a message, too."""
+"""Built-in codes that an app may also use in a refusal."""
 
 FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
-"""Codes whose text may quote what is hidden in the state. Others are told what the code means."""
+"""Codes whose message may quote hidden state. Everybody but presenters gets a generic message."""
 
 
 class _Failed(Exception):  # noqa: N818 - carries a failure through this module
@@ -73,24 +73,22 @@ class _Pending(Record, frozen=True, kw_only=True):
     kind: str = "request"
     client_id: str | None
     placeholder: Index = 0
-    """For an opening: the session's number in the head, negative, until the index is known."""
+    """A new session's temporary, negative number, used until its log index is known."""
     session: Index = 0
     serial: int = 0
 
 
 class Host:
-    """The app at work on the leader.
+    """Runs the app on the leader.
 
     Args:
         server: the app, with a handler.
-        machine: this node's replica, with everything applied that its log holds.
+        machine: this node's state machine, with the whole log applied.
         clock: wall clock, milliseconds since 1970.
-        chance: gives numbers in [0, 1), for the seeds of ``server.random``.
-        on_begin, on_end: called around each run of the handler, so that somebody outside this
-            thread can end a run that never ends.
-        seconds: after which an asynchronous handler is cut off. A synchronous one can only be
-            ended from outside.
-        state_bytes: the largest state; tests give a small one.
+        chance: returns numbers in [0, 1), for the seeds of ``server.random``.
+        on_begin, on_end: called around each handler run, so that a watchdog can end it.
+        seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
+        state_bytes: the largest state; tests pass a small one.
     """
 
     def __init__(
@@ -114,15 +112,15 @@ class Host:
         self._state_bytes = state_bytes
         self._state: Json = payload.clone(machine.state)
         self._bytes = payload.size(self._state)
-        """Upper bound of the head state's size; measured anew when it reaches the limit."""
+        """Upper bound on the head state's size; measured again when it reaches the limit."""
         self._sessions = machine.sessions.copy()
         self._pending: deque[_Pending] = deque()
         self._placeholder: Index = 0
         self._early: dict[tuple[str, int], Forward] = {}
-        """What has overtaken another request, by that one's client id and serial (rule 1)."""
+        """Early requests, keyed by the client id and serial that they wait for (rule 1)."""
         self._lock = asyncio.Lock()
         self._ahead = max(0, machine.clock - int(clock()))
-        """By how much an earlier host's clock was ahead of this one's: time goes on from there."""
+        """How far an earlier host's clock was ahead of ours. Added to every time stamp."""
         self.take_up(server)
 
     def take_up(self, server: Server) -> None:
@@ -147,7 +145,7 @@ class Host:
             return await self._request(forward)
 
     async def dry_run(self, forward: Forward, *, at: int, seed: int) -> commands.Request:
-        """What a request comes to on the machine's state, which stays as it is.
+        """Compute a request's result on the machine's state, then undo its changes.
 
         For :mod:`ftweb.app.rerun`. A host that does this has no head, and must not handle requests.
         """
@@ -165,11 +163,11 @@ class Host:
         return command
 
     def next(self, handled: Forward) -> Forward | None:
-        """A request that has waited for this one, to be handled now."""
+        """Return the request that was waiting for this one, if any."""
         key = handled.source.client_id, handled.serial
         waiting = self._early.get(key)
         if waiting is not None and waiting.after is not None and self._awaited(waiting):
-            return None  # or two that name each other would take turns for ever
+            return None  # otherwise two requests that name each other would loop forever
         return self._early.pop(key, None)
 
     def cached(self, forward: Forward) -> Replied | SessionOpened | None:
@@ -180,11 +178,11 @@ class Host:
         return self._machine.reply_for(client_id, forward.session, forward.serial)
 
     def applied(self, index: Index, data: Json) -> None:
-        """A command was applied to the replica: call it for each, after ``Machine.apply``.
+        """Call this for each command, after ``Machine.apply``.
 
         Raises:
-            FtwebError: it is not the next one that this host gave: somebody else appended to the
-                log while this host was at work, so it must be thrown away.
+            FtwebError: it is not the next command that this host produced. Somebody else has
+                appended to the log, so the host must be discarded.
         """
         done = self._pending.popleft() if self._pending else None
         if done is None or (done.kind, done.client_id) != (data["kind"], data.get("client_id")):
@@ -215,8 +213,7 @@ class Host:
     def bridges(
         self, *, joined: Sequence[str], heard: Sequence[str], left: Sequence[Left] = ()
     ) -> dict[str, Any]:
-        """The command by which bridges enter the history, or are heard of again, as voters are;
-        propose it at once."""
+        """Build a ``bridges`` command, which must be proposed at once."""
         at = self._stamp()
         self._sessions.advance(at)
         self._pending.append(_Pending(kind="bridges", client_id=None))
@@ -246,7 +243,7 @@ class Host:
         client_id, session, serial = forward.source.client_id, forward.session, forward.serial
         number = self._sessions.number_of(client_id)
         if number is not None and number < 0 and session > self._machine.applied_index:
-            return None  # nobody can know the coming number yet, so this is a guess
+            return None  # the session has no number yet, so the client is guessing
         adopt = not self._sessions.knows(client_id, session) and self._machine.lineage.is_foreign(
             session, self._machine.applied_index
         )
@@ -260,14 +257,14 @@ class Host:
         )
         if standing is not Standing.NEW:
             if _Pending(client_id=client_id, session=session, serial=serial) in self._pending:
-                return None  # refused before, and on its way
+                return None  # its refusal is already pending
             error = EXPIRED if standing is Standing.EXPIRED else ACKNOWLEDGED
             command = _refuse(forward, at, error)
             return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
         if (awaited := self._awaited(forward)) is not None:
             self._early[awaited] = forward
             if len(self._early) > EARLY_REQUESTS:
-                del self._early[next(iter(self._early))]  # its client repeats it
+                del self._early[next(iter(self._early))]  # its client will retry
             return None
         transaction = Transaction(self._state, forward.payload, at=at, chance=self._chance)
         try:
@@ -283,7 +280,7 @@ class Host:
         return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
 
     def _shown(self, failure: Failure, forward: Forward) -> Failure:
-        """As much of a failure as the sender is told."""
+        """The failure, without the details that its sender may not see."""
         details = forward.source.presenter or self._server.shows_errors
         # Other replicas could not confirm the details: they vary with the version of Python.
         if failure.code in FOR_PRESENTERS and (not details or self._server.replication == "active"):
@@ -305,7 +302,7 @@ class Host:
         return (after.client_id, after.serial) if standing is Standing.NEW else None
 
     def _was_told_otherwise(self, forward: Forward) -> bool:
-        """Whether the answer that stands here is not the one that its client was given."""
+        """Whether the cached reply differs from the one given in the other epoch."""
         kept = self._sessions.kept(forward.source.client_id, forward.serial)
         return _differs(forward, kept)
 
@@ -318,7 +315,7 @@ class Host:
         adopt: bool,
         standing: Standing,
     ) -> dict[str, Any]:
-        """Take in the head the steps that applying the command will take."""
+        """Update the head's sessions as applying the command will, and mark it as pending."""
         error = command.get("error")
         replay = forward.replay is not None
         if adopt:
@@ -347,7 +344,7 @@ class Host:
         return command
 
     async def _run(self, forward: Forward, at: int, transaction: Transaction) -> dict[str, Any]:
-        """Run the handler and make the command of what it did.
+        """Run the handler and build a command from its result.
 
         Raises:
             _Failed: the request is answered with an error; the caller undoes the rest.
@@ -468,7 +465,7 @@ class Host:
         return _Failed(_unicode(code), _text(refusal))
 
     def _check_growth(self, transaction: Transaction, recorded: Recorded, name: str) -> None:
-        """Keep the state within its limit; measures it only when it may have reached that."""
+        """Enforce the state's size limit. The state is measured only when it may be too large."""
         bound = self._bytes + recorded.size
         if bound > self._state_bytes:
             bound = payload.size(transaction.recorder.root)
@@ -507,22 +504,22 @@ def _differs(forward: Forward, kept: Kept) -> bool:
 
 
 def _refuse(forward: Forward, at: int, failure: Failure, seed: int | None = None) -> dict[str, Any]:
-    """An error command. It has the request, or nobody would believe the proof. One that came over
-    HTTP has no proof, and is left out: it may hold a password."""
+    """Build an error command. It includes the request, so that the proof can be verified. An HTTP
+    request is omitted: it has no proof and may contain a password."""
     request = None if forward.source.client_id.startswith(HTTP_CLIENT) else forward.payload
     return commands.request(**_of(forward), at=at, request=request, error=failure, seed=seed)
 
 
 def _is_cancelled(error: BaseException) -> bool:
-    """Whether it is our task that is being cancelled, and not the handler's own affair."""
+    """Whether our own task is being cancelled, rather than one that the handler awaited."""
     if not isinstance(error, asyncio.CancelledError):
-        return False  # first, since the simulator has no event loop that could be asked
+        return False  # checked first, since the simulator has no running event loop
     task = asyncio.current_task()
     return bool(task and task.cancelling())
 
 
 def _text(error: BaseException) -> str:
-    """What an exception says, fit to be sent."""
+    """An exception's message, truncated and safe to encode."""
     try:
         text = str(error)
     except Exception:

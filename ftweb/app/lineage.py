@@ -1,4 +1,4 @@
-"""Where a history comes from, and who may have another one.
+"""Tracks a history's ancestors, and who may be running a competing branch.
 
 It is part of the replicated state and of every snapshot, so any bridge can take part when two
 epochs meet, even after a restart. Rules:
@@ -13,9 +13,9 @@ epochs meet, even after a restart. Rules:
 4. While a bridge is unheard, or a rest may live, this epoch is *provisional*. The ``journal`` then
    holds every request that was run, with its reply, so that another branch can run them again.
 5. Requests that were in the saved log when the epoch began are in the journal too, since nobody
-   knows which of them a quorum had accepted. Running an accepted one again is noticed. This holds
-   even if an entry of that log had made the epoch before firm.
-6. Once all of them have been heard, the epoch is firm and the journal is dropped.
+   knows which of them a quorum had accepted. Sessions filter out the duplicates. This applies even
+   if an entry in that log had made the previous epoch firm.
+6. Once no bridge is unheard and no rest may live, the epoch is firm and the journal is dropped.
 7. A full journal is dropped as well. From then on the epoch is firm: it is not given up for another
    one.
 """
@@ -36,20 +36,19 @@ from ftweb.raft.types import Index, Json
 
 
 class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """A request of the journal, with what its client was told."""
+    """A journaled request, with the answer that its client got."""
 
     client_id: Id
     session: Count
     serial: Annotated[int, msgspec.Meta(ge=1, le=payload.SAFE_INTEGER)]
     request: Any = None
     proof: OwnProof = ""
-    """Of who asked: the one thing by which others believe it (:mod:`ftweb.app.asked`)."""
+    """The sender's proof, without which it is not replayed (:mod:`ftweb.app.asked`)."""
     reply: Any = None
     error: Failure | None = None
 
     @classmethod
     def of(cls, command: commands.Request) -> Replayable:
-        """A request as a log entry has it."""
         return cls(
             client_id=command.client_id,
             session=command.session,
@@ -62,22 +61,22 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 
     @property
     def weight(self) -> int:
-        """How many characters it has as JSON."""
+        """Its length as JSON."""
         return payload.weight(msgspec.to_builtins(self))
 
 
 class Rest(msgspec.Struct, frozen=True, kw_only=True):
-    """An epoch that was left, as far as it is known: may others still be going on in it?
+    """An epoch that this branch has left, and in which others may still be committing.
 
-    1. Known is who has left it (``gone``): they accept nothing there any more. Of their logs the
-       longest, by (term, index), is known, with the voters of the last configuration in it.
-    2. Whoever goes on there has committed an entry that is in none of these logs. The first of
-       those was accepted by at least half of these voters: by a majority of them; or, if the leader
-       has since added or removed one, by what two majorities have at least in common; or, if its
-       log lacks that last configuration, by a majority of the one before, since it has to commit
-       an entry of its own term before it may change anything.
-    3. None of those who accepted it is gone, for each has a longer log: with a later term, or a
-       higher index in the same. So nobody goes on if more than half of the voters are gone.
+    1. The nodes in ``gone`` have left it and accept no more entries there. ``term`` and ``index``
+       mark the end of the longest of their logs; ``voters`` is that log's last configuration.
+    2. A group that continues there has committed an entry that none of these logs has. At least
+       half of ``voters`` accepted the first such entry. Normally a majority did. If the leader has
+       since added or removed a voter, the new majority still includes half of them. If its log
+       lacks that last configuration, the same holds for a majority of the previous one, since a
+       leader must commit an entry of its own term before it changes the voters.
+    3. A node that accepted the entry has a longer log, by (term, index), so it is not in ``gone``.
+       Hence nobody can continue once more than half of the voters are gone.
     """
 
     epoch: int
@@ -88,7 +87,7 @@ class Rest(msgspec.Struct, frozen=True, kw_only=True):
 
     @property
     def lives(self) -> bool:
-        """Others may be going on (rule 3)."""
+        """Whether others may still be committing (rule 3)."""
         return bool(self.voters) and 2 * len(self.missed) >= len(self.voters)
 
     @property
@@ -97,7 +96,7 @@ class Rest(msgspec.Struct, frozen=True, kw_only=True):
         return {voter for voter in self.voters if voter not in self.gone}
 
     def without(self, left: Left) -> Rest:
-        """The same, now that this one is known to have left."""
+        """Return a copy that records this node's departure."""
         if left.epoch != self.epoch or left.node in self.gone:
             return self
         gone = [*self.gone, left.node]
@@ -111,10 +110,10 @@ class Rest(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class Lineage:
-    """See the rules above. All methods but the reading ones must be called in log order.
+    """Methods that change the lineage must be called in log order.
 
     Args:
-        most, chars: the journal's limits; tests give small ones.
+        most, chars: the journal's limits; tests pass small ones.
     """
 
     def __init__(self, *, most: int = JOURNAL_REQUESTS, chars: int = JOURNAL_CHARS) -> None:
@@ -129,7 +128,7 @@ class Lineage:
         """The journal holds everything since this epoch was left; 0: there is none."""
         self.journal: list[Replayable] = []
         self._tail: tuple[int, list[Replayable]] | None = None
-        """While a saved log is taken up: the epoch, and the requests in it (rule 5)."""
+        """The epoch and requests of a saved log, while that log is being applied (rule 5)."""
 
     def empty(self) -> Lineage:
         """A new one with the same limits."""
@@ -139,17 +138,16 @@ class Lineage:
 
     @property
     def provisional(self) -> bool:
-        """Others of the group have not been heard, who may have decided otherwise."""
+        """Whether missing members of the group may have committed something else."""
         return bool(self.unheard or self.rests)
 
     def wants(self, left: Left) -> bool:
-        """Whether this is a word of somebody who is missed."""
+        """Whether this report comes from a voter that is still unaccounted for."""
         return any(left.epoch == rest.epoch and left.node in rest.missed for rest in self.rests)
 
     def is_foreign(self, number: Index, applied: Index) -> bool:
-        """Whether a session number was given in another branch: it lies in a gap between two
-        epochs, or far ahead of the log. (A little ahead is what others may have applied already.)
-        """
+        """Whether another branch issued a session number: it lies in a gap between epochs, or far
+        ahead of the log. A number slightly ahead may just mean that this replica lags."""
         if number > applied + GAP:
             return True
         return any(fork.index < number <= fork.base for fork in self.forks)
@@ -161,8 +159,7 @@ class Lineage:
         self._tail = epoch, []
 
     def fork(self, fork: Fork, bridge: str, rest: Rest | None = None) -> None:
-        """A bridge begins a new epoch from this replica; ``rest`` is what may go on in the old
-        one."""
+        """Record that a bridge begins a new epoch. ``rest`` describes the old one."""
         self.forks.append(fork)
         del self.forks[:-LINEAGE]
         self._join(bridge)
@@ -179,7 +176,7 @@ class Lineage:
             self._bound()
 
     def record(self, command: commands.Request) -> None:
-        """A request was run."""
+        """Add a request to the journal, if one is being kept."""
         if not self.since and self._tail is None:
             return
         item = Replayable.of(command)
@@ -196,12 +193,11 @@ class Lineage:
             self._settle()
 
     def forget_rests(self) -> None:
-        """They have been away for so long that no tab of theirs can be open any more."""
+        """Drop the rests, once they are too old to have any open tabs."""
         self.rests = []
 
     def heard(self, joined: list[str], heard: list[str], left: Sequence[Left] = ()) -> None:
-        """Bridges have joined, or come back with nothing more to add; voters have left the epoch
-        before."""
+        """Apply a ``bridges`` command."""
         for bridge in joined:
             self._join(bridge)
         if not (self.unheard or self.rests):
@@ -231,7 +227,7 @@ class Lineage:
         self.journal = []
         self._chars = 0
 
-    # --- the whole ----------------------------------------------------------------------------
+    # --- snapshots ----------------------------------------------------------------------------
 
     def to_json(self) -> dict[str, Json]:
         """As JSON, for snapshots and digests."""
@@ -248,10 +244,10 @@ class Lineage:
         return content
 
     def load(self, data: Any) -> None:
-        """Take over what :meth:`to_json` gave.
+        """Load the output of :meth:`to_json`.
 
         Raises:
-            Exception: it is something else (whatever kind comes first; the caller wraps it).
+            Exception: the data is malformed. The type varies, and the caller wraps it.
         """
         forks = msgspec.convert(data["forks"], list[Fork])
         bridges = msgspec.convert(data["bridges"], list[str])

@@ -2,8 +2,8 @@
 
 Works the same under CPython and Pyodide. The directory is put at the *end* of the module search
 path: the app can import its own modules, but none of them can replace a module of the standard
-library, which the runtime uses too. The packages that the app has asked for come before those that
-are installed: they are the versions that it was made for.
+library, which the runtime uses too. The app's own packages take precedence over installed ones,
+since it was written for those versions.
 """
 
 from __future__ import annotations
@@ -21,26 +21,26 @@ from ftweb.errors import AppLoadError
 
 APP_FILE: Final = "app.py"
 MODULE: Final = "ftweb_app"
-"""The name under which an app's module is known while it is loaded."""
+"""The name of the app's module in ``sys.modules``."""
 
 SITE: Final = "site-packages"
-"""The folder of an app's packages: in a tab within the app's own."""
+"""The folder with an app's packages. In a tab it is directly inside the app's directory."""
 
 KEPT: Final = ".ftweb"
-"""Within an app's directory on a laptop: its packages, for tabs and for this machine."""
+"""The folder in an app's directory that holds its packages on a laptop."""
 
 TABS: Final = "tabs"
 HERE: Final = f"{sys.implementation.cache_tag}-{sysconfig.get_platform()}"
-"""The folders in :data:`KEPT`: what travels, and what this machine can import."""
+"""Subfolders of :data:`KEPT`: packages for tabs, and packages for this machine."""
 
 _added: Final[set[str]] = set()
 """The apps' directories that were put on the module search path."""
 
 
 def load_app(directory: Path | str) -> Server:
-    """Import an app and give its server.
+    """Import an app and return its server.
 
-    Loading the same or another app again gives a fresh one.
+    Each call imports the app afresh.
 
     Args:
         directory: holds ``app.py``.
@@ -72,13 +72,13 @@ def load_app(directory: Path | str) -> Server:
 
 
 def packages_of(folder: Path) -> Path | None:
-    """Where the packages are that an app has asked for, if it has any."""
+    """The folder with an app's packages, if it has any."""
     places = (folder / SITE, folder / KEPT / HERE / SITE)
     return next((place for place in places if place.is_dir()), None)
 
 
 def use_packages(folder: Path) -> Path | None:
-    """Let an app's packages be imported, before others that are installed; says where they are."""
+    """Put an app's packages on ``sys.path``, ahead of installed ones. Returns their folder."""
     packages = packages_of(folder)
     if packages is not None and str(packages) not in sys.path:
         installed = (i for i, path in enumerate(sys.path) if path.endswith(SITE))
@@ -146,7 +146,7 @@ def is_own(file: Path, folder: Path) -> bool:
 
 
 def _place(error: BaseException, path: Path, folder: Path) -> str:
-    """File and line: of a syntax error, else of the innermost line of the app's own."""
+    """The file and line of a syntax error, or else of the innermost frame in the app's code."""
     if isinstance(error, SyntaxError) and error.filename and error.lineno:
         return f"{error.filename}:{error.lineno}"
     for frame in reversed(traceback.extract_tb(error.__traceback__)):

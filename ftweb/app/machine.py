@@ -5,7 +5,7 @@ here depends on time, chance, hash order or the machine.
 
 Every entry that a replica accepts (:mod:`ftweb.replica.admission`) can be applied. A host that lies
 may still append a change that does not fit the state: all replicas then answer that request with
-``bad_change``, and nothing else comes of it.
+``bad_change``, and it has no other effect.
 
 It runs no handlers. The host has computed what a request does, and the command holds the result.
 """
@@ -32,20 +32,20 @@ _MISFIT: Final = Failure(code="bad_change", message=CODES["bad_change"])
 _VERSION = 3
 _READ = (1, 2, 3)
 """Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request
-in the journal had a proof, so none of those is run again."""
+in the journal had a proof, so those are not replayed."""
 
 
 class Machine:
     """One replica's copy.
 
     Args:
-        sessions: an empty table; tests give one with small limits, the same on all replicas.
-        lineage: an empty one; likewise.
+        sessions: an empty table; tests pass one with small limits, the same on all replicas.
+        lineage: this history's ancestors and journal.
 
     Attributes:
-        state: the app's committed state. Not to be changed by anybody else.
-        guid, name, bundle: which app; empty before the first command.
-        applied_index: of the last command applied.
+        state: the app's committed state. Read-only.
+        guid, name, bundle: identify the app; empty before the first command.
+        applied_index: the index of the last command applied.
         sessions: the client sessions.
         lineage: where this history comes from, and who may have another one.
         helpers: who may host, and who offers to (:mod:`ftweb.app.trust`).
@@ -72,11 +72,11 @@ class Machine:
         """Apply the command of a committed log entry.
 
         Args:
-            index: the entry's; indexes rise.
-            data: the entry's data; not changed, and not to be changed afterwards.
+            index: the entry's index, higher than the last one applied.
+            data: the entry's data. The caller must not modify it afterwards.
 
         Returns:
-            What it releases.
+            The effects to release to clients.
 
         Raises:
             FrameError: it is not a command, or does not belong there; nothing has changed.
@@ -91,7 +91,7 @@ class Machine:
                 else f"Entry {index} comes before the genesis."
             )
         match command:
-            case commands.Request():  # first, since nearly all are
+            case commands.Request():  # the most common case
                 effects = self._request(index, command)
             case commands.Genesis():
                 effects = self._begin(index, command)
@@ -159,7 +159,7 @@ class Machine:
     # --- reading ------------------------------------------------------------------------------
 
     def standing_of(self, command: commands.Request) -> Standing:
-        """What a logged request is to its session. Only a new one takes effect."""
+        """Classify a logged request. Only a new one takes effect."""
         return self.sessions.look(
             command.client_id,
             command.session,
@@ -170,7 +170,7 @@ class Machine:
         )
 
     def reply_for(self, client_id: str, session: Index, serial: int) -> Replied | None:
-        """The answer to a request, if this replica knows it for good.
+        """The final answer to a request, if this replica has it.
 
         That is the cached reply, or the error for one that can never be run any more. None means
         that the request is new as far as this replica knows: a host has to see it.
@@ -189,9 +189,9 @@ class Machine:
         return _replied(client_id, session, serial, kept)
 
     def settled(self, client_id: str, session: Index, serial: int) -> Kept | None:
-        """What came of a request of another epoch here: None while it has yet to be run.
+        """The result here of another epoch's request; None if it has yet to run.
 
-        Whatever keeps it from ever being run counts as settled too.
+        A request that can never run counts as settled too.
         """
         foreign = self.lineage.is_foreign(session, self.applied_index)
         standing = self.sessions.look(client_id, session, serial, adopt=foreign, replay=True)
@@ -202,23 +202,22 @@ class Machine:
         return Kept(error=EXPIRED if standing is Standing.EXPIRED else ACKNOWLEDGED)
 
     def session_of(self, client_id: str) -> SessionOpened | None:
-        """The client's session, if it has one: what the repeated opening of it is answered."""
+        """The client's existing session, as the answer to a repeated ``open_session``."""
         number = self.sessions.number_of(client_id)
         return None if number is None else SessionOpened(client_id=client_id, session=number)
 
-    # --- the whole ----------------------------------------------------------------------------
+    # --- snapshots ----------------------------------------------------------------------------
 
     def snapshot(self) -> str:
-        """Everything, as text for :meth:`restore`."""
+        """Serialize the machine for :meth:`restore`."""
         content = {"version": _VERSION, "applied_index": self.applied_index, **self._content()}
         return payload.encode(content).decode()
 
     def restore(self, text: str) -> None:
-        """Become what a snapshot holds, as a whole or not at all.
+        """Replace the machine's content with a snapshot, atomically.
 
         Raises:
-            StorageError: ``storage_untrusted``: the text is no snapshot of this version, or one
-                from which no replica could go on.
+            StorageError: ``storage_untrusted``: the snapshot is invalid or its version unknown.
         """
         try:
             content: Any = payload.decode(text)
@@ -246,7 +245,7 @@ class Machine:
         self.helpers = {one.device_id: one for one in helpers}
 
     def copy(self) -> Machine:
-        """A machine of its own, with the same content."""
+        """Return an independent copy."""
         other = Machine(sessions=self.sessions.empty(), lineage=self.lineage.empty())
         other.restore(self.snapshot())
         return other

@@ -1,9 +1,9 @@
-"""Messages: who sends them, and how one of the author's functions answers all of one type.
+"""Typed message handlers, and the sender of a message.
 
 1. A message is an object. Its ``type`` says which function answers it, its other members are the
    function's arguments, by name.
-2. msgspec checks them against the function's annotations, strictly: ``"3"`` is no number. Whoever
-   sent a message that does not fit is told which member is wrong, and what it must be.
+2. msgspec checks them against the function's annotations, strictly: ``"3"`` is not a number. The
+   sender of an invalid message is told which member is wrong and what was expected.
 3. The author's mistakes are found when the function is decorated, so ``app.py`` fails to import.
 """
 
@@ -52,8 +52,8 @@ class MessageHandler:
     """Answers the messages of one type by calling a function.
 
     Args:
-        message_type: of these messages.
-        function: takes their other members by name, and the sender as ``source`` if it likes.
+        message_type: the messages' ``type``.
+        function: takes their other members by name, and optionally the sender as ``source``.
         presenter: whether only presenters may send them.
 
     Raises:
@@ -109,7 +109,7 @@ class MessageHandler:
 def _annotations(
     function: Callable[..., Any], parameters: Iterable[inspect.Parameter]
 ) -> dict[str, Any]:
-    """What each parameter takes from a message."""
+    """The resolved type of each parameter that comes from the message."""
     written: dict[str, Any] = {}
     for parameter in parameters:
         name = parameter.name
@@ -122,7 +122,7 @@ def _annotations(
         if parameter.annotation is inspect.Parameter.empty:
             raise TypeError(f"`{name}` needs an annotation that says what it is, like {name}: str.")
         written[name] = parameter.annotation
-    # Only these: the type of the reply may be known to type checkers alone.
+    # Skip the return annotation, which may be defined only for type checkers.
     known = getattr(inspect.unwrap(function), "__globals__", {})
     hints = get_type_hints(SimpleNamespace(__annotations__=written), known, include_extras=True)
     for name, hint in hints.items():
@@ -131,14 +131,14 @@ def _annotations(
     return hints
 
 
-# --- what is wrong with a message -----------------------------------------------------------------
+# --- validation errors ----------------------------------------------------------------------------
 
 
 def _explain(error: str, members: type[msgspec.Struct]) -> str:
-    """A sentence for the sender.
+    """Reword a validation error for the sender.
 
     Args:
-        error: as msgspec says it, with the place at its end: "Expected … - at `$.quiz[0].text`".
+        error: msgspec's message, such as "Expected … - at `$.quiz[0].text`".
     """
     what, _, place = error.partition(" - at `$.")
     place = place.removesuffix("`")

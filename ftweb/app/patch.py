@@ -6,10 +6,10 @@ There are two functions, for two kinds of trust:
   drafts, so that it can be undone. The log gets only ``add``, ``remove`` and ``replace``: ``move``
   and ``copy`` become the values they move, or a small patch could double the state again and again,
   and ``test`` is left out.
-- :func:`apply` takes a patch from the log and changes the state in place, as a whole or not at all.
-  If it does not apply, the host is defective or lies. This is a replica's hottest path: the
-  ``jsonpatch`` library makes several objects for each operation, and took half the time of applying
-  an entry. The tests compare both functions with that library.
+- :func:`apply` takes a patch from the log and changes the state in place, atomically. If it does
+  not apply, the host is defective or lies. This is a replica's hottest path: the ``jsonpatch``
+  library makes several objects for each operation, and took half the time of applying an entry. The
+  tests compare both functions with that library.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from ftweb.raft.types import Json
 type Patch = list[dict[str, Json]]
 
 RECORDED: Final = frozenset({"add", "remove", "replace"})
-"""The operations that stand in the log and travel to clients."""
+"""The operations that appear in the log and are sent to clients."""
 
 _MEMBERS: Final = {
     "add": {"value"},
@@ -62,7 +62,7 @@ def apply(state: Json, operations: Patch) -> Json:
             _apply(recorder, operation)
     except (KeyError, IndexError, TypeError, ValueError) as error:  # the same on every replica
         recorder.rollback()
-        # Without the operation, which may be about what is hidden: this is logged.
+        # This message is logged, so omit the operation: it may contain hidden state.
         raise FrameError(
             f"A change does not apply: {type(error).__name__}.", code="bad_change"
         ) from None
@@ -70,7 +70,7 @@ def apply(state: Json, operations: Patch) -> Json:
 
 
 def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
-    """Raises what indexing raises."""
+    """Raises KeyError, IndexError, TypeError or ValueError if the operation does not fit."""
     op, path = operation["op"], operation["path"]
     value = payload.clone(operation["value"]) if op != "remove" else None
     if path == "":
@@ -95,7 +95,7 @@ def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
             else:
                 recorder.will_set(parent, key)
                 parent[key] = value
-        elif op == "add" and len(key) <= JSON_KEY_CHARS:  # or nobody takes the next snapshot
+        elif op == "add" and len(key) <= JSON_KEY_CHARS:  # snapshots have this limit too
             recorder.will_add(parent, key)
             parent[key] = value
         else:
@@ -115,7 +115,7 @@ def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
 
 
 def _place(parent: Json, step: str, *, more: int = 0) -> int:
-    """An index of a list; ``more`` 1 allows the one after its end, which is also called ``-``."""
+    """Parse a list index. ``more=1`` also allows the position past the end, or ``-``."""
     if type(parent) is not list:
         raise TypeError(f"{step!r} is looked for in a {type(parent).__name__}")
     if step == "-" and more:
@@ -133,7 +133,7 @@ def check(patch: Any, *, limit: int = CHANGE_BYTES) -> Patch:
         LimitError: ``too_large`` or ``too_deep``.
         TypeError, ValueError: a value in it is not JSON.
     """
-    # The list and its operations are no part of the state: they do not count as nesting.
+    # The list and its operations are not part of the state, so they do not count as nesting.
     copied = payload.check(patch, what="The patch", limit=limit, depth=-2)
     if not isinstance(copied, list):
         raise _bad("it is not a list of operations")
@@ -152,11 +152,11 @@ def check(patch: Any, *, limit: int = CHANGE_BYTES) -> Patch:
 
 
 def perform(patch: Patch, scope: Scope) -> None:
-    """Carry out a checked patch on the state behind a scope, all of it or nothing.
+    """Apply a checked patch to a scope's state, atomically.
 
     Args:
         patch: from :func:`check`.
-        scope: an open one; what is done is recorded there.
+        scope: an open scope, which records the changes.
 
     Raises:
         FtwebError: ``bad_change``; nothing was changed.
@@ -177,7 +177,7 @@ def split_pointer(pointer: Any, number: int | None = None) -> list[str]:
     """The steps of a JSON Pointer (RFC 6901).
 
     Raises:
-        FtwebError: ``bad_change``: it is none.
+        FtwebError: ``bad_change``: the pointer is malformed.
     """
     if not isinstance(pointer, str):
         raise _bad("a path is a text", number)
@@ -191,7 +191,7 @@ def split_pointer(pointer: Any, number: int | None = None) -> list[str]:
 
 
 def _perform(operation: dict[str, Json], number: int, scope: Scope, budget: int) -> int:
-    """Carry out one operation; gives the bytes that it moved or copied."""
+    """Apply one operation. Returns the number of bytes moved or copied."""
     op = operation["op"]
     path = split_pointer(operation["path"], number)
     if op == "test":
@@ -210,7 +210,7 @@ def _perform(operation: dict[str, Json], number: int, scope: Scope, budget: int)
         return 0
     source = split_pointer(operation["from"], number)
     value = _find(scope, source, number)
-    # Before it is done: a few dozen copies of a list into itself would fill any memory.
+    # Check first: copying a list into itself a few dozen times would exhaust memory.
     size = payload.size(value)
     if size > budget:
         raise LimitError(f"The patch moves or copies more than {CHANGE_BYTES} bytes.")
@@ -226,7 +226,7 @@ def _perform(operation: dict[str, Json], number: int, scope: Scope, budget: int)
 
 
 def _find(scope: Scope, path: list[str], number: int) -> Json:
-    """The plain value at a path; not to be changed."""
+    """The plain value at a path. Read-only."""
     value = scope.recorder.root
     for step in path:
         if isinstance(value, dict) and step in value:

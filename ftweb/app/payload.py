@@ -1,14 +1,14 @@
-"""The values that may travel: JSON, checked and copied in one pass.
+"""Validates and copies JSON values in one pass.
 
 Rules:
 
-1. A value is None, a bool, a number, a text, or a list or dict of values. Tuples become lists;
+1. A value is None, a bool, a number, a string, or a list or dict of values. Tuples become lists;
    subclasses (enumerations, ordered dicts) become the plain type; drafts become plain values.
 2. Integers stay within ±(2**53 - 1), since browsers silently round larger ones (RFC 7493, section
    2.2). NaN and infinities are not JSON.
 3. Text must encode as UTF-8, which rules out lone surrogates.
 4. Nesting and keys stay within :mod:`ftweb.limits`. The limit on nesting also ends cycles.
-5. The copy shares nothing mutable with the original, so the app may go on changing its own objects.
+5. The copy shares nothing mutable with the original, so the app may keep changing its own objects.
 
 Errors name the place: ``the reply, at ballots/7: a set is not JSON``.
 """
@@ -29,16 +29,15 @@ from ftweb.limits import JSON_DEPTH, JSON_KEY_CHARS, PAYLOAD_BYTES
 from ftweb.raft.types import Json
 
 SAFE_INTEGER: Final = 2**53 - 1
-"""The largest whole number that JavaScript holds exactly."""
+"""The largest integer that JavaScript represents exactly."""
 
 _ENCODER: Final = msgspec.json.Encoder()
 
 _COMPACT: Final = json.JSONEncoder(separators=(",", ":")).encode
-"""Made once: ``json.dumps`` with separators makes an encoder for each call, which took half of the
-time, and every replica weighs every reply."""
+"""Reused, because ``json.dumps`` with separators spends half its time building an encoder."""
 
 _ENCODERS_DIFFER: Final = re.compile(rb"[^ -~]|[0-9][.eE]")
-"""Compact JSON has the same length from every encoder, but for floats and what is not ASCII."""
+"""All encoders agree on the length of compact JSON, except for floats and non-ASCII text."""
 
 _CANONICAL: Final = json.JSONEncoder(
     sort_keys=True, separators=(",", ":"), ensure_ascii=False
@@ -46,7 +45,7 @@ _CANONICAL: Final = json.JSONEncoder(
 
 
 class _Bad(Exception):  # noqa: N818 - a signal within this module
-    """A value that may not travel; gathers its path on the way up."""
+    """An invalid value. The exception collects the value's path as it propagates."""
 
     def __init__(self, reason: str, error: type[Exception], code: str | None = None) -> None:
         super().__init__(reason)
@@ -57,12 +56,12 @@ class _Bad(Exception):  # noqa: N818 - a signal within this module
 
 
 def plain(value: Any, *, what: str = "The value", depth: int = 0) -> Json:
-    """Check a value and give a copy of it made of plain JSON types.
+    """Validate a value and return a copy made of plain JSON types.
 
     Args:
         value: anything that app code may hand over.
-        what: how to call it in an error.
-        depth: how deep the place is that it goes to.
+        what: the value's name in error messages.
+        depth: the nesting depth at which it will be stored.
 
     Raises:
         TypeError: something in it is not JSON.
@@ -105,7 +104,6 @@ def encode(value: Json) -> bytes:
 
 
 def decode(data: bytes | str) -> Json:
-    """The value of JSON that :func:`encode` made."""
     return msgspec.json.decode(data)
 
 
@@ -120,7 +118,7 @@ def clone(value: Json) -> Json:
 
 
 def same(a: Json, b: Json) -> bool:
-    """Whether two plain values are the same JSON: 1, 1.0 and true are not, nor is key order."""
+    """Whether two plain values encode alike. 1, 1.0 and true differ, and key order matters."""
     kind = type(a)
     if kind is not type(b):
         return False
@@ -130,10 +128,9 @@ def same(a: Json, b: Json) -> bool:
 
 
 def canonical(value: Json) -> bytes:
-    """The one form of a value that all replicas agree on, whatever the order of keys.
+    """Encode a value identically on all replicas, with sorted keys.
 
-    The standard library's encoder, since a digest must not depend on which version of another
-    encoder runs under CPython here and under Pyodide there.
+    This uses the standard library, since CPython and Pyodide may have different msgspec versions.
     """
     return _CANONICAL(value).encode()
 
@@ -231,12 +228,7 @@ def _copy_other(value: Any, depth: int) -> Json:
 
 
 def check_key(key: Any) -> str:
-    """A key of an object, as plain text.
-
-    Raises:
-        _Bad: it is no text, too long, or no Unicode. Only for use under :func:`plain` and in
-            drafts, which turn it into a public error.
-    """
+    """Return a key as a plain string. Raises ``_Bad``, which :func:`plain` translates."""
     if not isinstance(key, str):
         raise _Bad(f"keys are texts in JSON, not {type(key).__name__}; use str()", TypeError)
     if type(key) is not str:
@@ -247,7 +239,7 @@ def check_key(key: Any) -> str:
 
 
 def plain_key(key: Any, *, what: str) -> str:
-    """Check one key by itself.
+    """Validate a single key.
 
     Raises:
         TypeError, ValueError, LimitError: as :func:`plain`.

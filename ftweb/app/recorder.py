@@ -9,7 +9,7 @@ Rules:
 1. ``operations`` holds only ``add``, ``remove`` and ``replace``. Applied in order to a state equal
    to the original they give one equal to the changed one, key order included.
 2. A container that an operation added is *fresh*: the operation's value is that same object. Later
-   changes inside it appear in the operation by themselves and are not recorded again. So
+   changes inside it appear in the operation automatically and are not recorded again. So
    :meth:`Recorder.finish`, which copies the operations, must be called before anything else changes
    the state.
 3. :meth:`rollback` to a mark undoes everything after it, and restores the order of keys.
@@ -55,8 +55,7 @@ class Recorder:
     def __init__(self, root: Json) -> None:
         self.root = root
         self.alive = True
-        """Whether drafts may still be read. Cleared when the request is done: by then others
-        change the state."""
+        """Whether drafts may still be read. Cleared when the request ends."""
         self.operations: list[dict[str, Json]] = []
         self._undo: list[tuple[Any, ...]] = []
         self._fresh: dict[int, Container] = {}
@@ -71,11 +70,11 @@ class Recorder:
 
     @property
     def has_fresh(self) -> bool:
-        """Whether there is any fresh container: most requests have none, and need not look."""
+        """Lets drafts skip :meth:`is_fresh`, since most requests add no container."""
         return bool(self._fresh)
 
     def note(self, op: str, path: str, value: Json = None) -> None:
-        """Record one operation, already done."""
+        """Record an operation that has been performed."""
         if isinstance(value, (dict, list)):
             self._fresh[id(value)] = value
         operations = self.operations
@@ -106,14 +105,14 @@ class Recorder:
         if isinstance(container, list):
             self._undo.append((_undo_list_delete, container, key, container[key]))
             return
-        # Undoing puts the key at the end; the order is written down once for each dict and mark.
+        # Undo reinserts the key at the end, so save the key order once per dict and mark.
         if id(container) not in self._ordered and next(reversed(container)) != key:
             self._ordered.add(id(container))
             self._undo.append((_undo_order, container, list(container)))
         self._undo.append((_undo_set, container, key, container[key]))
 
     def will_rewrite(self, container: Container) -> None:
-        """Before anything is done to the whole content."""
+        """Before the whole content is replaced."""
         self._undo.append((_undo_rewrite, container, container.copy()))
 
     def replace_root(self, value: Json) -> None:
@@ -122,13 +121,12 @@ class Recorder:
             return
         self._undo.append((_undo_root, self, self.root))
         self.root = value
-        del self.operations[self._floor :]  # they no longer show
+        del self.operations[self._floor :]  # superseded
         self.note("replace", "", value)
 
     # --- marks ------------------------------------------------------------------------------
 
     def mark(self) -> Mark:
-        """Remember this point."""
         self._ordered.clear()
         self._floor = len(self.operations)
         return Mark(operations=len(self.operations), undo=len(self._undo), fresh=len(self._fresh))

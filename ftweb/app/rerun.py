@@ -1,9 +1,9 @@
 """Runs the requests of a log again, and compares the results with the logged ones.
 
 1. A handler gets what it got on the host: the state before the entry, the request, its sender as
-   the proof names it, and the entry's time and seed. It must give the same change, messages, reply
-   and error.
-2. The entry is then applied as it was logged. So one false entry does not make later ones false.
+   the proof names it, and the entry's time and seed. It must produce the same change, messages,
+   reply and error.
+2. The entry is then applied as it was logged. So one wrong entry does not invalidate later ones.
 3. Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
    replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
 4. A host may log a request whose handler never returns. So a run is ended after RERUN_SECONDS.
@@ -29,7 +29,7 @@ from ftweb.protocol.frames import Failure, Forward, Source, Told
 from ftweb.raft.types import Index, Json, Record
 
 GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable"})
-"""Errors with which a host answers instead of the handler."""
+"""Errors that a host logs in place of the handler's result."""
 
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
 
@@ -42,7 +42,7 @@ class Finding(Record, frozen=True, kw_only=True):
     wrong: bool
     """False: it could not be checked (rule 3)."""
     reason: str
-    """Quotes nothing of the state, which may be hidden."""
+    """Never quotes the state, which may be hidden."""
 
     def __str__(self) -> str:
         request = self.command.request
@@ -52,12 +52,12 @@ class Finding(Record, frozen=True, kw_only=True):
 
 
 class Rerun:
-    """See the rules above.
+    """Checks and applies log entries in order.
 
     Args:
         server: the app.
-        machine: as it was before the first entry to check; entries are applied to it.
-        verifier: says who has sent a request.
+        machine: the state before the first entry. Entries are applied to it.
+        verifier: identifies each request's sender.
     """
 
     def __init__(self, server: Server, machine: Machine, verifier: Verifier) -> None:
@@ -70,18 +70,18 @@ class Rerun:
         """Check a command, then apply it. Suspends only where an asynchronous handler does.
 
         Raises:
-            FrameError: it is no command, or does not belong there.
+            FrameError: the command is invalid or out of place.
         """
         command = commands.parse(data)
         finding = None
         if type(command) is commands.Request and (found := await self._check(command)):
             finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
-            self._host = None  # it does not know by how much this entry grows the state
+            self._host = None  # its estimate of the state's size is now stale
         self._machine.apply(index, data)
         return finding
 
     async def _check(self, command: commands.Request) -> tuple[bool, str] | None:
-        """Whether it is wrong or only unchecked, and why; None if it is right."""
+        """Return ``(wrong, reason)`` for a finding, or None if the result is confirmed."""
         machine, error = self._machine, command.error
         source = who_asked(command, self._verifier)
         if source is None:
@@ -139,18 +139,18 @@ class Rerun:
         return None
 
     def _error(self, error: Failure | None) -> Failure | str | None:
-        """What must be equal of it. Python's own error texts change between its versions."""
+        """The part of an error that must match. Python's messages vary between versions."""
         if self._server.replication == "active":
-            return error  # its hosts give no such texts
+            return error  # these hosts log only generic messages
         return error.code if error is not None and error.code in FOR_PRESENTERS else error
 
 
 class _TooLong(BaseException):
-    """No ``Exception``, so that handlers do not catch it."""
+    """Not an ``Exception``, so that handlers do not catch it."""
 
 
 class _TimeLimit:
-    """Rule 4, by a trace function: signals exist neither in tabs nor on Windows."""
+    """Enforces rule 4 with a trace function, since tabs and Windows lack timer signals."""
 
     def __init__(self) -> None:
         self._deadline = 0.0

@@ -40,8 +40,8 @@ NAME_BYTES: Final = 63
 """A DNS label: the name is a DNS-SD service instance name (RFC 6763, section 4.1.1)."""
 
 HTTP_CLIENT: Final = "http-"
-"""Begin of the client ids under which a host sends HTTP requests to itself. Those of clients are
-hex digits, so nobody else can have such a one."""
+"""Prefix of the client ids under which a host submits HTTP requests. Real client ids are hex
+digits, so they never match."""
 
 NOT_ASYNC: Final = 'With replication="active" a handler cannot be async: consensus waits for it.'
 
@@ -49,15 +49,15 @@ type Handler = Callable[..., Any]
 
 
 class Server:
-    """One app's server. Made by :func:`init_server`, once, when its module is imported.
+    """An app's server. Create it with :func:`init_server` at the top level of ``app.py``.
 
     Attributes:
-        name: of the server.
+        name: the server's name on the network.
         on_quorum_loss, hosting, standbys, replication, ack: as given to :func:`init_server`.
         handler: the function that :meth:`on_receive` decorates, if any.
         web: the ASGI application that answers HTTP; None until :meth:`mount` is used.
         replicates_http: whether requests to it go through the log when they may change something.
-        http_handler: runs those; set by the tab (:mod:`ftweb.flyweb.replicated`).
+        http_handler: runs those requests; set by the tab (:mod:`ftweb.flyweb.replicated`).
         shows_errors: tells everybody what a handler raised, not only presenters; for simulations.
     """
 
@@ -104,10 +104,10 @@ class Server:
         """Decorator: this function answers messages of one type.
 
         ``{"type": "vote", "choice": "A"}`` calls the function of ``@server.on("vote")`` with
-        ``choice="A"``. Each parameter needs an annotation, which says what it may be; one that is
-        called ``source`` is given the :class:`Source`. A message that does not fit is refused
-        (``bad_message``). The function may be ``async``. It returns the reply, any JSON value, or
-        says no by raising :class:`ftweb.Refusal`.
+        ``choice="A"``. Each parameter needs a type annotation, except ``source``, which receives
+        the :class:`Source`. A message that does not fit is refused (``bad_message``). The function
+        may be ``async``. It returns the reply, any JSON value, or refuses by raising
+        :class:`ftweb.Refusal`.
 
         Args:
             message_type: the ``type`` of the messages.
@@ -133,13 +133,13 @@ class Server:
         return decorate
 
     def on_receive[F: Handler](self, handler: F) -> F:
-        """Decorator: this function answers all messages that no function of :meth:`on` does.
+        """Decorator: this function answers all messages that no :meth:`on` handler takes.
 
         It is called with ``(message)`` or ``(message, source)``, may be ``async``, and returns the
-        reply, any JSON value. It says no by raising :class:`ftweb.Refusal`.
+        reply, any JSON value. It refuses by raising :class:`ftweb.Refusal`.
 
         Raises:
-            TypeError: it cannot be called like that.
+            TypeError: the function has a different signature.
             ValueError: there is a handler already.
         """
         if self.handler is not None:
@@ -153,17 +153,16 @@ class Server:
         return handler
 
     def mount(self, app: Any) -> None:
-        """Answer HTTP and WebSockets by an ASGI application, such as one of Starlette's.
+        """Serve HTTP and WebSockets with an ASGI application, such as a Starlette app.
 
-        It gets every request of this server's address that is for no page file. All its routes
-        can read the state (:meth:`get_state`); those of POST, PUT, PATCH and DELETE can change it
-        (:meth:`change`) and send messages, as :meth:`on_receive`'s handler can: the response
-        leaves when that is committed, and one of 400 or more commits nothing. See
-        ``docs/flyweb.md``.
+        It gets every request that does not match a page file. All routes can read the state
+        (:meth:`get_state`). POST, PUT, PATCH and DELETE routes can also change it (:meth:`change`)
+        and send messages. Their response is sent after the commit, and a status of 400 or more
+        commits nothing. See ``docs/flyweb.md``.
 
         Raises:
-            TypeError: it cannot be called.
-            ValueError: there is one already, or replication is active.
+            TypeError: ``app`` is not callable.
+            ValueError: an application is already mounted, or replication is active.
         """
         if not callable(app):
             raise TypeError(f"mount() needs an ASGI application, not {app!r}.")
@@ -177,7 +176,7 @@ class Server:
         self.web = app
 
     def change(self) -> AbstractContextManager[Any]:
-        """``with server.change() as state:`` gives a draft of the state to change.
+        """``with server.change() as state:`` yields a draft of the state to change.
 
         See :mod:`ftweb.app.draft`. If the block raises, it has changed nothing.
 
@@ -187,7 +186,7 @@ class Server:
         return self._transaction("change()").change()
 
     def commit_change(self, patch: Any) -> None:
-        """Change the state by a JSON Patch (RFC 6902): a list of operations.
+        """Change the state with a JSON Patch (RFC 6902): a list of operations.
 
         Raises:
             FtwebError: ``bad_change``: it does not apply, and has changed nothing. Or no handler
@@ -196,10 +195,10 @@ class Server:
         self._transaction("commit_change()").commit_change(patch)
 
     def commit_state(self, value: Any) -> None:
-        """Replace the whole state; for small ones, since all of it travels.
+        """Replace the whole state. Best for small states, since the whole value is sent.
 
         Raises:
-            TypeError, ValueError, LimitError: the value is no JSON, or too large.
+            TypeError, ValueError, LimitError: the value is not JSON, or too large.
             FtwebError: no handler is running.
         """
         self._transaction("commit_state()").commit_state(value)
@@ -207,19 +206,19 @@ class Server:
     def get_state(self) -> Any:
         """A plain copy of the state, with what this request has changed so far.
 
-        The whole state is copied; to look at a part of a large one use :meth:`change` and change
-        nothing. Outside a handler: the state last committed here, or the initial one.
+        To read part of a large state without copying it all, use :meth:`change`. Outside a handler,
+        this returns the state last committed here, or the initial state.
         """
         transaction = self._current()
         root = self._committed() if transaction is None else transaction.recorder.root
         return payload.clone(root)
 
     def time(self) -> float:
-        """Seconds since 1970, as of :func:`time.time`, on a clock that all hosts share.
+        """Seconds since 1970, like :func:`time.time`, on a clock that all hosts share.
 
-        It stands still while a handler runs, and never goes back: a new host goes on from the last
-        time that an earlier one committed, also if its own clock is behind. It may jump ahead then,
-        by as much as the new host's clock is ahead of the others.
+        The time is fixed while a handler runs, and never goes back. A new host whose clock is
+        behind continues from the last committed time. If its clock is ahead, the time jumps
+        forward.
         """
         transaction = self._current()
         return (self._clock() if transaction is None else transaction.at) / 1000
@@ -237,16 +236,16 @@ class Server:
         return self._transaction("server.random").generator
 
     def public_state(self) -> Any:
-        """What everybody may see of :meth:`get_state`: nothing whose name begins with ``_``.
+        """Like :meth:`get_state`, without the members whose names begin with ``_``.
 
-        For answers to HTTP requests, since anybody on the network may ask.
+        Use it for HTTP responses, since anybody on the network may ask.
         """
         return view(self.get_state())
 
     async def changed(self) -> None:
-        """Wait until something is committed, for routes that go on telling news.
+        """Wait for the next commit. Useful in routes that stream updates.
 
-        Look at the state first, then wait, then look again.
+        Read the state, wait, then read it again.
         """
         if self._news is None:
             self._news = asyncio.Event()
@@ -260,7 +259,7 @@ class Server:
             message: any JSON value; it is copied.
 
         Raises:
-            FtwebError: ``bad_reply``: it is no JSON or too large. Or no handler is running.
+            FtwebError: ``bad_reply``: it is not JSON or is too large. Or no handler is running.
         """
         if client_id is None:
             raise TypeError("send() needs a client id; broadcast() sends to everybody.")
@@ -283,34 +282,29 @@ class Server:
 
     @property
     def handler_names(self) -> list[str]:
-        """The types of messages that are answered, and the function that answers all others."""
+        """The handled message types, followed by the name of the fallback handler."""
         others = [] if self.handler is None else [f"{handler_name(self.handler)}()"]
         return [*self._handlers, *others]
 
     def follow(self, committed: Callable[[], Json], clock: Callable[[], float]) -> None:
-        """Say where :meth:`get_state` finds the committed state outside handlers, and :meth:`time`
-        the time, in milliseconds."""
+        """Set the state and the clock (in milliseconds) that are used outside handlers."""
         self._committed = committed
         self._clock = clock
 
     def applied(self) -> None:
-        """Something has been committed."""
+        """Wake the callers of :meth:`changed`."""
         if self._news is not None:
             self._news.set()
             self._news = None
 
     def handler_for(self, client_id: str, message: Any) -> Handler | None:
-        """Which handler answers a message: one of the app's, or that of HTTP; None if none does."""
+        """The handler for a message or an HTTP request, if there is one."""
         if client_id.startswith(HTTP_CLIENT):
             return self.http_handler
         return self._handler_of(message) or self.handler
 
     def call(self, message: Any, source: Source, serial: int = 0) -> Any:
-        """Call the handler, within a context where :data:`CURRENT` is this server's.
-
-        Returns:
-            What it returned: a reply, or something to await.
-        """
+        """Call the handler, with :data:`CURRENT` already set. Returns a reply or an awaitable."""
         if self.http_handler is not None and source.client_id.startswith(HTTP_CLIENT):
             return self.http_handler(message, source, serial)
         handler = self._handler_of(message)
@@ -355,18 +349,18 @@ def init_server(
     replication: Literal["passive", "active"] = "passive",
     ack: Literal["quorum", "leader"] = "quorum",
 ) -> Server:
-    """Make the server of an app.
+    """Create an app's server.
 
     Args:
-        name: under which it is found on the network: 1 to 63 bytes, no control characters.
+        name: the server's name on the network: 1 to 63 bytes, no control characters.
         state: the initial state, any JSON value; an empty object if left out.
         on_quorum_loss: what to do when too few replicas are left to acknowledge anything:
             ``"wait"`` for them, or ``"continue"`` with those that are there.
         hosting: who may take over, run the handlers and hold the whole state: ``"anyone"``, or
             with ``"trusted"`` only presenters' pages and phones that a presenter lets in.
         standbys: how many devices load Python to be able to take over, the host's included.
-        replication: ``"passive"``: the host computes, changes travel. ``"active"``: the bridge and
-            every voter run each handler too, and accept only the same result.
+        replication: ``"passive"``: the host runs handlers and sends out the changes. ``"active"``:
+            the bridge and every voter run each handler too, and accept only the same result.
         ack: ``"quorum"``: a request is acknowledged when a majority has it. ``"leader"``: as soon
             as the host has run it; it may be lost with the host (``docs/strategies.md``).
 
@@ -387,10 +381,10 @@ def init_server(
 
 
 def check_name(name: object) -> str:
-    """A server's name, normalised.
+    """Validate and normalise a server's name.
 
     Raises:
-        TypeError: it is no text.
+        TypeError: it is not a string.
         ValueError: it cannot be a DNS-SD service instance name.
     """
     if not isinstance(name, str):
@@ -410,7 +404,7 @@ def check_name(name: object) -> str:
 
 
 def handler_name(handler: Handler) -> str:
-    """How to name a handler to its author."""
+    """A handler's name, for error messages."""
     name = getattr(handler, "__qualname__", None) or type(handler).__qualname__
     return str(name)
 

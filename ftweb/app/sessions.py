@@ -11,16 +11,16 @@ in the same way, in log order.
 3. Each session has a *floor*: replies up to it are gone. It rises as the client acknowledges
    replies, to at least ``serial - SESSION_REPLIES`` (a client may not be further ahead than that),
    and when the table holds too much (rule 6). A serial at or below the floor is answered
-   ``serial_acknowledged`` and never run. A request acknowledges earlier ones only, whatever it
-   says: no proof covers that number, and a host that lies could have all later ones refused.
+   ``serial_acknowledged`` and never run. A request can acknowledge only earlier serials. No proof
+   covers that number, so a lying host could otherwise get all later requests refused.
 4. So a serial is *new* if it is above the floor and has no reply. Serials may arrive in any order.
-5. A session ends when it has been silent for ``SESSION_SECONDS``, or has been silent the longest of
+5. A session ends when it has been silent for ``SESSION_SECONDS``, or is the least recently used of
    more than ``SESSIONS``. No replica looks at its own clock: leaders stamp the time on entries, and
    it is made monotonic. At most ``SESSION_GAP_SECONDS`` count between two entries, so a leader with
    a wrong clock cannot end every session.
 6. All kept replies together stay within ``SESSIONS_CHARS``. Beyond that the session that holds the
    most loses its oldest ones.
-7. A request of a session that has ended, or that never was, is answered ``session_expired``.
+7. A request in an expired or unknown session is answered ``session_expired``.
 8. While a group is in two parts, a client may be given a session in each. When the parts meet, the
    number from the other part is *adopted*: it becomes another number of the client's session, or
    the number of a new one. The host decides which, and the log entry says so. A number is adopted
@@ -65,7 +65,7 @@ ACKNOWLEDGED: Final = Failure(
 
 
 class Standing(enum.Enum):
-    """What a request is to its session."""
+    """A request's status within its session."""
 
     NEW = "new"
     REPLIED = "replied"
@@ -105,10 +105,10 @@ type _Saved = tuple[
 
 
 class Sessions:
-    """The table. All methods but the ``look`` ones must be called in log order.
+    """The session table. Methods that change it must be called in log order.
 
     Args:
-        most, seconds, chars: the limits; tests give small ones.
+        most, seconds, chars: the limits; tests pass small ones.
     """
 
     def __init__(
@@ -122,9 +122,9 @@ class Sessions:
         self._age = int(seconds * 1000)
         self._chars = chars
         self._sessions: dict[str, _Session] = {}
-        """By client id, the one used longest ago first."""
+        """By client id, least recently used first."""
         self._adopted: dict[tuple[str, Index], None] = {}
-        """Clients and numbers, the first adopted first (rule 8)."""
+        """Adopted (client id, number) pairs, oldest first (rule 8)."""
         self._weight = 0
         self.clock = 0
         """Milliseconds since 1970, as stamped by leaders; never goes back."""
@@ -159,7 +159,7 @@ class Sessions:
         adopt: bool = False,
         replay: bool = False,
     ) -> Standing:
-        """What a request is, now or at a later time.
+        """Classify a request without changing the table.
 
         Args:
             at: as if the clock had been advanced to it.
@@ -181,7 +181,7 @@ class Sessions:
         return Standing.ACKNOWLEDGED
 
     def follows(self, client_id: str, serial: int, acknowledged: int) -> bool:
-        """Whether every request of a client before this one has its reply."""
+        """Whether all of the client's earlier requests have been answered."""
         found = self._sessions.get(client_id)
         floor, replies = (found.floor, found.replies) if found is not None else (0, {})
         return all(map(replies.__contains__, range(max(floor, acknowledged) + 1, serial)))
@@ -205,11 +205,7 @@ class Sessions:
             self._end(client_id)
 
     def open(self, client_id: str, index: Index) -> Index:
-        """Open a session, or find the one that the client has.
-
-        Args:
-            index: of the log entry that opens it.
-        """
+        """Open a session numbered ``index`` unless the client has one. Returns its number."""
         return self._use(client_id, index).numbers[0]
 
     def renumber(self, client_id: str, index: Index) -> None:
@@ -228,16 +224,15 @@ class Sessions:
         adopt: bool = False,
         replay: bool = False,
     ) -> Kept:
-        """A request stands in the log: keep its reply if it is new, else find what to answer.
+        """Record a logged request, and cache its reply if it is new.
 
-        The host calls this for what it is about to append, the replicas for what they apply, so
-        both make the same of it.
+        The host calls this before it appends and replicas when they apply, so their tables agree.
 
         Args:
-            kept: the reply, for the case that the request is new.
+            kept: the reply to use if the request is new.
 
         Returns:
-            What its sender is answered.
+            The answer for the sender.
         """
         standing = self.look(client_id, session, serial, at=at, adopt=adopt, replay=replay)
         self.advance(at)
@@ -262,14 +257,14 @@ class Sessions:
             self._keep(found, serial, kept)
         return answer
 
-    # --- the whole ----------------------------------------------------------------------------
+    # --- snapshots ----------------------------------------------------------------------------
 
     def empty(self) -> Sessions:
         """A new table with the same limits."""
         return Sessions(most=self._most, seconds=self._age / 1000, chars=self._chars)
 
     def copy(self) -> Sessions:
-        """A table of its own, with the same content."""
+        """Return an independent copy."""
         other = self.empty()
         other.clock, other.time, other._weight = self.clock, self.time, self._weight
         other._adopted = dict(self._adopted)
@@ -309,11 +304,10 @@ class Sessions:
         }
 
     def load(self, data: Any) -> None:
-        """Take over what :meth:`to_json` gave.
+        """Load the output of :meth:`to_json`.
 
         Raises:
-            Exception: it is something else (whatever kind comes first; the caller wraps it), or no
-                table could go on from it.
+            Exception: the data is invalid. The type varies, and the caller wraps it.
         """
         sessions: dict[str, _Session] = {}
         saved = msgspec.convert([_upgrade(item) for item in data["sessions"]], list[_Saved])
@@ -337,10 +331,10 @@ class Sessions:
         self._sessions, self.clock, self.time = sessions, clock, time
         self._weight = sum(session.weight for session in sessions.values())
 
-    # --- inside -------------------------------------------------------------------------------
+    # --- internals ----------------------------------------------------------------------------
 
     def _use(self, client_id: str, number: Index) -> _Session:
-        """The client's session, used now; a new one with this number if it has none."""
+        """Mark the client's session as used, creating it with this number if needed."""
         found = self._sessions.pop(client_id, None) or _Session(numbers=[number], used=self.time)
         found.used = self.time
         self._sessions[client_id] = found
@@ -352,7 +346,7 @@ class Sessions:
         self._raise_floor(session, serial - SESSION_REPLIES)
         if serial <= session.floor:
             _fill(session, serial)
-            return  # its client has been answered: nobody will ask
+            return  # the client already has an answer
         weight = _weight(kept)
         session.replies[serial] = kept
         session.weight += weight
@@ -369,10 +363,10 @@ class Sessions:
         self._weight -= self._sessions.pop(client_id).weight
 
     def _raise_floor(self, session: _Session, floor: int) -> None:
-        """What has no reply below the new floor was not run here."""
+        """Drop the replies up to ``floor``. Serials without a reply become holes."""
         if floor <= session.floor:
             return
-        if floor == session.floor + 1 and floor in session.replies:  # as with nearly every request
+        if floor == session.floor + 1 and floor in session.replies:  # the common case
             session.floor = floor
             self._drop(session, floor)
             return
@@ -397,7 +391,7 @@ class Sessions:
 
 
 def _upgrade(item: Any) -> Any:
-    """A session as version 1 of snapshots had it: one number, no holes."""
+    """Convert a session from snapshot version 1, which had one number and no holes."""
     if len(item) == 5:
         client_id, number, used, floor, replies = item
         return client_id, [number], used, floor, [], replies
@@ -412,7 +406,7 @@ def _hole_of(session: _Session, serial: int) -> int | None:
 
 
 def _dig(session: _Session, first: int, last: int) -> None:
-    """A hole above all others."""
+    """Add a hole above all existing ones."""
     if session.holes and session.holes[-1][1] == first - 1:
         first = session.holes.pop()[0]
     session.holes.append((first, last))

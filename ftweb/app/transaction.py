@@ -4,8 +4,9 @@ They take effect together, in one log entry, or not at all. Changes are made in 
 state at once, so later ``change()`` blocks of the same handler see them. They are undone if the
 request fails.
 
-A ``change()`` block that raises is undone by itself; a handler may catch that and go on. Messages
-sent inside it are kept, since ``send`` and ``broadcast`` are not part of the block.
+A ``change()`` block that raises is rolled back on its own, so a handler may catch the error and
+continue. Messages sent inside it are kept, since ``send`` and ``broadcast`` are not part of the
+block.
 """
 
 from __future__ import annotations
@@ -26,17 +27,17 @@ from ftweb.limits import CHANGE_BYTES, COMMAND_BYTES, ID_CHARS, OUTBOX_MESSAGES
 from ftweb.raft.types import Json
 
 SEEDS: Final = 2**53
-"""As many as JSON has exact whole numbers, and as ``random()`` has results."""
+"""The number of seeds: one for each result of ``random()``. All are safe integers in JSON."""
 
 
 class Transaction:
-    """One request in the making.
+    """One request in progress.
 
     Args:
         root: the head state; changed in place.
         request: what the log keeps of the request, to run it again when two epochs meet.
         at: its time stamp in the log, milliseconds since 1970.
-        chance: gives a number in [0, 1) for the seed; called only if the handler needs one.
+        chance: returns a number in [0, 1) for the seed; called only if the handler needs one.
     """
 
     def __init__(
@@ -58,7 +59,6 @@ class Transaction:
 
     @property
     def running(self) -> bool:
-        """Whether the handler has not ended yet."""
         return self.recorder.alive
 
     @cached_property
@@ -69,7 +69,7 @@ class Transaction:
 
     @contextmanager
     def change(self) -> Iterator[Any]:
-        """One block of changes; gives a draft of the state.
+        """One block of changes; yields a draft of the state.
 
         Raises:
             FtwebError: another block is open.
@@ -80,7 +80,7 @@ class Transaction:
         try:
             yield scope.root()
         except BaseException:
-            if self.running:  # else all of it has been undone already
+            if self.running:  # otherwise everything is already undone
                 self.recorder.rollback(mark)
             raise
         finally:
@@ -88,7 +88,7 @@ class Transaction:
             self._open = False
 
     def commit_change(self, operations: Any) -> None:
-        """Carry out a JSON Patch.
+        """Apply a JSON Patch.
 
         Raises:
             FtwebError: ``bad_change``; nothing was changed by it.
@@ -107,7 +107,7 @@ class Transaction:
         """Replace the whole state.
 
         Raises:
-            TypeError, ValueError, LimitError: the value is no JSON, or too large for one request.
+            TypeError, ValueError, LimitError: the value is not JSON, or too large for one request.
         """
         self._scope("commit_state()")
         copied = payload.check(value, what="The new state", limit=CHANGE_BYTES)
@@ -121,7 +121,7 @@ class Transaction:
             message: JSON, copied.
 
         Raises:
-            FtwebError: ``bad_reply``: the message is no JSON, too large, or one too many.
+            FtwebError: ``bad_reply``: the message is not JSON, too large, or one too many.
         """
         try:
             clients = None if to is None else _clients(to)
@@ -138,7 +138,7 @@ class Transaction:
         self.outbox.append(Outgoing(to=clients, payload=copied))
 
     def finish(self) -> Recorded:
-        """What was changed, once the handler has returned; :meth:`close` or :meth:`abandon` next.
+        """Return the handler's changes. Call :meth:`close` or :meth:`abandon` next.
 
         Raises:
             FtwebError: a change block was left open.
@@ -149,7 +149,7 @@ class Transaction:
         return self.recorder.finish()
 
     def close(self) -> None:
-        """Let what was done stand; nobody can read or write through this transaction any more."""
+        """Keep the changes, and block further access through this transaction."""
         self.recorder.alive = False
 
     def abandon(self) -> None:

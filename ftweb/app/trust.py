@@ -1,14 +1,12 @@
-"""Who may host beside the presenter's own devices, if the app leaves that to the presenter
-(``hosting="trusted"``).
+"""Tracks which devices a presenter has allowed to host (``hosting="trusted"``).
 
-1. The page of any device can *offer* to help host. The offer gets a number, which that page shows
-   and the presenter's page lists: whoever lets a phone in compares the two.
-2. A presenter lets a device in, or removes it. Either way it is a request of the framework's own,
-   which the host answers without the app.
+1. Any device can *offer* to help host. The offer gets a number, shown on that device and on the
+   presenter's page, so the presenter can compare the two.
+2. A presenter admits or removes a device with a built-in request, which bypasses the app.
 3. Each replica takes the outcome from the logged request, which names the device. So it takes
-   effect once, is in every snapshot, and is repeated when two epochs meet, as all requests are.
-4. No offer ends by itself, and a full list takes no more: the one on the presenter's page must not
-   move while somebody reaches for it.
+   effect once, is in every snapshot, and is replayed when two epochs meet, as all requests are.
+4. Offers never expire, and a full list refuses new ones. The list on the presenter's page must not
+   shift just before a click.
 """
 
 from __future__ import annotations
@@ -23,7 +21,7 @@ from ftweb.limits import HELPERS
 from ftweb.protocol.frames import Helper, Id, Source
 
 type Helpers = Mapping[str, Helper]
-"""By device id, in the order in which they came. Replaced, never changed."""
+"""By device id, in order of arrival. Immutable."""
 
 
 class _Payload(
@@ -43,9 +41,9 @@ class Decision(_Payload, frozen=True, kw_only=True, tag="trust"):
 
 
 def read(payload: Any) -> Offer | Decision | None:
-    """What a request asks of the framework; None if it is for the app."""
+    """Parse a built-in request. Returns None if the request is for the app."""
     if type(payload) is not dict or "ftweb" not in payload:
-        return None  # as nearly all
+        return None  # the common case
     try:
         return msgspec.convert(payload, Offer | Decision)
     except msgspec.ValidationError:
@@ -72,7 +70,7 @@ def after(helpers: Helpers, command: commands.Request) -> Helpers:
         return {device: one for device, one in helpers.items() if device != device_id}
     if before is None:
         if len(helpers) >= HELPERS:
-            return helpers  # several came at once
+            return helpers  # concurrent offers filled the list
         number = 1 + max((one.number for one in helpers.values()), default=0)
         before = Helper(device_id=device_id, number=number)
     trusted = before.trusted or type(asked) is Decision

@@ -1,14 +1,13 @@
 """What each viewer sees of the state.
 
 1. A member whose name begins with an underscore is hidden: only presenters see it.
-2. What ``_of`` holds under a device's id is also seen by that device, as the member ``mine`` of the
-   object that ``_of`` is in. What is hidden within it stays hidden. Beside ``_of`` the name
-   ``mine`` is taken.
-3. :func:`view` says what a viewer sees of a state, :func:`translate` what a change of the state is
-   to that viewer: applied to the view before, it gives the view after.
-4. An operation is translated by itself, so a relay needs no copy of the state before. When all of
-   ``_of`` is replaced or removed, nobody can tell any more who had a part in it: then all viewers
-   are told to drop ``mine``, whether they have it or not.
+2. A device also sees its own entry in ``_of``, as a member ``mine`` next to ``_of``. Hidden members
+   inside it stay hidden. The name ``mine`` is reserved in objects that have ``_of``.
+3. :func:`view` filters a state for a viewer, and :func:`translate` filters a change. Applying the
+   translated change to the old view produces the new view.
+4. Operations are translated without the previous state, so a relay needs no copy of it. When a
+   whole ``_of`` is replaced or removed, its former owners are unknown. So all viewers are told to
+   drop ``mine``, whether they have it or not.
 """
 
 from __future__ import annotations
@@ -33,17 +32,16 @@ def view(state: Json, device_id: str | None = None, *, presenter: bool = False) 
 
 
 def may_hide(encoded: str | bytes) -> bool:
-    """Whether a state, or a patch, may have hidden members, by its JSON: that is quickly told."""
+    """A fast test of whether an encoded state or patch may have hidden members."""
     if isinstance(encoded, str):
         return '"_' in encoded or "/_" in encoded
     return b'"_' in encoded or b"/_" in encoded
 
 
 class Shown:
-    """A state as everybody sees it, into which the parts of any one device can be put.
+    """The public view of a state, into which one device's parts can be inserted.
 
-    A class that comes back after a restart gets its states that way: the state is walked through
-    once, and not for each device.
+    When a whole class reconnects, this walks the state once instead of once per device.
 
     Args:
         state: must not change while this is used.
@@ -94,7 +92,7 @@ def _see(
 def see_patch(
     patch: Iterable[Operation], device_id: str | None = None, *, presenter: bool = False
 ) -> list[Operation]:
-    """What a change of the state is to a viewer; without a device, to everybody."""
+    """Translate each operation of a patch (:func:`translate`)."""
     return [
         told for operation in patch for told in translate(operation, device_id, presenter=presenter)
     ]
@@ -103,10 +101,10 @@ def see_patch(
 def translate(
     operation: Operation, device_id: str | None = None, *, presenter: bool = False
 ) -> list[Operation]:
-    """What an operation of the log is to a viewer; without a device, to everybody.
+    """Translate a logged operation for a viewer; without a device, for the public view.
 
     Args:
-        operation: ``add``, ``remove`` or ``replace``, as :mod:`ftweb.app.recorder` has them: an
+        operation: ``add``, ``remove`` or ``replace``, as :mod:`ftweb.app.recorder` records them: an
             ``add`` to an object makes a new member.
     """
     told: list[Operation] = []
@@ -118,7 +116,7 @@ def translate(
             continue
         if presenter:
             told.append(operation)
-            presenter = False  # whose own part is as any other's
+            presenter = False  # a presenter's ``mine`` is filtered like anybody's
         if step != PARTS:
             return told
         seen += f"/{MINE}"
@@ -134,7 +132,7 @@ def translate(
 
 
 def _all_parts(operation: Operation, mine: str, device_id: str | None) -> list[Operation]:
-    """All of an ``_of`` was added, replaced or removed (rule 4)."""
+    """Translate an operation on a whole ``_of`` (rule 4)."""
     parts = operation.get("value")
     if type(parts) is dict and device_id in parts:
         return [{"op": "add", "path": mine, "value": view(parts[device_id], device_id)}]
@@ -144,7 +142,7 @@ def _all_parts(operation: Operation, mine: str, device_id: str | None) -> list[O
 
 
 def owners(operation: Operation) -> set[str]:
-    """The devices to which an operation is something else than to everybody."""
+    """The devices whose view of an operation differs from the public one."""
     steps = iter(str(operation["path"]).split("/")[1:])
     for step in steps:
         if step.startswith(HIDDEN):

@@ -1,4 +1,4 @@
-"""Files in chunks with hashes, which can come from anybody who has them.
+"""Splits files into hashed chunks, which can be fetched from any holder.
 
 =================  ======================================================================
 module             concept

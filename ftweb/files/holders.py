@@ -27,15 +27,11 @@ class _Holder:
     failures: int = 0
     free_at: float = 0.0
     asked: int = 0
-    """Which request it was last asked by; 0 for none."""
+    """The sequence number of its latest request; 0 for none."""
 
 
 class Holders:
-    """The holders of a file, as one who fetches it sees them.
-
-    Args:
-        names: whatever tells holders apart: origins.
-    """
+    """A downloader's view of a file's holders, which are named by their origins."""
 
     def __init__(self, names: Iterable[str] = ()) -> None:
         self._all: dict[str, _Holder] = {}
@@ -44,20 +40,19 @@ class Holders:
 
     @property
     def names(self) -> tuple[str, ...]:
-        """All of them, those in a pause included."""
+        """All holders, including paused ones."""
         return tuple(self._all)
 
     def update(self, names: Iterable[str]) -> None:
-        """These are the holders now. Those that stay keep what is known of them."""
+        """Replace the set of holders. Those that remain keep their state."""
         self._all = {name: self._all.get(name) or _Holder() for name in names}
 
     def pick(self, now: float, *, besides: str | None = None) -> str | None:
-        """Whom to ask now, or None if all are in a pause.
+        """Choose the holder to ask now; None if all are paused.
 
         Args:
             now: a clock in seconds that never goes back.
-            besides: one not to ask if there is another, since it has just failed at this very
-                part.
+            besides: a holder to avoid if possible, because it just failed on this chunk.
         """
         free = [name for name, holder in self._all.items() if holder.free_at <= now]
         others = [name for name in free if name != besides]
@@ -69,34 +64,34 @@ class Holders:
         return max(0.0, min(ends) - now) if ends else None
 
     def asked(self, name: str) -> None:
-        """A request to it begins."""
+        """Record the start of a request."""
         self._requests += 1
         if holder := self._all.get(name):
             holder.busy += 1
             holder.asked = self._requests
 
     def served(self, name: str) -> None:
-        """It gave what it was asked for."""
+        """Record a successful request."""
         if holder := self._all.get(name):
             holder.busy = max(0, holder.busy - 1)
             holder.failures = 0
             holder.free_at = 0.0
 
     def failed(self, name: str, now: float) -> None:
-        """It did not answer, broke off, or sent what was not asked for."""
+        """Record a request that timed out, broke off or returned wrong data."""
         if holder := self._all.get(name):
             holder.busy = max(0, holder.busy - 1)
         self.distrust(name, now)
 
     def distrust(self, name: str, now: float) -> None:
-        """It had a part in something wrong, whatever it is asked for just now: let it alone."""
+        """Pause a holder without ending any of its requests."""
         if (holder := self._all.get(name)) and holder.free_at <= now:
             pause = min(FILE_PAUSE_SECONDS * 2**holder.failures, FILE_PAUSE_SECONDS_MOST)
             holder.free_at = now + pause
             holder.failures = min(holder.failures + 1, 16)
 
     def returned(self, name: str) -> None:
-        """It is known to be back: no need to wait."""
+        """End the pause of a holder that is known to be back."""
         if holder := self._all.get(name):
             holder.failures = 0
             holder.free_at = 0.0

@@ -1,7 +1,7 @@
 """Describes a file so that anybody can deliver it and everybody can check it.
 
-1. A file is cut into chunks of ``chunk_bytes`` (a power of two), the last one shorter. Its
-   manifest names each chunk's SHA-256 and the whole's.
+1. A file is cut into chunks of ``chunk_bytes`` (a power of two), the last one shorter. Its manifest
+   lists the SHA-256 of each chunk and of the whole file.
 2. A file's **id** is the SHA-256 of its manifest, written as lines of UTF-8 (:attr:`Manifest.id`):
    every language gives the same id, without any rules for JSON. The id checks the manifest, and the
    manifest checks every byte, so it does not matter who sent them.
@@ -30,7 +30,7 @@ from ftweb.limits import (
 )
 
 CHUNK_BYTES_LEAST: Final = 64 * 1024
-"""Smaller chunks would make more requests than data."""
+"""With smaller chunks, the overhead per request would dominate."""
 
 KEYS: Final = frozenset({"name", "media_type", "size", "chunk_bytes", "sha256", "chunks"})
 
@@ -41,14 +41,14 @@ _NOT_IN_NAMES = frozenset("/\\\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u
 
 @dataclass(frozen=True, kw_only=True)
 class Manifest:
-    """A file, described. Made by :func:`parse_manifest` or :func:`describe`, which check it."""
+    """Describes a file. :func:`parse_manifest` and :func:`describe` create validated ones."""
 
     name: str
     media_type: str
     size: int
     chunk_bytes: int
     sha256: str
-    """Of the whole, in hex."""
+    """SHA-256 of the whole file, in hex."""
     chunks: tuple[str, ...]
     """SHA-256 of each chunk, in order."""
 
@@ -83,7 +83,7 @@ class Manifest:
 
 
 def parse_manifest(value: Any) -> Manifest:
-    """Check what claims to be a manifest, from wherever it came.
+    """Validate an untrusted manifest.
 
     Raises:
         FileError: ``bad_manifest``, with what is wrong.
@@ -130,10 +130,10 @@ def parse_manifest(value: Any) -> Manifest:
 
 
 def check_manifest(value: Any) -> Manifest:
-    """For an app's handler: the manifest in a message, or a refusal with the code ``bad_file``.
+    """Validate a manifest in an app's handler.
 
     Raises:
-        Refusal: it is none; its sender is told why.
+        Refusal: ``bad_file``, with the reason.
     """
     try:
         return parse_manifest(value.copy() if hasattr(value, "copy") else value)
@@ -190,7 +190,7 @@ def chunk_bytes_for(size: int) -> int:
 
 
 def find_manifests(state: Any) -> Iterator[Manifest]:
-    """Every manifest that stands anywhere in an app's state, the last ones first."""
+    """Yield every manifest in an app's state, last first."""
     stack = [state]
     while stack:
         value = stack.pop()
@@ -200,14 +200,14 @@ def find_manifests(state: Any) -> Iterator[Manifest]:
                     yield parse_manifest(value)
                     continue
                 except FileError:
-                    pass  # something of the app's that looks like one
+                    pass  # app data that only resembles a manifest
             stack.extend(value.values())
         elif isinstance(value, list):
             stack.extend(value)
 
 
 def is_name(name: Any) -> bool:
-    """Whether a file may be called so: safe to show on a line, and to save under."""
+    """Whether a file name is safe to display and to save."""
     return (
         isinstance(name, str)
         and 0 < len(name) <= FILE_NAME_CHARS

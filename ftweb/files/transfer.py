@@ -5,7 +5,7 @@
    holder if there is one.
 3. A complete chunk is checked by its hash. If it is wrong, it is thrown away and counts as a
    failure of everybody who contributed. The next attempt takes the whole chunk from one holder,
-   which finds out who sends wrong data.
+   which reveals who sends wrong data.
 4. Chunks are fetched in the file's order, so that reading can begin early.
 """
 
@@ -22,7 +22,7 @@ from ftweb.limits import FILE_STREAMS
 
 @dataclass(eq=False, kw_only=True, slots=True)
 class Fetch:
-    """One request that is to be made: bytes ``start`` to the end of a chunk, from a holder."""
+    """A request to a holder for the bytes from ``start`` to the end of a chunk."""
 
     holder: str
     index: int
@@ -34,13 +34,13 @@ class _Part:
     data: bytearray = field(default_factory=bytearray)
     givers: set[str] = field(default_factory=set)
     last: str | None = None
-    """Who failed at it last."""
+    """The holder that last failed on this chunk."""
     alone: bool = False
-    """To be taken from one holder only, since what several gave together was wrong."""
+    """The chunk failed its hash check, so it must now come from a single holder."""
 
 
 class Transfer:
-    """One file on its way.
+    """One download in progress.
 
     Args:
         manifest: what is fetched.
@@ -66,17 +66,16 @@ class Transfer:
 
     @property
     def done(self) -> bool:
-        """Everything is here."""
         return len(self._have) == len(self.manifest.chunks)
 
     @property
     def received(self) -> int:
-        """Bytes that are here, parts of chunks included."""
+        """Bytes received, including partial chunks."""
         whole = sum(self.manifest.chunk_size(index) for index in self._have)
         return whole + sum(len(part.data) for part in self._parts.values())
 
     def next(self, now: float) -> Fetch | None:
-        """A request to make now, or None: everything is asked for, or nobody can be asked."""
+        """The next request to make; None if no stream, chunk or holder is available."""
         if len(self._under_way) >= self._streams:
             return None
         index = self._next_index()
@@ -92,14 +91,14 @@ class Transfer:
         return fetch
 
     def wait(self, now: float) -> float | None:
-        """Seconds after which :meth:`next` may have more; None: when something has come in."""
+        """Seconds until :meth:`next` may return a request; None means wait for an event."""
         if self.done or len(self._under_way) >= self._streams or self._next_index() is None:
             return None
         return self.holders.wait(now)
 
     def take(self, fetch: Fetch, data: bytes, now: float) -> bytes | None:
-        """Bytes of a request have come. Returns the whole chunk when it is complete and right;
-        the request has then ended, as it has when ``fetch`` is not :meth:`alive` afterwards."""
+        """Add received bytes. Returns the chunk once it is complete and verified. Afterwards
+        :meth:`alive` tells whether the request is still open."""
         if self._under_way.get(fetch.index) is not fetch:
             return None
         part = self._parts[fetch.index]
@@ -128,7 +127,7 @@ class Transfer:
         return self._under_way.get(fetch.index) is fetch
 
     def failed(self, fetch: Fetch, now: float) -> None:
-        """A request ended before its chunk was complete. What came is kept."""
+        """Record an interrupted request. Its bytes are kept, except under rule 3."""
         if self._under_way.get(fetch.index) is not fetch:
             return
         del self._under_way[fetch.index]

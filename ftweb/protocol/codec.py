@@ -1,5 +1,4 @@
-"""The only encoder and decoder of frames. Nothing from a socket is trusted before it has passed
-here.
+"""Encodes and decodes frames. Nothing from a socket is trusted until it has passed through here.
 
 Rules:
 
@@ -56,17 +55,12 @@ _PAYLOAD_FIELD: Final[dict[type[Any], str]] = {
 
 
 def encode(frame: frames.Frame) -> str:
-    """Encode a frame as the text of one WebSocket message.
-
-    Args:
-        frame: one of ours, so it is within bounds but for app payloads, which the app layer
-            has checked with :func:`check_payload`.
-    """
+    """Encode a frame as the text of a WebSocket message. The caller validates app payloads."""
     return _ENCODER.encode(frame).decode()
 
 
 def join_forwards(texts: Iterable[str]) -> str:
-    """Make one ``forwards`` of encoded ``forward`` frames."""
+    """Combine encoded ``forward`` frames into one ``forwards`` frame."""
     return f'{{"type":"forwards","requests":[{",".join(texts)}]}}'
 
 
@@ -79,15 +73,15 @@ def decode(data: str | bytes, *, limit: int = FRAME_BYTES) -> frames.Frame:
 
     Raises:
         LimitError: ``too_large`` or ``too_deep``.
-        FrameError: ``bad_frame``: no JSON, no object, an unknown type, a field missing, of the
-            wrong type or out of range. The message names the field.
+        FrameError: ``bad_frame``: invalid JSON, an unknown type, or a missing or invalid field. The
+            message names the field.
     """
     if len(data) > limit:
         raise LimitError(
             f"The frame has {len(data)} bytes; at most {limit} are accepted. Send less at once."
         )
     try:
-        # msgspec does not look into what it skips: unknown fields, raw bodies.
+        # Check the UTF-8 here: msgspec skips unknown fields and raw bodies without doing so.
         text = data if isinstance(data, str) else data.decode()
         frame = _FRAME_DECODER.decode(text)
     except msgspec.ValidationError as error:
@@ -151,12 +145,7 @@ def check_payload(value: Any) -> int:
 
 
 def encode_message(message: messages.Message, *, epoch: int) -> frames.Raft:
-    """Put a consensus message into the frame that carries it.
-
-    Args:
-        message: from the core.
-        epoch: the sender's.
-    """
+    """Wrap a consensus message in a frame, stamped with the sender's epoch."""
     return frames.Raft(
         epoch=epoch,
         sender=message.sender,
@@ -194,7 +183,7 @@ def decode_message(frame: frames.Raft) -> messages.Message:
 
 
 def _check_entries(message: messages.AppendEntries) -> None:
-    """Entries follow one another without a gap, and terms never fall."""
+    """Check that indexes are consecutive and terms never decrease."""
     expected = message.prev_log_index + 1
     least = message.prev_log_term
     for entry in message.entries:

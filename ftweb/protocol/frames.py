@@ -17,7 +17,7 @@ open_session          client → bridge    ask for a client session (goes throug
 session               bridge → client    its number
 request               client → bridge    an app message to be handled exactly once
 reply                 bridge → client    its one answer, after commit
-outcome               bridge → client    a provisional answer turned out otherwise
+outcome               bridge → client    a provisional answer has changed
 message               bridge → client    sent by a handler, after commit
 state / change        bridge → client    whole state; then JSON Patches from index to index
 resync                client → bridge    send the whole state again
@@ -28,15 +28,15 @@ node_up / node_update client → bridge    a replica runs in this tab / changed
 node_down             client → bridge    it ended; with the request that it was stuck in
 directory             bridge → node      every node that is reachable now (for upkeep)
 lost                  bridge → node      that node has just gone: a hint, never a verdict
-enter                 bridge → node      which epoch is the present one here: leave a lower one
-new_app               bridge → node      run this version of the app, which is being written
-recall                bridge → node      what else did the epoch have that you have left?
+enter                 bridge → node      the current epoch: leave any lower one
+new_app               bridge → node      run this version of the app (during development)
+recall                bridge → node      ask for requests from an epoch that the node has left
 recalled              node → bridge      the requests in it that the bridge does not have
 forward               bridge → host      a request with its source, for (epoch, term) only
 forwards              bridge → host      several of them
-raft                  node → node        consensus, relayed without being looked into
+raft                  node → node        consensus, relayed without being decoded
 signal                client → client    half of what opens a data channel between two tabs
-link_hello            bridge → bridge    link up: who asks; both have proved themselves by then
+link_hello            bridge → bridge    open a link; both sides are already authenticated
 link_welcome          bridge → bridge    linked: what a newcomer has to know of the server
 link_state            bridge → bridges   which nodes and clients are behind that bridge
 routed                bridge → bridge    a frame for a node or bridge further on
@@ -72,7 +72,7 @@ class _Frame(msgspec.Struct, frozen=True, kw_only=True, tag_field="type", omit_d
 
 # --- joining ------------------------------------------------------------------------------
 class Challenge(_Frame, frozen=True, tag="challenge"):
-    """Sent as soon as the socket is open. Not by a tab that relays."""
+    """Sent by a bridge as soon as the socket opens. A relaying tab sends none."""
 
     nonce: Secret
     """Random, and for this socket only."""
@@ -81,8 +81,8 @@ class Challenge(_Frame, frozen=True, tag="challenge"):
 class Hello(_Frame, frozen=True, tag="hello"):
     version: Count
     proof: OwnProof = ""
-    """Of who joins, over the nonce and the address of this socket: good for no other one. Not for a
-    tab that relays, which knows whose channel it is."""
+    """Signs this socket's nonce and address, so it cannot be reused. A relaying tab needs no proof,
+    since it knows who owns the channel."""
     token: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
     """The join token; a presenter needs none."""
     client: Literal["page", "python"] = "page"
@@ -124,7 +124,7 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     """The socket comes from the bridge's own machine."""
     limits: Limits
     join_code: str = ""
-    """What can be typed at ``join_url`` instead of its token; for presenters, too."""
+    """A code to type instead of the token in ``join_url``. Presenters only."""
     sealing_key: str = ""
     """The presenters' public key for sealed values, in hex digits. Only bridges know it."""
 
@@ -169,7 +169,7 @@ class Request(_Frame, frozen=True, tag="request"):
     """Every reply up to and including this serial has been received: they may be dropped."""
     payload: Any = None
     proof: OwnProof = ""
-    """Of who asks, over the server's GUID, session, serial and payload."""
+    """The sender's signature over the server's GUID, session, serial and payload."""
 
 
 class Reply(_Frame, frozen=True, tag="reply"):
@@ -177,12 +177,11 @@ class Reply(_Frame, frozen=True, tag="reply"):
     payload: Any = None
     error: Failure | None = None
     provisional: bool = False
-    """Given while others of the group could not be heard, who may have decided otherwise: it can
-    still change (``outcome``)."""
+    """Part of the group was unreachable, so this reply may still change (``outcome``)."""
 
 
 class Outcome(_Frame, frozen=True, tag="outcome"):
-    """What became of a request whose provisional reply was another."""
+    """The new answer to a request whose provisional reply has changed."""
 
     index: Count
     """Log index that released it: a client drops one that it has seen."""
@@ -225,7 +224,7 @@ class BridgeAddress(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=Tru
     urls: list[Url]
     """Origins, ``http://ADDRESS:PORT``, best first."""
     clients: Count = 0
-    """How many are connected to it: whoever must move chooses the one with fewest."""
+    """Connected clients. A page that must move picks the bridge with the fewest."""
 
 
 class Helper(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -250,7 +249,7 @@ class Status(_Frame, frozen=True, tag="status"):
     presenters: Count = 0
     """How many of them have a presenter's page open."""
     bridges: list[BridgeAddress] = []
-    """The bridges that can be reached now, the telling one included; at most 16."""
+    """The reachable bridges, including the sender; at most 16."""
     provisional: bool = False
     """This epoch began while others could not be heard: replies may still change."""
     helpers: list[Helper] | None = None
@@ -261,7 +260,7 @@ class Status(_Frame, frozen=True, tag="status"):
 
 # --- nodes --------------------------------------------------------------------------------
 class Volunteer(_Frame, frozen=True, tag="volunteer"):
-    """This page would stand by. Said to each bridge, and again when the page is hidden or shown."""
+    """This page would stand by. Sent to each bridge, and again when the page is hidden or shown."""
 
     visible: bool
     invited: bool = False
@@ -277,24 +276,23 @@ class Invite(_Frame, frozen=True, tag="invite"):
 
 
 class Leads(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """A node's own word that it leads."""
+    """A node's claim to be the leader."""
 
     epoch: Count
     term: Count
     history: Summary | None = None
-    """A summary of its lineage (the meeting of two epochs)."""
+    """Used to decide which epoch survives (:mod:`ftweb.epochs`)."""
 
 
 class NodeUp(_Frame, frozen=True, tag="node_up"):
     node_id: Id
     visible: bool
     epoch: Count = 0
-    """In which it is; 0 for none yet."""
+    """The node's epoch; 0 if it has none yet."""
     leads: Leads | None = None
-    """A bridge that does not take part (yet) hears nothing of a leader, and the leader nothing of
-    the bridge: so this is said, and the leader gets the directory."""
+    """Lets a bridge that is not a member yet find the leader and send it the directory."""
     left: LeftEpochs = []
-    """Where it was before, the latest last."""
+    """The epochs that it has left, oldest first."""
 
 
 class NodeUpdate(_Frame, frozen=True, tag="node_update"):
@@ -315,7 +313,7 @@ class NodeDown(_Frame, frozen=True, tag="node_down"):
     node_id: Id
     reason: Literal["leaving", "stuck", "crashed"]
     request: RequestId | None = None
-    """What its handler was running: never to be run again."""
+    """The request that its handler was running, which must not run again."""
     left: LeftEpochs = []
 
 
@@ -330,13 +328,13 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     since: Duration
     rtt: Duration
     bridge: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
-    """Of a bridge's node: the bridge's own id, which stays the same over restarts."""
+    """Bridges only: the bridge's id, which persists across restarts."""
     client: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
-    """Of a tab's: the client behind whose socket it runs. Only that one may take it elsewhere."""
+    """Tabs only: the client that runs the node. No other client may move it to another socket."""
     sockets: Count = 0
-    """How often its client has changed sockets there: what was on its way may be lost."""
+    """How often its client has reconnected. Each time, frames in flight may have been lost."""
     replaying: bool = False
-    """That bridge still repeats requests of an epoch that it has given up."""
+    """The bridge is still replaying requests from an epoch that it gave up."""
     leaving: bool = False
     """A presenter has removed its device: others take its place before it goes."""
     presenter: bool = False
@@ -346,9 +344,9 @@ class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
 class Directory(_Frame, frozen=True, tag="directory"):
     nodes: list[NodeInfo]
     epoch: Count = 0
-    """Of the bridge that tells it: in another one, other bridges are there."""
+    """The sender's epoch. The listed bridges count as present only in that epoch."""
     left: list[Left] = []
-    """Nodes that were not heard of when the epoch began, as far as they have been since."""
+    """Reports from voters that were unaccounted for when the epoch began."""
 
 
 class Lost(_Frame, frozen=True, tag="lost"):
@@ -356,41 +354,42 @@ class Lost(_Frame, frozen=True, tag="lost"):
 
 
 class Enter(_Frame, frozen=True, tag="enter"):
-    """Which epoch is the present one at this bridge. A node of a lower one leaves that for good and
-    says so (``left``); what the leader sends it comes later, or never if it is not needed."""
+    """Announces the bridge's current epoch. A node in a lower epoch leaves it for good and reports
+    that (``left``). The leader contacts the node later, if it needs it."""
 
     epoch: Count
 
 
 class NewApp(_Frame, frozen=True, tag="new_app"):
-    """To a node, while the app is being written: run this version of it from now on."""
+    """Tells a node to run a new version of the app, during development."""
 
     bundle: Id
     """SHA-256 of the app bundle; the node loads it from the address that its page came from."""
 
 
 class Recall(_Frame, frozen=True, tag="recall"):
-    """To a node that has left an epoch later than the telling bridge did: what else was there?"""
+    """Asks a node that left an epoch later than the bridge for the requests that the bridge
+    lacks."""
 
     epoch: Count
     term: Count
     index: Count
-    """The last entry of that epoch's log that the bridge has; 0: the epoch is none of its
-    ancestors, and all that it has had since it left those is missing."""
+    """The bridge's last entry of that epoch. 0 means that the epoch is not one of its ancestors, so
+    the whole branch is missing."""
 
 
 class Recalled(_Frame, frozen=True, tag="recalled"):
-    """The answer, in pieces; or, unasked, what a node hands in when it ends (``left``)."""
+    """One piece of the answer to ``recall``. A node also sends it unasked as it ends (``left``)."""
 
     epoch: Count
     items: list[Any]
     """Requests of later entries, in the log's order (:class:`ftweb.app.lineage.Replayable`)."""
     last: bool
-    """There is no further piece."""
+    """This is the final piece."""
     whole: bool = False
-    """Nothing is missing: whoever came later had a snapshot instead of the entries before."""
+    """The answer is complete. It may not be if the node joined from a snapshot."""
     left: Left | None = None
-    """In the first piece of what is handed in: where the node was in the epoch that it ends in."""
+    """The node's final position. Only in the first piece that it sends unasked."""
 
 
 class Told(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -415,13 +414,13 @@ class Forward(_Frame, frozen=True, tag="forward"):
     refuse: Failure | None = None
     """Do not run the handler: commit this error as the reply (see ``handler_timeout``)."""
     replay: Told | None = None
-    """A request of another epoch, repeated here since that one ended: with what was answered."""
+    """Set for a request replayed from another epoch: the answer that it got there."""
     after: RequestId | None = None
     """The replayed request before this one, which the host must run first."""
 
 
 class Forwards(_Frame, frozen=True, tag="forwards"):
-    """Requests that reached a bridge together: the same as each ``forward`` by itself."""
+    """A batch of ``forward`` frames that reached a bridge together."""
 
     requests: list[Forward]
 
@@ -444,9 +443,9 @@ class Signal(_Frame, frozen=True, tag="signal"):
     """
 
     to: Id
-    """A node id in an offer; in its answer the client id of who offered."""
+    """A node id in an offer; the offerer's client id in an answer."""
     link: Id
-    """Names the attempt; minted by who offers."""
+    """Identifies the attempt; chosen by the offerer."""
     kind: Literal["offer", "answer", "refuse"]
     sdp: Annotated[str, msgspec.Meta(max_length=SIGNAL_CHARS)] = ""
     """The session description with all its candidates."""
@@ -458,7 +457,7 @@ class Signal(_Frame, frozen=True, tag="signal"):
 
 # --- links between bridges ----------------------------------------------------------------
 class LinkHello(_Frame, frozen=True, tag="link_hello"):
-    """The first frame on ``/ftweb/link``, of the bridge that opened it."""
+    """The first frame on ``/ftweb/link``, sent by the bridge that dialled."""
 
     version: Count
     bridge: Id
@@ -470,7 +469,7 @@ class LinkHello(_Frame, frozen=True, tag="link_hello"):
 
 
 class LinkWelcome(_Frame, frozen=True, tag="link_welcome"):
-    """The link is up; both go on with their ``link_state``."""
+    """The link is up. Both sides send their ``link_state`` next."""
 
     bridge: Id
     start: Count
@@ -500,17 +499,17 @@ class Neighbour(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class LinkState(_Frame, frozen=True, tag="link_state"):
-    """What one bridge tells all others; passed on by each, once. The latest counts."""
+    """A bridge's report to all other bridges. The latest one replaces earlier ones."""
 
     bridge: Id
     start: Count
     seq: Count
-    """Of this start; higher is later."""
+    """Increases with each report since ``start``."""
     node_id: Id
-    """Of the bridge's own node, now."""
+    """The bridge's current node."""
     epoch: Count
     now: Duration
-    """The teller's clock, to which the ``since`` of its nodes refers."""
+    """The sender's clock, to which each node's ``since`` refers."""
     neighbours: list[Neighbour]
     nodes: list[NodeInfo]
     """Its own node first, then the best of those behind its sockets."""
@@ -518,11 +517,11 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     """Origins at which pages reach it, best first."""
     clients: Count = 0
     devices: list[Annotated[str, msgspec.Meta(max_length=16)]] = []
-    """The beginnings of the ids of the devices at it: to count each once. At most 1,000."""
+    """Prefixes of its devices' ids, so that each device is counted once. At most 1,000."""
     presenters: Count = 0
     """How many of them have a presenter's page open."""
     history: Summary | None = None
-    """A summary of its lineage (the meeting of two epochs)."""
+    """Used to decide which epoch survives (:mod:`ftweb.epochs`)."""
     left: list[Left] = []
     """As in ``directory``."""
 
@@ -531,7 +530,7 @@ class Routed(_Frame, frozen=True, tag="routed"):
     to: Id
     """A node, or a bridge by its own id."""
     hops: Count
-    """Links that it has passed."""
+    """Links crossed so far."""
     frame: msgspec.Raw
     """The frame itself; only the last bridge decodes it."""
 

@@ -1,4 +1,4 @@
-"""Key pairs that come from secrets: the same wherever the secret is known.
+"""Derives key pairs deterministically from secrets.
 
 Pages do the same (``static/src/protocol/proof.ts``).
 """
@@ -16,7 +16,6 @@ type Whose = Literal["presenter", "device", "link"]
 
 
 def key_pair(whose: Whose, secret: str) -> Ed25519PrivateKey:
-    """The presenters' and that of links from the presenter token, a device's from its
-    ``device_key``."""
+    """The secret is the ``device_key`` for a device, and the presenter token otherwise."""
     seed = hashlib.sha512(f"ftweb {whose}\0{secret}".encode()).digest()[:SEED_BYTES]
     return Ed25519PrivateKey.from_private_bytes(seed)

@@ -1,19 +1,19 @@
-"""Requests and hellos that prove who sent them, so that nobody's word is needed for it.
+"""Signs and verifies requests and hellos, so that nobody has to vouch for their sender.
 
 A proof is one base64url string::
 
     the device's public key (32 bytes), page (16), pass (64, or none), signature (64)
 
-1. The signature is the device's (Ed25519). It covers all before it, and what is proven as canonical
-   JSON (RFC 8785), so that it does not matter how often that was decoded and encoded on the way.
+1. The device signs (Ed25519) the preceding fields and the content. The content is canonical JSON
+   (RFC 8785), so re-encoding it in transit does no harm.
 2. The device's key pair comes from its ``device_key``, a secret that never leaves the browser.
-   ``page`` is random for each page load, and no secret.
-3. A *pass* makes a device a presenter's: the signature of the presenter's key, which comes from the
-   presenter token, over the device's public key. Others who read it can do nothing with it.
-4. The ids are hashes: the device's of its public key, the client's of that and ``page``.
+   ``page`` is random for each page load, and not secret.
+3. A *pass* marks a presenter's device. It is a signature over the device's public key, made with a
+   key derived from the presenter token. It is useless to any other device.
+4. The device id is a hash of the public key. The client id is a hash of that key and ``page``.
 
 Pages do the same (``static/src/protocol/proof.ts``, ``tests/vectors/proofs.json``). Python in tabs
-can do none of it, as it has no library for signatures.
+cannot sign or verify, as it has no library for signatures.
 """
 
 from __future__ import annotations
@@ -45,7 +45,7 @@ class Prover:
     Args:
         device_key: 32 hex digits, kept by the device.
         page: 32 hex digits; random by default.
-        presenter_token: of who is a presenter.
+        presenter_token: only for presenters.
     """
 
     def __init__(self, *, device_key: str, page: str = "", presenter_token: str = "") -> None:
@@ -56,7 +56,7 @@ class Prover:
             self._head += key_pair("presenter", presenter_token).sign(_pass_of(public))
 
     def hello(self, endpoint: str, address: str, nonce: str) -> str:
-        """For joining once.
+        """Sign a hello for one socket.
 
         Args:
             endpoint: ``socket`` or ``http``, as in its path.
@@ -66,7 +66,7 @@ class Prover:
         return self._prove("hello", endpoint, address, nonce)
 
     def request(self, *, guid: str, session: int, serial: int, payload: Any) -> str:
-        """For a request to the server with this GUID."""
+        """Sign a request to the server with this GUID."""
         return self._prove("request", guid, session, serial, payload)
 
     def _prove(self, *words: Any) -> str:
@@ -75,12 +75,7 @@ class Prover:
 
 
 class Verifier:
-    """Checks proofs. Those that were found right lately are not checked again.
-
-    Args:
-        guid: the server's.
-        presenter_token: the server's.
-    """
+    """Verifies proofs for one server, and caches recent valid ones."""
 
     def __init__(self, *, guid: str, presenter_token: str) -> None:
         self._guid = guid
@@ -88,15 +83,15 @@ class Verifier:
         self._known: dict[tuple[str, bytes], Source] = {}
 
     def hello(self, proof: str, endpoint: str, address: str, nonce: str) -> Source:
-        """Who joins there, over the socket with this nonce.
+        """Verify a hello on the socket with this nonce, and return its sender.
 
         Raises:
-            FrameError: ``bad_proof``, or ``bad_token`` if it is the pass that is wrong.
+            FrameError: ``bad_proof``, or ``bad_token`` if the pass is wrong.
         """
         return self._verify(proof, "hello", endpoint, address, nonce)
 
     def request(self, proof: str, *, session: int, serial: int, payload: Any) -> Source:
-        """Who sent a request.
+        """Verify a request and return its sender.
 
         Raises:
             FrameError: as above.
@@ -127,8 +122,8 @@ class Verifier:
 
 
 def _is_signed(public: bytes, signature: bytes, message: bytes) -> bool:
-    """By libsodium: it takes a third of OpenSSL's time, and refuses the keys for which anybody can
-    sign. The caller checks the lengths of key and signature."""
+    """Uses libsodium, which takes a third of OpenSSL's time and rejects weak keys for which anybody
+    can sign. The caller checks the lengths of key and signature."""
     try:
         crypto_sign_open(signature + message, public)
     except BadSignatureError:
@@ -140,7 +135,7 @@ def canonical(value: Any) -> bytes:
     """A JSON value as RFC 8785 writes it.
 
     Raises:
-        ValueError: it cannot be written so: a number that is none in JavaScript.
+        ValueError: JavaScript cannot represent a number in it.
     """
     try:
         return rfc8785.dumps(value)
@@ -149,7 +144,7 @@ def canonical(value: Any) -> bytes:
 
 
 def _as_doubles(value: Any) -> Any:
-    """The same with numbers as JavaScript reads them: it has no other integers."""
+    """Convert large integers to floats, as JavaScript does."""
     match value:
         case dict():
             return {name: _as_doubles(item) for name, item in value.items()}

@@ -1,5 +1,4 @@
-"""Reads whom a proof names (:mod:`ftweb.protocol.proof`). Tabs can do this much: it needs no
-library for signatures."""
+"""Reads the sender from a proof (:mod:`ftweb.protocol.proof`) without verifying it, as tabs do."""
 
 from __future__ import annotations
 
@@ -16,7 +15,7 @@ _SIGNATURE: Final = 64
 
 
 class Parts(NamedTuple):
-    """Of a proof."""
+    """The fields of a proof."""
 
     public: bytes
     page: bytes
@@ -25,7 +24,7 @@ class Parts(NamedTuple):
 
     @property
     def source(self) -> Source:
-        """The sender, if both signatures hold."""
+        """The claimed sender."""
         return Source(
             client_id=id_of("client", self.public + self.page),
             device_id=id_of("device", self.public),
@@ -37,7 +36,7 @@ def split(proof: str) -> Parts:
     """Take a proof apart.
 
     Raises:
-        FrameError: ``bad_proof``: it is none.
+        FrameError: ``bad_proof``: it is malformed.
     """
     try:
         raw = base64.b64decode(proof + "=" * (-len(proof) % 4), b"-_", validate=True)
@@ -56,7 +55,7 @@ def id_of(whose: Literal["device", "client"], data: bytes) -> str:
 
 
 class Unverified:
-    """What a tab has instead of a verifier: it believes every signature."""
+    """A tab's substitute for a verifier. It accepts every signature."""
 
     def request(self, proof: str, *, session: int, serial: int, payload: Any) -> Source:
         return split(proof).source

@@ -15,14 +15,13 @@ Secret = Annotated[str, msgspec.Meta(pattern="^[0-9a-f]{32}$")]
 """A key or token: 128 random bits as hex digits."""
 
 OwnProof = Annotated[str, msgspec.Meta(max_length=PROOF_CHARS)]
-"""Of who sent what it comes with, by the sender (:mod:`ftweb.protocol.proof`). Whoever only passes
-it on does not look into it."""
+"""The sender's proof of identity (:mod:`ftweb.protocol.proof`), forwarded unchanged."""
 
 Url = Annotated[str, msgspec.Meta(max_length=256)]
 """An origin, ``http://ADDRESS:PORT``."""
 
 Count = Annotated[int, msgspec.Meta(ge=0, le=2**53 - 1)]
-"""A counter, index or term: what JavaScript's numbers hold exactly."""
+"""A counter, index or term, within JavaScript's safe integers."""
 
 DURATION_MOST: Final = 1e15
 
@@ -31,7 +30,7 @@ Duration = Annotated[float, msgspec.Meta(ge=0, le=DURATION_MOST)]
 
 
 class Failure(msgspec.Struct, frozen=True, kw_only=True):
-    """An error as it travels: a documented code (or the app's own) and a sentence."""
+    """An error on the wire: a documented code (or the app's own) and a sentence."""
 
     code: str
     message: str
@@ -40,8 +39,8 @@ class Failure(msgspec.Struct, frozen=True, kw_only=True):
 class Source(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Who sent a request.
 
-    ``client_id`` is one page load, ``device_id`` one browser profile; both are hashes of the public
-    key by which the sender proves itself, so knowing an id does not let anybody act as it.
+    ``client_id`` is one page load, ``device_id`` one browser profile; both are hashes of the
+    sender's public key, so knowing an id is not enough to impersonate it.
     """
 
     client_id: Id
@@ -56,10 +55,10 @@ class Left(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     epoch: Count
     term: Count
     index: Count
-    """The last entry that it had of that epoch's log: it never accepted a later one."""
+    """The last entry that it accepted in that epoch."""
     voters: list[Id] = []
-    """Of the last configuration in that log."""
+    """The voters in that log's last configuration."""
 
 
 LeftEpochs = Annotated[list[Left], msgspec.Meta(max_length=LEFT_EPOCHS + 1)]
-"""And, when a node ends, the one in which it was."""
+"""The extra item is for the epoch in which a node ends."""

@@ -11,9 +11,9 @@ Theory of operation
 Sections are those of Diego Ongaro's dissertation, "Consensus: Bridging Theory and Practice"
 (Stanford, 2014). ``tests/raft/test_dissertation.py`` goes through these rules in this order.
 
-1.  *Terms* (3.3). A node's term never falls; it votes once per term and saves term and vote before
-    it answers. A node that sees a higher term follows. A message of a lower term is answered with
-    the higher one, so that its sender learns of it.
+1.  *Terms* (3.3). A node's term never decreases; it votes once per term and saves term and vote
+    before it answers. A node that sees a higher term follows. A message of a lower term is answered
+    with the higher one, so that its sender learns of it.
 2.  *Elections* (3.4). A candidate needs the votes of a majority of the voters. A vote goes only
     to a log at least as up-to-date as the voter's own (3.6.1): the last term decides, then the
     length.
@@ -27,12 +27,12 @@ Sections are those of Diego Ongaro's dissertation, "Consensus: Bridging Theory a
 6.  *Hand-over* (3.10). The target is brought up to date, then told to campaign at once, past the
     leases of rule 9. One at a time, given up after one election timeout; writes pause, none is
     dropped.
-7.  *Configurations* (4.1). One voter more or less at a time; in force from the moment it is
-    appended, void again when truncated. None while another is pending, and none before the
+7.  *Configurations* (4.1). Each adds or removes at most one voter. It takes effect when appended,
+    and is reverted if truncated. None is allowed while another is pending, and none before the
     leader has committed an entry of its own term (the correction of 2015).
 8.  *New members* (4.2.1) are learners until they are caught up. A leader that was removed steps
-    down when that is committed (4.2.2). A node being removed may campaign until then; whoever
-    is asked by a member votes, also a learner that does not know of having a vote yet.
+    down when that is committed (4.2.2). A node being removed may campaign until then. Any node
+    votes when a member asks, even a learner that has not yet heard of its promotion.
 9.  *Leases* (4.2.3, 9.6). Campaigns begin with a pre-vote, which changes no term. A node that
     heard a leader within the election timeout leaves votes unanswered, so a node that was cut
     off cannot disturb the rest when it returns.
@@ -48,10 +48,11 @@ Sections are those of Diego Ongaro's dissertation, "Consensus: Bridging Theory a
 Departures from Raft
 ====================
 
-A. *A leader need not be a voter.* A learner may campaign, and a leader made a learner leads on.
-   Votes and acknowledgements are counted over the voters alone, so every majority argument holds as
-   before. The reason is a single laptop with a bridge and a tab. If both voted, the loss of either
-   would stop the group. With the bridge as the only voter the tab can come and go, and still host.
+A. *A leader need not be a voter.* A learner may campaign, and a leader made a learner keeps
+   leading. Votes and acknowledgements are counted over the voters alone, so every majority argument
+   holds as before. The reason is a single laptop with a bridge and a tab. If both voted, the loss
+   of either would stop the group. With the bridge as the only voter the tab can come and go, and
+   still host.
 B. *The number of voters is odd* (1, 3, 5): one more tolerates no further loss. Single changes pass
    through even numbers, for one round trip each; :mod:`ftweb.raft.upkeep` says in which order, and
    a leader calls the roll before each of them. One case remains: if a group of one gets its second
@@ -62,17 +63,17 @@ C. *Successors.* The configuration lists who campaigns first. The list only deci
    it as usual, and the next one asks.
 D. *Lost-hints.* A bridge sees within milliseconds that a tab's socket has closed, and tells
    everybody. This hint ends the lease of rule 9 and lets the first successor campaign at once. A
-   wrong hint causes a needless election, and the nodes follow their leader again as soon as it goes
-   on sending. Nothing unsafe happens, since hints never count as votes.
+   wrong hint causes a needless election, and the nodes follow their leader again at its next
+   message. Nothing unsafe happens, since hints never count as votes.
 E. *The leader sets the election timeout*, ten times the measured round trip, in every
    AppendEntries; followers adopt it within bounds.
 F. *Upkeep and failback are the leader's own work*: it refills the voters from the bridges'
    directory of nodes (:mod:`ftweb.raft.upkeep`), drops the dead and the silent
    (:mod:`ftweb.raft.presence`), and hands over to a better host (:mod:`ftweb.raft.transfer`).
-G. *A new commit index is sent at once* to every member, not with the next heartbeat: bridges
-   release replies by it.
-H. *Only members are heard*, as far as a node knows them (:mod:`ftweb.raft.membership`). Anybody may
-   open a tab, and say what members say.
+G. *A new commit index is sent at once* to bridges, which need it to release replies. Tabs usually
+   learn it from the next batch or heartbeat.
+H. *Only members are heard*, as far as a node knows them (:mod:`ftweb.raft.membership`). Anybody can
+   open a tab and send Raft messages.
 
 Modules, in dependency order::
 
@@ -81,11 +82,11 @@ Modules, in dependency order::
     settings       timing and sizes, each with its reason
     configuration  configurations in log entries, and which one may follow another
     quorum         majorities: of votes, of acknowledged indexes, of times
-    log            entries after a compacted beginning
+    log            entries after a compacted prefix
     snapshot       snapshots in pieces
     progress       what a leader knows about a peer's log
     state          what the other parts of a node share
-    presence       who is there, as the bridges tell it
+    presence       which nodes are reachable, according to the bridges
     upkeep         chooses the next single change of the configuration
     transfer       hands the lead over on purpose
     election       when to campaign, and whom to vote for

@@ -17,7 +17,7 @@ from ftweb.errors import FrameError
 from ftweb.raft.types import Configuration, Json
 
 EMPTY = Configuration(voters=())
-"""Of a node that has not heard of any: it is an observer and never campaigns."""
+"""The configuration of a node that knows none yet. Such an observer never campaigns."""
 
 
 def to_data(configuration: Configuration) -> Json:
@@ -34,7 +34,7 @@ def from_data(data: Json) -> Configuration:
     """The configuration in a CONFIGURATION entry.
 
     Raises:
-        FrameError: there is none in it, or one that breaks rule 2.
+        FrameError: the data is malformed or breaks rule 2.
     """
     try:
         configuration = msgspec.convert(data, Configuration)
@@ -47,7 +47,7 @@ def from_data(data: Json) -> Configuration:
 
 
 def problem(configuration: Configuration) -> str | None:
-    """What breaks rule 2, in words; None if nothing does."""
+    """Describe how a configuration breaks rule 2; None if it is valid."""
     members = configuration.members
     if not configuration.voters:
         return "a configuration needs a voter"
@@ -60,5 +60,5 @@ def problem(configuration: Configuration) -> str | None:
 
 
 def may_follow(old: Configuration, new: Configuration) -> bool:
-    """Rule 1: at most one voter more, or one voter less, never one exchanged for another."""
+    """Rule 1: at most one voter is added or removed. Swapping one is not allowed."""
     return len(set(old.voters) ^ set(new.voters)) <= 1

@@ -18,15 +18,15 @@ Rules:
 6. The i-th successor that is present waits i staggers longer than the first, plus less than one
    stagger of jitter. So rank decides who asks first, and the log decides who wins. After a reported
    loss the first asks at once.
-7. Messages get lost, so a candidate asks again at every heartbeat those that have not answered,
-   until the campaign ends. Pre-votes go to everybody again, to show that this node still seeks
-   votes.
+7. Messages get lost, so at every heartbeat a candidate asks the silent voters again, until the
+   campaign ends. Pre-votes go to everybody again, to show that this node still seeks votes.
 8. If several nodes seek votes at once, the best one goes first: the longest log, then rank. A
-   lesser candidate that hears its pre-vote grants it, and pauses for two staggers. All its pauses
-   together last at most an election timeout, since the better candidate may not hear it; then it
-   campaigns for as long, whoever is better. Without this rule, when every remaining vote is needed
-   and the nodes notice a loss one after the other, two candidates can grant one another's pre-vote
-   at the same moment and enter the same term. Then everybody waits for an election timeout.
+   weaker candidate that hears its pre-vote grants it, and pauses for two staggers. All its pauses
+   together last at most an election timeout, since the better candidate may not hear it. It then
+   campaigns for an election timeout without yielding. Without this rule, when every remaining vote
+   is needed and the nodes notice a loss one after the other, two candidates can grant one another's
+   pre-vote at the same moment and enter the same term. Then everybody waits for an election
+   timeout.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ from ftweb.raft.types import Milliseconds, NodeId, Role, Term
 
 @dataclass(kw_only=True, slots=True)
 class Campaign:
-    """One attempt; its term is the one that would be entered if it is a pre-vote."""
+    """One attempt. In a pre-vote, ``term`` is the term that the node would enter."""
 
     term: Term
     pre_vote: bool
@@ -72,7 +72,7 @@ class Election:
     def __init__(self, state: State, gone: Container[NodeId]) -> None:
         self._state = state
         self._gone = gone
-        """Nodes reported lost: nobody waits for those."""
+        """Nodes reported lost, which are skipped in the succession."""
         self.campaign: Campaign | None = None
         self._lease_until = -math.inf
         self._lost_leader: NodeId | None = None
@@ -84,7 +84,7 @@ class Election:
         """When to campaign, or to try again; infinite for a node that may not."""
         self.rearm()
         if state.configuration.voters == (state.node_id,):
-            self.deadline = state.now  # nobody else's vote is needed, so nobody is waited for
+            self.deadline = state.now  # the only voter need not wait
 
     # --- timers ---------------------------------------------------------------------------
 
@@ -97,7 +97,7 @@ class Election:
         )
 
     def position(self) -> int:
-        """How many successors come before this node: the leader and those lost not counted."""
+        """The number of successors ahead of this node, excluding the leader and lost nodes."""
         state = self._state
         place = 0
         for node in state.configuration.successors:
@@ -108,17 +108,17 @@ class Election:
         return place
 
     def rearm(self) -> None:
-        """A new wait in full, with new jitter (rule 6)."""
+        """Restart the election timer with new jitter (rule 6)."""
         state = self._state
         self._slack = (self.position() + state.jitter()) * state.stagger
         self.deadline = state.now + state.election_timeout + self._slack
 
     def heard_leader(self, leader: NodeId, sent_at: Milliseconds) -> None:
-        """A valid message of this term's leader came."""
+        """Handle a valid message from this term's leader."""
         state = self._state
         if leader == self._lost_leader:
             if sent_at < self._renew_after:
-                return  # rule 4; the lead is sought on
+                return  # rule 4: the election continues
             self._lost_leader = None
         self.campaign = None
         self._way_given_since = None
@@ -135,7 +135,7 @@ class Election:
             self._unanswered.clear()
 
     def leader_lost(self) -> list[RequestVote]:
-        """The leader is gone, a hint says: rules 3, 4, 6. Returns pre-votes to answer now."""
+        """Handle a hint that the leader is gone (rules 3, 4, 6). Returns pre-votes to answer."""
         state = self._state
         self._lost_leader = state.leader_id
         self._end_lease()
@@ -145,14 +145,14 @@ class Election:
         return unanswered
 
     def hurry(self) -> None:
-        """Without a leader, and one fewer before us: wait no longer than our place asks."""
+        """Shorten the wait to match our place in the succession, after a node was lost."""
         state = self._state
         place = self.position()
         wait = (place + state.jitter() / 2) * state.stagger if place else 0.0
         self.deadline = min(self.deadline, state.now + wait)
 
     def gave_up_leader(self) -> None:
-        """No leader for an election timeout, and this node may not campaign."""
+        """Handle an election timeout on a node that may not campaign."""
         self._end_lease()
         self.deadline = math.inf
 
@@ -161,7 +161,7 @@ class Election:
         self._lease_until = -math.inf
 
     def new_term(self) -> None:
-        """Forget what was known of the last term's leader."""
+        """Forget the previous term's leader."""
         self._end_lease()
         self._lost_leader = None
         self._renew_after = -math.inf
@@ -169,7 +169,7 @@ class Election:
         self._way_given_since = None
 
     def holds_lease(self) -> bool:
-        """Whether a leader was heard of within the election timeout (rule 3)."""
+        """Whether a leader was heard from within the election timeout (rule 3)."""
         return self._state.now < self._lease_until
 
     def is_forlorn(self) -> bool:
@@ -179,7 +179,7 @@ class Election:
     # --- campaigning ----------------------------------------------------------------------
 
     def start(self, *, pre_vote: bool, transfer: bool = False) -> Outcome:
-        """Campaigns (rule 2). The caller acts on the outcome."""
+        """Start a campaign (rule 2). The caller acts on the outcome."""
         state = self._state
         if pre_vote:
             self._end_lease()
@@ -227,8 +227,8 @@ class Election:
                 )
 
     def answered(self, message: RequestVoteResponse) -> Outcome:
-        """Counts an answer. One that is not for this campaign changes nothing: a refused
-        pre-vote bears the voter's own term, everything else the campaign's."""
+        """Count an answer, unless it belongs to another campaign. A refused pre-vote carries the
+        voter's term; all other answers carry the campaign's."""
         campaign = self.campaign
         if campaign is None or message.pre_vote != campaign.pre_vote:
             return Outcome.PENDING
@@ -300,7 +300,7 @@ class Election:
         return (successors.index(node) if node in successors else len(successors)), node
 
     def _give_way(self) -> None:
-        """Rule 8; not in the middle of an election that may be won."""
+        """Yield to a better candidate (rule 8), unless we are already past the pre-vote."""
         state = self._state
         if not self.may_campaign() or (self.campaign is not None and not self.campaign.pre_vote):
             return

@@ -2,9 +2,9 @@
 
 Rules:
 
-1. Entries are accepted only if the log agrees on what precedes them. What is committed here
-   agrees with every later leader's log (Leader Completeness, section 3.6.3), so the compacted
-   beginning needs no check, and the commit index is always part of the match.
+1. Entries are accepted only if the log agrees on what precedes them. What is committed here agrees
+   with every later leader's log (Leader Completeness, section 3.6.3), so the compacted prefix needs
+   no check, and the commit index is always part of the match.
 2. A refusal names where the leader should continue: past the end of a short log, or at the
    beginning of the conflicting term (section 3.5, last paragraph), never below what is committed
    here.
@@ -49,7 +49,7 @@ class Follower:
         self._assembly = Assembly()
 
     def append(self, message: AppendEntries) -> None:
-        """Take entries from the leader of the present term."""
+        """Accept entries from the current leader."""
         state, log = self._state, self._state.log
         previous, entries = message.prev_log_index, message.entries
         if previous < log.offset:
@@ -105,7 +105,7 @@ class Follower:
         )
 
     def install(self, message: InstallSnapshot) -> None:
-        """Take a part of a snapshot from the leader of the present term (rule 5)."""
+        """Accept a snapshot chunk from the current leader (rule 5)."""
         state = self._state
         wanted = message.total
         if message.last_index > state.commit_index:
@@ -133,7 +133,7 @@ class Follower:
         )
 
     def refuse_old_term(self, message: Message) -> None:
-        """Rule 4. Answers and TimeoutNow of old terms need none."""
+        """Rule 4. Stale responses and TimeoutNow need no answer."""
         state = self._state
         if isinstance(message, AppendEntries):
             state.outbox.append(

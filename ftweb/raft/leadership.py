@@ -54,17 +54,16 @@ class Leadership:
         self.replication = Replication(state)
         self.transfer: Transfer | None = None
         self._tried: dict[NodeId, Milliseconds] = {}
-        """When a hand-over to whom was begun."""
+        """When a hand-over to each node was last attempted."""
         self._seen_commit: Index = state.commit_index
         self._probe_at = state.now
         self._roll_call: Milliseconds | None = None
-        """When the last one began that no change has followed yet."""
+        """When the pending roll call began."""
         self._present: set[NodeId] = set()
-        """Who has answered it, when that was last looked at."""
+        """The nodes that had answered it at the last check."""
         self._considered: deque[tuple[Situation, Configuration | None]] = deque(maxlen=2)
-        """The last situations and what upkeep wants in them: working that out is the dearest thing
-        that a leader does, and mostly the situation is the same as before. Two, since a roll call
-        looks at one of its own each time."""
+        """Cached results of upkeep, a leader's most expensive computation. The situation rarely
+        changes. There are two slots because a roll call evaluates a second situation."""
 
     def next_deadline(self) -> Milliseconds:
         beat = self.replication.heartbeat_at
@@ -81,7 +80,7 @@ class Leadership:
             self._probe_shunned()
 
     def answered(self, node: NodeId) -> None:
-        """After an answer of ``node`` has been taken in."""
+        """Called after a response from ``node`` has been processed."""
         self._continue_transfer(node)
         if self._roll_call is not None and node not in self._present:
             progress = self.replication.peers.get(node)
@@ -89,8 +88,7 @@ class Leadership:
                 self.maintain()
 
     def must_step_down(self) -> bool:
-        """After the commit index may have moved: acts on what is committed now, and tells
-        whether this node leads no more (rule 2)."""
+        """Act on newly committed entries. Returns whether this node must step down (rule 2)."""
         state = self._state
         seen, self._seen_commit = self._seen_commit, state.commit_index
         if not seen < self.replication.turning_point <= state.commit_index:
@@ -103,7 +101,7 @@ class Leadership:
         return False
 
     def lost(self, node: NodeId) -> None:
-        """A hint that it has gone."""
+        """Handle a hint that a node is gone."""
         if self.transfer is not None and self.transfer.target == node:
             self.transfer = None
         self.maintain()
@@ -120,14 +118,14 @@ class Leadership:
         )
 
     def change(self, configuration: Configuration) -> None:
-        """Appends it; it is in force from now on."""
+        """Append a configuration, which takes effect at once."""
         self.replication.append(EntryKind.CONFIGURATION, configurations.to_data(configuration))
         self.replication.configure()
 
     # --- hand-over ------------------------------------------------------------------------
 
     def begin_transfer(self, to: NodeId) -> bool:
-        """Returns False if there is one already, or ``to`` is no other member."""
+        """Returns False if a hand-over is in progress or ``to`` is not another member."""
         if self.transfer is not None or to not in self.replication.peers:
             return False
         state = self._state
@@ -189,7 +187,7 @@ class Leadership:
             self._stake(situation)
 
     def _consider(self, situation: Situation) -> Configuration | None:
-        """What upkeep wants in it."""
+        """A cached :func:`next_configuration`."""
         for known, wanted in self._considered:
             if known == situation:
                 return wanted
@@ -198,9 +196,9 @@ class Leadership:
         return wanted
 
     def _stake(self, situation: Situation) -> None:
-        """Rule 4."""
+        """Call the roll, and change the voters once enough have answered (rule 4)."""
         state = self._state
-        # Two heartbeats, or two round trips if those take longer: else no answer would ever count.
+        # Allow two heartbeats or two round trips, whichever is longer, so answers arrive in time.
         patience = 2 * max(state.settings.heartbeat, state.election_timeout / 10)
         if self._roll_call is None or state.now - self._roll_call > patience:
             self._roll_call = state.now

@@ -1,10 +1,10 @@
-"""The log: entries after a compacted beginning, and the configurations among them.
+"""The log: entries after a compacted prefix, and the configurations among them.
 
 Rules:
 
 1. Indexes are contiguous from ``offset + 1``; everything up to ``offset`` was committed and
    applied, then compacted.
-2. Terms never fall along the log, so a term's first and last entry are found by bisection.
+2. Terms never decrease along the log, so a term's first and last entry are found by bisection.
 3. The configuration in force is the last one in the log, committed or not (section 4.1); when
    a conflict truncates it away, the one before it is in force again.
 4. ``saved_index`` is the last entry that was handed out to be saved. From then on the leader counts
@@ -30,12 +30,10 @@ ENTRY_OVERHEAD = 96
 
 
 def data_size(data: Json) -> int:
-    """About how many bytes an entry with this data has on the wire.
+    """Estimate the encoded size of an entry with this data, in bytes.
 
     Raises:
-        TypeError: the data is not JSON; the proposer's fault, before anything is appended. (Some
-            that is none, as bytes, would pass: :func:`ftweb.protocol.codec.check_payload` is
-            stricter.)
+        TypeError: the data cannot be encoded. Some non-JSON values, such as bytes, do pass.
     """
     return ENTRY_OVERHEAD if data is None else ENTRY_OVERHEAD + len(_ENCODER.encode(data))
 
@@ -49,8 +47,6 @@ def _index_of(item: tuple[Index, Configuration]) -> Index:
 
 
 class Log:
-    """One node's log."""
-
     __slots__ = (
         "_configurations",
         "_entries",
@@ -68,7 +64,7 @@ class Log:
         self._sizes: list[int] = []  # 0: not yet estimated
         self._configurations: list[tuple[Index, Configuration]] = [(0, configurations.EMPTY)]
         self.configuration: Configuration = configurations.EMPTY
-        """The one in force (rule 3): an attribute, since everything asks for it."""
+        """The configuration in force (rule 3). A plain attribute, since it is read so often."""
         self._unsaved: Index = 1
         if snapshot is not None:
             self.restore(snapshot)
@@ -93,15 +89,15 @@ class Log:
 
     @property
     def configuration_index(self) -> Index:
-        """Where the configuration in force stands."""
+        """The index of the configuration in force."""
         return self._configurations[-1][0]
 
     def configuration_at(self, index: Index) -> Configuration:
-        """The latest at or before ``index``, which must not lie before the offset."""
+        """The configuration in force at ``index``, which must not precede the offset."""
         return self._configurations[self._configuration_place(index)][1]
 
     def configurations_since(self, index: Index) -> tuple[Configuration, ...]:
-        """Those that were or came into force from ``index`` on, the one in force last."""
+        """The configuration in force at ``index`` and all later ones, oldest first."""
         place = max(self._configuration_place(index), 0)
         return tuple(found for _, found in self._configurations[place:])
 
@@ -121,7 +117,7 @@ class Log:
 
     def batch(self, first: Index, limit: int) -> tuple[tuple[Entry, ...], int]:
         """As many entries from ``first`` on as fit into ``limit`` bytes, at least one, and their
-        estimated size. Each entry is measured once in its life here."""
+        estimated size. Each entry is measured only once."""
         entries, sizes = self._entries, self._sizes
         start = end = first - self.offset - 1
         total = 0
@@ -136,7 +132,7 @@ class Log:
         return tuple(entries[start:end]), total
 
     def first_index_of(self, term: Term) -> Index:
-        """Where ``term`` begins, or would."""
+        """The index at which ``term`` begins or would begin."""
         return self.offset + 1 + bisect_left(self._entries, term, key=_term_of)
 
     def last_index_of(self, term: Term) -> Index | None:
@@ -158,12 +154,11 @@ class Log:
         self._sizes.append(size)
 
     def merge(self, entries: Sequence[Entry], commit_index: Index) -> None:
-        """Takes over a leader's entries, whose predecessor is here: keeps what agrees, drops
-        what conflicts and all after it (section 3.5). Entries after the last one given stay:
-        the message may be old.
+        """Merge a leader's entries, whose predecessor is in the log. A conflict truncates the log
+        (section 3.5). Otherwise later entries stay, since the message may be old.
 
         Raises:
-            FrameError: they contradict what is committed, which no leader's do; nothing changed.
+            FrameError: they contradict a committed entry. The log is unchanged.
         """
         for place, entry in enumerate(entries):
             known = self.term(entry.index)
@@ -209,7 +204,7 @@ class Log:
         self.offset, self.offset_term = index, term
 
     def restore(self, snapshot: Snapshot) -> None:
-        """Begins anew after a snapshot."""
+        """Reset the log to start after a snapshot."""
         self._entries.clear()
         self._sizes.clear()
         self.offset, self.offset_term = snapshot.last_index, snapshot.last_term

@@ -1,16 +1,15 @@
-"""Whose messages count.
+"""Decides whose messages a node accepts.
 
 1. Members are heard: those of the latest configuration that is known to be committed, and of all
    after it. A node that is being removed may have the longest log.
-2. A node may have missed the last changes, and with them who leads now. So it also believes a
-   leader that it does not know, unless it hears the one that it follows, or is the only voter:
-   without it nothing can have changed.
-3. A newcomer knows no configuration, so it believes any leader. Relays see to it that only those
-   speak to it whom their own replica would believe (:mod:`ftweb.relay.relay`).
-4. Votes are asked for by members. A member that has had no leader for several elections may have
-   missed who they are, and answers others too; a newcomer answers nobody.
+2. A node may have missed recent changes, including a new leader. So it also accepts an unknown
+   leader, unless it still hears its own or is the only voter, without which nothing can change.
+3. A newcomer knows no configuration, so it accepts any leader. Relays forward to it only from
+   leaders that their own replica would accept (:mod:`ftweb.relay.relay`).
+4. Only members may ask for votes. But a member that has had no leader for several elections may
+   have a stale configuration, so it answers others too. A newcomer answers nobody.
 5. A leader of an old term is always answered, or it would carry on.
-6. Terms rise by elections, so they do not leap.
+6. Terms increase by one per election, so a huge jump is rejected.
 """
 
 from __future__ import annotations
@@ -24,8 +23,6 @@ from ftweb.raft.types import NodeId, Role
 
 
 class Membership:
-    """Who the others are, as far as one node knows."""
-
     __slots__ = ("_election", "_state")
 
     def __init__(self, state: State, election: Election) -> None:
@@ -33,7 +30,7 @@ class Membership:
         self._election = election
 
     def counts(self, message: Message) -> bool:
-        """Whether to deal with a message.
+        """Whether to process a message.
 
         Raises:
             FrameError: rule 6.
@@ -66,7 +63,7 @@ class Membership:
         return any(node in configuration.members for configuration in known)
 
     def _is_believed(self, message: Message) -> bool:
-        """Rules 2 to 5: a message of somebody who is no member, as far as is known here."""
+        """Whether to accept a message from an apparent non-member (rules 2 to 5)."""
         if type(message) is AppendEntries or type(message) is InstallSnapshot:
             return message.term < self._state.term or self.may_lead(message.sender)
         return (

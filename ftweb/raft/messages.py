@@ -24,7 +24,7 @@ class RequestVote(Record, frozen=True, kw_only=True):
     pre_vote: bool
     """Ask only (section 9.6): nobody's term or vote changes."""
     transfer: bool = False
-    """The leader itself asked for this election: leases do not stand in its way (4.2.3)."""
+    """The leader asked for this election, so leases do not block it (4.2.3)."""
 
 
 class RequestVoteResponse(Record, frozen=True, kw_only=True):
@@ -49,7 +49,7 @@ class AppendEntries(Record, frozen=True, kw_only=True):
     """The leader's clock; echoed, so the leader measures the round trip and knows which
     heartbeat a quorum has answered."""
     election_timeout: Milliseconds
-    """What followers are to use, derived by the leader from the measured round trips."""
+    """The timeout for followers, which the leader derives from measured round trips."""
     reply: bool = True
     """False: it only carries the commit index, and is answered only if it is refused."""
 
@@ -60,9 +60,9 @@ class AppendEntriesResponse(Record, frozen=True, kw_only=True):
     term: Term
     success: bool
     match_index: Index
-    """On success: the last index known to be the leader's. On failure: 0."""
+    """On success: the last index known to match the leader's log. On failure: 0."""
     conflict_index: Index = 0
-    """On failure: where the leader should go on from, and the term found there (0 if none)."""
+    """On failure: where the leader should resume, and the term found there (0 if none)."""
     conflict_term: Term = 0
     sent_at: Milliseconds = 0.0
 
@@ -82,7 +82,7 @@ class InstallSnapshot(Record, frozen=True, kw_only=True):
     """Length of the whole text, in characters."""
     data: str
     checksum: str
-    """Of the whole text."""
+    """SHA-256 of the whole text."""
     sent_at: Milliseconds = 0.0
 
 
@@ -91,15 +91,14 @@ class InstallSnapshotResponse(Record, frozen=True, kw_only=True):
     to: NodeId
     term: Term
     last_index: Index
-    """Which snapshot is answered."""
+    """Identifies the snapshot."""
     offset: Index
-    """The next character wanted; equal to the total when it is complete and trusted. 0 after a
-    checksum that did not match: it is fetched again."""
+    """The next character wanted: the total once verified, or 0 after a checksum mismatch."""
     sent_at: Milliseconds = 0.0
 
 
 class TimeoutNow(Record, frozen=True, kw_only=True):
-    """Campaign at once: the leader's last word in a leadership transfer (section 3.10)."""
+    """Tells the target of a leadership transfer to campaign at once (section 3.10)."""
 
     sender: NodeId
     to: NodeId

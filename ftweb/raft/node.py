@@ -2,8 +2,8 @@
 
 The driver calls ``step`` for each message, ``tick`` at ``next_deadline``, ``peers`` and ``lost``
 for reports of the bridges, and ``propose`` for commands. After each call it drains ``ready``. Every
-call has the current time, and a leader first checks that a quorum still follows it. So after a leap
-of the clock it steps down before it acts.
+call has the current time, and a leader first checks that a quorum still follows it. So after a
+clock jump it steps down before it acts.
 """
 
 from __future__ import annotations
@@ -55,12 +55,12 @@ class Node:
     Args:
         node_id: minted for this node alone, never used before.
         settings: the same for all nodes of a cluster.
-        jitter: gives a number in [0, 1) whenever asked; the only randomness there is.
-        now: the present time, in milliseconds of a clock that never goes back (it may leap).
-        hard_state: as saved last, if this node id was at work before.
-        snapshot: as saved last; the state machine has already been restored from it.
-        entries: all that was saved and not truncated since. A first node begins with a
-            CONFIGURATION entry (index 1, term 1) whose only voter it is.
+        jitter: returns a number in [0, 1); the only source of randomness.
+        now: monotonic time in milliseconds. It may jump forward.
+        hard_state: the last one saved, if this node id has run before.
+        snapshot: the last one saved; the state machine has already been restored from it.
+        entries: the saved log. A first node begins with a CONFIGURATION entry (index 1, term 1)
+            that makes it the only voter.
         check_snapshot, check_entries: raise FrameError to keep what a leader sent out of the log.
     """
 
@@ -94,11 +94,11 @@ class Node:
         self._leadership: Leadership | None = None
         """Exists exactly while this node leads."""
         self._configuration = self._state.configuration
-        """The one that the role was last fitted to."""
+        """The configuration from which the role was last derived."""
         self._told_hard_state = hard_state
         self._told = self._picture()
 
-    # --- what is so -----------------------------------------------------------------------
+    # --- state ----------------------------------------------------------------------------
 
     @property
     def id(self) -> NodeId:
@@ -126,16 +126,16 @@ class Node:
 
     @property
     def applied_index(self) -> Index:
-        """What was handed out as committed."""
+        """The last index handed out in ``Ready.committed``."""
         return self._state.applied_index
 
     @property
     def last_term(self) -> Term:
-        """Of the last entry of the log, committed or not."""
+        """The term of the last entry, committed or not."""
         return self._state.log.last_term
 
     def entries_after(self, index: Index) -> tuple[Entry, ...]:
-        """What the log has after this entry, committed or not; compacted ones are not there."""
+        """The entries after ``index``, committed or not, except compacted ones."""
         log = self._state.log
         return log.slice(max(index, log.offset) + 1, log.last_index)
 
@@ -145,31 +145,29 @@ class Node:
 
     @property
     def term_start(self) -> Index | None:
-        """The first entry of a leader's own term; once it is applied, the leader's state is
-        that of all before it, and it may serve. None if this node does not lead."""
+        """The index of the leader's first entry in its term; None if this node does not lead. Once
+        that entry is applied, the leader's state is current and it may serve."""
         return self._leadership.replication.term_start if self._leadership else None
 
     @property
     def election_timeout(self) -> Milliseconds:
-        """In force: at least the settings' value, raised to fit the round trips."""
+        """The current timeout: the configured value, or more if round trips are slow."""
         return self._state.election_timeout
 
     @property
     def quorum_active(self) -> bool:
-        """A leader: a quorum answered within the election timeout. Others: the leader was
-        heard within it."""
+        """Whether a leader heard a quorum, or a follower its leader, within the timeout."""
         if self._leadership is not None:
             return self._leadership.replication.has_quorum()
         return self._state.leader_id is not None and self._election.holds_lease()
 
     @property
     def transferring(self) -> bool:
-        """A hand-over is under way: hold proposals back until it has ended, one way or the
-        other. What is proposed all the same is appended, and delays it."""
+        """Whether a hand-over is in progress. Hold proposals back, since they would delay it."""
         return self._leadership is not None and self._leadership.transfer is not None
 
     def next_deadline(self) -> Milliseconds:
-        """When ``tick`` is needed at the latest; infinite if only messages can matter."""
+        """When ``tick`` is next due; infinite if no timer is running."""
         if self._leadership is not None:
             return self._leadership.next_deadline()
         election = self._election
@@ -177,10 +175,10 @@ class Node:
             return election.deadline
         return min(election.deadline, election.campaign.ask_again_at)
 
-    # --- what happens ---------------------------------------------------------------------
+    # --- events ---------------------------------------------------------------------------
 
     def tick(self, now: Milliseconds) -> None:
-        """Does what is due by now."""
+        """Run the timers that are due."""
         self._enter(now)
         if self._leadership is not None:
             self._leadership.tick()
@@ -190,7 +188,7 @@ class Node:
             self._election.ask_again()
 
     def step(self, message: Message, now: Milliseconds) -> None:
-        """Takes a message from another node.
+        """Process a message from another node.
 
         Raises:
             FrameError: no honest node could have sent it; the log is as it was.
@@ -200,7 +198,7 @@ class Node:
         self._presence.heard(message.sender, state.now)
         if not self.membership.counts(message):
             return
-        # By ``type``: ``isinstance`` is slow when it returns False for a msgspec class.
+        # Compare types: ``isinstance`` is slow when it returns False for a msgspec class.
         if type(message) is RequestVote:
             self._on_request_vote(message)
         elif type(message) is RequestVoteResponse:
@@ -218,11 +216,11 @@ class Node:
                 self._conclude(self._election.start(pre_vote=False, transfer=True))
 
     def propose(self, data: Json, now: Milliseconds) -> Index:
-        """Appends a command; it is replicated with the next ``Ready``. Returns its index, which
-        another leader's entry may still take: only ``Ready.committed`` tells.
+        """Append a command, to be replicated with the next ``Ready``, and return its index. Another
+        leader may overwrite it until it appears in ``Ready.committed``.
 
         Raises:
-            NotLeaderError: this node does not lead, or no longer; nothing was appended.
+            NotLeaderError: this node is not the leader; nothing was appended.
             TypeError: the data is not JSON; nothing was appended.
         """
         self._enter(now)
@@ -233,15 +231,15 @@ class Node:
         return self._leadership.replication.append(EntryKind.COMMAND, data, data_size(data))
 
     def transfer_leadership(self, to: NodeId, now: Milliseconds) -> bool:
-        """Begins to hand the lead over. Returns False if that is not possible now: this node
-        does not lead, is handing over already, or ``to`` is no other member."""
+        """Start a hand-over. Returns False if this node does not lead, is already handing over, or
+        ``to`` is not another member."""
         self._enter(now)
         return self._leadership is not None and self._leadership.begin_transfer(to)
 
     def change_configuration(self, configuration: Configuration, now: Milliseconds) -> bool:
-        """Appends a configuration, in force from now on. Returns False if that is not safe
-        now: this node does not lead, has committed nothing in its term yet, another change is
-        pending, a hand-over is under way, or more than one voter would change.
+        """Append a configuration, effective at once. Returns False if that is not safe now: this
+        node does not lead, has committed nothing in its term yet, another change is pending, a
+        hand-over is under way, or more than one voter would change.
 
         Raises:
             ValueError: the configuration contradicts itself.
@@ -262,14 +260,14 @@ class Node:
         return True
 
     def peers(self, infos: Sequence[PeerInfo], now: Milliseconds) -> None:
-        """The directory: every node that is reachable now, this one included."""
+        """Update the directory of reachable nodes, which includes this one."""
         self._enter(now)
         self._presence.update(infos, self._state.now)
         if self._leadership is not None:
             self._leadership.maintain()
 
     def lost(self, node_id: NodeId, now: Milliseconds) -> None:
-        """A hint: that node has just gone."""
+        """Handle a hint that a node has just gone."""
         self._enter(now)
         state, election = self._state, self._election
         if node_id == state.node_id:
@@ -287,8 +285,8 @@ class Node:
             self._seek_leader()
 
     def compact(self, index: Index, data: str) -> Snapshot:
-        """The application took a snapshot as of the applied ``index``. Returns it as it is to
-        be saved (or the newer one that there is already).
+        """Compact the log, given the application's snapshot at ``index``. Returns the snapshot to
+        save, which is the existing one if that is newer.
 
         Raises:
             ValueError: ``index`` is not applied yet.
@@ -308,7 +306,7 @@ class Node:
         return state.snapshot
 
     def ready(self) -> Ready | None:
-        """What is to be done; None if nothing. It counts as done (see :class:`Ready`)."""
+        """Take the pending work, if any. The caller must complete it (:class:`Ready`)."""
         state, leadership = self._state, self._leadership
         if leadership is not None:
             leadership.replication.flush(self._presence.tabs)
@@ -348,7 +346,7 @@ class Node:
     # --- roles ----------------------------------------------------------------------------
 
     def _enter(self, now: Milliseconds) -> None:
-        """Begins every call: the time, and whether a leader still is one."""
+        """Advance the clock, and step down if the quorum is lost. Runs before every event."""
         state = self._state
         if now > state.now:
             state.now = now
@@ -356,7 +354,7 @@ class Node:
             self._follow(state.term)
 
     def _follow(self, term: Term) -> None:
-        """Neither leads nor campaigns from here on; enters ``term`` if it is newer."""
+        """Stop leading or campaigning, and enter ``term`` if it is newer."""
         state = self._state
         active = self._leadership is not None or self._election.campaign is not None
         self._leadership = None
@@ -413,7 +411,7 @@ class Node:
             self._conclude(self._election.answered(message))
 
     def _on_leader(self, message: AppendEntries | InstallSnapshot) -> None:
-        """The message is of the present term, so its sender is this term's leader."""
+        """The message has the current term, so its sender is the leader."""
         if self._leadership is not None:
             raise FrameError(f"Node {message.sender} claims a term that this node leads.")
         if isinstance(message, AppendEntries):
@@ -437,7 +435,7 @@ class Node:
         self._after_commit(leadership)
 
     def _fit_configuration(self) -> None:
-        """The configuration in force may have changed, by an entry or by its truncation."""
+        """Update the role if an append or a truncation has changed the configuration."""
         state = self._state
         if state.configuration is not self._configuration:
             self._configuration = state.configuration

@@ -1,4 +1,4 @@
-"""What a node knows of the others from outside Raft: the directory and the lost-hints.
+"""Tracks which nodes are reachable, using the directory and lost-hints from outside Raft.
 
 Rules:
 
@@ -8,8 +8,8 @@ Rules:
 2. A member that is reported lost, or is missing from the directory, counts as dead after
    ``lost_grace`` unless it returns or sends a message.
 3. A member that has not answered for ``silence`` counts as dead even if it is listed, since frozen
-   tabs keep their sockets. It is *shunned* until it shows life: a message, a new connection
-   (``since``) or a change of visibility.
+   tabs keep their sockets. It is *shunned* until it shows a sign of life: a message, a new
+   connection (``since``) or a change of visibility.
 4. A hint was wrong if the node sends a message later, or if the directory has not confirmed it
    within ``silence``. The node then counts as listed again. No new directory would say so, since
    nothing has changed for the bridges.
@@ -24,11 +24,11 @@ from ftweb.raft.settings import Settings
 from ftweb.raft.types import Milliseconds, NodeId, NodeKind, PeerInfo
 
 FIRST_HOST, LOCAL_VISIBLE, LOCAL_HIDDEN, PRESENTER, REMOTE_VISIBLE, REMOTE_HIDDEN, BRIDGE = range(7)
-"""Classes of rank, best first: who should host."""
+"""Rank classes for choosing the host, best first."""
 
 
 REMEMBERED_LOSSES = 64
-"""Hints kept, the latest ones: several times the members, and ids never return."""
+"""Recent hints to keep: several times the number of members. Ids are never reused."""
 
 
 def rank_class(info: PeerInfo, first_host: str = "") -> int:
@@ -52,23 +52,21 @@ def _life(info: PeerInfo) -> tuple[Milliseconds, bool]:
 
 
 class Presence:
-    """The others, by the directory and by hints."""
-
     def __init__(self, settings: Settings) -> None:
         self._settings = settings
         self.infos: dict[NodeId, PeerInfo] = {}
-        """The directory, less those lost since."""
+        """The directory, without the nodes since reported lost."""
         self.tabs: set[NodeId] = set()
         self.known = False
-        """Whether there ever was a directory."""
+        """Whether any directory has arrived."""
         self.lost_at: dict[NodeId, Milliseconds] = {}
         self._listed: dict[NodeId, PeerInfo] = {}
-        """The directory as it came."""
+        """The directory as received."""
         self._class_since: dict[NodeId, tuple[int, Milliseconds]] = {}
         self._shunned: dict[NodeId, tuple[Milliseconds, bool] | None] = {}
 
     def update(self, infos: Sequence[PeerInfo], now: Milliseconds) -> None:
-        """A new directory."""
+        """Replace the directory."""
         self.known = True
         self.infos = self._listed = {info.node_id: info for info in infos}
         self.tabs = {info.node_id for info in infos if info.kind is NodeKind.TAB}
@@ -85,7 +83,7 @@ class Presence:
                 del self._shunned[node]
 
     def lost(self, node: NodeId, now: Milliseconds) -> None:
-        """Somebody says that this node has just gone."""
+        """Record a hint that a node has just gone."""
         self.lost_at.setdefault(node, now)
         while len(self.lost_at) > REMEMBERED_LOSSES:
             del self.lost_at[next(iter(self.lost_at))]
@@ -94,7 +92,7 @@ class Presence:
         self._class_since.pop(node, None)
 
     def heard(self, node: NodeId, now: Milliseconds) -> None:
-        """A message from it came: it lives, unless it was under way when the loss was told."""
+        """A message shows that a node is alive, unless it was in flight when the hint arrived."""
         lost_at = self.lost_at.get(node)
         if lost_at is not None and now - lost_at >= self._settings.lost_grace / 2:
             self._lives(node, now)
@@ -102,7 +100,7 @@ class Presence:
             del self._shunned[node]
 
     def review(self, now: Milliseconds) -> None:
-        """Let go of hints that the directory did not bear out (rule 4)."""
+        """Drop hints that the directory has not confirmed (rule 4)."""
         for node, lost_at in list(self.lost_at.items()):
             if node in self._listed and now - lost_at >= self._settings.silence:
                 self._lives(node, now)
@@ -121,7 +119,7 @@ class Presence:
         silent: Callable[[NodeId], bool],
         now: Milliseconds,
     ) -> set[NodeId]:
-        """Which members to drop (rules 2, 3). Notes those missing and shuns those silent."""
+        """Return the members to drop (rules 2, 3). Marks missing ones and shuns silent ones."""
         found = set()
         for node in members:
             if self.known and node not in self.infos:
@@ -140,6 +138,6 @@ class Presence:
         return self._shunned.keys()
 
     def settled_for(self, node: NodeId, now: Milliseconds) -> Milliseconds:
-        """How long it has been there in its present class."""
+        """How long a node has been present in its current rank class."""
         found = self._class_since.get(node)
         return now - found[1] if found else 0.0

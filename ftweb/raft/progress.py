@@ -13,7 +13,7 @@ Rules:
 1. PROBE: one message at a time, to find where the logs agree. REPLICATE: ``next_index`` runs
    ahead of ``match_index`` (pipelining, section 10.2.1), up to a window of messages and bytes.
    SNAPSHOT: chunks, and heartbeats that nobody can refuse.
-2. ``match_index`` never falls: answers may come late, twice and in any order.
+2. ``match_index`` never decreases: answers may come late, twice and in any order.
 3. A refusal of a message that was sent before the last step back is old, and is ignored.
 4. ``answered_at`` is the time, by the leader's clock, at which the latest *answered* message was
    sent. The peer still followed then, and a quorum of such peers lets the leader carry on (section
@@ -36,8 +36,6 @@ class Mode(enum.Enum):
 
 
 class Progress:
-    """One peer's, as the leader knows it."""
-
     __slots__ = (
         "_inflight",
         "_inflight_bytes",
@@ -60,15 +58,15 @@ class Progress:
         self.match_index: Index = 0
         self.next_index = next_index
         self.joined_index = next_index - 1
-        """With the log up to here the peer knows that it is a member."""
+        """The peer knows that it is a member once its log reaches this index."""
         self.waiting = False
         """PROBE: a message is under way."""
         self.commit_sent: Index = 0
         """The commit index the peer was last told."""
         self.answered_at = now
-        """Rule 4. Starts as if answered: the votes, or the joining, are as fresh."""
+        """Rule 4. Starts at ``now``, since the peer has only just voted or joined."""
         self.heard_at = now
-        """When anything last came from it: what silence is measured by."""
+        """When its last response arrived. Silence is measured from here."""
         self.rtt: Milliseconds = 0.0
         self.rtt_variation: Milliseconds = 0.0
         self.sending: Sending | None = None
@@ -93,21 +91,21 @@ class Progress:
     # --- answers --------------------------------------------------------------------------
 
     def heard(self, sent_at: Milliseconds, now: Milliseconds) -> None:
-        """An answer came to what was sent at ``sent_at``."""
+        """Record a response to the message sent at ``sent_at``."""
         self.heard_at = now
         if sent_at <= self.answered_at:
             return
         self.answered_at = min(sent_at, now)
         sample = now - self.answered_at
-        # RFC 6298's smoothing, but the first sample counts no more than others. An election timeout
-        # that grew sixfold because a laptop slept during the first round trip would stay so for as
-        # long as nobody answers, which is when it matters.
+        # RFC 6298 smoothing, without extra weight for the first sample. Otherwise a laptop that
+        # slept during the first round trip would inflate the election timeout until the next
+        # answer, just when the timeout matters.
         self.rtt_variation += (abs(sample - self.rtt) - self.rtt_variation) / 4
         self.rtt += (sample - self.rtt) / 8
 
     def accepted(self, match_index: Index, offset: Index) -> bool:
-        """The peer's log agrees up to ``match_index``; the leader's is compacted up to
-        ``offset``. Returns whether that is news."""
+        """The peer's log agrees up to ``match_index``; the leader's is compacted up to ``offset``.
+        Returns whether the match index advanced."""
         news = match_index > self.match_index
         if news:
             self.match_index = match_index
@@ -121,8 +119,7 @@ class Progress:
         return news
 
     def refused(self, next_index: Index, sent_at: Milliseconds, now: Milliseconds) -> bool:
-        """The peer lacks what preceded the message; go on from ``next_index``. Returns False
-        for old news (rules 2, 3)."""
+        """Step back to ``next_index``. Returns False if the refusal is stale (rules 2, 3)."""
         if self.mode is Mode.SNAPSHOT or sent_at < self._stepped_back_at:
             return False
         self._enter(Mode.PROBE)
@@ -131,7 +128,7 @@ class Progress:
         return True
 
     def went_silent(self) -> None:
-        """No answer for long: stop sending entries ahead, ask first when it is back."""
+        """Stop pipelining to a silent peer, and probe it instead."""
         if self.mode is Mode.REPLICATE:
             self._enter(Mode.PROBE)
             self.next_index = self.match_index + 1

@@ -12,7 +12,7 @@ from ftweb.raft.types import NodeId
 
 
 class Outcome(enum.Enum):
-    """Of a ballot in progress."""
+    """The state of a ballot."""
 
     PENDING = "pending"
     WON = "won"
@@ -20,15 +20,14 @@ class Outcome(enum.Enum):
 
 
 def majority(voters: int) -> int:
-    """The least number of ``voters`` that is more than half of them."""
     return voters // 2 + 1
 
 
 def reached[Number: (int, float)](values: Iterable[Number]) -> Number:
     """The greatest value that a majority has reached.
 
-    With match indexes: what is replicated on a majority. With times: since when a majority has
-    been heard. Compared as numbers: index 10 beats 9.
+    For match indexes, that is the last index that a majority has. For times, a majority has been
+    heard since then.
     """
     ranked = sorted(values, reverse=True)
     return ranked[majority(len(ranked)) - 1]
@@ -40,7 +39,7 @@ def holds(voters: Collection[NodeId], alive: Collection[NodeId]) -> bool:
 
 
 def tally(voters: Collection[NodeId], votes: Mapping[NodeId, bool]) -> Outcome:
-    """Counts a ballot; votes of others than ``voters`` do not count. Nobody wins without voters."""
+    """Count a ballot, ignoring non-voters. Nobody wins if there are no voters."""
     needed = majority(len(voters))
     granted = refused = 0
     for voter in voters:

@@ -14,22 +14,20 @@ class Ready(Record, frozen=True, kw_only=True):
     """One batch of work, in order of its fields."""
 
     hard_state: HardState | None
-    """Save, before anything of this batch is sent: a vote that is forgotten can be cast twice."""
+    """Save before sending the messages: a forgotten vote could be cast twice."""
 
     snapshot: Snapshot | None
     """Came from the leader. Save it and restore the state machine from it, in one transaction,
     before the entries. It replaces the whole log: every entry saved earlier is void."""
 
     entries: tuple[Entry, ...]
-    """Save, before anything of this batch is sent. If there are any, ``entries[0].index``
-    truncates what was saved from it on: those entries lost against another leader's."""
+    """Save before sending the messages. They replace all saved entries from their first index."""
 
     messages: tuple[Message, ...]
     """Send after saving: an acknowledgement is a promise."""
 
     committed: tuple[Entry, ...]
-    """Apply after saving, in order, each exactly once. Never before: they may be among
-    ``entries``."""
+    """Apply in order, exactly once, and only after saving: they may be among ``entries``."""
 
     changed: bool
-    """Role, term, leader, configuration or a hand-over's state differs from the last time."""
+    """The role, term, leader, configuration or hand-over state has changed."""

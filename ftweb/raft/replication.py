@@ -47,7 +47,7 @@ class Replication:
         """Removed by a change that is not committed yet."""
         self.heartbeat_at = state.now + state.settings.heartbeat
         self._quorum_deadline = state.now
-        """Not before then can the quorum have gone (rule 3); recomputed when it is reached."""
+        """The quorum holds at least until this time (rule 3), and is then checked again."""
         self.configure()
         self.term_start = self.append(EntryKind.NOOP, None)
         """Committing it commits all before it, and permits configuration changes (4.1)."""
@@ -66,7 +66,7 @@ class Replication:
         return index
 
     def configure(self) -> None:
-        """Follows the configuration in force."""
+        """Update the peers to match the configuration in force."""
         state = self._state
         members = state.configuration.members
         for node in list(self.peers):
@@ -79,7 +79,7 @@ class Replication:
         self._quorum_deadline = state.now
 
     def say_goodbye(self) -> None:
-        """The configuration in force is committed: who left is sent what it lacks (rule 5)."""
+        """Send removed nodes their missing entries, now that the removal is committed (rule 5)."""
         for node, progress in self._leaving.items():
             if node not in self.peers and progress.mode is Mode.REPLICATE:
                 self._send_entries(node, progress)
@@ -88,11 +88,7 @@ class Replication:
     # --- sending --------------------------------------------------------------------------
 
     def flush(self, tabs: Container[NodeId] = ()) -> None:
-        """Sends what there is to send (rule 2). Mostly there is nothing.
-
-        Args:
-            tabs: the nodes that are known to be no bridges.
-        """
+        """Send anything that is due (rule 2). ``tabs`` are the nodes known not to be bridges."""
         last, commit = self._state.log.last_index, self._state.commit_index
         sending: list[tuple[NodeId, Sending]] = []
         for node, progress in self.peers.items():
@@ -113,7 +109,7 @@ class Replication:
                 self._send_chunk(node, snapshot)
 
     def _replicate(self, node: NodeId, progress: Progress) -> None:
-        """All entries that the window has room for; or else the commit index, if it is news."""
+        """Send the entries that fit in the window, or else a new commit index."""
         state, settings = self._state, self._state.settings
         last = state.log.last_index
         while progress.next_index <= last and progress.has_room(
@@ -126,7 +122,7 @@ class Replication:
             self._send(node, news, (), progress, reply=False)
 
     def heartbeat(self) -> None:
-        """Tells every member that its leader lives, and asks for an answer."""
+        """Send every member a heartbeat that asks for a response."""
         state = self._state
         state.election_timeout = self._measured_timeout()
         self.heartbeat_at = state.now + state.settings.heartbeat
@@ -153,8 +149,7 @@ class Replication:
                 self._send(node, 0, (), Progress(next_index=1, now=self._state.now))
 
     def _send_entries(self, node: NodeId, progress: Progress) -> bool:
-        """One batch from ``next_index`` on, empty if there is none; False if only a snapshot
-        can help."""
+        """Send one batch, which may be empty. Returns False if the peer needs a snapshot."""
         log = self._state.log
         previous = progress.next_index - 1
         if log.term(previous) is None:
@@ -262,10 +257,10 @@ class Replication:
         if index > state.commit_index and state.log.term(index) == state.term:
             state.commit_index = index
 
-    # --- the licence to lead --------------------------------------------------------------
+    # --- liveness -------------------------------------------------------------------------
 
     def has_quorum(self) -> bool:
-        """Rule 3, as of now. Cheap: the answer is only worked out anew when it can change."""
+        """Rule 3. The result is cached until it can change."""
         state = self._state
         if state.now <= self._quorum_deadline:
             return True
@@ -277,7 +272,7 @@ class Replication:
         return state.now <= self._quorum_deadline
 
     def _measured_timeout(self) -> Milliseconds:
-        """Rule 4: what the quorum's slowest needs."""
+        """Rule 4: the timeout that the slowest member of the fastest quorum needs."""
         state = self._state
         base = state.settings.election_timeout
         needed = -quorum.reached(
@@ -287,13 +282,13 @@ class Replication:
         return min(max(base, needed), 10 * base)
 
     def is_caught_up(self, node: NodeId) -> bool:
-        """Close enough that it would not hold a quorum up, and answering."""
+        """Whether a node is answering, and close enough not to delay a quorum."""
         state = self._state
         progress = self.peers.get(node)
         return (
             progress is not None
             and progress.mode is Mode.REPLICATE
-            # What is not committed is under way to everybody: a lot, if the network is slow.
+            # Ignore uncommitted entries: on a slow network, every peer lacks many of them.
             and progress.match_index >= state.commit_index - state.settings.promotion_lag
             and progress.match_index >= self.term_start
             # Until it knows that it is a member, it ignores candidates that it has not heard of.
@@ -302,8 +297,8 @@ class Replication:
         )
 
     def is_answering(self, node: NodeId) -> bool:
-        """Answered one of the last two heartbeats: much fresher than the quorum's licence,
-        because a change of voters stakes the cluster on those it keeps."""
+        """Whether a node answered one of the last two heartbeats. This is stricter than rule 3,
+        because a change of voters makes the cluster depend on those that remain."""
         state = self._state
         if node == state.node_id:
             return True

@@ -20,9 +20,9 @@ class Settings:
     """A tenth of the election timeout: nine may be lost before a follower doubts its leader."""
 
     election_timeout: Milliseconds = 1500.0
-    """The least time without a leader after which one is sought. The leader raises it to ten
-    measured round trips (followers adopt at most ten times this value). Reported losses do not
-    wait for it, so it only has to be safe for silent ones."""
+    """Minimum time without a leader before an election. The leader raises it to ten measured round
+    trips (followers adopt at most ten times this value). Reported losses do not wait for it, so it
+    only has to be safe for silent ones."""
 
     stagger: Milliseconds = 150.0
     """How much longer each successor waits than the one before it: several round trips on a
@@ -32,15 +32,13 @@ class Settings:
     """How long a better host must have been there before it is given the lead."""
 
     silence: Milliseconds = 4000.0
-    """A member that answered nothing for so long is dropped, even if its socket is open: tabs
-    that are frozen keep theirs."""
+    """A member that is silent for this long is dropped, since frozen tabs keep sockets open."""
 
     lost_grace: Milliseconds = 600.0
     """A member reported lost may come back within this time (a Wi-Fi blip) and keep its place."""
 
     transfer_retry: Milliseconds = 3000.0
-    """After a hand-over that came to nothing, the leader does not try the same target again
-    for so long."""
+    """How long the leader waits after a failed hand-over before it retries the same target."""
 
     batch_bytes: int = BATCH_BYTES
     """Where a batch of entries for one message is cut."""
@@ -58,14 +56,14 @@ class Settings:
     """Entries kept behind a snapshot, so that a peer a moment behind needs no snapshot."""
 
     promotion_lag: int = 64
-    """A learner is caught up when it lacks at most so many of the committed entries."""
+    """A learner is caught up when it lacks at most this many committed entries."""
 
     max_voters: int = 5
     """More would cost traffic and gain nothing: five survive two losses at once, and upkeep
     refills."""
 
     max_tabs: int = 5
-    """Tabs that are members (voters or standby learners); bridges come on top."""
+    """Tabs that are members (voters or standby learners); bridges are not counted."""
 
     upkeep: bool = True
     """Whether a leader changes the configuration and hands over by itself."""

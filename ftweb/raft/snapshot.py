@@ -1,4 +1,4 @@
-"""Snapshots in pieces: cut by the leader, put together and checked by the follower (section 5).
+"""Snapshot chunks: split by the leader, assembled and verified by the follower (section 5).
 
 Rules:
 
@@ -41,7 +41,7 @@ def is_intact(snapshot: Snapshot) -> bool:
 
 
 class Sending:
-    """A snapshot on its way to one peer. It stays the same one, whatever is compacted meanwhile."""
+    """A snapshot being sent to one peer. Later compactions do not replace it."""
 
     __slots__ = ("offset", "sent_at", "snapshot", "waiting")
 
@@ -55,7 +55,7 @@ class Sending:
     def chunk(
         self, *, sender: NodeId, to: NodeId, term: Term, size: int, now: Milliseconds
     ) -> InstallSnapshot:
-        """The chunk at ``offset``; it counts as under way."""
+        """Return the chunk at ``offset`` and mark it as in flight."""
         self.waiting = True
         self.sent_at = now
         snapshot = self.snapshot
@@ -76,7 +76,7 @@ class Sending:
     def answered(self, offset: int) -> bool:
         """The peer wants ``offset`` next. Returns whether it has everything."""
         if offset >= len(self.snapshot.data):
-            # An empty text is wanted at 0 from the start, so only an answer completes it.
+            # Even an empty snapshot is complete only once the peer has answered.
             return True
         if offset != self.offset:
             self.offset = offset
@@ -85,7 +85,7 @@ class Sending:
 
 
 class Assembly:
-    """The chunks of one snapshot as they come."""
+    """Collects the chunks of one snapshot."""
 
     __slots__ = ("_chunks", "_identity", "_length")
 
@@ -95,8 +95,7 @@ class Assembly:
         self._length = 0
 
     def add(self, message: InstallSnapshot) -> tuple[int, Snapshot | None]:
-        """Takes a chunk. Returns the next offset wanted, and the snapshot once it is complete
-        and its checksum right."""
+        """Add a chunk. Returns the next offset wanted, and the snapshot once it is verified."""
         identity = (message.last_index, message.last_term, message.checksum, message.total)
         if identity != self._identity:
             self._begin(identity)

@@ -22,8 +22,8 @@ from ftweb.raft.types import (
 
 
 class State:
-    """Invariants: ``applied_index <= commit_index <= log.last_index``; ``term`` and
-    ``commit_index`` never fall; at most one vote per term; ``now`` never falls."""
+    """Invariants: ``applied_index <= commit_index <= log.last_index``; ``term``, ``commit_index``
+    and ``now`` never decrease; at most one vote per term."""
 
     __slots__ = (
         "applied_index",
@@ -58,7 +58,7 @@ class State:
         self.node_id = node_id
         self.settings = settings
         self.jitter = jitter
-        """A number in [0, 1) whenever asked: the driver's randomness, or the simulation's."""
+        """Returns a random number in [0, 1)."""
         self.now = now
         self.term: Term = hard_state.term if hard_state else 0
         self.vote: NodeId | None = hard_state.vote if hard_state else None
@@ -66,17 +66,17 @@ class State:
         self.leader_id: NodeId | None = None
         """Whom this node follows in this term; None while it seeks a leader."""
         self.led_at = now
-        """When this node led last, or heard who does."""
+        """When this node last led or heard from a leader."""
         self.log = Log(snapshot, entries)
         self.term = max(self.term, self.log.last_term)
         self.snapshot = snapshot
-        """The latest one: what peers that are too far behind get."""
+        """The latest snapshot, for peers that are too far behind."""
         self.received_snapshot: Snapshot | None = None
-        """Came from the leader and was not handed out yet."""
+        """A snapshot from the leader that has not been handed to the driver yet."""
         self.commit_index: Index = snapshot.last_index if snapshot else 0
         self.applied_index: Index = self.commit_index
         self.election_timeout: Milliseconds = settings.election_timeout
-        """In force here: measured by the leader, adopted by followers within bounds."""
+        """Measured by the leader, and adopted by followers within bounds."""
         self.outbox: list[Message] = []
 
     @property
@@ -98,7 +98,7 @@ class State:
         return Role.OBSERVER
 
     def adopt_election_timeout(self, value: Milliseconds) -> None:
-        """Only within bounds, so that no message can switch elections off or make them storm."""
+        """Clamp the value, so that no message can disable elections or cause a storm of them."""
         if value == self.election_timeout:
             return
         base = self.settings.election_timeout

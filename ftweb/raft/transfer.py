@@ -1,4 +1,4 @@
-"""Hands the lead over on purpose (section 3.10): when the leader leaves, or a better host is there.
+"""Leadership transfer (section 3.10), for when the leader leaves or a better host appears.
 
 Rules:
 
@@ -9,7 +9,7 @@ Rules:
 3. Failback: the lead goes to a member of a strictly better class of rank that is caught up, may
    host, and has been there for ``settle``; at once if the leader is a bridge (it runs no handlers)
    or a hidden phone (about to be frozen). Within a class the lead never moves, since each hand-over
-   causes a pause. A leader that may not be a member any more hands over to anybody, at once.
+   causes a pause. A leader that may no longer be a member hands over to anybody, at once.
 4. After a failed hand-over the same target is not tried again for ``transfer_retry``.
 """
 
@@ -42,8 +42,7 @@ def better_host(
     settings: Settings,
     now: Milliseconds,
 ) -> NodeId | None:
-    """Rules 3 and 4: who should lead instead; None if nobody, or if the leader's own class is
-    not known."""
+    """Choose a better leader (rules 3, 4); None if there is none or the leader is not listed."""
     own = presence.infos.get(leader)
     if own is None:
         return None

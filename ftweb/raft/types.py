@@ -18,11 +18,11 @@ NodeId = NewType("NodeId", str)
 that lost its log is a new node, so its old vote can never be cast twice."""
 
 DeviceId = NewType("DeviceId", str)
-"""What several nodes share that die together: one phone, or one laptop with its bridge."""
+"""Shared by nodes that fail together: one phone, or one laptop with its bridge."""
 
 Term = Annotated[int, msgspec.Meta(ge=0, le=2**53 - 1)]
 Index = Annotated[int, msgspec.Meta(ge=0, le=2**53 - 1)]
-"""What databases and JavaScript's numbers hold exactly: the codec refuses anything else."""
+"""Limited to JavaScript's safe integers. The codec rejects anything else."""
 
 Milliseconds = float
 
@@ -32,9 +32,8 @@ comes from the wire is checked by the codec, what comes from handlers by the app
 
 
 class Record(msgspec.Struct, frozen=True, kw_only=True, gc=False):
-    """Base of the core's values. Made and compared in C: a tenth of a replica's time went into
-    making frozen dataclasses, each field set by ``object.__setattr__``. Being values, they are
-    never part of a cycle, so the garbage collector need not look at them."""
+    """Base of the core's values. Structs are built and compared in C, whereas frozen dataclasses
+    took a tenth of a replica's time. Values form no cycles, so the garbage collector skips them."""
 
 
 class Role(enum.StrEnum):
@@ -102,27 +101,27 @@ class HardState(Record, frozen=True, kw_only=True):
 
 
 class Snapshot(Record, frozen=True, kw_only=True):
-    """The state machine as of ``last_index``, standing for all entries up to it."""
+    """The state machine as of ``last_index``, replacing all entries up to it."""
 
     last_index: Index
     last_term: Term
     configuration: Configuration
     """The latest configuration at or before ``last_index``."""
     data: str
-    """The state machine, encoded by the application of the core; opaque here."""
+    """The state machine, encoded by the application; opaque here."""
     checksum: str
-    """Checked by who restores it; a mismatch is refused and fetched again."""
+    """Verified by the receiver, which fetches the snapshot again on a mismatch."""
 
 
 class NodeKind(enum.StrEnum):
-    """Where a node runs. A bridge never hosts, so it leads only in passing."""
+    """Where a node runs. A bridge never hosts, so it leads only temporarily."""
 
     TAB = "tab"
     BRIDGE = "bridge"
 
 
 class PeerInfo(Record, frozen=True, kw_only=True):
-    """What a bridge tells of a node that is reachable now: the input of upkeep and rank."""
+    """A bridge's description of a reachable node, used for upkeep and ranking."""
 
     node_id: NodeId
     device_id: DeviceId
@@ -131,9 +130,9 @@ class PeerInfo(Record, frozen=True, kw_only=True):
     """On the laptop of a bridge, by loopback: the most dependable place for a host."""
     visible: bool
     since: Milliseconds
-    """When it became known, in the reporting bridge's time; lower is longer up."""
+    """When it appeared, on the reporting bridge's clock. Lower means longer uptime."""
     rtt: Milliseconds = 0.0
     presenter: bool = False
     """Its page has proved to a bridge that it has the presenter token."""
     ready: bool = True
-    """It may be a member. One that may not any more stays until others have taken its place."""
+    """Whether it may be a member. If not, it stays only until it has been replaced."""

@@ -1,23 +1,22 @@
-"""Upkeep: chooses the next single change of the configuration. Pure functions, without clock or
-state.
+"""Pure functions that choose the next single change of the configuration.
 
-Wanted, in this order (the package docstring gives the reasons):
+The goals, in order (the package docstring gives the reasons):
 
 1. *Members*: every bridge, and at most ``max_tabs`` tabs: the leader, then by rank, one per
    device first. Dead and shunned nodes are not members, nor are those that are not ready.
 2. *Voters* are members that are caught up: bridges, and the best tab of each device. Hidden
    phones only if there is nobody else. Always an odd number:
 
-   - five, at most two on a device, if three devices or more can give them; with several bridges
+   - five, at most two on a device, if three devices or more can supply them; with several bridges
      one on each device first, since then no laptop is needed;
    - else three, one on each of three devices, or with two devices bridge, tab and the other;
    - else one, a bridge if there is one.
 
    So with three devices or more, the loss of any one leaves a majority.
-3. *Successors*: members that are caught up, by class of rank, then longest up, then round trip.
-   Bridges are last.
-4. The *first host* is the first device with a tab among the members that is a bridge's laptop or
-   shows a presenter's page. It is named once, and ranks first whenever it is there and visible.
+3. *Successors*: members that are caught up, by class of rank, then uptime, then round trip. Bridges
+   are last.
+4. The *first host* is the first bridge laptop or presenter's device to have a member tab. It is
+   named once, and ranks first whenever it is present and visible.
 
 Voters change one at a time, and only if a majority of the new configuration answers now. If their
 number is even, a dead voter is removed at once, since the smaller group needs one acknowledgement
@@ -49,12 +48,12 @@ type Rank = tuple[int, bool, Milliseconds, Milliseconds, NodeId]
 
 
 class Situation(Record, frozen=True, kw_only=True):
-    """All that upkeep looks at."""
+    """The input to upkeep."""
 
     configuration: Configuration
     leader: NodeId
     infos: Mapping[NodeId, PeerInfo]
-    """The directory. Members missing in it are being waited for, and stay as they are."""
+    """The directory. Members missing from it keep their place until they count as dead."""
     dead: AbstractSet[NodeId]
     shunned: AbstractSet[NodeId]
     caught_up: AbstractSet[NodeId]
@@ -65,7 +64,7 @@ class Situation(Record, frozen=True, kw_only=True):
 
 
 def next_configuration(situation: Situation) -> Configuration | None:
-    """The next change, or None if all is as wanted or must wait."""
+    """The next change, or None if none is needed or possible yet."""
     old = situation.configuration
     members = _wanted_members(situation)
     voters = _next_voters(situation, members)
@@ -87,7 +86,7 @@ def next_configuration(situation: Situation) -> Configuration | None:
 
 
 def _wanted_members(situation: Situation) -> list[NodeId]:
-    """Rule 1, best first. Members that are missing in the directory but not dead stay."""
+    """Rule 1, best first. Members that are missing from the directory but not dead stay."""
     old = situation.configuration
     barred = (situation.dead | situation.shunned) - {situation.leader}
     waiting = [node for node in old.members if node not in situation.infos and node not in barred]
@@ -117,8 +116,7 @@ def _spread(tabs: Iterable[PeerInfo], places: int) -> list[NodeId]:
 def _sticky_rank(
     incumbents: Sequence[NodeId], first_host: str, leader: NodeId | None = None
 ) -> Callable[[PeerInfo], tuple[bool, Rank]]:
-    """By class; within one, incumbents stay; then longest up, then round trip. The leader,
-    if given, comes before all: it has its place as long as it leads."""
+    """A sort key: the leader first, then by class, incumbency, uptime and round trip."""
 
     def key(info: PeerInfo) -> tuple[bool, Rank]:
         node = info.node_id
@@ -132,7 +130,7 @@ def _sticky_rank(
 
 
 def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeId, ...]:
-    """One voter more or less than now, or the same."""
+    """The voters after adding or removing at most one."""
     voters = situation.configuration.voters
     dead = [node for node in voters if node in situation.dead and node != situation.leader]
     adds: list[NodeId] = []
@@ -161,7 +159,7 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
 
 
 def _staying_power(situation: Situation, node: NodeId) -> tuple[bool, bool, bool]:
-    """Who leaves first: the unresponsive, then phones about to be frozen, bridges last."""
+    """Sort key for removal: unresponsive nodes first, then hidden phones, and bridges last."""
     info = situation.infos[node]
     lasting = rank_class(info) != REMOTE_HIDDEN
     return node in situation.alive, lasting, info.kind is NodeKind.BRIDGE
@@ -174,7 +172,7 @@ def _without(voters: tuple[NodeId, ...], node: NodeId) -> tuple[NodeId, ...]:
 def wanted_voters(
     situation: Situation, members: Sequence[NodeId], caught_up: AbstractSet[NodeId]
 ) -> list[NodeId]:
-    """Rule 2, of those that are voters or ``caught_up``."""
+    """Apply rule 2 to the members that are voters or ``caught_up``."""
     old = situation.configuration.voters
     can = [
         situation.infos[node]
@@ -211,11 +209,11 @@ def wanted_voters(
 
 
 def _spread_out(bridges: list[PeerInfo], tabs: list[PeerInfo]) -> list[PeerInfo]:
-    """In which order bridges and tabs become the five voters.
+    """The order in which bridges and tabs become the five voters.
 
-    With one bridge it comes first: all ways lead through it. With several no laptop is needed, so
-    none gets a second voter while other devices can give one: the best tab, the bridges of other
-    devices, the other tabs, then the rest.
+    A single bridge comes first, since all traffic passes through it. With several, no laptop is
+    essential, so none gets a second voter while other devices can supply one. The order is then the
+    best tab, the bridges of other devices, the other tabs, then the rest.
     """
     if len(bridges) < 2 or not tabs:
         return [*bridges[:1], *tabs, *bridges[1:]]

@@ -1,12 +1,12 @@
-"""How histories part and meet again.
+"""Starts new epochs when a group splits, and merges them when it reunites.
 
 In the order in which they are used::
 
-    genesis      what a history begins with, and how an epoch goes on from what was saved
-    quorum_loss  going on when most of the voters have gone for good
-    restart      a bridge that comes back listens whether the group has gone on without it
-    leavers      who has left an epoch, by their own words
-    meeting      what a bridge does when it meets another epoch
-    recall       what those who left later had alone
-    backlog      what is still to be run again
+    genesis      starts a history, or a new epoch from saved data
+    quorum_loss  continues when most voters are gone for good
+    restart      checks whether the group continued while the bridge was down
+    leavers      tracks the nodes that have left an epoch
+    meeting      moves a bridge to another epoch
+    recall       recovers requests that only tabs have
+    backlog      holds the requests that await replay
 """

@@ -1,7 +1,7 @@
-"""Holds the requests of other epochs that a bridge has still to run again, in order.
+"""Holds the requests from other epochs that a bridge has yet to replay, in order.
 
-They are also saved (:class:`ftweb.replica.storage.Durable`), in the same order, and taken up from
-there after a restart.
+They are also saved (:class:`ftweb.replica.storage.Durable`), in the same order, and reloaded after
+a restart.
 """
 
 from __future__ import annotations
@@ -19,18 +19,14 @@ _log = logging.getLogger(__name__)
 
 
 class Backlog:
-    """See the module.
-
-    Args:
-        saved: what was.
-    """
+    """A queue of requests, initialized from their saved JSON."""
 
     def __init__(self, saved: Iterable[str]) -> None:
         self.weight = 0
-        """Of all of them."""
+        """Their total length as JSON."""
         self._items: deque[Replayable] = deque()
         self._counts: Counter[object] = Counter()
-        """Of each client, and of each request."""
+        """Queued items, counted by client id and by request."""
         self.add([msgspec.json.decode(text, type=Replayable) for text in saved])
 
     def __len__(self) -> int:
@@ -43,11 +39,11 @@ class Backlog:
         return _id_of(item) in self._counts
 
     def has_some_of(self, client_id: str) -> bool:
-        """Whether a client has made any of them."""
+        """Whether any queued request is from this client."""
         return client_id in self._counts
 
     def add(self, items: Iterable[Replayable]) -> None:
-        """These come after those that are there."""
+        """Append requests to the queue."""
         unproven = 0
         for item in items:
             self._items.append(item)
@@ -61,7 +57,7 @@ class Backlog:
             )
 
     def remove(self, count: int) -> list[Replayable]:
-        """The first ones are done; gives them."""
+        """Remove and return the first ``count`` requests."""
         done = [self._items.popleft() for _ in range(count)]
         for item in done:
             self._count(item, -1)
@@ -76,5 +72,5 @@ class Backlog:
 
 
 def _id_of(item: Replayable) -> tuple[str, int, str]:
-    """Tells it from all others, also from one that is made up under the same number."""
+    """Includes the proof, to tell a request from a forgery with the same serial."""
     return item.client_id, item.serial, item.proof

@@ -10,8 +10,8 @@
    (:mod:`ftweb.app.lineage`).
 4. Other bridges may continue the old epoch. So may tabs, over data channels, if enough voters are
    neither this bridge nor known to have left (:class:`ftweb.app.lineage.Rest`). Count who has left
-   to know whether the old epoch can still commit. After REST_SECONDS without an entry it is taken
-   for dead.
+   to know whether the old epoch can still commit. After REST_SECONDS without an entry it is
+   presumed dead.
 5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
    be given from another device.
 
@@ -50,7 +50,7 @@ class Genesis:
     """SHA-256 of the app's bundle."""
     initial_state: Any
     bridge: str = ""
-    """The own id of the bridge that begins it."""
+    """The persistent id of the founding bridge."""
 
 
 def beginning(
@@ -64,16 +64,16 @@ def beginning(
     own: Collection[str] = (),
     left: Iterable[Left] = (),
 ) -> Saved:
-    """What a new epoch begins with (rules 1 to 5). Changes nothing.
+    """Build a new epoch's initial replica (rules 1 to 5), without side effects.
 
     Args:
-        saved: the replica that it goes on from, if there is one.
+        saved: the replica to continue from, if any.
         genesis: the app as it is now; the initial state counts only when nothing was saved.
-        epoch: the new one.
-        node_id: of its first and only voter.
+        epoch: the new epoch's number.
+        node_id: its only voter.
         at: wall clock, milliseconds since 1970.
         new_machine: makes an empty state machine.
-        own: ids of nodes that this bridge was.
+        own: this bridge's earlier node ids.
         left: nodes that are known to have left an epoch.
 
     Raises:
@@ -136,7 +136,7 @@ def _first(genesis: Genesis, configuration: Configuration, at: float) -> tuple[E
 
 
 def replayed(saved: Saved, machine: Machine) -> Machine:
-    """The saved log, applied to its end on an empty machine, its requests journaled.
+    """Apply the whole saved log to an empty machine, and journal its requests.
 
     Raises:
         StorageError: the saved replica cannot be trusted.
@@ -158,7 +158,7 @@ def replayed(saved: Saved, machine: Machine) -> Machine:
 
 
 def last_configurations(saved: Saved) -> list[Configuration]:
-    """The newest, and the one before: the newest may never be committed."""
+    """The last two configurations, since the newest may never be committed."""
     found = [saved.snapshot.configuration] if saved.snapshot is not None else []
     found += [
         from_data(entry.data) for entry in saved.entries if entry.kind is EntryKind.CONFIGURATION
@@ -167,7 +167,7 @@ def last_configurations(saved: Saved) -> list[Configuration]:
 
 
 def rest_of(saved: Saved, *, own: Collection[str] = (), left: Iterable[Left] = ()) -> Rest:
-    """What is known of the epoch that was saved (rule 4)."""
+    """Work out who may still be running the saved epoch (rule 4)."""
     term, index = end_of(saved)
     rest = Rest(
         epoch=saved.epoch,

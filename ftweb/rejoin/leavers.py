@@ -1,6 +1,6 @@
 """Tracks which nodes have left an epoch for good, as far as this relay knows.
 
-An epoch that a bridge begins alone is provisional while voters of the old epoch may be going on
+An epoch that a bridge begins alone is provisional while voters of the old epoch may be continuing
 without it (:mod:`ftweb.rejoin.genesis`). It becomes firm when enough of them say that they have
 left. Each node reports how far its log of the old epoch went: in ``node_up`` or ``node_update``
 when it follows another epoch, or in ``node_down`` when it ends.
@@ -20,11 +20,11 @@ from ftweb.protocol.frames import Left
 
 
 class Leavers:
-    """See the rules above.
+    """The reports that one relay has received.
 
     Args:
-        wants: whether the present epoch, as this relay's own replica has it, wants a word.
-        elsewhere: gives what other relays tell.
+        wants: whether the current epoch still needs a report.
+        elsewhere: returns the reports from other relays.
     """
 
     def __init__(
@@ -35,8 +35,7 @@ class Leavers:
         self._said: dict[tuple[str, int], Left] = {}
 
     def note(self, node_id: str, left: Iterable[Left]) -> bool:
-        """A node has said where it was; gives whether that is wanted now. A word about another
-        node counts for nothing."""
+        """Store a node's reports about itself. Returns whether any is needed now."""
         own = [one for one in left if one.node == node_id]
         for one in own:
             self._keep(one)
@@ -50,8 +49,7 @@ class Leavers:
             del self._said[next(iter(self._said))]
 
     def ended(self, nodes: Iterable[str], known: Rest) -> None:
-        """Nodes that this bridge was before it was started, and what it had saved of their
-        epoch."""
+        """Record that this bridge's earlier nodes left their epoch at the end of the saved log."""
         for node_id in nodes:
             left = Left(
                 node=node_id,
@@ -64,13 +62,13 @@ class Leavers:
 
     @property
     def said(self) -> list[Left]:
-        """All that is known, the oldest first."""
+        """All reports: local ones, oldest first, then those from other relays."""
         return [*self._said.values(), *self._elsewhere()]
 
     def wanted(self) -> list[Left]:
-        """What the leader has to know (rule 2)."""
+        """The reports that the leader needs (rule 2)."""
         return [left for left in self.said if self._wants(left)]
 
     def told(self) -> list[Left]:
-        """What other bridges are told: as above, but for what is theirs."""
+        """The needed reports that arrived here, for sending to other bridges."""
         return [left for left in self._said.values() if self._wants(left)]

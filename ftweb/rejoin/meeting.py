@@ -2,7 +2,7 @@
 
 Bridges that were apart may each have begun an epoch. When they can reach one another again, each
 decides by itself what to do (:func:`ftweb.epochs.judge`), without any agreement. The same applies
-to tabs that went on without a bridge: their host looks for a bridge and tells it about their
+to tabs that continued without a bridge: their host looks for a bridge and tells it about their
 history. A bridge whose epoch does not survive takes these steps:
 
 1. *Leave.* It joins the other epoch with a new replica and a new node id, since the old node had
@@ -13,14 +13,14 @@ history. A bridge whose epoch does not survive takes these steps:
 2. *Arrive.* Once the new replica has caught up with the other bridge, one transaction replaces the
    old replica with the new one and the old epoch's journal. After a crash before this, the bridge
    has never left; after a later crash, the journal is still there. If the other epoch cannot be
-   reached for ARRIVE_SECONDS, or does not accept the bridge, it returns to its own epoch. If it
-   went there on a tab's word, it believes no tab from then on: those that went on without it follow
-   it after a while, and hand in what they have (:mod:`ftweb.rejoin.recall`).
+   reached for ARRIVE_SECONDS, or does not accept the bridge, it returns to its own epoch. If a
+   tab's claim led it there, it ignores such claims from then on. Tabs that continued without it
+   follow it after a while, and hand in what they have (:mod:`ftweb.rejoin.recall`).
 3. *Replay.* The requests in the journal go to the host in order, REPLAY_WINDOW at a time, with
    their clients' ids and serials. A request is done when the bridge's replica has its result and,
    if the result has changed, the client's new answer has been released. New requests of the same
-   clients wait meanwhile, so that an old vote does not replace a newer one. Only what its sender
-   has proven is run again, whoever tells of it (:mod:`ftweb.app.asked`).
+   clients wait meanwhile, so that an old vote does not replace a newer one. Only requests with a
+   valid proof are replayed (:mod:`ftweb.app.asked`).
 4. *Done.* The bridge reports that it has finished, and the leader counts it as heard. Once all
    bridges have been heard, the epoch is firm.
 
@@ -69,39 +69,32 @@ class Relaying(Protocol):
     """What the relay does for a meeting (:class:`ftweb.relay.relay.Relay`)."""
 
     def histories(self) -> Sequence[Summary]:
-        """What the other bridges that can be reached tell of their histories, nearest first."""
+        """The histories of the other reachable bridges, nearest first."""
 
     def claims(self) -> Sequence[Summary]:
-        """What tabs here that lead tell of theirs."""
+        """The histories claimed by connected tabs that lead."""
 
     def has_quorum(self) -> bool:
-        """A majority of the voters can be reached."""
+        """Whether a majority of the voters is reachable."""
 
     def host_id(self) -> str | None:
-        """The node that hosts and can be reached."""
+        """The host's node id, if it is reachable."""
 
     def replay(self, forward: frames.Forward) -> bool:
         """Send a request to the present host; False if there is none."""
 
     def tell(self) -> None:
-        """What this bridge tells the others has changed."""
+        """Send this bridge's updated state to the others."""
 
     def replace_nodes(self) -> None:
-        """The nodes in tabs cannot follow, but for those that are there already: new ones are
-        needed."""
+        """Make tabs start new nodes, unless theirs are already in this epoch."""
 
     def release(self) -> None:
-        """Requests that were held back may go."""
+        """Forward the requests that were held back."""
 
 
 def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
-    """What others are told of a replica's history.
-
-    Args:
-        replica: whose history it is.
-        bridge: who tells it: a bridge, or the node of a tab.
-        quorum: something can be committed.
-    """
+    """Summarize a replica's history. ``bridge`` is the reporting bridge, or a tab's node."""
     node, lineage = replica.node, replica.machine.lineage
     return Summary(
         bridge=bridge,
@@ -116,7 +109,7 @@ def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
 
 
 class NoMeeting:
-    """What a relay in a tab has instead: it gives up no epoch for another by itself."""
+    """The no-op meeting of a tab's relay, which never switches epochs on its own."""
 
     replaying = False
 
@@ -137,19 +130,19 @@ class NoMeeting:
 
 
 class Meeting:
-    """See the rules above. It begins when a relay takes it (:meth:`start`).
+    """Carries out the steps above, once a relay has called :meth:`start`.
 
     Args:
         bridge: this bridge's own id.
-        storage: through which the replica saves.
-        replica: this bridge's own.
+        storage: the replica's storage.
+        replica: this bridge's replica.
         verifier: checks who has sent the requests.
         loop: runs the timer.
         begin: begins a new epoch from what was saved, with a new node id.
-        new_node_id: mints one.
-        keep_aside: copies what was saved, before it is given up unmerged.
-        on_quorum: told, as often as it may have changed, whether something can be committed.
-        continues: the app wants to go on without a quorum.
+        new_node_id: returns a fresh node id.
+        keep_aside: backs up saved data that cannot be merged.
+        on_quorum: called whenever the quorum may have been gained or lost.
+        continues: the app wants to continue without a quorum.
     """
 
     _relay: Relaying
@@ -179,23 +172,23 @@ class Meeting:
         self._on_quorum = on_quorum
         self._continues = continues
         self._goal: Summary | None = None
-        """Where this bridge is on its way to (between rules 1 and 2)."""
+        """The history that this bridge is joining (between rules 1 and 2)."""
         self._on_claim = False
-        """A tab told of it."""
+        """The goal comes from a tab's claim."""
         self._misled = False
-        """A tab's word has led nowhere: none counts any more (rule 2)."""
+        """A tab's claim led nowhere, so further claims are ignored (rule 2)."""
         self._left_at = 0.0
         self._missed_since: float | None = None
         self._told_quorum = False
         self._pending = Backlog(storage.durable.replays())
         self._sent: dict[_Key, tuple[str, float]] = {}
         self._released: set[_Key] = set()
-        """Requests of which the outcome was released."""
+        """Requests whose outcome has been released."""
         self._timer: asyncio.TimerHandle | None = None
         self._timer_at = 0.0
 
     def start(self, relay: Relaying) -> None:
-        """From now on this relay carries what is to be said."""
+        """Attach the relay and schedule the first check."""
         self._relay = relay
         self.notice()
 
@@ -204,11 +197,11 @@ class Meeting:
         if self._timer is not None:
             self._timer.cancel()
 
-    # --- what others are told -----------------------------------------------------------------
+    # --- status -------------------------------------------------------------------------------
 
     @property
     def replaying(self) -> bool:
-        """There is something of another epoch that is not here yet."""
+        """Whether this bridge is switching epochs or has requests left to replay."""
         return self._goal is not None or bool(self._pending)
 
     @property
@@ -227,8 +220,8 @@ class Meeting:
         return summary_of(self._replica, bridge=self._bridge, quorum=self._has_quorum())
 
     def _has_quorum(self) -> bool:
-        """Something can be committed: a majority can be reached, and somebody leads it. A bridge
-        that missed the last changes of membership may count on voters that are none any more."""
+        """Whether a majority is reachable and has a leader. Reachability alone is not enough: a
+        bridge that missed membership changes may be counting former voters."""
         return self._relay.has_quorum() and self._replica.status.quorum
 
     def may_begin(self) -> bool:
@@ -245,10 +238,9 @@ class Meeting:
     # --- events -------------------------------------------------------------------------------
 
     def notice(self) -> None:
-        """Something about the other bridges, the host or the own replica is different.
+        """Schedule a check after a change in the other bridges, the host or our replica.
 
-        It is dealt with in a moment, never in the middle of what the replica does: that may be
-        begun anew.
+        The check may restart the replica, so it must not run during the replica's turn.
         """
         self._wake(0.0)
 
@@ -264,7 +256,7 @@ class Meeting:
         self._on_quorum(quorum or self._goal is not None or not self._replica.machine.guid)
         if quorum != self._told_quorum:
             self._told_quorum = quorum
-            self._relay.tell()  # others may wait for it, or for its loss
+            self._relay.tell()  # others may be waiting for this change
         if self._goal is None and self._pending:
             self._replay()
         if self.replaying:
@@ -280,7 +272,7 @@ class Meeting:
         self._timer = self._loop.call_later(seconds, self._consider)
 
     def applied(self, effects: Sequence[Effect]) -> None:
-        """The own replica has applied an entry."""
+        """Called when our replica has applied an entry."""
         if not self.replaying:
             return
         for effect in effects:
@@ -294,7 +286,7 @@ class Meeting:
     def _judge(self) -> None:
         mine = self.summary()
         if not mine.epoch:
-            return  # a newcomer is taken in by whoever speaks to it first
+            return  # a newcomer joins the first leader that contacts it
         goals = [other for other in self._others() if judge(mine, other) in _LEAVES]
         if not goals:
             return
@@ -329,14 +321,13 @@ class Meeting:
         self._relay.tell()
 
     def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
-        """Requests that others remember of an epoch before this one are to be run again.
+        """Queue requests that a tab recalls from an earlier epoch.
 
-        Anybody may tell of clients that he has just invented. So each that has no session here
-        counts as if it had come by itself from the same address. So does each request that nobody
-        has made, since it takes time to find that out.
+        A tab can invent clients, so each unknown client counts against its address's allowance of
+        new sessions. So does each forged request, since verifying it takes time.
 
         Returns:
-            Whether they are saved; they are lost if not, and have to be asked for again.
+            Whether they were saved. If not, they must be recalled again.
         """
         new = [
             item
@@ -359,7 +350,7 @@ class Meeting:
         return not proven or self._remember(proven)
 
     def _remember(self, items: Sequence[Replayable]) -> bool:
-        try:  # with the old replica, as long as that may stand in the end
+        try:  # save with the old replica, in case we return to it
             self._storage.durable.remember([msgspec.json.encode(item).decode() for item in items])
         except StorageError as error:
             _log.error("%s", error.message)
@@ -383,7 +374,7 @@ class Meeting:
             return
         now = self._loop.time()
         if now - self._left_at > ARRIVE_SECONDS * (1 if self._on_claim else 4):
-            self._go_back()  # nobody there takes us in
+            self._go_back()  # the other epoch has not accepted us
         elif any(other.epoch == goal.epoch for other in self._others()):
             self._missed_since = None
         elif self._missed_since is None:
@@ -396,7 +387,7 @@ class Meeting:
             self._storage.arrive([msgspec.json.encode(item).decode() for item in self._pending])
         except StorageError as error:
             _log.error("%s", error.message)
-            return  # the timer tries again; until then the old replica stands
+            return  # the timer retries; the old replica stays until then
         self._goal = None
         self._relay.tell()
         if not self._pending:
@@ -407,7 +398,7 @@ class Meeting:
         self._storage.give_up()
         self._goal = None
         self._misled |= self._on_claim
-        # What the own epoch's journal holds is not pending any more: it is in the machine again.
+        # Drop our own journal from the backlog: the restored machine has those requests.
         self._pending = Backlog(self._storage.durable.replays())
         try:
             self._begin()
@@ -452,18 +443,18 @@ class Meeting:
         return self._is_settled(item) or self._again(item) is None
 
     def _is_settled(self, item: Replayable) -> bool:
-        """Its result stands here, and its client knows that."""
+        """Whether the request has a result here, and its client has been told."""
         kept = self._replica.machine.settled(item.client_id, item.session, item.serial)
         if kept is None:
             return False
         if kept.error is not None and kept.error.code == "serial_acknowledged":
-            return True  # its client has an answer of this epoch
+            return True  # its client has an answer from this epoch
         same = (kept.payload, kept.error) == (item.reply, item.error)
         return same or (item.client_id, item.serial) in self._released
 
     def _again(self, item: Replayable) -> frames.Forward | None:
-        """What has it run again, but for epoch and term. None if nobody has asked for it, or if no
-        host could take or log it: a hostile one may have told of anything."""
+        """Build the frame that replays a request, without epoch and term. Returns None if the
+        request is forged, invalid or too large, since it may come from a hostile host."""
         source = who_asked(item, self._verifier)
         if source is None:
             return None
@@ -485,7 +476,7 @@ class Meeting:
         return forward if len(codec.encode(forward)) <= COMMAND_BYTES else None
 
     def _send(self, item: Replayable, *, after: frames.RequestId | None) -> None:
-        """Frames get lost and overtake one another, so each says after which request it runs."""
+        """Frames can be lost or reordered, so each names the request that must run before it."""
         key, now = (item.client_id, item.serial), self._loop.time()
         host = self._relay.host_id()
         before, at = self._sent.get(key, ("", 0.0))

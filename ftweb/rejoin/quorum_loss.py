@@ -1,7 +1,7 @@
-"""Goes on after the quorum is lost for good (``on_quorum_loss="continue"``).
+"""Continues after the quorum is lost for good (``on_quorum_loss="continue"``).
 
 If a majority of the voters leaves at once, say a whole row of the class, nothing can be committed
-and no election can be won. If the app asked for it, the bridge goes on in a new epoch:
+and no election can be won. If the app asked for it, the bridge continues in a new epoch:
 
 1. It waits for QUORUM_LOSS_SECONDS without a quorum, since nodes that return sooner need no new
    epoch.
@@ -10,14 +10,14 @@ and no election can be won. If the app asked for it, the bridge goes on in a new
    does the rest.
 3. No acknowledged request is lost, since a bridge saves an entry before it acknowledges it. Of
    several linked bridges, the one with the longest log begins, and the others join it
-   (:func:`ftweb.epochs.begins`). Bridges that cannot be reached may go on elsewhere. For that case
-   the new epoch keeps a journal, and the two meet later (:mod:`ftweb.rejoin.meeting`).
+   (:func:`ftweb.epochs.begins`). Bridges that cannot be reached may continue elsewhere. For that
+   case the new epoch keeps a journal, and the two meet later (:mod:`ftweb.rejoin.meeting`).
 4. A bridge that is not the one to begin checks again after the same time.
-5. Only time in which this process ran counts. After a standstill, as on a sleeping laptop or a slow
+5. Only time in which this process ran counts. After a stall, as on a sleeping laptop or a slow
    disk, there are frames left to read, so the wait starts again.
 
-With ``"wait"`` the app waits, and pages keep their requests and say why; unless others have gone on
-in an epoch that would join this one (:func:`ftweb.epochs.is_awaited`).
+With ``"wait"`` the app waits, and pages keep their requests and say why. The exception is when
+another epoch is waiting to join this one (:func:`ftweb.epochs.is_awaited`).
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ from collections.abc import Callable
 from ftweb.limits import LATE_SECONDS, QUORUM_LOSS_SECONDS
 
 STEPS = 5
-"""In so many steps rule 1's time is waited for; each shows whether this process ran (rule 5)."""
+"""The wait is split into this many steps, each of which checks for a stall (rule 5)."""
 
 _log = logging.getLogger(__name__)
 
@@ -41,9 +41,9 @@ class Continuing:
         loop: runs the timer.
         begin: begins the new epoch.
         may_begin: whether this bridge is the one to do so.
-        seconds: rule 1; tests give less.
-        late: a step that is later by so many seconds tells of a standstill.
-        why: in words what is missing, for the log.
+        seconds: how long to wait (rule 1).
+        late: a timer that is this many seconds late indicates a stall.
+        why: describes what is missing, for the log.
     """
 
     def __init__(
@@ -67,7 +67,7 @@ class Continuing:
         self._left = 0
 
     def quorum(self, there: bool) -> None:
-        """What is known of the quorum now. May be called as often as one likes."""
+        """Report whether there is a quorum. Idempotent."""
         if there:
             self.close()
         elif self._timer is None:

@@ -2,8 +2,8 @@
 
 A bridge that begins an epoch has the old epoch's log up to some entry. Tabs that it could not reach
 may have committed and acknowledged more. While they have a leader, their epoch survives, and the
-bridge comes over (:mod:`ftweb.rejoin.meeting`). But if they have lost their quorum too, they join
-the bridge's epoch one by one, and must bring along what only they have:
+bridge joins it (:mod:`ftweb.rejoin.meeting`). But if they have lost their quorum too, they join the
+bridge's epoch one by one, and must bring along what only they have:
 
 1. A node that has left an epoch reports how far its log went (``left``). If this branch has less,
    it asks the node for the missing requests (``recall``), and the node sends them in order
@@ -17,10 +17,10 @@ the bridge's epoch one by one, and must bring along what only they have:
    missing here, and is requested with ``recall`` and index 0. A node cannot go back to an earlier
    epoch. So if this epoch is the earlier one, the node ends and hands in the same requests unasked
    (``left``). This happens to tabs whose bridge was killed in its own epoch and returns in another.
-5. Each piece of an answer is dealt with as it comes, and only what is to be run again is kept
-   (:meth:`ftweb.rejoin.meeting.Meeting.recalled`). Everybody else waits while a bridge checks the
-   proofs in it, so a piece is no larger than honest nodes make it (RECALL_CHARS).
-6. Other nodes are spared only once a whole answer has arrived.
+5. Each piece of an answer is processed on arrival, and only requests that need replaying are kept
+   (:meth:`ftweb.rejoin.meeting.Meeting.recalled`). Verifying their proofs blocks the bridge, so
+   pieces are limited to RECALL_CHARS.
+6. Other nodes are still asked until a complete answer has arrived.
 """
 
 from __future__ import annotations
@@ -40,13 +40,11 @@ from ftweb.protocol import frames
 
 
 class Node(Protocol):
-    """What is known of a node here."""
-
     node_id: str
 
 
 class Connection(Protocol):
-    """Leads to a node: a :class:`ftweb.relay.connection.Connection`."""
+    """A :class:`ftweb.relay.connection.Connection`."""
 
     @property
     def node(self) -> Node | None: ...
@@ -60,17 +58,16 @@ class Connection(Protocol):
 class _Asked:
     left: frames.Left
     unasked: bool = False
-    """It is handed in (rule 4)."""
+    """The node is handing in its requests as it ends (rule 4)."""
 
 
 class Recalling:
-    """See the rules above.
+    """Asks nodes for missing requests and processes their answers.
 
     Args:
-        forks: where the present branch left its ancestors, as this bridge's own replica has it;
-            None as long as it does not know, and in a tab, which cannot run anything again.
-        take: what came over a connection is to be run again. Returns whether it is kept; else
-            somebody has to be asked again.
+        forks: returns where this branch left its ancestors. Returns None while that is unknown, and
+            always in a tab, which cannot replay.
+        take: queues requests for replay. Returns False if they must be recalled again.
     """
 
     def __init__(
@@ -83,11 +80,11 @@ class Recalling:
         self._take = take
         self._asked: WeakKeyDictionary[Connection, _Asked] = WeakKeyDictionary()
         self._have: dict[int, tuple[int, int]] = {}
-        """Epoch → (term, index) up to which it was brought along."""
+        """Epoch → the (term, index) up to which it has been recovered."""
 
     def note(self, connection: Connection, told: Sequence[frames.Left]) -> None:
-        """A node here has said where it left its epochs, the latest last (rule 1)."""
-        left = told[-1] if told else None  # what was before that it has forgotten
+        """Handle a node's reports of the epochs that it left, oldest first (rule 1)."""
+        left = told[-1] if told else None  # a node retains only the last one's entries
         if left is None or connection.node is None or connection.node.node_id != left.node:
             return
         had = self._had(left)
@@ -96,13 +93,13 @@ class Recalling:
         term, index = had
         asked = self._asked.get(connection)
         if asked is not None and asked.left == left:
-            return  # it is on its way
+            return  # already asked
         self._asked[connection] = _Asked(left)
         connection.send(frames.Recall(epoch=left.epoch, term=term, index=index))
 
     def _had(self, left: frames.Left) -> tuple[int, int] | None:
-        """How far this branch has that epoch; (0, 0) if it is no ancestor, None if that is not
-        known now: then it is asked again (:meth:`ftweb.relay.nodes.Nodes.recall`)."""
+        """This branch's last entry of that epoch; (0, 0) if it is not an ancestor. None means not
+        known yet, and :meth:`ftweb.relay.nodes.Nodes.recall` retries later."""
         forks = self._forks()
         if forks is None:
             return None
@@ -114,11 +111,11 @@ class Recalling:
         return (left.term, left.index) <= self._have.get(left.epoch, (0, 0))
 
     def recalled(self, connection: Connection, frame: frames.Recalled) -> None:
-        """A piece of an answer, or of what a node hands in. One that nobody waits for is dropped:
-        it may be the answer to what was asked over the socket before.
+        """Process one piece. An unexpected piece is dropped: it may answer a question that was sent
+        over an earlier socket.
 
         Raises:
-            FrameError: it is none, or too much.
+            FrameError: the piece is malformed or too large.
         """
         asked = self._asked.get(connection)
         if frame.left is not None:
@@ -128,14 +125,14 @@ class Recalling:
         left = asked.left
         had = self._had(left) or (0, 0)
         if self._is_known(left) or (left.term, left.index) <= had:
-            kept = False  # somebody else has brought it along meanwhile
+            kept = False  # another node has supplied it meanwhile
         else:
             kept = self._take(connection, _read(frame.items))
         if kept and not frame.last:
             return
         if kept and frame.whole and not asked.unasked:
-            # What was handed in may be any node's word for any epoch: who was asked for the same
-            # later is heard all the same. Requests that come twice are run once.
+            # An unasked piece can claim any epoch, so it must not stop us from asking other nodes.
+            # Duplicate requests run only once.
             self._have[frame.epoch] = max(
                 (left.term, left.index), self._have.get(frame.epoch, (0, 0))
             )

@@ -1,7 +1,7 @@
-"""Lets a bridge that returns first check whether the group has gone on without it.
+"""Lets a restarted bridge check whether the group has continued without it.
 
-Without a bridge the tabs go on among themselves. The bridge's storage lacks what they acknowledged
-meanwhile, so a new epoch would compete with theirs. Rules:
+Without a bridge the tabs continue among themselves. The bridge's storage lacks what they
+acknowledged meanwhile, so a new epoch would compete with theirs. Rules:
 
 1. If the saved configuration has other voters, the bridge does not begin an epoch at first. It
    continues with its replica as a new node, which is in no configuration yet: it has part of that
@@ -26,7 +26,7 @@ from ftweb.replica.storage import Saved, Storage
 
 
 def may_live_on(saved: Saved | None) -> bool:
-    """Whether a group may have gone on without the bridge that saved this (rule 1)."""
+    """Whether a group may have continued without the bridge that saved this (rule 1)."""
     if saved is None:
         return False
     return any(len(configuration.voters) > 1 for configuration in last_configurations(saved))
@@ -39,13 +39,7 @@ def take_up(storage: Storage, saved: Saved) -> None:
 
 
 class Returning:
-    """Listens; see the rules above.
-
-    Args:
-        loop: runs the timer.
-        begin: begins a new epoch.
-        seconds: rule 3; tests give less.
-    """
+    """Calls ``begin`` to start a new epoch unless a host appears within ``seconds`` (rule 3)."""
 
     def __init__(
         self,
@@ -59,15 +53,15 @@ class Returning:
 
     @property
     def listening(self) -> bool:
-        """It is not known yet whether there is a group."""
+        """Whether the bridge is still waiting for a host."""
         return self._timer is not None
 
     def hosted(self) -> None:
-        """Somebody hosts, and can be reached: rule 2."""
+        """Report that a host is reachable (rule 2)."""
         self.close()
 
     def close(self) -> None:
-        """Listen no more."""
+        """Stop waiting."""
         if self._timer is not None:
             self._timer.cancel()
             self._timer = None

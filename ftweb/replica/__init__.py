@@ -3,9 +3,10 @@
 In dependency order::
 
     storage       where a replica is kept: the interface, and memory
-    neighbours    what a replica hears of the nodes around it
+    neighbours    tracks the nodes around a replica
+    admission     validates entries and snapshots before they enter the log
     retained_log  entries that others may still ask for
     checker       runs each request before its entry is accepted, if the app wants that
-    replica       the order in which things may happen
+    replica       joins the parts: saves, then sends, then applies
     driver        the one loop that drives a replica in real time
 """

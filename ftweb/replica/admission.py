@@ -1,16 +1,14 @@
-"""What may come into a replica's log: checked before anything is saved or acknowledged.
+"""Validates entries and snapshots before a replica saves or acknowledges them.
 
-A replica cannot skip a committed entry, since it would differ from the others. So it accepts none
-that it could not apply. As a majority of the voters has to accept an entry, none of those can ever
-be committed.
+A replica cannot skip a committed entry, since it would differ from the others. So it rejects any
+entry that it could not apply. Such an entry never reaches a majority, and is never committed.
 
-1. All in an entry is JSON within the limits. A command is one that :mod:`ftweb.app.commands` knows.
-   The genesis is entry 1, and nothing else is, since no command can be applied before it. Whether a
-   change fits the state is not asked here: :mod:`ftweb.app.machine` has an answer for each case.
-2. A configuration is in order (:mod:`ftweb.raft.configuration`).
-3. A snapshot can be restored, and all in it is JSON within the limits. It belongs to where it
-   claims to end, and does not leap. Its history is one that other bridges can be told
-   (:mod:`ftweb.epochs`).
+1. An entry is JSON within the limits, and its command is valid (:mod:`ftweb.app.commands`). Entry 1
+   is the only genesis, since no command can be applied before it. Changes that do not fit the state
+   are left to :mod:`ftweb.app.machine`.
+2. A configuration is valid (:mod:`ftweb.raft.configuration`).
+3. A snapshot is JSON within the limits and can be restored. Its last index fits its content and is
+   not implausibly far ahead. Its history is valid (:mod:`ftweb.epochs`).
 """
 
 from __future__ import annotations
@@ -38,7 +36,7 @@ def check_entries(entries: Iterable[Entry]) -> None:
     """Rules 1 and 2.
 
     Raises:
-        FrameError: whoever appended one of them is defective or hostile.
+        FrameError: an entry is invalid.
     """
     for entry in entries:
         _check_json(entry.data, levels=_COMMAND_LEVELS)
@@ -53,12 +51,12 @@ def check_snapshot(snapshot: Snapshot, *, after: Index, epoch: int) -> None:
     """Rules 2 and 3.
 
     Args:
-        snapshot: has come whole.
+        snapshot: a fully assembled snapshot.
         after: the last entry of the log that it would replace; 0 for a newcomer's.
-        epoch: the one it is of: its ancestors are older.
+        epoch: the snapshot's epoch, which must be later than its ancestors.
 
     Raises:
-        FrameError: whoever made it is defective or hostile.
+        FrameError: the snapshot is invalid.
     """
     configurations.from_data(configurations.to_data(snapshot.configuration))
     if after and snapshot.last_index > after + ENTRIES:
@@ -75,7 +73,7 @@ def check_snapshot(snapshot: Snapshot, *, after: Index, epoch: int) -> None:
 
 
 def _check_history(lineage: dict[str, Json], epoch: int) -> None:
-    """Whether other bridges would take what they are told of it."""
+    """Check that other bridges would accept a summary of this history."""
     known = {"lineage": lineage["forks"], "since": lineage["since"]}
     try:
         msgspec.convert({"bridge": "this", "epoch": epoch, **known}, Summary)

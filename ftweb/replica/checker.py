@@ -2,10 +2,10 @@
 
 1. The check (:mod:`ftweb.app.rerun`) comes before the entry is in the log. So it does not matter
    what the leader calls committed, or whom it calls voters.
-2. Handlers run on the *head*: a second state machine, with the whole log applied. It is built again
-   when the log has changed in another way than by checked entries.
-3. That a host gave a request up cannot be checked. A tab believes it. A bridge believes it only if
-   it told the host to (:mod:`ftweb.relay.referee`).
+2. Handlers run on the *head*: a second state machine, with the whole log applied. It is rebuilt
+   when anything other than checked entries changes the log.
+3. A host's claim that it gave up on a request cannot be checked. A tab believes it. A bridge
+   believes it only if it told the host to (:mod:`ftweb.relay.referee`).
 4. A tab that has refused an entry neither follows its sender nor votes for it for the rest of the
    epoch. It answers with an *objection*, which the bridge sees on the way.
 """
@@ -26,11 +26,8 @@ OBJECTION: Final = "objection"
 
 
 class DisputeError(FrameError):
-    """A leader has sent what this replica cannot confirm.
-
-    Args:
-        command: the request in question, if it is about one.
-    """
+    """A leader sent something that this replica cannot confirm. ``command`` is the disputed
+    request, if any."""
 
     def __init__(self, message: str, command: commands.Request | None = None) -> None:
         super().__init__(message)
@@ -44,15 +41,15 @@ class Arbiter(Protocol):
         """Whether the host was told to answer this request with this error."""
 
     def dispute(self, node_id: str, error: DisputeError) -> None:
-        """The bridge's replica and that node disagree."""
+        """Report that the bridge's replica disagrees with this node."""
 
 
 class Checker:
-    """See the rules above.
+    """Checks entries for one replica.
 
     Attributes:
         arbiter: settles disputes; None in a tab.
-        refused: the nodes of rule 4.
+        refused: the nodes whose entries this tab has refused (rule 4).
     """
 
     def __init__(self, server: Server, verifier: Verifier) -> None:
@@ -64,7 +61,7 @@ class Checker:
         self._head_index = 0
 
     def begin_epoch(self) -> None:
-        """Forget the epoch before."""
+        """Forget the previous epoch."""
         self._head = None
         self.refused.clear()
 
@@ -113,7 +110,7 @@ class Checker:
 
 
 def _run(head: Rerun, entry: Entry) -> Finding | None:
-    """Within the replica's turn: with active replication no handler is awaited."""
+    """Run the check synchronously. Active replication has no asynchronous handlers."""
     try:
         head.apply(entry.index, entry.data).send(None)
     except StopIteration as done:

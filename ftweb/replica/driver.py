@@ -1,8 +1,8 @@
 """Drives a replica in real time, under CPython and under Pyodide.
 
 Consensus and the app's handlers run in separate tasks, so that a slow asynchronous handler does not
-hold up consensus. Each turn handles everything that has arrived. Under load this makes batches of
-messages, saves and commands.
+hold up consensus. Each turn handles everything that has arrived. Under load this batches messages,
+saves and commands.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ async def _consensus(replica: Replica) -> None:
     while not replica.status.failed:
         wake.clear()
         replica.turn()
-        if wake.is_set():  # the turn has given new work
+        if wake.is_set():  # the turn produced more work
             await asyncio.sleep(0)
             continue
         deadline = replica.next_deadline()

@@ -18,7 +18,7 @@ from ftweb.raft.types import DeviceId, NodeId, NodeKind, PeerInfo
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class News:
-    """For one log entry (rule 2)."""
+    """The content of one ``bridges`` entry (rule 2)."""
 
     joined: list[str] = field(default_factory=list)
     heard: list[str] = field(default_factory=list)
@@ -26,7 +26,7 @@ class News:
 
 
 class Hearing:
-    """What one replica has heard."""
+    """One replica's view of the directory."""
 
     def __init__(self) -> None:
         self._nodes: list[frames.NodeInfo] = []
@@ -36,27 +36,27 @@ class Hearing:
         self._told: tuple[int, int, News] | None = None
 
     def directory(self, frame: frames.Directory, *, epoch: int) -> None:
-        """A new one has come; ``epoch`` is the replica's."""
+        """Store a new directory. ``epoch`` is the replica's epoch."""
         self._nodes, self._leavers = frame.nodes, frame.left
-        if frame.epoch == epoch:  # else it tells who was there before
+        if frame.epoch == epoch:  # otherwise its bridges belong to another epoch
             self._bridges = {info.bridge: info.replaying for info in frame.nodes if info.bridge}
 
     @property
     def bridges(self) -> int:
-        """How many are in the directory."""
+        """The number of bridges in the directory."""
         return len(self._bridges)
 
     def begin_anew(self) -> None:
-        """The replica is in another epoch: whoever is there has yet to be told of."""
+        """Forget the bridges until the new epoch's directory arrives."""
         self._bridges = {}
 
     def peers(self, lineage: Lineage) -> list[PeerInfo]:
-        """Who may become a member (rule 1)."""
+        """The nodes that may become members (rule 1)."""
         known = lineage.bridges
         return [_peer(info) for info in self._nodes if not info.bridge or info.bridge in known]
 
     def news(self, lineage: Lineage, *, epoch: int, term: int) -> News | None:
-        """What a leader has to propose, if there is anything that it has not."""
+        """The news that the leader has yet to propose, if any."""
         here = self._bridges
         if not here:
             return None
@@ -64,12 +64,12 @@ class Hearing:
         heard = [b for b, replaying in here.items() if b in lineage.unheard and not replaying]
         left = [leaver for leaver in self._leavers if lineage.wants(leaver)]
         if not (joined or heard or left):
-            return None  # as after nearly every turn
+            return None  # the common case
         news = News(joined=joined, heard=heard, left=left)
         return None if (epoch, term, news) == self._told else news
 
     def proposed(self, news: News, *, epoch: int, term: int) -> None:
-        """It was."""
+        """Remember this news, so that it is not proposed twice."""
         self._told = (epoch, term, news)
 
 

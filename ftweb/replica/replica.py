@@ -10,7 +10,7 @@ The promises depend on the order within a turn:
 
 1. The core gets all frames that have arrived, and then the time.
 2. The core's changes are saved. If that fails, the replica stops for good and sends nothing more,
-   so nobody relies on data that was not saved. What it could not apply, it refuses before
+   so nobody relies on data that was not saved. Entries that it could not apply are rejected earlier
    (:mod:`ftweb.replica.admission`).
 3. Only then are its messages sent.
 4. Only then are committed entries applied, and the listener gets their effects: replies, messages,
@@ -54,16 +54,16 @@ from ftweb.replica.storage import Saved, Storage
 _log = logging.getLogger(__name__)
 
 COMPACT_ENTRIES = 1_000
-"""Take a snapshot after so many applied entries. A late learner replays at most these; a
-snapshot of a class of 500 (100 kB) takes about a millisecond."""
+"""Take a snapshot after this many applied entries. A late learner replays at most these; a snapshot
+of a class of 500 (100 kB) takes about a millisecond."""
 
 WAITING_REQUESTS = 4 * CONNECTIONS
-"""Requests that wait for the handlers, or one for each session if that is more. Further ones are
-dropped, and repeated by their clients."""
+"""Length of the request queue, or one per session if that is more. Further requests are dropped,
+and their clients retry."""
 
 
 class NodeStatus(Record, frozen=True, kw_only=True):
-    """What a node knows of itself and its cluster."""
+    """A node's view of itself and its cluster."""
 
     node_id: NodeId
     role: Role
@@ -81,18 +81,18 @@ class NodeStatus(Record, frozen=True, kw_only=True):
 
     @property
     def members(self) -> tuple[NodeId, ...]:
-        """Voters first; some are named twice."""
+        """Voters, then successors. May contain duplicates."""
         return (*self.voters, *self.successors)
 
 
 class Listener(Protocol):
-    """Who is told what a replica does. Called in order, within its turns; must not block."""
+    """Receives a replica's output. Called in order during its turns, and must not block."""
 
     def send(self, frame: frames.Frame) -> None:
-        """A frame has to go to another node. Must not raise."""
+        """Send a frame to another node. Must not raise."""
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        """An entry was applied: release what it released. Exactly once per index."""
+        """Release the effects of an applied entry. Called exactly once per index."""
 
     def restored(self) -> None:
         """The state machine was replaced as a whole, by a snapshot or a new epoch."""
@@ -101,18 +101,18 @@ class Listener(Protocol):
         """The node's view changed."""
 
     def refused(self, sender: str, error: FrameError) -> None:
-        """That node has sent what no honest one could: whoever has its connection ends it."""
+        """A node sent something that no honest node would. A relay should disconnect it."""
         _log.warning("Refused a message of node %s: %s", sender, error)
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Clock:
-    """Time and chance, given from outside so that a simulator can give others.
+    """Time and randomness, injected so that a simulator can replace them.
 
     Attributes:
         monotonic: milliseconds that never go back.
         wall: milliseconds since 1970.
-        jitter: evenly distributed in [0, 1).
+        jitter: uniformly distributed in [0, 1).
     """
 
     monotonic: Callable[[], float]
@@ -121,21 +121,21 @@ class Clock:
 
 
 class Replica:
-    """See the module. Its :attr:`listener` has to be set before its first turn.
+    """Set :attr:`listener` before the first turn.
 
     Args:
         node_id: minted for this replica, never used before.
-        storage: what was saved there is taken up again; with nothing saved it is a
-            newcomer, which joins whatever epoch speaks to it first.
+        storage: the replica resumes from it. If it is empty, the replica joins the first epoch that
+            contacts it.
         clock: see :class:`Clock`.
         server: the app, where its handlers may run; None on a bridge.
         checks: the app, on a bridge that checks results (:mod:`ftweb.replica.checker`).
         verifier: says who has sent the requests that are checked; None in a tab.
-        settings: the core's times.
+        settings: the core's timing and sizes.
         on_begin, on_end: called around each run of a handler, so that somebody outside this
             thread can end a run that never ends.
-        new_machine: makes an empty state machine; a simulator gives one with small limits.
-        compact_entries: take a snapshot after so many applied entries.
+        new_machine: makes an empty state machine; a simulator passes one with small limits.
+        compact_entries: take a snapshot after this many applied entries.
     """
 
     listener: Listener
@@ -183,14 +183,14 @@ class Replica:
         self._compacted = 0
         self._hearing = Hearing()
         self.left: list[frames.Left] = []
-        """Where this node left the epochs in which it was before, the latest last."""
+        """Where this node left its earlier epochs, oldest first."""
         self._remembering = Remembering()
         self._take_up(storage.load() or Saved(epoch=0))
         self._view: tuple[object, ...] = ()
         self._status = self._current_status()
 
     def _take_up(self, saved: Saved) -> None:
-        """Be what was saved, and nothing of what this replica was before."""
+        """Reset the node and the state machine to the saved data."""
         self.epoch = saved.epoch
         self.machine = self._new_machine()
         self._hearing.begin_anew()
@@ -225,7 +225,7 @@ class Replica:
 
     @property
     def helpers(self) -> trust.Helpers:
-        """Who may host, and who offers to, by the end of the log."""
+        """The helpers as of the end of the log, including entries not yet applied."""
         helpers = self.machine.helpers
         for entry in self.node.entries_after(self.node.applied_index):
             if entry.kind is EntryKind.COMMAND and trust.read(entry.data.get("request")):
@@ -234,18 +234,15 @@ class Replica:
                 helpers = trust.after(helpers, command)
         return helpers
 
-    # --- in -------------------------------------------------------------------------------
+    # --- input ----------------------------------------------------------------------------
 
     def receive(self, frame: frames.Frame) -> None:
-        """Take in a frame for this node: ``raft``, ``directory``, ``lost``, ``enter``, ``forward``.
-
-        Never blocks; the frame is dealt with in the loop's next turn.
-        """
+        """Queue a frame for the next turn. Never blocks."""
         self._inbox.append(frame)
         self.wake()
 
     def hand_over(self) -> None:
-        """Start giving the lead to the next in succession, if this node leads. Requests wait."""
+        """Start handing over to the next successor, if this node leads. Requests wait."""
         now = self.clock.monotonic()
         for successor in self.node.configuration.successors:
             if successor != self.node_id and self.node.transfer_leadership(successor, now):
@@ -253,21 +250,21 @@ class Replica:
         self.wake()
 
     def begin(self, beginning: Saved, *, node_id: NodeId | None = None) -> None:
-        """Leave this epoch for another, that begins here or is to be joined.
+        """Leave this epoch to begin or join another.
 
         Args:
-            beginning: what the new epoch begins with; saved first. A mere number joins it.
-            node_id: be this node from now on: ids are never used again, so whoever may meet
-                members of the epoch that it left needs another.
+            beginning: the new epoch's initial data, which is saved first. To join, pass only the
+                epoch's number.
+            node_id: a new id for this node, needed if it may meet members of the old epoch.
 
         Raises:
-            StorageError: it could not be saved, and the old epoch stands.
+            StorageError: saving failed, and the replica stays in the old epoch.
         """
         self._storage.save(beginning)
         self._stop_hosting()
         self._note_left()
-        self._remembering.left(0, ())  # whoever begins an epoch has a journal instead
-        self._inbox.clear()  # what is left of the old epoch would lead straight back there
+        self._remembering.left(0, ())  # the journal serves this purpose here
+        self._inbox.clear()  # leftover frames could pull us back into the old epoch
         self.node_id = node_id or self.node_id
         self._take_up(beginning)
         self._status = self._current_status()
@@ -276,12 +273,12 @@ class Replica:
         self.wake()
 
     def stop(self) -> None:
-        """Take part no more: something is wrong here."""
+        """Stop for good after a local failure."""
         self._fail()
         self._tell_status()
 
     def end(self) -> Iterator[frames.Recalled]:
-        """Its epoch has been replaced: take part no more. Gives what is to be handed in."""
+        """Stop for good because the epoch was replaced. Yields the requests to hand in."""
         self._fail()
         yield from hand_in(self.position(), self._branch())
 
@@ -293,13 +290,13 @@ class Replica:
         return branch(self.machine.lineage, self.node.entries_after(self.node.applied_index))
 
     def next_deadline(self) -> float:
-        """When a turn is needed even if nothing comes, in the clock's milliseconds."""
+        """When the next turn is due if no frame arrives, in monotonic milliseconds."""
         return math.inf if self._failed else min(self.node.next_deadline(), self._round_due)
 
     # --- consensus ------------------------------------------------------------------------
 
     def turn(self) -> None:
-        """Deal with all that has come and is due. Does nothing once the replica has stopped."""
+        """Process queued frames and due timers. Does nothing once the replica has stopped."""
         if self._failed:
             return
         inbox, self._inbox = self._inbox, []
@@ -400,7 +397,7 @@ class Replica:
         admission.check_snapshot(snapshot, after=self.node.last_index, epoch=self.epoch)
 
     def _enter_epoch(self, epoch: int) -> None:
-        """Join a newer history from nothing: what this one held and did not pass on ends here."""
+        """Join a newer epoch with an empty log. The old entries are retained for recall."""
         self._stop_hosting()
         self._note_left()
         self._remembering.left(self.epoch, self.node.entries_after(0), self._branch())
@@ -409,7 +406,7 @@ class Replica:
         self.listener.restored()
 
     def _note_left(self) -> None:
-        """This node will never accept anything in its epoch again."""
+        """Record where this node leaves its epoch for good."""
         if self.epoch:
             self.left = [*self.left, self.position()][-LEFT_EPOCHS:]
 
@@ -488,7 +485,7 @@ class Replica:
             return True
         if frame.sender not in checker.refused or frame.kind.endswith("_response"):
             return False
-        self._object(frame.sender)  # the first one may not have reached a bridge
+        self._object(frame.sender)  # the first objection may not have reached a bridge
         return True
 
     def _object(self, to: str) -> None:
@@ -500,7 +497,7 @@ class Replica:
     # --- hosting --------------------------------------------------------------------------
 
     def _consider_hosting(self) -> None:
-        """Host from when an entry of the own term is applied: then nothing older is pending."""
+        """Start hosting once an entry of our own term is applied, so nothing older is pending."""
         if self._server is None:
             return
         if self.node.role is not Role.LEADER:
@@ -524,7 +521,7 @@ class Replica:
         self._host = None
         self._computed = None
         self._requests.clear()
-        self.work()  # whoever waits looks again
+        self.work()
 
     @property
     def can_serve(self) -> bool:
@@ -534,7 +531,7 @@ class Replica:
         return self._computed is not None or bool(self._requests)
 
     async def serve_one(self) -> bool:
-        """Handle the next request that waits. One call at a time.
+        """Handle the next queued request. Calls must not overlap.
 
         Suspends only where an asynchronous handler does.
 
@@ -547,10 +544,10 @@ class Replica:
         if self._computed is None:
             forward = self._requests.popleft()
             if (forward.epoch, forward.term) != (self.epoch, self.node.term):
-                return True  # meant for another host; its client repeats it
+                return True  # meant for another host; its client will retry
             command = await host.handle(forward)
             if self._host is not host:
-                return True  # no longer the host: what was computed never happened
+                return True  # no longer the host, so discard the result
             if (waited := host.next(forward)) is not None:
                 self._requests.appendleft(waited)
             self._computed = command
@@ -594,7 +591,7 @@ class Replica:
             self._failed,
         )
         if view == self._view:
-            return  # as after most turns
+            return  # the common case
         self._view = view
         if (status := self._current_status()) != self._status:
             self._status = status

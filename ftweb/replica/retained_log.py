@@ -27,7 +27,7 @@ from ftweb.protocol import frames
 from ftweb.raft import Entry, EntryKind
 
 type Branch = tuple[list[Replayable], bool]
-"""Requests, and whether they are all of the branch."""
+"""A branch's requests, and whether the list is complete."""
 
 NO_BRANCH: Final[Branch] = ([], False)
 
@@ -35,7 +35,7 @@ _BATCH_ENTRIES: Final = 32
 
 
 class Remembering:
-    """The entries of one node, as described above."""
+    """One node's retained entries."""
 
     def __init__(self) -> None:
         self._compacted: deque[tuple[bytes, int]] = deque()
@@ -45,7 +45,7 @@ class Remembering:
         self._past: tuple[int, Sequence[Entry], Branch] = (0, (), NO_BRANCH)
 
     def compacted(self, entries: Iterable[Entry]) -> None:
-        """These are not in the log any more; they follow those that were compacted before."""
+        """Retain the entries that were just compacted, which follow the earlier ones."""
         for batch in batched(entries, _BATCH_ENTRIES):
             text = msgspec.json.encode(batch)
             self._compacted.append((zlib.compress(text, 1), len(text)))
@@ -54,7 +54,7 @@ class Remembering:
             self._chars -= self._compacted.popleft()[1]
 
     def left(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
-        """An epoch was left with this in the log; what is compacted from here on is another's."""
+        """Retain the log of the epoch just left, and start over for the next one."""
         before = [
             entry
             for batch, _ in self._compacted
@@ -66,8 +66,7 @@ class Remembering:
             self._past = epoch, [*before, *entries], own
 
     def answer(self, asked: frames.Recall) -> Iterator[frames.Recalled]:
-        """What a bridge has asked for, in pieces that fit into frames; nothing about an epoch that
-        is not the one before."""
+        """Yield the requested entries in frame-sized pieces. Only the previous epoch is kept."""
         epoch, entries, (items, whole) = self._past
         if epoch != asked.epoch:
             return
@@ -79,10 +78,10 @@ class Remembering:
 
 
 def branch(lineage: Lineage, unapplied: Iterable[Entry]) -> Branch:
-    """What an epoch has had since it left its ancestors, as a node knows it.
+    """Collect the requests that an epoch has run since it left its ancestors.
 
     Args:
-        lineage: of its state machine.
+        lineage: the state machine's lineage.
         unapplied: the entries after those that the machine has applied.
     """
     items: list[Replayable] = []
@@ -90,14 +89,14 @@ def branch(lineage: Lineage, unapplied: Iterable[Entry]) -> Branch:
     for item in chain(lineage.journal, _requests(unapplied)):
         chars += item.weight
         if len(items) == JOURNAL_REQUESTS or chars > JOURNAL_CHARS:
-            whole = False  # more than the bridge takes
+            whole = False  # more than a bridge accepts
             break
         items.append(item)
     return items, whole
 
 
 def hand_in(position: frames.Left, own: Branch) -> Iterator[frames.Recalled]:
-    """What a node hands in that ends at this position of its epoch; nothing if it has nothing."""
+    """Yield the frames with which an ending node hands in its branch, if it has requests."""
     items, whole = own
     if items:
         pieces = _pieces(position.epoch, items, whole=whole)
@@ -106,13 +105,13 @@ def hand_in(position: frames.Left, own: Branch) -> Iterator[frames.Recalled]:
 
 
 def _is_beyond(entry: Entry, asked: frames.Recall) -> bool:
-    """By log matching, entries up to the bridge's last one are the bridge's own, unless they are of
-    a later term: then its own were replaced."""
+    """Whether the bridge lacks an entry. By log matching it has all entries up to its last index,
+    except those of a later term."""
     return entry.term > asked.term or entry.index > asked.index
 
 
 def _is_whole(entries: Sequence[Entry], asked: frames.Recall) -> bool:
-    """Whether they go back, without a gap, to an entry that the bridge has."""
+    """Whether the entries reach back, without a gap, to one that the bridge has."""
     after = None
     for entry in reversed(entries):
         if after is not None and entry.index != after - 1:

@@ -1,4 +1,4 @@
-"""Storage of a replica: the interface, and one in memory.
+"""The storage interface of a replica, and an in-memory implementation.
 
 A tab's node ends with its page, and a reloaded tab is a new node, so memory is enough. The entries
 are shared with the node's log and take no extra room. A bridge keeps its replica in SQLite
@@ -21,13 +21,13 @@ from ftweb.raft.types import Entry, HardState, Snapshot
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Saved:
-    """A replica as it was saved, or what is new in it. A newcomer knows the epoch at most."""
+    """A saved replica, or an update to one. A newcomer has only an epoch."""
 
     epoch: int
     hard_state: HardState | None = None
     snapshot: Snapshot | None = None
     entries: Sequence[Entry] = ()
-    """Contiguous; of a whole replica they begin right after the snapshot."""
+    """Contiguous. In a whole replica they start right after the snapshot."""
 
 
 class Storage(Protocol):
@@ -41,28 +41,26 @@ class Storage(Protocol):
         """
 
     def save(self, new: Saved) -> None:
-        """Save in one transaction: all of it or nothing.
+        """Save an update atomically.
 
         Args:
-            new: another epoch than the saved one discards all that was saved before. A snapshot
-                discards every saved entry; entries replace the saved ones from the first one's
-                index on. What is not given stays.
+            new: a different epoch discards all saved data. A snapshot discards every saved entry;
+                entries replace the saved ones from the first one's index on. Omitted fields are
+                unchanged.
 
         Raises:
             StorageError: ``storage_failed``: nothing was saved; nothing may be acknowledged.
         """
 
     def compact(self, snapshot: Snapshot) -> None:
-        """Replace the saved snapshot and discard the entries it stands for, keeping the rest.
+        """Replace the saved snapshot and discard the entries it covers, keeping the rest.
 
         Raises:
-            StorageError: ``storage_failed``: what was saved before still stands.
+            StorageError: ``storage_failed``: the saved data is unchanged.
         """
 
 
 class MemoryStorage(Storage):
-    """Keeps a replica as long as somebody keeps this."""
-
     def __init__(self) -> None:
         self._saved: Saved | None = None
         self._entries: list[Entry] = []
@@ -96,39 +94,35 @@ class MemoryStorage(Storage):
 
 
 class Durable(Storage, Protocol):
-    """A bridge's storage: beside the replica it keeps what is still to be replayed."""
+    """A bridge's storage, which also holds the replay backlog."""
 
     def replace(self, saved: Saved, replays: Sequence[str]) -> None:
-        """Replace the replica, and all that is to be replayed, in one transaction.
+        """Replace the replica and the backlog in one transaction.
 
         Raises:
-            StorageError: ``storage_failed``: what was saved before still stands.
+            StorageError: ``storage_failed``: the saved data is unchanged.
         """
 
     def remember(self, replays: Sequence[str]) -> None:
-        """More is to be replayed, after what was there already.
+        """Append to the backlog.
 
         Raises:
-            StorageError: ``storage_failed``: what was saved before still stands.
+            StorageError: ``storage_failed``: the saved data is unchanged.
         """
 
     def replays(self) -> list[str]:
-        """What is to be replayed, in order; opaque here.
+        """Return the backlog in order. Its items are opaque to the storage.
 
         Raises:
             StorageError: ``storage_untrusted``: it fails its checks.
         """
 
     def replayed(self, count: int) -> None:
-        """The first ``count`` of them are done."""
+        """Remove the first ``count`` items from the backlog."""
 
 
 class Switching(Storage):
-    """A bridge's storage through a change of epoch; see the module.
-
-    Args:
-        durable: where everything is in the end.
-    """
+    """Writes to ``durable``, except while the bridge is switching epochs."""
 
     def __init__(self, durable: Durable) -> None:
         self._durable = durable
@@ -136,18 +130,17 @@ class Switching(Storage):
 
     @property
     def durable(self) -> Durable:
-        """Where everything is in the end."""
         return self._durable
 
     def leave(self) -> None:
-        """Hold what is saved from here on; what was saved before stands."""
+        """Save to memory from now on, and leave the durable replica untouched."""
         self._held = MemoryStorage()
 
     def arrive(self, replays: Sequence[str]) -> None:
         """The new replica has caught up: it replaces the old one.
 
         Raises:
-            StorageError: ``storage_failed``: the old one still stands.
+            StorageError: ``storage_failed``: the old one is unchanged.
         """
         saved = self._held.load() if self._held is not None else None
         assert saved is not None
@@ -155,7 +148,7 @@ class Switching(Storage):
         self._held = None
 
     def give_up(self) -> None:
-        """Forget what was held: the old replica stands."""
+        """Discard the new replica and return to the old one."""
         self._held = None
 
     def load(self) -> Saved | None:
