@@ -447,15 +447,6 @@ def wrap(value: Json, scope: Scope, parent: _Draft | None, step: Step) -> Any:
     return value
 
 
-def draft_to_plain(value: Any) -> Json:
-    """A plain copy of a value that is, or contains, drafts.
-
-    Raises:
-        TypeError, ValueError, LimitError: it is not JSON (:func:`ftweb.app.payload.plain`).
-    """
-    return payload.plain(value)
-
-
 def _view(value: Any) -> Any:
     """Unwrap a draft for comparison. Drafts nested in plain values use their own ``__eq__``."""
     return value._read() if isinstance(value, _Draft) else value

@@ -31,7 +31,6 @@ from collections.abc import Callable, Sequence
 from typing import Any, Final
 
 from ftweb.app import commands, payload, trust
-from ftweb.app.effects import Replied, SessionOpened
 from ftweb.app.machine import Machine
 from ftweb.app.messages import TYPE, Source
 from ftweb.app.recorder import Recorded
@@ -169,13 +168,6 @@ class Host:
         if waiting is not None and waiting.after is not None and self._awaited(waiting):
             return None  # otherwise two requests that name each other would loop forever
         return self._early.pop(key, None)
-
-    def cached(self, forward: Forward) -> Replied | SessionOpened | None:
-        """What this node's replica knows to be the answer."""
-        client_id = forward.source.client_id
-        if forward.serial == 0:
-            return self._machine.session_of(client_id)
-        return self._machine.reply_for(client_id, forward.session, forward.serial)
 
     def applied(self, index: Index, data: Json) -> None:
         """Call this for each command, after ``Machine.apply``.
@@ -359,7 +351,7 @@ class Host:
             if refusal is not None:
                 raise _Failed(refusal, CODES[refusal])
             transaction.close()
-            return commands.request(**_of(forward), at=at, request=transaction.request)
+            return commands.request(**_request_fields(forward), at=at, request=transaction.request)
         handler = self._server.handler_for(forward.source.client_id, forward.payload)
         if handler is None:
             raise _Failed("no_handler", _nobody_answers(forward.payload))
@@ -378,7 +370,7 @@ class Host:
         try:
             recorded = transaction.finish()
             command = commands.request(
-                **_of(forward),
+                **_request_fields(forward),
                 at=at,
                 request=transaction.request,
                 change=recorded.operations,
@@ -437,7 +429,7 @@ class Host:
                 code = error.code
             raise _Failed(
                 code,
-                f"Handler {name} raised {_say(error)}. Nothing was changed.",
+                f"Handler {name} raised {_describe(error)}. Nothing was changed.",
             ) from None
         finally:
             CURRENT.reset(token)
@@ -488,7 +480,7 @@ def _nobody_answers(message: Json) -> str:
     )
 
 
-def _of(forward: Forward) -> dict[str, Any]:
+def _request_fields(forward: Forward) -> dict[str, Any]:
     return {
         "client_id": forward.source.client_id,
         "session": forward.session,
@@ -507,7 +499,9 @@ def _refuse(forward: Forward, at: int, failure: Failure, seed: int | None = None
     """Build an error command. It includes the request, so that the proof can be verified. An HTTP
     request is omitted: it has no proof and may contain a password."""
     request = None if forward.source.client_id.startswith(HTTP_CLIENT) else forward.payload
-    return commands.request(**_of(forward), at=at, request=request, error=failure, seed=seed)
+    return commands.request(
+        **_request_fields(forward), at=at, request=request, error=failure, seed=seed
+    )
 
 
 def _is_cancelled(error: BaseException) -> bool:
@@ -527,7 +521,7 @@ def _text(error: BaseException) -> str:
     return _unicode(text[:ERROR_CHARS])
 
 
-def _say(error: BaseException) -> str:
+def _describe(error: BaseException) -> str:
     text = _text(error).rstrip(".")
     return f"{type(error).__name__}: {text}" if text else type(error).__name__
 

@@ -200,7 +200,7 @@ class Lineage:
         """Apply a ``bridges`` command."""
         for bridge in joined:
             self._join(bridge)
-        if not (self.unheard or self.rests):
+        if not self.provisional:
             return
         self.unheard = [bridge for bridge in self.unheard if bridge not in heard]
         for one in left:
@@ -221,9 +221,6 @@ class Lineage:
         self.unheard = []
         self.rests = []
         self.since = 0
-        self._drop()
-
-    def _drop(self) -> None:
         self.journal = []
         self._chars = 0
 

@@ -183,7 +183,7 @@ def _copy_object(value: Mapping[Any, Any], depth: int) -> dict[str, Json]:
             # Most keys and items are plain text, and a call costs more than this check.
             kind = type(item)
             if not (type(key) is str and len(key) <= JSON_KEY_CHARS and key.isascii()):
-                result[check_key(key)] = _copy(item, depth + 1)
+                result[_check_key(key)] = _copy(item, depth + 1)
             elif (kind is str and item.isascii()) or (kind is int and 0 <= item <= SAFE_INTEGER):
                 result[key] = item
             else:
@@ -227,7 +227,7 @@ def _copy_other(value: Any, depth: int) -> Json:
     raise _Bad(f"{'an' if name[:1] in 'aeiou' else 'a'} {name} is not JSON{hint}", TypeError)
 
 
-def check_key(key: Any) -> str:
+def _check_key(key: Any) -> str:
     """Return a key as a plain string. Raises ``_Bad``, which :func:`plain` translates."""
     if not isinstance(key, str):
         raise _Bad(f"keys are texts in JSON, not {type(key).__name__}; use str()", TypeError)

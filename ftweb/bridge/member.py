@@ -36,6 +36,7 @@ from ftweb.rejoin.restart import Returning, may_live_on, take_up
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import Here, Hosting
 from ftweb.relay.relay import Relay
+from ftweb.replica.checker import Checker
 from ftweb.replica.driver import drive
 from ftweb.replica.replica import Clock, Replica
 from ftweb.replica.storage import Saved, Switching
@@ -90,8 +91,7 @@ class Member:
             storage=switching,
             clock=_clock_of(loop),
             settings=config.settings,
-            checks=config.checks,
-            verifier=verifier,
+            checker=None if config.checks is None else Checker(config.checks, verifier),
         )
         self._meeting = Meeting(
             bridge=config.bridge_id,

@@ -99,7 +99,7 @@ class Transfer:
     def take(self, fetch: Fetch, data: bytes, now: float) -> bytes | None:
         """Add received bytes. Returns the chunk once it is complete and verified. Afterwards
         :meth:`alive` tells whether the request is still open."""
-        if self._under_way.get(fetch.index) is not fetch:
+        if not self.alive(fetch):
             return None
         part = self._parts[fetch.index]
         part.data += data
@@ -128,7 +128,7 @@ class Transfer:
 
     def failed(self, fetch: Fetch, now: float) -> None:
         """Record an interrupted request. Its bytes are kept, except under rule 3."""
-        if self._under_way.get(fetch.index) is not fetch:
+        if not self.alive(fetch):
             return
         del self._under_way[fetch.index]
         part = self._parts[fetch.index]

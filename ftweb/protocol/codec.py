@@ -47,12 +47,6 @@ _KINDS: Final[dict[str, type[Any]]] = {
 _KIND_OF: Final = {cls: kind for kind, cls in _KINDS.items()}
 _MESSAGE_DECODERS: Final = {kind: msgspec.json.Decoder(cls) for kind, cls in _KINDS.items()}
 
-_PAYLOAD_FIELD: Final[dict[type[Any], str]] = {
-    frames.Request: "payload",
-    frames.Forward: "payload",
-}
-"""Frames from outside whose payload reaches app code."""
-
 
 def encode(frame: frames.Frame) -> str:
     """Encode a frame as the text of a WebSocket message. The caller validates app payloads."""
@@ -90,9 +84,8 @@ def decode(data: str | bytes, *, limit: int = FRAME_BYTES) -> frames.Frame:
         raise FrameError(f"The frame is not JSON in UTF-8: {error}.") from None
     except RecursionError:
         raise LimitError("The frame is nested too deep.", code="too_deep") from None
-    field = _PAYLOAD_FIELD.get(type(frame))
-    if field is not None:
-        check_nesting(getattr(frame, field))
+    if type(frame) is frames.Request or type(frame) is frames.Forward:
+        check_nesting(frame.payload)
     elif type(frame) is frames.Forwards:
         for request in frame.requests:
             check_nesting(request.payload)

@@ -342,7 +342,7 @@ class Meeting:
         if not connection.may_open(0):
             _log.warning("One address tells of too many new clients: their requests are not run.")
             return False
-        proven = [item for item in new if self._again(item) is not None]
+        proven = [item for item in new if self._replay_frame(item) is not None]
         sessions, pending = self._replica.machine.sessions, self._pending
         clients = {item.client_id for item in proven}
         unknown = [one for one in clients if not (one in sessions or pending.has_some_of(one))]
@@ -440,7 +440,7 @@ class Meeting:
             self._relay.tell()
 
     def _is_done(self, item: Replayable) -> bool:
-        return self._is_settled(item) or self._again(item) is None
+        return self._is_settled(item) or self._replay_frame(item) is None
 
     def _is_settled(self, item: Replayable) -> bool:
         """Whether the request has a result here, and its client has been told."""
@@ -452,7 +452,7 @@ class Meeting:
         same = (kept.payload, kept.error) == (item.reply, item.error)
         return same or (item.client_id, item.serial) in self._released
 
-    def _again(self, item: Replayable) -> frames.Forward | None:
+    def _replay_frame(self, item: Replayable) -> frames.Forward | None:
         """Build the frame that replays a request, without epoch and term. Returns None if the
         request is forged, invalid or too large, since it may come from a hostile host."""
         source = who_asked(item, self._verifier)
@@ -482,7 +482,7 @@ class Meeting:
         before, at = self._sent.get(key, ("", 0.0))
         if host is None or (before == host and now - at < REPLAY_SECONDS):
             return
-        forward = self._again(item)
+        forward = self._replay_frame(item)
         if forward is not None:
             self._sent[key] = host, now
             self._relay.replay(msgspec.structs.replace(forward, after=after))

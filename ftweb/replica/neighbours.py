@@ -25,7 +25,7 @@ class News:
     left: list[frames.Left] = field(default_factory=list)
 
 
-class Hearing:
+class Neighbours:
     """One replica's view of the directory."""
 
     def __init__(self) -> None:
@@ -46,7 +46,7 @@ class Hearing:
         """The number of bridges in the directory."""
         return len(self._bridges)
 
-    def begin_anew(self) -> None:
+    def begin_epoch(self) -> None:
         """Forget the bridges until the new epoch's directory arrives."""
         self._bridges = {}
 

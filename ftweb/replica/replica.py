@@ -16,10 +16,6 @@ The promises depend on the order within a turn:
 4. Only then are committed entries applied, and the listener gets their effects: replies, messages,
    changes. Nothing is released before it is committed.
 
-A bridge becomes a member only after a log entry has added it to this history
-(:meth:`Replica._consider_bridges`). It may begin another epoch later, so all replicas must know it
-before it gets entries.
-
 The app's handlers run while this node leads, once its whole log is applied. They take one request
 at a time (:meth:`Replica.serve_one`). During a hand-over requests wait. With many bridges they
 run in rounds, so that requests share their messages (ROUND_MS_PER_BRIDGE).
@@ -37,7 +33,6 @@ from typing import Any, Protocol
 import msgspec
 
 from ftweb.app import Effect, Host, Machine, Server, commands, trust
-from ftweb.app.asked import Verifier
 from ftweb.errors import FrameError, FtwebError, NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, LEFT_EPOCHS, ROUND_MS_PER_BRIDGE
 from ftweb.protocol import codec, frames
@@ -47,8 +42,8 @@ from ftweb.raft.messages import AppendEntries
 from ftweb.raft.types import Entry, EntryKind, NodeId, Record, Role, Snapshot
 from ftweb.replica import admission
 from ftweb.replica.checker import OBJECTION, Checker, DisputeError
-from ftweb.replica.neighbours import Hearing
-from ftweb.replica.retained_log import Branch, Remembering, branch, hand_in
+from ftweb.replica.neighbours import Neighbours
+from ftweb.replica.retained_log import Branch, RetainedLog, branch, hand_in
 from ftweb.replica.storage import Saved, Storage
 
 _log = logging.getLogger(__name__)
@@ -129,11 +124,8 @@ class Replica:
             contacts it.
         clock: see :class:`Clock`.
         server: the app, where its handlers may run; None on a bridge.
-        checks: the app, on a bridge that checks results (:mod:`ftweb.replica.checker`).
-        verifier: says who has sent the requests that are checked; None in a tab.
+        checker: for active replication on a bridge. A tab gets one from its ``server``.
         settings: the core's timing and sizes.
-        on_begin, on_end: called around each run of a handler, so that somebody outside this
-            thread can end a run that never ends.
         new_machine: makes an empty state machine; a simulator passes one with small limits.
         compact_entries: take a snapshot after this many applied entries.
     """
@@ -147,11 +139,8 @@ class Replica:
         storage: Storage,
         clock: Clock,
         server: Server | None = None,
-        checks: Server | None = None,
-        verifier: Verifier | None = None,
+        checker: Checker | None = None,
         settings: Settings | None = None,
-        on_begin: Callable[[frames.Forward], None] | None = None,
-        on_end: Callable[[], None] | None = None,
         new_machine: Callable[[], Machine] = Machine,
         compact_entries: int = COMPACT_ENTRIES,
     ) -> None:
@@ -162,12 +151,10 @@ class Replica:
         self._storage = storage
         self.clock = clock
         self._server = server
-        if server is not None and server.replication == "active":
-            checks = server
-        self.checker = None if checks is None else Checker(checks, verifier or Unverified())
+        if checker is None and server is not None and server.replication == "active":
+            checker = Checker(server, Unverified())
+        self.checker = checker
         self._settings = settings or Settings()
-        self._on_begin = on_begin
-        self._on_end = on_end
         self._inbox: list[frames.Frame] = []
         self._requests: deque[frames.Forward] = deque()
         self._round_at = -math.inf
@@ -176,24 +163,27 @@ class Replica:
         """Called when :meth:`turn` is needed."""
         self.work: Callable[[], None] = lambda: None
         """Called when :meth:`serve_one` may have something to do."""
+        self.on_begin: Callable[[frames.Forward], None] | None = None
+        self.on_end: Callable[[], None] | None = None
+        """Called around each handler run, so that a watchdog can end it."""
         self._host: Host | None = None
         self._computed: dict[str, Any] | None = None
         """The command of a request whose handler has run, while a hand-over holds it up."""
         self._failed = self._paused = False
         self._compacted = 0
-        self._hearing = Hearing()
+        self._neighbours = Neighbours()
         self.left: list[frames.Left] = []
         """Where this node left its earlier epochs, oldest first."""
-        self._remembering = Remembering()
-        self._take_up(storage.load() or Saved(epoch=0))
+        self._retained = RetainedLog()
+        self._reset(storage.load() or Saved(epoch=0))
         self._view: tuple[object, ...] = ()
         self._status = self._current_status()
 
-    def _take_up(self, saved: Saved) -> None:
+    def _reset(self, saved: Saved) -> None:
         """Reset the node and the state machine to the saved data."""
         self.epoch = saved.epoch
         self.machine = self._new_machine()
-        self._hearing.begin_anew()
+        self._neighbours.begin_epoch()
         self._compacted = 0
         self.node = Node(
             node_id=self.node_id,
@@ -263,10 +253,10 @@ class Replica:
         self._storage.save(beginning)
         self._stop_hosting()
         self._note_left()
-        self._remembering.left(0, ())  # the journal serves this purpose here
+        self._retained.left(0, ())  # the journal serves this purpose here
         self._inbox.clear()  # leftover frames could pull us back into the old epoch
         self.node_id = node_id or self.node_id
-        self._take_up(beginning)
+        self._reset(beginning)
         self._status = self._current_status()
         self.listener.restored()
         self.listener.status(self._status)
@@ -327,13 +317,13 @@ class Replica:
             case frames.Forward():
                 self._take_request(frame)
             case frames.Directory():
-                self._hearing.directory(frame, epoch=self.epoch)
+                self._neighbours.directory(frame, epoch=self.epoch)
                 self._tell_peers()
             case frames.Enter():
                 if 0 < self.epoch < frame.epoch:
                     self._enter_epoch(frame.epoch)
             case frames.Recall():
-                for piece in self._remembering.answer(frame):
+                for piece in self._retained.answer(frame):
                     self.listener.send(piece)
             case frames.Lost():
                 self.node.lost(NodeId(frame.node_id), self.clock.monotonic())
@@ -344,20 +334,20 @@ class Replica:
         if len(self._requests) >= max(WAITING_REQUESTS, len(self.machine.sessions)):
             return
         self._requests.append(forward)
-        if (bridges := self._hearing.bridges) > FEW_BRIDGES:
+        if (bridges := self._neighbours.bridges) > FEW_BRIDGES:
             self._round_due = self._round_at + bridges * ROUND_MS_PER_BRIDGE
         else:
             self.work()
 
     def _tell_peers(self) -> None:
-        self.node.peers(self._hearing.peers(self.machine.lineage), self.clock.monotonic())
+        self.node.peers(self._neighbours.peers(self.machine.lineage), self.clock.monotonic())
 
     def _consider_bridges(self) -> bool:
         """Leader only: log which bridges are present. True if it proposed an entry."""
         node = self.node
         if node.role is not Role.LEADER:
             return False
-        news = self._hearing.news(self.machine.lineage, epoch=self.epoch, term=node.term)
+        news = self._neighbours.news(self.machine.lineage, epoch=self.epoch, term=node.term)
         if news is None or node.transferring or not self._has_applied_own_term():
             return False
         joined, heard, left = news.joined, news.heard, news.left
@@ -368,7 +358,7 @@ class Replica:
             command = commands.bridges(joined=joined, heard=heard, left=left, at=at)
         else:
             return False
-        self._hearing.proposed(news, epoch=self.epoch, term=node.term)
+        self._neighbours.proposed(news, epoch=self.epoch, term=node.term)
         node.propose(command, self.clock.monotonic())
         return True
 
@@ -400,9 +390,9 @@ class Replica:
         """Join a newer epoch with an empty log. The old entries are retained for recall."""
         self._stop_hosting()
         self._note_left()
-        self._remembering.left(self.epoch, self.node.entries_after(0), self._branch())
+        self._retained.left(self.epoch, self.node.entries_after(0), self._branch())
         self._storage.save(Saved(epoch=epoch))
-        self._take_up(Saved(epoch=epoch))
+        self._reset(Saved(epoch=epoch))
         self.listener.restored()
 
     def _note_left(self) -> None:
@@ -461,7 +451,7 @@ class Replica:
         before = self.node.entries_after(0)
         self._storage.compact(self.node.compact(self._compacted, self.machine.snapshot()))
         kept = len(self.node.entries_after(0))
-        self._remembering.compacted(before[: len(before) - kept])
+        self._retained.compacted(before[: len(before) - kept])
 
     # --- active replication ---------------------------------------------------------------
 
@@ -508,8 +498,8 @@ class Replica:
                 self.machine,
                 clock=self.clock.wall,
                 chance=self.clock.jitter,
-                on_begin=self._on_begin,
-                on_end=self._on_end,
+                on_begin=self.on_begin,
+                on_end=self.on_end,
             )
             self.work()
 

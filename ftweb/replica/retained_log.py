@@ -34,7 +34,7 @@ NO_BRANCH: Final[Branch] = ([], False)
 _BATCH_ENTRIES: Final = 32
 
 
-class Remembering:
+class RetainedLog:
     """One node's retained entries."""
 
     def __init__(self) -> None:

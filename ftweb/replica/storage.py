@@ -125,12 +125,8 @@ class Switching(Storage):
     """Writes to ``durable``, except while the bridge is switching epochs."""
 
     def __init__(self, durable: Durable) -> None:
-        self._durable = durable
+        self.durable = durable
         self._held: MemoryStorage | None = None
-
-    @property
-    def durable(self) -> Durable:
-        return self._durable
 
     def leave(self) -> None:
         """Save to memory from now on, and leave the durable replica untouched."""
@@ -144,7 +140,7 @@ class Switching(Storage):
         """
         saved = self._held.load() if self._held is not None else None
         assert saved is not None
-        self._durable.replace(saved, replays)
+        self.durable.replace(saved, replays)
         self._held = None
 
     def give_up(self) -> None:
@@ -162,4 +158,4 @@ class Switching(Storage):
 
     @property
     def _present(self) -> Storage:
-        return self._held or self._durable
+        return self._held or self.durable

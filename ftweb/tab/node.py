@@ -121,13 +121,9 @@ class TabNode(Listener):
         self._relay: TabRelay | None = None
         self._settling: asyncio.TimerHandle | None = None
         self._replica = make_replica(
-            node_id=node_id,
-            storage=MemoryStorage(),
-            clock=clock,
-            server=server,
-            on_begin=self._begin,
-            on_end=self._end,
+            node_id=node_id, storage=MemoryStorage(), clock=clock, server=server
         )
+        self._replica.on_begin, self._replica.on_end = self._begin, self._end
         self._replica.listener = self
         self._whereabouts = Whereabouts(self._replica.receive)
         self._position = (0, 0, 0)

@@ -110,7 +110,7 @@ class Rig:
         replies = [effect for effect in self.commit() if isinstance(effect, Replied)]
         if replies:
             return replies[-1]
-        cached = self.host.cached(request)
+        cached = self.machine.reply_for(client, session, serial)
         assert isinstance(cached, Replied)
         return cached
 

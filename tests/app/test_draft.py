@@ -13,7 +13,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ftweb.app import patch, payload
-from ftweb.app.draft import DraftDict, DraftList, Scope, draft_to_plain
+from ftweb.app.draft import DraftDict, DraftList, Scope
 from ftweb.app.recorder import Recorder
 from ftweb.errors import FtwebError, LimitError
 from ftweb.limits import JSON_DEPTH
@@ -97,7 +97,7 @@ def _mutate(container: Any, random: Random, values: list[Any]) -> Any:
         case 8:
             container.reverse()
         case 9:
-            container.sort(key=lambda item: json.dumps(item, default=draft_to_plain))
+            container.sort(key=lambda item: json.dumps(item, default=payload.plain))
         case 10:
             container[index:other] = _several(value, random.randrange(4))
         case 11:
@@ -262,7 +262,7 @@ def test_what_is_taken_out_is_a_plain_copy() -> None:
     assert type([1] + state["queue"]) is list
     assert type(state | {"b": 1}) is dict
     assert type(copy.deepcopy(state)) is dict
-    assert type(draft_to_plain({"q": state["queue"]})["q"]) is list
+    assert type(payload.plain({"q": state["queue"]})["q"]) is list
     recorder.rollback()
     assert recorder.root == {
         "queue": [{"name": "Ada"}, {"name": "Bo"}],

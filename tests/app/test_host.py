@@ -55,10 +55,10 @@ async def test_a_request_becomes_one_command_with_everything_it_did() -> None:
         "proof": "hers",
     }
     assert rig.machine.state == {"ballots": {}}, "nothing is committed yet"
-    assert rig.host.cached(request) is None
+    assert rig.machine.reply_for("ada", request.session, request.serial) is None
     effects = rig.commit()
     assert [type(effect) for effect in effects] == [Changed, Sent, Sent, Replied]
-    assert rig.host.cached(request) == effects[-1]
+    assert rig.machine.reply_for("ada", request.session, request.serial) == effects[-1]
     rig.host.assert_in_step()
 
 
@@ -124,7 +124,7 @@ async def test_repeated_requests_need_no_entry_before_and_after_they_are_applied
     assert await rig.give(forward("ada")) is None, "its opening is pending"
     rig.commit()
     assert await rig.give(forward("ada")) is None, "it has a session"
-    opened = rig.host.cached(forward("ada"))
+    opened = rig.machine.session_of("ada")
     assert opened is not None
     request = forward("ada", session=opened.session, serial=1, payload={"choice": "A"})
     assert await rig.give(request) is not None

@@ -13,7 +13,7 @@ from ftweb.limits import RECALL_CHARS
 from ftweb.protocol import frames
 from ftweb.raft import Entry, EntryKind
 from ftweb.replica import retained_log
-from ftweb.replica.retained_log import Remembering, branch, hand_in
+from ftweb.replica.retained_log import RetainedLog, branch, hand_in
 
 
 def vote(index: int, *, term: int = 3, request: Any = "A") -> Entry:
@@ -43,7 +43,7 @@ def serials(pieces: list[frames.Recalled]) -> list[int]:
 
 
 def test_it_answers_with_what_the_bridge_does_not_have() -> None:
-    memory = Remembering()
+    memory = RetainedLog()
     memory.left(7, [vote(index) for index in range(1, 6)])
     (piece,) = memory.answer(asked(index=2))
     assert serials([piece]) == [3, 4, 5]
@@ -55,7 +55,7 @@ def test_it_answers_with_what_the_bridge_does_not_have() -> None:
 
 def test_entries_of_a_later_term_are_others_though_their_indexes_are_not_beyond() -> None:
     """The bridge's own last entries were never accepted, and replaced."""
-    memory = Remembering()
+    memory = RetainedLog()
     memory.left(7, [vote(1), vote(2), noop(3, term=4), vote(4, term=4)])
     (piece,) = memory.answer(asked(term=3, index=6))
     assert serials([piece]) == [4]
@@ -63,7 +63,7 @@ def test_entries_of_a_later_term_are_others_though_their_indexes_are_not_beyond(
 
 
 def test_what_was_compacted_is_remembered() -> None:
-    memory = Remembering()
+    memory = RetainedLog()
     memory.compacted([vote(1), vote(2), vote(3)])
     memory.left(7, [vote(4)])
     (piece,) = memory.answer(asked(index=1))
@@ -73,7 +73,7 @@ def test_what_was_compacted_is_remembered() -> None:
 
 def test_a_gap_is_told() -> None:
     """A snapshot took the place of entries."""
-    memory = Remembering()
+    memory = RetainedLog()
     memory.compacted([vote(1), vote(2)])
     memory.left(7, [vote(5), vote(6)])
     (piece,) = memory.answer(asked(index=1))
@@ -82,7 +82,7 @@ def test_a_gap_is_told() -> None:
 
 
 def test_only_the_epoch_before_is_remembered() -> None:
-    memory = Remembering()
+    memory = RetainedLog()
     memory.left(7, [vote(1)])
     assert list(memory.answer(asked(epoch=8))) == []
     memory.left(8, [vote(9)])
@@ -92,7 +92,7 @@ def test_only_the_epoch_before_is_remembered() -> None:
 
 def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(retained_log, "REMEMBERED_CHARS", 2_000)
-    memory = Remembering()
+    memory = RetainedLog()
     for index in range(1, 100):
         memory.compacted([vote(index, request="x" * 300)])
     memory.left(7, [])
@@ -102,7 +102,7 @@ def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_retained_entries_take_little_memory() -> None:
-    memory = Remembering()
+    memory = RetainedLog()
     tracemalloc.start()
     memory.compacted(vote(index) for index in range(1, 5001))
     held, _ = tracemalloc.get_traced_memory()
@@ -113,7 +113,7 @@ def test_retained_entries_take_little_memory() -> None:
 
 
 def test_much_comes_in_pieces_that_fit_into_frames() -> None:
-    memory = Remembering()
+    memory = RetainedLog()
     memory.left(7, [vote(index, request="x" * 30_000) for index in range(1, 9)])
     pieces = list(memory.answer(asked(index=1)))
     assert serials(pieces) == list(range(2, 9))
@@ -136,7 +136,7 @@ def lineage(*serials: int) -> Lineage:
 
 
 def test_of_a_whole_branch_the_journal_comes_first_then_what_is_not_applied() -> None:
-    memory = Remembering()
+    memory = RetainedLog()
     entries = [noop(7, term=3), vote(8), vote(9)]
     memory.left(7, entries, branch(lineage(3, 4, 8), entries[2:]))
     (piece,) = memory.answer(asked(term=0, index=0))

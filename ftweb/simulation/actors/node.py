@@ -17,6 +17,7 @@ from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.raft import NodeId, Settings
 from ftweb.raft.types import Json
+from ftweb.replica.checker import Checker
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
 from ftweb.replica.storage import Saved, Storage
 from ftweb.simulation.actors.proofs import Verifier
@@ -130,8 +131,6 @@ class Node(Listener):
         clock: Clock,
         server: Server | None = None,
         checks: Server | None = None,
-        on_begin: Callable[[frames.Forward], None] | None = None,
-        on_end: Callable[[], None] | None = None,
     ) -> None:
         self.id: str = node_id
         self.started = False
@@ -145,16 +144,15 @@ class Node(Listener):
         self.storage = Watched(
             node=node_id, storage=storage, saved=setting.checks.saved, reach=process.reach
         )
+        if server is not None and server.replication == "active":
+            checks = server
         replica = _Replica(
             node_id=node_id,
             storage=self.storage,
             clock=clock,
             server=server,
-            checks=checks,
-            verifier=Verifier(lies=setting.liar),
+            checker=None if checks is None else Checker(checks, Verifier(lies=setting.liar)),
             settings=setting.settings,
-            on_begin=on_begin,
-            on_end=on_end,
             new_machine=lambda: CheckedMachine(setting, self),
             compact_entries=setting.compact_entries,
         )
