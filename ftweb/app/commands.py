@@ -204,10 +204,11 @@ def parse(data: Json) -> Command:
         raise FrameError(f"A log entry holds no command: {error}.") from None
     if isinstance(command, Request):
         for operation in command.change:
-            if operation.get("op") not in patch.RECORDED:
+            op = operation.get("op")
+            if type(op) is not str or op not in patch.RECORDED:
                 raise FrameError(
-                    f"A log entry holds an operation {operation.get('op')!r}; only "
-                    f"{', '.join(sorted(patch.RECORDED))} stand in the log."
+                    f"A log entry holds an operation {op!r}; only "
+                    f"{', '.join(sorted(patch.RECORDED))} are allowed."
                 )
             path = operation.get("path")
             if type(path) is not str or path.count("/") > JSON_DEPTH:

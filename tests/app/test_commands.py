@@ -65,6 +65,7 @@ def test_errors_and_empty_replies_survive() -> None:
         {"kind": "request", "at": 1, **REQUEST, "serial": 0},
         {"kind": "request", "at": 1, **REQUEST, "change": {"op": "add"}},
         {"kind": "request", "at": 1, **REQUEST, "change": [{"op": "copy", "from": "", "path": ""}]},
+        {"kind": "request", "at": 1, **REQUEST, "change": [{"op": [], "path": ""}]},
         {"kind": "request", "at": 1, **REQUEST, "outbox": [{"payload": 1}]},
         {"kind": "request", "at": 1, **REQUEST, "error": {"code": "x"}},
     ],
