@@ -82,11 +82,11 @@ CODES: Final[dict[str, str]] = {
     "chunk_missing": "This bridge does not have that part of the file yet; ask another, or later.",
     "files_full": "There is no room for the file; remove others, or free space on the disk.",
     "bad_range": "The range asked for is not in the file, or there are too many of them.",
-    "file_replaced": "The file was replaced by another one meanwhile; the download begins anew.",
+    "file_replaced": "The file was replaced during the download, which starts over.",
     # starting
     "app_missing": "There is no app at that path.",
     "app_broken": "The app failed to import; file and line are given.",
-    "packages_failed": "What the app asks for in requirements.txt cannot be had for tabs; see why.",
+    "packages_failed": "The packages in the app's requirements.txt cannot be installed for tabs.",
     "port_in_use": "Another program listens on that port.",
     "cannot_listen": "The address or port given to listen on cannot be used on this machine.",
     "nats_missing": "The NATS client or server is not installed; the message says how to get it.",

@@ -444,7 +444,7 @@ class Host:
         if not isinstance(code, str) or not 0 < len(code) <= ID_CHARS or not code.isprintable():
             return _Failed(
                 "handler_failed",
-                f"Handler {name} raised a Refusal whose code is not a short text. Nothing was "
+                f"Handler {name} raised a Refusal whose code is not a short string. Nothing was "
                 "changed.",
             )
         if code in CODES and code not in _FOR_APPS:

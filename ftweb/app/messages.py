@@ -114,7 +114,7 @@ def _annotations(
     for parameter in parameters:
         name = parameter.name
         if parameter.kind not in _BY_NAME:
-            raise TypeError(f"`{parameter}` cannot be given by name, as what is in a message is.")
+            raise TypeError(f"`{parameter}` cannot be given by name, so no message can supply it.")
         if name == TYPE:
             raise TypeError("`type` is what tells messages apart; give the parameter another name.")
         if name == SOURCE:

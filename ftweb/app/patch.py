@@ -180,7 +180,7 @@ def split_pointer(pointer: Any, number: int | None = None) -> list[str]:
         FtwebError: ``bad_change``: the pointer is malformed.
     """
     if not isinstance(pointer, str):
-        raise _bad("a path is a text", number)
+        raise _bad("a path must be a string", number)
     if pointer == "":
         return []
     if not pointer.startswith("/"):

@@ -230,7 +230,7 @@ def _copy_other(value: Any, depth: int) -> Json:
 def _check_key(key: Any) -> str:
     """Return a key as a plain string. Raises ``_Bad``, which :func:`plain` translates."""
     if not isinstance(key, str):
-        raise _Bad(f"keys are texts in JSON, not {type(key).__name__}; use str()", TypeError)
+        raise _Bad(f"JSON keys must be strings, not {type(key).__name__}; use str()", TypeError)
     if type(key) is not str:
         key = str.__str__(key)
     if len(key) > JSON_KEY_CHARS:

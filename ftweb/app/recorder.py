@@ -166,7 +166,7 @@ class Recorder:
         """
         if not self.alive:
             raise FtwebError(
-                "This draft is of a request that is done. Take what you need out of it within "
+                "This draft belongs to a request that is done. Copy what you need inside "
                 "the handler, with copy().",
                 code="handler_failed",
             )

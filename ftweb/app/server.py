@@ -388,7 +388,7 @@ def check_name(name: object) -> str:
         ValueError: it cannot be a DNS-SD service instance name.
     """
     if not isinstance(name, str):
-        raise TypeError(f"A server's name is a text, not {type(name).__name__}.")
+        raise TypeError(f"A server's name must be a string, not {type(name).__name__}.")
     name = unicodedata.normalize("NFC", name)
     if not name.strip() or name != name.strip():
         raise ValueError(f"The server's name {name!r} is empty or begins or ends with a space.")
@@ -420,7 +420,7 @@ def _takes_source(handler: Handler) -> bool:
     if not callable(handler):
         raise TypeError(
             f"on_receive decorates a function, not {handler!r}: write @server.on_receive, "
-            "without brackets."
+            "without parentheses."
         )
     signature = inspect.signature(handler)
     for count in (2, 1):

@@ -177,5 +177,5 @@ def _clients(to: str | Iterable[str]) -> list[str]:
     clients: list[Any] = [to] if isinstance(to, str) else list(to)
     for client in clients:
         if not (isinstance(client, str) and 0 < len(client) <= ID_CHARS and client.isprintable()):
-            raise TypeError(f"{client!r} is no client id; take source.client_id")
+            raise TypeError(f"{client!r} is not a client id; use source.client_id")
     return [str.__str__(client) for client in clients]

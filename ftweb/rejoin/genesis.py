@@ -150,7 +150,7 @@ def replayed(saved: Saved, machine: Machine) -> Machine:
                 machine.apply(entry.index, entry.data)
     except FtwebError as error:
         raise StorageError(
-            f"The saved replica cannot be taken up: {error}. Move the data directory away to"
+            f"The saved replica cannot be loaded: {error}. Move the data directory away to"
             " begin with an empty state.",
             code="storage_untrusted",
         ) from error

@@ -337,10 +337,10 @@ class Meeting:
         if not new:
             return True
         if self._pending.weight + sum(item.weight for item in new) > PENDING_CHARS:
-            _log.error("More is to be run again than this bridge can hold; what came last is not.")
+            _log.error("The replay backlog is full; the latest recalled requests were dropped.")
             return False
         if not connection.may_open(0):
-            _log.warning("One address tells of too many new clients: their requests are not run.")
+            _log.warning("One address reports too many new clients: their requests are not run.")
             return False
         proven = [item for item in new if self._replay_frame(item) is not None]
         sessions, pending = self._replica.machine.sessions, self._pending

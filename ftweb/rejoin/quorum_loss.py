@@ -87,7 +87,7 @@ class Continuing:
     def _waited(self) -> None:
         late = self._loop.time() - self._due
         if late > self._late:
-            _log.info("This process stood still for %.1f s; the quorum is waited for anew.", late)
+            _log.info("This process stalled for %.1f s; waiting for the quorum again.", late)
             self._wait(STEPS)
         elif self._left > 1:
             self._wait(self._left - 1)

@@ -144,7 +144,7 @@ def _read(items: Sequence[object]) -> list[Replayable]:
     try:
         requests = msgspec.convert(items, list[Replayable])
     except msgspec.ValidationError as error:
-        raise FrameError(f"A recalled request is none: {error}.") from None
+        raise FrameError(f"A recalled request is malformed: {error}.") from None
     if sum(item.weight for item in requests[:-1]) >= RECALL_CHARS:
         raise LimitError("Too many recalled requests came at once.")
     return requests

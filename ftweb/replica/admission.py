@@ -42,7 +42,7 @@ def check_entries(entries: Iterable[Entry]) -> None:
         _check_json(entry.data, levels=_COMMAND_LEVELS)
         command = commands.parse(entry.data) if entry.kind is EntryKind.COMMAND else None
         if isinstance(command, commands.Genesis) != (entry.index == 1):
-            raise FrameError(f"Entry {entry.index} is a genesis in the wrong place, or none.")
+            raise FrameError(f"Entry {entry.index}: the genesis must be entry 1, and only that.")
         if entry.kind is EntryKind.CONFIGURATION:
             configurations.from_data(entry.data)
 
@@ -78,12 +78,12 @@ def _check_history(lineage: dict[str, Json], epoch: int) -> None:
     try:
         msgspec.convert({"bridge": "this", "epoch": epoch, **known}, Summary)
     except msgspec.ValidationError as error:
-        raise FrameError(f"The snapshot is of no history: {error}.") from None
+        raise FrameError(f"The snapshot's history is invalid: {error}.") from None
 
 
 def _check_json(value: Json, *, levels: int) -> None:
     try:
-        payload.plain(value, what="What came for the log", depth=-levels)
+        payload.plain(value, what="The leader's data", depth=-levels)
     except LimitError:
         raise
     except (TypeError, ValueError) as error:

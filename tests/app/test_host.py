@@ -238,10 +238,10 @@ def fails_with(error: BaseException) -> Any:
         (TimeoutError("mine"), "TimeoutError: mine"),
         (ValueError("half a \ud800"), "half a ?"),
         (UnprintableError(), "raised UnprintableError. Nothing"),
-        (Refusal(5), "whose code is not a short text"),  # type: ignore[arg-type]
-        (Refusal("x" * 65), "whose code is not a short text"),
+        (Refusal(5), "whose code is not a short string"),  # type: ignore[arg-type]
+        (Refusal("x" * 65), "whose code is not a short string"),
         (Refusal("session_expired"), "own code 'session_expired'; choose another"),
-        (Refusal(""), "whose code is not a short text"),
+        (Refusal(""), "whose code is not a short string"),
     ],
 )
 async def test_a_handler_that_raises_changes_nothing_and_is_named(

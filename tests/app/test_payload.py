@@ -69,7 +69,7 @@ def test_tuples_and_subclasses_become_plain() -> None:
         ({"a": [1, {2, 3}]}, TypeError, r"The reply, at a/1: a set is not JSON \(use a list\)"),
         ({"a": b"x"}, TypeError, "at a: a bytes is not JSON"),
         (object(), TypeError, "The reply: an object is not JSON"),
-        ({1: "x"}, TypeError, r"at 1: keys are texts in JSON, not int; use str\(\)"),
+        ({1: "x"}, TypeError, r"at 1: JSON keys must be strings, not int; use str\(\)"),
         ([math.nan], ValueError, "at 0: nan is not JSON"),
         ([math.inf], ValueError, "inf is not JSON"),
         (2**53, ValueError, "rounded by browsers"),

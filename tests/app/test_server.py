@@ -129,7 +129,7 @@ def test_handlers_that_cannot_be_called_are_refused_at_once() -> None:
     for handler in (none, three, keyword):
         with pytest.raises(TypeError, match=r"must take \(message\) or \(message, source\)"):
             init_server("a").on_receive(handler)
-    with pytest.raises(TypeError, match="without brackets"):
+    with pytest.raises(TypeError, match="without parentheses"):
         init_server("a").on_receive("receive")  # type: ignore[type-var]
 
 

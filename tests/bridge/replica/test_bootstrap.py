@@ -187,7 +187,7 @@ def test_a_log_that_cannot_be_applied_is_not_used(storage: SqliteStorage, tmp_pa
             entries=[Entry(index=3, term=1, kind=EntryKind.COMMAND, data={"kind": "x"})],
         )
     )
-    with pytest.raises(StorageError, match="cannot be taken up") as caught:
+    with pytest.raises(StorageError, match="cannot be loaded") as caught:
         begin_epoch(storage, GENESIS, data_dir=tmp_path)
     assert caught.value.code == "storage_untrusted"
     assert load(storage).epoch == epoch, "what was saved is left as it was"
