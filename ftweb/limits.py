@@ -467,7 +467,7 @@ FILES_UNNAMED_SECONDS: Final = 3600.0
 may be an upload in progress."""
 
 FILE_RANGES: Final = 8
-"""Ranges per request. No player or download needs more, and no limit means CVE-2025-62727."""
+"""Ranges per request. No player needs more, and an unlimited number caused CVE-2025-62727."""
 
 FILE_UPLOADS: Final = 32
 """Concurrent chunk uploads per bridge: eight devices with four each. They are buffered on disk."""

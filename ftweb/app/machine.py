@@ -40,14 +40,14 @@ class Machine:
 
     Args:
         sessions: an empty table; tests pass one with small limits, the same on all replicas.
-        lineage: this history's ancestors and journal.
+        lineage: an empty lineage; tests pass one with small limits too.
 
     Attributes:
         state: the app's committed state. Read-only.
         guid, name, bundle: identify the app; empty before the first command.
         applied_index: the index of the last command applied.
         sessions: the client sessions.
-        lineage: where this history comes from, and who may have another one.
+        lineage: this history's ancestors and journal.
         helpers: who may host, and who offers to (:mod:`ftweb.app.trust`).
     """
 

@@ -63,8 +63,8 @@ C. *Successors.* The configuration lists who campaigns first. The list only deci
    it as usual, and the next one asks.
 D. *Lost-hints.* A bridge sees within milliseconds that a tab's socket has closed, and tells
    everybody. This hint ends the lease of rule 9 and lets the first successor campaign at once. A
-   wrong hint causes a needless election, and the nodes follow their leader again at its next
-   message. Nothing unsafe happens, since hints never count as votes.
+   wrong hint causes a needless election, and the nodes follow their leader again if it keeps
+   sending. Nothing unsafe happens, since hints never count as votes.
 E. *The leader sets the election timeout*, ten times the measured round trip, in every
    AppendEntries; followers adopt it within bounds.
 F. *Upkeep and failback are the leader's own work*: it refills the voters from the bridges'

@@ -3,7 +3,7 @@
 1. Members are heard: those of the latest configuration that is known to be committed, and of all
    after it. A node that is being removed may have the longest log.
 2. A node may have missed recent changes, including a new leader. So it also accepts an unknown
-   leader, unless it still hears its own or is the only voter, without which nothing can change.
+   leader, unless it still hears its own or is the only voter, whom every change needs.
 3. A newcomer knows no configuration, so it accepts any leader. Relays forward to it only from
    leaders that their own replica would accept (:mod:`ftweb.relay.relay`).
 4. Only members may ask for votes. But a member that has had no leader for several elections may
