@@ -200,7 +200,7 @@ class Lineage:
         """Apply a ``bridges`` command."""
         for bridge in joined:
             self._join(bridge)
-        if not self.provisional:
+        if not (self.unheard or self.rests):
             return
         self.unheard = [bridge for bridge in self.unheard if bridge not in heard]
         for one in left:
