@@ -23,9 +23,11 @@ import gc
 import itertools
 import json
 import os
+import socket
 import sys
 import time
 from collections.abc import AsyncIterator
+from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from _common import finish, machine, percentile, say
@@ -38,6 +40,7 @@ from ftweb.bridge.base.capacity import make_room
 from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, only_class, until
 from tests.lan.browsers import Device
 from tests.lan.campus import SERVERS, Campus, NatsServer
+from tests.lan.lan import Host
 
 FIGURES = {
     "wait": Figure("From a vote to its acknowledgement", "ms"),
@@ -56,6 +59,16 @@ async def start(bridge: Bridge) -> None:
     except RuntimeError as error:
         say(f"{bridge.host.name} starts again: {error}")
         await bridge.start(patience=120)
+
+
+def sockets_on(host: Host, count: int) -> list[socket.socket]:
+    """Sockets in a host's network, for use in this process."""
+    kind = socket.AF_INET, socket.SOCK_STREAM, socket.IPPROTO_TCP  # so asyncio sets TCP_NODELAY
+    with ThreadPoolExecutor(1, initializer=host.enter) as thread:
+        made = thread.submit(lambda: [socket.socket(*kind) for _ in range(count)]).result()
+    for each in made:
+        each.setblocking(False)
+    return made
 
 
 class Experiment:
@@ -83,9 +96,11 @@ class Experiment:
         say(f"{name}: {time.monotonic() - started:.0f} s")
 
     async def run(self) -> None:
-        async with self.scene("the whole", 400), contextlib.AsyncExitStack() as stack:
-            async with asyncio.timeout(180):
+        async with self.scene("the whole", 480), contextlib.AsyncExitStack() as stack:
+            async with asyncio.timeout(240):
                 await self.build(stack)
+                with contextlib.suppress(PermissionError):
+                    os.nice(-10)  # all clients together need more than one bridge's share
                 await self.fill()
             await self.measure("first vote", len(self.voters))
             await self.measure("later vote", self.options.sample)
@@ -126,19 +141,25 @@ class Experiment:
         token, rooms = self.room.bridge.info["join_token"], len(self.bridges)
         self.voters = [Voter(token) for _ in range(self.options.clients)]
         self.turns = itertools.cycle(self.voters)
-        hosts = [self.lan.host(f"phones{n}", f"room{n}") for n in range(1, rooms + 1)]
+        joining = []
 
-        doors = 5 * rooms
+        async def join(
+            voter: Voter, made: socket.socket, at: Bridge, door: asyncio.Semaphore
+        ) -> None:
+            async with door:
+                await asyncio.get_running_loop().sock_connect(made, (at.host.address, at.port))
+                await voter.join(made, f"{at.host.address}:{at.port}")
+            self.tasks += map(asyncio.create_task, (voter.listen(), voter.ping()))
+            if len(self.tasks) % 1_000 == 0:
+                say(f"{len(self.tasks) // 2} clients, {time.process_time():.0f} s of processor")
 
-        async def let_in(door: int) -> None:
-            number = door % rooms
-            address, port = self.bridges[number].host.address, self.bridges[number].port
-            for voter in self.voters[door::doors]:
-                opened = hosts[number].connect(address, port)
-                await voter.join(opened, f"{address}:{port}")
-                self.tasks += map(asyncio.create_task, (voter.listen(), voter.ping()))
-
-        await asyncio.gather(*map(let_in, range(doors)))
+        for number, bridge in enumerate(self.bridges, 1):
+            voters, door = self.voters[number - 1 :: rooms], asyncio.Semaphore(1)
+            sockets = sockets_on(self.lan.host(f"phones{number}", f"room{number}"), len(voters))
+            joining += [join(*pair, bridge, door) for pair in zip(voters, sockets, strict=True)]
+        async with asyncio.TaskGroup() as tasks:
+            for one in joining:
+                tasks.create_task(one)
         say(f"{len(self.voters)} clients have joined")
         await self.room.presenter.until("s.participants > x", 30, len(self.voters))
 
