@@ -8,7 +8,7 @@ server = ftweb.init_server("notice-board", state={"count": 0, "notes": []})
 
 
 class KeptBoard(Board):
-    """The notes in the replicated state: the next tab that hosts has them, too."""
+    """Keeps the notes in the replicated state, so the next host has them too."""
 
     def read(self):
         state = server.get_state()

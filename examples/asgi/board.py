@@ -26,7 +26,7 @@ from starlette.routing import Route, WebSocketRoute
 from starlette.websockets import WebSocket, WebSocketDisconnect
 
 KEPT = 200
-"""Notes on the board; the oldest falls off."""
+"""The most notes on the board. The oldest is dropped first."""
 
 FORM_BYTES = 4096
 """Enough for the longest note."""
@@ -93,7 +93,7 @@ class Board:
         self._news = asyncio.Event()
 
     def read(self) -> tuple[int, list[str]]:
-        """How many notes there have been, and the last ones."""
+        """Return the number of notes ever pinned, and the latest notes."""
         return self._count, self._notes
 
     def pin(self, text: str) -> None:
@@ -115,7 +115,7 @@ async def home(request: Request) -> Response:
 
 
 def notes(request: Request) -> Response:
-    """Not ``async``: in a tab such functions run in place, since there are no threads."""
+    """A tab has no threads, so a sync endpoint like this one runs on the event loop."""
     count, notes = request.app.state.board.read()
     return JSONResponse({"count": count, "notes": notes})
 
@@ -144,7 +144,7 @@ async def events(request: Request) -> Response:
         seen = int(last) if last.isdecimal() else 0
         while True:
             count, notes = board.read()
-            if seen > count:  # the board has started afresh, so all its notes are new
+            if seen > count:  # the board was reset, so all its notes are new
                 seen = 0
             for number, text in enumerate(notes, count - len(notes) + 1):
                 if number > seen:
@@ -159,7 +159,7 @@ async def events(request: Request) -> Response:
 
 
 async def find(socket: WebSocket) -> None:
-    """Each message is looked for; the answer is the notes that hold it."""
+    """Answer each message with the notes that contain it."""
     await socket.accept("board" if "board" in socket.scope["subprotocols"] else None)
     try:
         async for text in socket.iter_text():

@@ -2,10 +2,10 @@
 
 1. ``log`` has the room's messages in their order. ``_of`` has a box for each device, with its
    private messages and its posts that wait for approval.
-2. Both halves of a split network go on. When they meet, the requests of one half are *replayed* in
-   the other and get new numbers there. So requests name a message by its id, never by its number.
-3. The time in a request is the sender's word. It counts only in a replay, so a false clock alone
-   takes no name from somebody who is known to have it. A forged replay does (see README.md).
+2. Both halves of a split network keep working. When they rejoin, one half's requests are *replayed*
+   in the other and renumbered. So requests name a message by its id, never by its number.
+3. The time in a request comes from the sender. It counts only in a replay, so a wrong clock alone
+   cannot take a name from its known holder. A forged replay can (see README.md).
 4. Each message is charged to its sender's account. When the space runs out, whoever uses the most
    loses their oldest messages. A message that waits to be read or approved is never dropped.
 
@@ -27,13 +27,13 @@ from ftweb.files import check_manifest
 
 PEOPLE: Final = 300
 SPACE: Final = 2 * 1024 * 1024
-"""Bytes for all messages: half of what a state may have, since every latecomer loads them."""
+"""Bytes for all messages: half the state's size limit, since every latecomer loads them."""
 WAITING: Final = 64 * 1024
 """Bytes of one sender's messages that may wait to be read or approved."""
 OVERHEAD: Final = 130
 """Bytes that a message needs for its id, its number and its line in the account."""
 BURST: Final = 64
-"""Messages at once, which is all that an offline page keeps. After that, one a second."""
+"""The longest burst of messages: all that an offline page can queue. After that, one a second."""
 FILE_BYTES: Final = 64 * 1024 * 1024
 """Browsers keep copies of files up to this size."""
 
@@ -95,7 +95,7 @@ def register(
 
 
 def fold(name: str) -> str:
-    """What must be unique about a name: not its case, spacing or punctuation."""
+    """Return the form in which names are compared: without case, spacing or punctuation."""
     plain = INVISIBLE.sub("", unicodedata.normalize("NFKC", name).casefold())
     folded = "".join(one for one in plain if one not in PUNCTUATION)
     if not 0 < len(folded) <= 48 or any(unicodedata.category(c)[0] not in "LMN" for c in folded):
@@ -104,7 +104,7 @@ def fold(name: str) -> str:
 
 
 def admit(state: Any, source: Source) -> None:
-    """Make the records of a new device."""
+    """Create the records for a new device."""
     if not (state["rules"]["newcomers"] or source.presenter or source.replayed):
         raise Refusal("no_newcomers", "The chat is closed to newcomers.")
     if len(state["people"]) >= PEOPLE:
@@ -160,7 +160,7 @@ def post(
 def report(
     source: Source, nonce: Nonce, at: Time, status: Literal["ok", "moving", "busy", "help", "off"]
 ) -> None:
-    """Set one's status on the board, and log it. Fixed words need no approval."""
+    """Set the sender's status on the board, and log it. A preset status needs no approval."""
     with server.change() as state:
         key, message = begin(state, source, nonce, at)
         message["status"] = status
@@ -193,7 +193,7 @@ def receipt(
     messages: Annotated[list[Id], Meta(max_length=100)],
     reached: Literal["delivered", "read"],
 ) -> None:
-    """Note how far messages have got. A receipt for a post covers all earlier posts."""
+    """Mark messages as delivered or read. A receipt for a post covers all earlier posts."""
     with server.change() as state:
         person = find_person(state, source.device_id)
         for key in messages:
@@ -210,7 +210,7 @@ def receipt(
 
 @server.on("withdraw")
 def withdraw(source: Source, message: Id) -> None:
-    """Delete one's own unread private message or declined post.
+    """Delete the sender's unread private message or declined post.
 
     A held post stays, or its author could swap it while the moderator presses "Approve".
     """
@@ -224,7 +224,7 @@ def withdraw(source: Source, message: Id) -> None:
 
 
 def begin(state: Any, source: Source, nonce: str, at: float) -> tuple[str, dict[str, Any]]:
-    """Check that the sender may write. Gives the new message's id, and its author and time."""
+    """Check that the sender may write. Return the message's id, and its author and time."""
     device, now = source.device_id, server.time()
     if find_person(state, device)["muted"]:
         raise Refusal("muted", "The moderator has muted you.")
@@ -315,13 +315,13 @@ def charge(
 
 
 def settle(state: Any, author: str, key: str) -> None:
-    """A message has stopped waiting, so it may be dropped from now on."""
+    """Mark a message as no longer waiting, which allows it to be dropped."""
     account = state["_accounts"][author]
     account["settled"][key] = account["waiting"].pop(key)
 
 
 def drop(state: Any, author: str, key: str) -> int:
-    """Delete all copies of a settled message. Gives the bytes that this frees."""
+    """Delete all copies of a settled message. Return the bytes freed."""
     account = state["_accounts"][author]
     size: int = account["settled"].pop(key)
     account["bytes"] -= size

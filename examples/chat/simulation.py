@@ -40,7 +40,7 @@ def of_type(history, *types):
 
 
 def written(history):
-    """The requests that make a message, by its id."""
+    """The requests that create a message, by message id."""
     found = of_type(history, "post", "report", "whisper")
     return {f"{request.device}:{request.payload['nonce']}": request for request in found}
 
@@ -76,7 +76,7 @@ def no_message_is_lost_or_doubled(state, history):
 
 @invariant
 def messages_keep_their_order(state, history):
-    """Within each half of a split network. Approved posts join the log when they are approved."""
+    """Order holds within each half of a split network. A held post is logged on approval."""
     asked = written(history)
     reviewed = {request.payload["message"] for request in of_type(history, "review")}
     log = [(asked[key], "late" in one) for key, one in state["log"].items() if key not in reviewed]

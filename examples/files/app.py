@@ -1,17 +1,16 @@
-"""Files for a class: slides and handouts that everybody has, from whoever is left.
+"""File sharing for a class: slides and handouts stay available from any device with a copy.
 
 1. The state lists the files. Bridges and tabs hold their content in chunks (``docs/files.md``),
    and a *manifest* in the state describes it.
 2. Everybody sees a new file before its content has reached the bridge. The sharer reports its
-   progress until then, so others can tell when it has gone.
-3. A new version is uploaded first, and then takes the place of the old one.
+   progress until then, so others can tell if the sharer has left.
+3. A new version is uploaded first, and then replaces the old one.
 4. A removed file stays in the state until it is deleted. So downloads can finish, and the removal
    can be undone.
-5. Only the sharer and presenters change a file. What a presenter removed, only a presenter
-   restores.
+5. Only the sharer and presenters may change a file. Only presenters may undo a presenter's removal.
 
 =================  ==================================================  =================
-message ``type``   further members                                     reply
+message ``type``   other fields                                        reply
 =================  ==================================================  =================
 ``add``            ``manifest``, ``name`` of the sharer                ``file``: its key
 ``progress``       ``file``, ``percent``: how much has been uploaded
@@ -36,9 +35,9 @@ from ftweb import Refusal, Source
 from ftweb.files import check_manifest
 
 FILES: Final = 60
-"""Files at a time. Manifests of the largest ones are 35 kB each: half of what a state may have."""
+"""The most files in the list. At up to 35 kB per manifest, they fill half the state's limit."""
 FILES_EACH: Final = 10
-"""Files of one phone. The same number of places is reserved for presenters."""
+"""The most files per phone. The same number of slots is reserved for presenters."""
 
 type Name = Annotated[str, Meta(max_length=40)]
 
@@ -87,7 +86,7 @@ def complete(source: Source, file: str) -> None:
 
 @server.on("replace")
 def replace(source: Source, file: str, manifest: dict[str, Any], name: Name = "") -> None:
-    """Put an uploaded file in the place of another."""
+    """Replace a file with one that has been uploaded."""
     with server.change() as state:
         old, new = find_own(state, file, source), entry(source, manifest, name)
         check_sharing(state, source, old)
@@ -130,7 +129,7 @@ def set_sharing(everybody: bool) -> None:
 
 @server.on("upgrade")
 def upgrade(source: Source) -> None:
-    """Convert the files that an earlier version saved. They count as shared now."""
+    """Convert the files that an earlier version saved. Their share time is set to now."""
     with server.change() as state:
         for file in state["files"].values():
             if "id" not in file:
@@ -141,7 +140,7 @@ def upgrade(source: Source) -> None:
 
 
 def entry(source: Source, manifest: dict[str, Any], name: str) -> dict[str, Any]:
-    """Who shared what, and when."""
+    """Return a list entry: who shared what, and when."""
     checked = check_manifest(manifest)
     return {
         "id": checked.id,
@@ -165,7 +164,7 @@ def check_sharing(state: Any, source: Source, file: Any = None) -> None:
 
 
 def find_own(state: Any, key: str, source: Source) -> Any:
-    """The file that a message is about, if the sender shared it or presents."""
+    """Return a file, or refuse unless the sender is its sharer or a presenter."""
     file = state["files"].get(key)
     if file is None:
         raise Refusal("unknown_file_key", "There is no such file; it may have been deleted.")

@@ -1,14 +1,14 @@
-"""A quiz whose answer key nobody can read before the reveal, nor change afterwards.
+"""A quiz whose answer key nobody can read before the reveal, or change afterwards.
 
 1. The presenter's page writes the *key*: a text with the right options and a random salt.
 2. The state has the key's SHA-256, the *commitment*, and the key *sealed* for presenters. So the
    key outlives every host and every restart, and only the presenter's page can open it.
-3. To reveal the answers that page opens the key and sends it. It must be the one that was committed
-   to; the players' pages check that as well, and need not believe whoever hosts.
+3. To reveal the answers, that page opens the key and sends it. The key must match the commitment.
+   The players' pages check this too, so they need not trust the host.
 4. A device answers each question once; a later answer replaces the earlier one until the reveal.
 
 ================  ==================================================  =====================
-message ``type``  further members                                     reply
+message ``type``  other fields                                        reply
 ================  ==================================================  =====================
 ``start`` ★       ``questions``, ``commitment``, ``sealed``           ``quiz``: its commitment
 ``answer``        ``quiz``, ``question``, ``option``: both by index   ``accepted``: true
@@ -32,7 +32,6 @@ SEALED_CHARS: Final = 10_000
 """Enough for the key of the longest quiz, in hex digits."""
 
 type Text = Annotated[str, Meta(pattern=r"\S", max_length=300)]
-"""There is something to read, and not too much."""
 type Index = Annotated[int, Meta(ge=0)]
 
 server = ftweb.init_server("classroom-quiz", state={"quiz": None})
@@ -51,7 +50,7 @@ def start(
     commitment: Annotated[str, Meta(pattern="^[0-9a-f]{64}$")],
     sealed: Annotated[str, Meta(min_length=1, max_length=SEALED_CHARS)],
 ) -> dict[str, Any]:
-    """Begin a quiz, in the place of one that is over."""
+    """Start a quiz. The previous one must be over."""
     with server.change() as state:
         if state["quiz"] is not None and state["quiz"]["key"] is None:
             raise Refusal("quiz_running", "Show the answers of this quiz first.")
@@ -67,7 +66,7 @@ def start(
 
 @server.on("answer")
 def answer(source: Source, quiz: str, question: Index, option: Index) -> dict[str, Any]:
-    """Record what a device answers to one question."""
+    """Record a device's answer to one question."""
     with server.change() as state:
         running = find(state, quiz)
         if running["key"] is not None:
@@ -82,7 +81,7 @@ def answer(source: Source, quiz: str, question: Index, option: Index) -> dict[st
 
 @server.on("reveal", presenter=True)
 def reveal(quiz: str, key: str) -> dict[str, Any]:
-    """Publish the key, if it is the one that was committed to."""
+    """Publish the key if it matches the commitment."""
     with server.change() as state:
         running = find(state, quiz)
         if digest(key) != running["commitment"]:
@@ -92,12 +91,12 @@ def reveal(quiz: str, key: str) -> dict[str, Any]:
 
 
 def digest(text: str) -> str:
-    """As ``sha256`` of ``/ftweb/client.js`` gives it."""
+    """Hash a text like ``sha256`` in ``/ftweb/client.js``."""
     return hashlib.sha256(text.encode()).hexdigest()
 
 
 def find(state: Any, commitment: str) -> Any:
-    """The quiz, if it is the one that the sender sees."""
+    """Return the current quiz, or refuse if the sender means a different one."""
     quiz = state["quiz"]
     if quiz is None or commitment != quiz["commitment"]:
         raise Refusal("another_quiz", "That quiz is over; another one has begun.")

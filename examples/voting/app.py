@@ -3,7 +3,7 @@
 1. A *lesson* is an ordered list of *questions*. Only presenters see them (``_questions``).
 2. Asking a question makes a *poll* of it, under the same id: a public copy with a ballot box.
 3. One question is ``current``. The projector shows it, the phones follow, and no other is open.
-4. Anything may arrive. Nonsense is refused with a code and a sentence, and changes nothing.
+4. No input is trusted. A bad request is refused with a code and a sentence, and changes nothing.
 
 README.md lists the messages.
 """
@@ -28,9 +28,9 @@ type Reply = dict[str, Any]
 
 LESSONS: Final = 30
 POLLS: Final = 50
-"""Questions in a lesson. With 500 ballots each they take a third of the room in a state."""
+"""The most questions in a lesson. With 500 ballots each they fill a third of the state's limit."""
 NAMES: Final = 1_000
-"""Names in a lesson. Everybody's points must fit into one change of the state."""
+"""The most names in a lesson. Everybody's points must fit into one state change."""
 NAME_CHARS: Final = 30
 GRACE_SECONDS: Final = 1.0
 """A vote that is cast just in time needs a moment to arrive."""
@@ -103,7 +103,7 @@ def tally(poll_id: str) -> Reply:
 
 @server.on("clock")
 def clock() -> float:
-    """Tell the time that timers go by. A phone's own clock may be wrong."""
+    """Return the server's time, which timers use. A phone's own clock may be wrong."""
     return server.time()
 
 
@@ -120,7 +120,7 @@ def open_poll(poll_id: str) -> Reply:
 
 @server.on("close_poll", presenter=True)
 def close_poll(poll_id: str) -> Reply:
-    """Take no more votes."""
+    """Stop accepting votes."""
     with change() as state:
         return update(state, poll_id, status="closed")
 
@@ -141,7 +141,7 @@ def hide_results(poll_id: str) -> Reply:
 
 @server.on("reveal", presenter=True)
 def reveal(poll_id: str, key: str = "") -> Reply:
-    """Close a poll and show its results. A quiz question needs its key, and gives points."""
+    """Close a poll and show its results. A quiz question needs its key, and awards points."""
     with change() as state:
         poll = find(state, poll_id)
         if "commitment" in poll:
@@ -205,7 +205,7 @@ def create_poll(
     picture: Picture | None = None,
     replaces: str | None = None,
     lesson_id: str | None = None,
-    open: bool = True,  # noqa: A002 - the name that messages have
+    open: bool = True,  # noqa: A002 - the field's name in messages
 ) -> Reply:
     """Add a question to a lesson, and ask it unless ``open`` is false.
 
@@ -244,7 +244,7 @@ def quick_poll(kind: Kind, question: str, options: list[str] | None = None) -> R
 
 @server.on("move_poll", presenter=True)
 def move_poll(poll_id: str, to: Annotated[int, Meta(ge=0, lt=POLLS)]) -> None:
-    """Give a question another place in its lesson."""
+    """Move a question within its lesson."""
     with change() as state:
         order = state["lessons"][lesson_of(state, poll_id)]["_order"]
         order.remove(poll_id)
@@ -279,7 +279,7 @@ def select_lesson(lesson_id: str) -> None:
 
 @server.on("rename_lesson", presenter=True)
 def rename_lesson(lesson_id: str, title: Title) -> None:
-    """Give a lesson another title."""
+    """Change a lesson's title."""
     with change() as state:
         find_lesson(state, lesson_id)["_title"] = title
 
@@ -315,7 +315,7 @@ def delete_lesson(lesson_id: str) -> None:
 
 
 def ask(state: Any, poll_id: str) -> Reply:
-    """Open the poll of a question, and start its timer."""
+    """Open a question's poll, and start its timer."""
     present(state, poll_id)
     if poll_id not in state["polls"]:
         question = state["_questions"][poll_id].copy()
@@ -343,7 +343,7 @@ def apply_moderation(state: Any, poll: Any) -> None:
 
 
 def present(state: Any, poll_id: str | None) -> None:
-    """Make a question the current one, and close the one before."""
+    """Make a question the current one, and close the previous one."""
     if poll_id is not None and (lesson_id := lesson_of(state, poll_id)) != state["lesson"]:
         switch(state, lesson_id)
     if state["current"] != poll_id and state["current"] in state["polls"]:
@@ -359,7 +359,7 @@ def switch(state: Any, lesson_id: str) -> None:
 
 
 def remove(state: Any, poll_id: str) -> None:
-    """Take a question out of its lesson, with its ballots and the points that it gave."""
+    """Remove a question from its lesson, with its ballots and points."""
     lesson = state["lessons"][lesson_of(state, poll_id)]
     lesson["_order"].remove(poll_id)
     del state["_questions"][poll_id]
@@ -370,7 +370,7 @@ def remove(state: Any, poll_id: str) -> None:
 
 
 def update(state: Any, poll_id: str, **changes: Any) -> Reply:
-    """Change a poll, and say how it stands."""
+    """Change a poll, and return its status."""
     poll = find(state, poll_id)
     poll.update(changes)
     if poll["shown"] and "_counts" in poll:
@@ -379,7 +379,7 @@ def update(state: Any, poll_id: str, **changes: Any) -> Reply:
 
 
 def standing(state: Any, poll_id: str | None) -> Reply:
-    """Say how a poll stands. A question that has not been asked is ``ready``."""
+    """Return a poll's status. A question that has not been asked is ``ready``."""
     poll = state["polls"].get(poll_id or "", {"status": "ready", "shown": False})
     return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
 
@@ -396,7 +396,7 @@ def find(state: Any, poll_id: str) -> Any:
         lesson_of(state, poll_id)
         raise Refusal("poll_closed", "This question has not been asked yet.")
     poll = state["polls"][poll_id]
-    if "ballots" in poll:  # an earlier version kept them in the open
+    if "ballots" in poll:  # an earlier version made ballots public
         poll.update({"counts": {}, "voters": 0, "_of": {}})
         for device_id, choice in poll.pop("ballots").items():
             cast(poll, device_id, choice)

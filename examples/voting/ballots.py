@@ -85,7 +85,7 @@ def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
 
 
 def judge(poll: Any, answer: str, *, show: bool) -> None:
-    """Approve or hide a written answer, in upper and lower case alike.
+    """Approve or hide a written answer, ignoring case.
 
     If just one device wrote a hidden answer, its later answers wait for approval. Otherwise it
     could send the same again with a full stop added.
@@ -134,7 +134,7 @@ def weigh(poll: Any, device_id: str, choice: Any) -> Counter[str]:
 
 
 def is_public(poll: Any, device_id: str, answer: str) -> bool:
-    """Say whether the class may see a device's written answer."""
+    """Return whether the class may see a device's written answer."""
     if poll.get("moderated") or device_id in poll.get("_held", ()):
         return answer.lower() in poll.get("_approved", ())
     return answer.lower() not in poll.get("_hidden", ())

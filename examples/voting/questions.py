@@ -20,7 +20,7 @@ OPTIONS: Final = 20
 QUESTION_CHARS: Final = 300
 OPTION_CHARS: Final = 120
 RAW_CHARS: Final = 2_000
-"""The longest text that is looked at. It may shrink when its spaces are collapsed."""
+"""The longest raw text accepted. It may shrink when its spaces are collapsed."""
 
 
 class Key(TypedDict):
@@ -84,10 +84,10 @@ def check_options(kind: Kind, options: list[str]) -> list[str]:
 
 
 def clean(value: str, longest: int) -> str | None:
-    """A person's text as one line, or None if there is nothing to read or too much of it.
+    """Return a user's text as one line, or None if it is blank or too long.
 
-    Control characters and direction overrides go: one answer must not turn round the text that
-    surrounds it on the projector.
+    Control characters and direction overrides are removed, so that an answer cannot reverse the
+    text around it on the projector.
     """
     if len(value) > RAW_CHARS:
         return None

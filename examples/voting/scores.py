@@ -2,10 +2,10 @@
 
 1. The presenter's page writes the *key* of a question: a 1 for each right option and a 0 for each
    wrong one, then a colon and a random salt. For example ``010:9f3c…``.
-2. The state holds the key sealed for presenters, and its SHA-256 as a commitment. Whoever hosts
+2. The state holds the key sealed for presenters, and its SHA-256 as a commitment. The host
    cannot read it, and nobody can swap it after the votes are in.
-3. Points are always computed from the ballots. So they stay right when a question is deleted, or
-   when two parts of a class meet again.
+3. Points are always computed from the ballots. So they stay correct when a question is deleted, or
+   when two parts of a class rejoin.
 """
 
 from __future__ import annotations
@@ -16,12 +16,12 @@ from typing import Any, Final
 from ftweb import Refusal
 
 POINTS: Final = 1000
-"""For a right answer. With a timer this falls to half as the time runs out."""
+"""Points for a right answer. With a timer they fall to half as the time runs out."""
 LEADERS: Final = 5
 
 
 def right_options(poll: Any, key: str) -> list[str]:
-    """Read a key, or refuse it if it is not the one that was committed to."""
+    """Return the options that a key marks, or refuse if it does not match the commitment."""
     if hashlib.sha256(key.encode()).hexdigest() != poll["commitment"]:
         raise Refusal("wrong_key", "That is not the key of this question.")
     return [str(at) for at, mark in enumerate(key.partition(":")[0]) if mark == "1"]
@@ -36,7 +36,7 @@ def points(poll: Any, device_id: str) -> int:
 
 
 def revealed(state: Any, lesson: Any) -> list[Any]:
-    """Return the polls of a lesson that give points."""
+    """Return the polls of a lesson that award points."""
     polls = state["polls"]
     return [polls[poll_id] for poll_id in lesson["_order"] if "right" in polls.get(poll_id, ())]
 

@@ -1,7 +1,7 @@
 """What a class does, and what must hold: for ``ftweb simulate --app examples/voting``.
 
 The presenter asks questions, hides answers and reveals quiz keys. Everybody takes a name, votes,
-and votes again, from pages that are reloaded and tabs that are doubled.
+and votes again, from reloaded pages and duplicated tabs.
 """
 
 from __future__ import annotations
@@ -25,9 +25,9 @@ WORDS = ["sun", "moon", "rude"]
 
 @requests
 def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
-    """Votes for what is open; the presenter sees to it that something is."""
+    """Vote in the open poll. The presenter makes sure that there is one."""
     if person.state is None:
-        return None  # the page has not come up yet
+        return None  # the page has not loaded yet
     poll_id = person.state["current"]
     poll = person.state["polls"].get(poll_id)
     if person.presenter and (poll is None or "right" in poll or draw.random() < 0.03):
@@ -37,7 +37,7 @@ def ask(person: Person, draw: random.Random) -> dict[str, Any] | None:
     named = "mine" in person.state["lessons"]["l0"]["names"]
     if not named and draw.random() < 0.1:
         return {"type": "set_name", "name": draw.choice(string.ascii_letters)}
-    if poll["status"] == "closed":  # pages that have not heard so yet still vote
+    if poll["status"] == "closed":  # pages with an older state still vote
         return {"type": "reopen_poll" if person.presenter else "tally", "poll_id": poll_id}
     if person.presenter and draw.random() < 0.4:
         if "commitment" in poll:
@@ -64,7 +64,7 @@ def new_poll(person: Person, draw: random.Random) -> dict[str, Any]:
 
 
 def choose(poll: dict[str, Any], person: Person, draw: random.Random) -> Any:
-    """Something that the poll takes, but for one time in fifty."""
+    """Return a valid choice, except one time in fifty."""
     if draw.random() < 0.02:
         return "nonsense" * 100
     match poll["kind"]:
@@ -157,7 +157,7 @@ def no_acknowledged_ballot_is_lost(state: Any, history: Sequence[Request]) -> No
 
 @invariant
 def the_last_ballot_counts(state: Any, history: Sequence[Request]) -> None:
-    """Where there is no doubt which one that is: all others were answered before it was sent."""
+    """Checked only if the order is certain: all others were answered before it was sent."""
     there = dict(ballots_in(state))
     for ballot, votes in votes_of(history).items():
         last = max(votes, key=lambda vote: vote.asked_at)

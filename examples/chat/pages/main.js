@@ -22,7 +22,7 @@ const wide = matchMedia("(min-width: 60rem)");
 const outbox = createOutbox(draw);
 const drawMessages = keyedList(byId("messages"), createMessage);
 const drawChats = keyedList(byId("chats"), createChatButton);
-/** Each conversation has its own, so private words never slip into the room. */
+/** One per conversation, so private text never slips into the room. */
 const drafts = new Map();
 
 let conversation = ROOM;
@@ -174,6 +174,6 @@ connection.onOutcome(({ request, error }) => {
   const what = words ? `Your message “${words}”` : "Something that you sent while cut off";
   if (error) setText(byId("notice"), `${what} was refused after all. ${error.message}`);
 });
-// Load the code that seals now, while the laptop that serves it is there. A later use tries again.
+// Load the sealing code now, while the laptop can serve it. If that fails, first use retries.
 connection.sealingKey().catch(() => {});
 void keepSendingReceipts();

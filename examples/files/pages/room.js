@@ -115,7 +115,7 @@ function actsFor(file) {
   return Object.entries(offered).flatMap(([act, on]) => (on ? [/** @type {Act} */ (act)] : []));
 }
 
-/** Whether this page may change it. @param {SharedFile} file */
+/** Whether this page may change the file. @param {SharedFile} file */
 function isMine(file) {
   return connection.presenter || file.by === connection.deviceId;
 }
@@ -164,7 +164,7 @@ function control(transfer, act) {
 }
 
 /**
- * Fetch what is missing of a file, then save or show it.
+ * Fetch a file's missing chunks, then save or show it.
  *
  * @param {Item} item
  * @param {"get" | "preview"} purpose
@@ -253,7 +253,7 @@ async function offer(file, replaced) {
 }
 
 /**
- * Report on the upload of a listed file until it ends. A failed or cancelled one leaves the list.
+ * Report an upload's progress. Delete the listed file if the upload fails or is cancelled.
  *
  * @param {string} key
  * @param {string} id

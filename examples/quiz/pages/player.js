@@ -26,8 +26,8 @@ let questions = [];
 /** Answers that the state does not show yet, by question. @type {Map<number, number>} */
 const sending = new Map();
 /**
- * Under which commitment this device began to answer, in whichever tab. Whoever hosts could put another
- * one into the state, with a key to match.
+ * The commitment when this device first answered, in any tab. A dishonest host could swap in
+ * another, with a key to match.
  */
 let answered = "";
 
@@ -35,7 +35,7 @@ function recall() {
   try {
     return localStorage.getItem(ANSWERED) ?? answered;
   } catch {
-    return answered; // the browser keeps nothing: it lasts as long as the page
+    return answered; // storage is blocked: it lasts as long as the page
   }
 }
 
@@ -107,7 +107,7 @@ function render() {
   setAttribute(byId("score"), "data-final", right !== null);
 }
 
-/** Whether the key that was revealed is the one that was fixed before this page answered. */
+/** Checks the revealed key against the commitment from before the first answer. */
 async function check() {
   const note = byId("checked");
   setAttribute(note, "hidden", quiz?.key === null);
@@ -136,7 +136,7 @@ try {
   connection.onState((value) => {
     const before = quiz;
     quiz = /** @type {State} */ (value).quiz;
-    // Before it is drawn: a false key may be no key at all.
+    // Check first: a forged key may make rendering throw.
     if (quiz?.key !== before?.key || quiz?.commitment !== before?.commitment) void check();
     render();
   });

@@ -22,7 +22,7 @@ let quiz = null;
 let drawn = "";
 /** @type {ReturnType<typeof createQuestion>[]} */
 let questions = [];
-/** The quiz after which another one is being written. */
+/** The quiz that "New quiz" dismissed. */
 let done = "";
 /** How many devices are here, besides this one. */
 let present = 0;

@@ -8,7 +8,7 @@ import { describe, same } from "./lib/polls.js";
 import { createName, createTimer, createVerdict } from "./lib/quiz.js";
 import { explain, t, words } from "./lib/words.js";
 
-/** The state may trail a reply. The reply is believed for this long. */
+/** The state may lag behind a reply. Trust the reply this long. */
 const REPLY_LEADS_MS = 3000;
 
 /** @type {{key: string, mine: Mine, ballot: ReturnType<typeof createBallot>} | undefined} */
@@ -44,7 +44,7 @@ function render() {
   const id = connection.state?.current ?? "";
   const poll = connection.state?.polls[id];
   if (poll && poll.status !== "ready") {
-    // A server that has started afresh reuses ids.
+    // A server that was reset reuses ids.
     const key = [id, poll.kind, poll.question, poll.options].join();
     if (shown?.key !== key) shown = { key, ...open(id, poll) };
     const { mine, ballot } = shown;

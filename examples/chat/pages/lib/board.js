@@ -1,4 +1,4 @@
-/** The status board, and the log on paper. */
+/** The status board, and the printed log. */
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 

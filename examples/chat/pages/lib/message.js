@@ -17,7 +17,7 @@ const STATES = {
 };
 const DELETABLE = ["declined", "sent", "delivered"];
 
-/** How far one's own message has got. @param {Message} message */
+/** A sent message's delivery state. @param {Message} message */
 function stateInWords({ progress, state, number = 0 }) {
   if (progress) return progress;
   if (state) return STATES[state];

@@ -1,4 +1,4 @@
-/** What only the presenter has: the rules, and the posts that wait for approval. */
+/** The presenter's controls: the rules, and the posts that await approval. */
 
 import { byId, setText } from "/ftweb/kit.js";
 
@@ -9,7 +9,7 @@ export function startModeration() {
   const drawHeld = keyedList(byId("held"), createMessage);
   byId("moderation").hidden = false;
   for (const box of byId("rules").querySelectorAll("input")) {
-    // The box shows the rule that holds, so only the state ticks it.
+    // The box shows the rule in force, so only the state ticks it.
     box.onclick = (event) => {
       event.preventDefault();
       void ask({ type: "set_rule", rule: box.name, on: box.checked });

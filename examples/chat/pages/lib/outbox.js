@@ -19,7 +19,7 @@ export function createOutbox(changed) {
 
   /**
    * @param {Partial<Message>} content - what to show meanwhile.
-   * @param {(id: string, show: (progress: string) => void) => object} prepare - gives the request.
+   * @param {(id: string, show: (progress: string) => void) => object} prepare - makes the request.
    */
   async function send(content, prepare) {
     const nonce = Math.random().toString(36).slice(2, 12);

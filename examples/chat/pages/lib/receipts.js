@@ -4,7 +4,7 @@ import { connection, me, ROOM } from "./chat.js";
 
 /** Everybody confirms every post, so receipts are sent in batches. */
 const PAUSE_MS = 1500;
-/** A part that is cut off journals its requests. That space is for messages. */
+/** A cut-off partition journals its requests. Save that space for messages. */
 const PROVISIONAL_PAUSE_MS = 30_000;
 
 /** Messages that have been on the screen, until a receipt says so. @type {Set<string>} */
@@ -38,7 +38,7 @@ async function sendReceipts() {
   for (const [reached, ids] of Object.entries(due)) {
     if (ids.length) await connection.send({ type: "receipt", reached, messages: ids.slice(-100) });
   }
-  // After a merge this post may stand behind others that were never on the screen.
+  // After a merge this post may follow others that were never on the screen.
   if (seenInRoom && read.includes(seenInRoom)) seenInRoom = undefined;
 }
 

@@ -54,7 +54,7 @@ export function createRow(key, perform) {
 
   /** @param {Act} act @param {View} view */
   function button(act, view) {
-    // One button for both: a copy may arrive just as a finger comes down.
+    // Download and Save share a button: a copy may arrive in mid-tap.
     const [text, style] = act === "get" && view.look === "held" ? ["Save", "plain"] : BUTTONS[act];
     const made = (buttons[act] ??= h("button", { type: "button", "data-testid": act, onclick: () => perform(act) }));
     setText(made, text);
@@ -78,7 +78,7 @@ export function createRow(key, perform) {
     const focused = acts.contains(document.activeElement);
     const shown = view.acts.map((act) => button(act, view));
     setChildren(acts, shown);
-    // The keyboard keeps its place when its button goes.
+    // Keep the focus in the row when its button disappears.
     if (focused && !acts.contains(document.activeElement)) shown.find((one) => !one.matches(".quiet"))?.focus();
     setAttribute(line, "hidden", !progress && note === "");
     setAttribute(bar, "hidden", !progress);

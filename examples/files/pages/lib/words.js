@@ -1,5 +1,5 @@
 /**
- * What people read of a file: its size, kind, time, copies and progress.
+ * Formats a file's size, kind, time, copies and progress.
  *
  * @module
  */
@@ -22,7 +22,7 @@ export function size(bytes) {
 
 /**
  * @param {string} name
- * @returns {string} the ending in capitals, short enough for a badge
+ * @returns {string} the extension in capitals, short enough for a badge
  */
 export function kind(name) {
   const ending = /\.([^.\s]{1,4})$/u.exec(name)?.[1];
@@ -48,7 +48,7 @@ export function devices(count) {
 
 /**
  * @param {boolean} laptop whether one can be reached
- * @param {number} count of the devices that have the file
+ * @param {number} count how many devices have the file
  */
 export function holders(laptop, count) {
   if (!laptop) return "";

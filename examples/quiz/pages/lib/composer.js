@@ -1,6 +1,6 @@
 /**
- * The form in which a quiz is written, one question after another. What is right is shown only while a question is being
- * written: the page may be on the projector.
+ * The form for writing a quiz. The right answer shows only while its question is being edited,
+ * since the page may be on the projector.
  *
  * @module
  *
@@ -13,7 +13,7 @@ const LETTERS = ["A", "B", "C", "D"];
 /** As in `app.py`. */
 const QUESTIONS = 30;
 const TEXT_CHARS = 300;
-/** Drafts outlive a reload, in this browser, and the quiz: the next class may have it, too. */
+/** Drafts survive a reload and the quiz itself, so the next class can reuse them. */
 const STORED = "quiz.drafts";
 
 /** @param {(drafts: Draft[]) => Promise<void>} start */
@@ -71,7 +71,7 @@ export function createComposer(start) {
     return true;
   }
 
-  /** The same, if there is anything in the form: nothing that was written gets lost. */
+  /** Like `add`, but accepts an empty form. */
   function finish() {
     const texts = [question, ...options.map(({ text }) => text)];
     return texts.every(({ value }) => value.trim() === "") || add();
@@ -155,6 +155,6 @@ function store(drafts) {
   try {
     localStorage.setItem(STORED, JSON.stringify(drafts));
   } catch {
-    // The browser keeps nothing: they last as long as the page.
+    // Storage is blocked: drafts last as long as the page.
   }
 }

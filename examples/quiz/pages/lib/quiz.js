@@ -1,12 +1,12 @@
 /**
- * What both pages know about a quiz: its questions, as elements, and its key.
+ * Shared by both pages: a quiz's key, and the elements for its questions.
  *
  * @module
  *
  * @typedef {{question: string, options: string[]}} Question
  * @typedef {object} Quiz
  * @property {Question[]} questions
- * @property {string} commitment the key's SHA-256; the quiz goes by it
+ * @property {string} commitment the key's SHA-256; also the quiz's id
  * @property {string} sealed the key, for presenters
  * @property {string | null} key after the reveal
  * @property {Record<string, Record<string, number>>} answers by device, by question
@@ -17,8 +17,7 @@
 import { h, setAttribute, setText } from "/ftweb/kit.js";
 
 /**
- * A key as text, whose hash can be told to everybody. Without the salt the few possible keys could be
- * tried out.
+ * Returns a key whose hash is safe to publish. Without the salt, anyone could try all keys.
  *
  * @param {number[]} right the right option of each question
  */

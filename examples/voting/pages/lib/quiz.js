@@ -12,7 +12,7 @@ const GRACE_SECONDS = 1;
  * Counts down by the server's clock.
  *
  * @param {VotingConnection} connection
- * @param {(pollId: string) => void} [onEnd] called once, when the server takes no more votes
+ * @param {(pollId: string) => void} [onEnd] called once, when the server stops taking votes
  */
 export function createTimer(connection, onEnd) {
   const element = h("p", { class: "timer", role: "timer", "data-testid": "timer", hidden: true });
@@ -74,7 +74,7 @@ export function createName(connection) {
   return element;
 }
 
-/** Says whether the answer to a quiz question was right, and how the student stands. @param {VotingConnection} connection */
+/** Says whether the answer to a quiz question was right, and shows the score. @param {VotingConnection} connection */
 export function createVerdict(connection) {
   const element = h("div", { class: "card verdict", role: "status", "data-testid": "verdict" });
   /** @type {string[]} */

@@ -7,7 +7,7 @@ const lang = navigator.languages.map((tag) => tag.split("-")[0] ?? "").find((tag
 /** @type {Record<string, string>} */
 export const words = (await import(`../words/${lang}.js`)).default;
 
-/** Each value replaces a {}. A key with 1 at its end is the singular. @param {string} key @param {(string | number)[]} values */
+/** Each value replaces a {}. A key ending in 1 is the singular. @param {string} key @param {(string | number)[]} values */
 export function t(key, ...values) {
   const text = (values[0] === 1 && words[key + 1]) || words[key] || key;
   return text.replaceAll("{}", () => values.shift()?.toLocaleString(lang) ?? "");

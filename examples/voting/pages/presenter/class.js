@@ -35,7 +35,7 @@ export function createClass(connection) {
   };
 }
 
-/** Lists every written answer. It starts folded, since the rail may be on the projector. @param {VotingConnection} connection @returns {Draw} */
+/** Lists every written answer. It starts closed, since the rail may be on the projector. @param {VotingConnection} connection @returns {Draw} */
 export function createReview(connection) {
   /** @type {(answers: {id: string, poll_id: string, answer: string, shown: boolean, hidden: boolean}[]) => void} */
   const fill = keyed(byId("answers"), ({ poll_id, answer }) => {

@@ -155,7 +155,7 @@ function createOptions() {
     const at = lines.length;
     const input = h("input", { class: "field", "data-testid": "new-option", "aria-label": t("option", letter(at)), maxlength: OPTION_CHARS, dir: "auto", value: text });
     const box = h("input", { type: "checkbox", "data-testid": "new-right", "aria-label": `${t("rightAnswer")}: ${letter(at)}`, title: t("rightAnswer"), checked: right });
-    /** @param {string[]} texts take the place of this line */
+    /** @param {string[]} texts replace this line */
     const replace = (texts) => {
       fill([...all().slice(0, at), ...texts.map((text) => ({ text, right: false })), ...all().slice(at + 1)]);
       lines[Math.max(0, at + texts.length - 1)]?.input.focus();

@@ -4,13 +4,13 @@ import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { t } from "../lib/words.js";
 import { press } from "./ui.js";
 
-/** "Next" rests this long after it has asked a question, so that a double press reveals nothing. */
+/** "Next" is locked this long after asking a question, so a double press reveals nothing. */
 const DOUBLE_PRESS_MS = 700;
 
 /** @typedef {{label: string, type: string, poll_id: string | null, handle?: string}} Action */
 
 /**
- * What each button does now. "Next" alone leads through a lesson: ask, reveal, ask, reveal.
+ * What each button does now. "Next" alone steps through a lesson: ask, reveal, ask, reveal.
  *
  * @param {VotingState} state
  * @param {Lesson} lesson

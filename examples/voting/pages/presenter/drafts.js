@@ -48,7 +48,7 @@ export function dataUrl(blob, type = blob.type) {
   });
 }
 
-/** Redrawing the picture also drops what a camera stores in it, such as the place. @param {string} source */
+/** Redrawing also strips the camera's metadata, such as the location. @param {string} source */
 async function sharePicture(source) {
   const image = h("img", { src: source });
   await image.decode().catch(() => Promise.reject(new Error(t("badPicture"))));
@@ -57,7 +57,7 @@ async function sharePicture(source) {
   const canvas = h("canvas", { width: Math.ceil(image.width * scale), height: Math.ceil(image.height * scale) });
   const context = canvas.getContext("2d");
   if (context) {
-    context.fillStyle = "white"; // a drawing on a clear ground would vanish in the dark scheme
+    context.fillStyle = "white"; // JPEG would turn a transparent background black
     context.fillRect(0, 0, canvas.width, canvas.height);
     context.drawImage(image, 0, 0, canvas.width, canvas.height);
   }

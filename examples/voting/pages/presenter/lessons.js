@@ -80,7 +80,7 @@ export function createLessons(connection) {
 }
 
 /**
- * Makes a new lesson of a file. If one question is refused, nothing of the file stays.
+ * Imports a file as a new lesson. If any question is refused, nothing is kept.
  *
  * @param {VotingConnection} connection
  * @param {File[]} files the lesson, and the pictures that it names

@@ -39,7 +39,7 @@ function start(connection) {
   });
 }
 
-/** The server converts what an earlier version saved when it is first asked about it. @param {VotingConnection} connection @param {VotingState} state */
+/** Prompts the server to convert state that an earlier version saved. @param {VotingConnection} connection @param {VotingState} state */
 async function upgrade(connection, state) {
   if (!state.lessons) await connection.send({ type: "settings" });
   for (const [poll_id, poll] of Object.entries(state.polls)) {

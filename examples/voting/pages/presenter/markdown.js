@@ -56,7 +56,7 @@ export function parse(text) {
   return { title, drafts: drafts.map((draft) => ({ kind: usualKind(draft.options), ...draft })) };
 }
 
-/** The kind of a question whose file names none. @param {Draft["options"]} options @returns {Kind} */
+/** The default if the file specifies no kind. @param {Draft["options"]} options @returns {Kind} */
 function usualKind(options) {
   if (options.length === 0) return "text";
   return options.filter(({ right }) => right).length > 1 ? "multiple" : "single";

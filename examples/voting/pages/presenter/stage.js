@@ -18,7 +18,7 @@ export function createStage(connection) {
   const lobby = createLobby(connection);
   const board = createBoard();
   const fit = createFitter(stage);
-  /** The teacher's own choices of what this screen hides, by poll. @type {Map<string, boolean>} */
+  /** The teacher's choice to hide or show results, by poll. @type {Map<string, boolean>} */
   const covers = new Map();
   /** @type {ReturnType<typeof createSlide> & {key: string, present: number} | undefined} */
   let slide;
@@ -39,12 +39,12 @@ export function createStage(connection) {
       setText(byId("turnout"), t("present", students(connection)));
       return;
     }
-    // A server that has started afresh reuses ids.
+    // A server that was reset reuses ids.
     const key = [id, poll.kind, poll.question, poll.options].join();
     if (slide?.key !== key) slide = { key, present: 0, ...createSlide(connection, id, poll) };
     // Students who have voted may lock their phones. They are still in the room.
     slide.present = Math.max(slide.present, students(connection));
-    // Bars that grow while people vote would sway them. A quiz keeps them until its reveal.
+    // Bars that grow while people vote would sway them. A quiz hides them until its reveal.
     const byDefault = (poll.status !== "closed" || !!poll.commitment) && !poll.shown && !isWritten(poll);
     const covered = covers.get(id) ?? byDefault;
     slide.update(poll, covered);
@@ -70,7 +70,7 @@ function turnout(poll, present, covered) {
   return `${text} · ${t("average", Math.round((10 * sum) / poll.voters) / 10)}`;
 }
 
-/** Keeps the stage's type as large as fits. Returns a function that asks for a new fit. @param {HTMLElement} stage */
+/** Keeps the stage's type as large as fits. Returns a function that refits it. @param {HTMLElement} stage */
 function createFitter(stage) {
   let frame = 0;
   function search() {
@@ -92,7 +92,7 @@ function createFitter(stage) {
     // A changed number takes no more room.
     if (changes.some((change) => [...change.addedNodes, ...change.removedNodes].some((node) => node instanceof Element))) fit();
   }).observe(stage, { childList: true, subtree: true });
-  document.addEventListener("load", fit, true); // the styles of formulas come late
+  document.addEventListener("load", fit, true); // maths styles load late
   return fit;
 }
 

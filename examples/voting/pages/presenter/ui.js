@@ -19,8 +19,8 @@ export function warn(text) {
 }
 
 /**
- * Does what a control is for. The control looks pressed until then, also while the class cannot be
- * reached, and takes no second press.
+ * Runs a control's action. Until it ends, even while offline, the control looks busy and ignores
+ * presses.
  *
  * @param {HTMLElement} control
  * @param {() => unknown} work

@@ -1,4 +1,4 @@
-// English leaves out what the kit and the server say already. Translate from de.js too.
+// English omits the kit's and the server's own texts. de.js has the full list.
 
 export default {
   dir: "ltr",
