@@ -1,11 +1,10 @@
-"""Which wheel hatchling makes.
+"""The build hook that decides what goes into a wheel.
 
-1. The usual one (``make build``): the package; as ``ftweb/_dist`` the built browser runtime with
-   Pyodide, so that an installed ``ftweb run`` needs neither Node nor a network; and as
-   ``ftweb/_examples`` the examples, which are the built-in apps. Without ``static/dist`` there is
-   nothing to serve, so the build stops instead of making half a wheel.
-2. ``FTWEB_BUILD=runtime`` (only ``scripts/build_pyodide.py`` sets it): the raw material of the
-   wheel that Pyodide loads, which has ``pyodide_app`` instead of these two.
+1. The normal wheel (``make build``) has the package, the built-in apps (``ftweb/_examples``) and
+   the browser runtime with Pyodide (``ftweb/_dist``). So an installed ``ftweb run`` needs neither
+   Node nor a network. The build fails if ``static/dist`` is missing.
+2. With ``FTWEB_BUILD=runtime`` it has ``pyodide_app`` instead of those two folders.
+   ``scripts/build_pyodide.py`` turns this into the wheel that Pyodide loads.
 3. An editable install needs neither: it finds ``static/dist`` and ``examples`` in the work tree.
 """
 
@@ -41,7 +40,7 @@ class FtwebBuildHook(BuildHookInterface[Any]):
 
 
 def _files(folder: Path, target: str) -> dict[str, str]:
-    """Where in the wheel each file of a folder goes, hidden and compiled ones left out."""
+    """Map a folder's files to their paths in the wheel, except hidden and compiled ones."""
     return {
         str(path): f"{target}/{path.relative_to(folder).as_posix()}"
         for path in sorted(folder.rglob("*"))

@@ -1,15 +1,14 @@
-"""Makes ``static/dist``: what a bridge serves below ``/ftweb/``. Does only what has changed.
+"""Builds ``static/dist``, which a bridge serves under ``/ftweb/``. Skips what is up to date.
 
-1. ``static/dist/pyodide`` by ``scripts/build_pyodide.py``, when a module that goes to tabs, a pin
-   or the Pyodide version has changed.
-2. The TypeScript runtime by ``npm run build``, when its source or the folder of step 1 has
-   changed. It is told the hash of that folder (``FTWEB_RUNTIME_HASH``), puts it into the build id
-   and writes the id to ``build-id.txt``. ``LICENSES.txt`` gets the licences of both steps.
-3. ``manifest.json``, and a ``.gz`` beside each file that gets smaller by it: compressed once here
-   rather than by the bridge for each phone. (Browsers take no brotli over plain HTTP.)
+1. ``scripts/build_pyodide.py`` builds ``static/dist/pyodide`` when a module for tabs, a pin or the
+   Pyodide version has changed.
+2. ``npm run build`` builds the TypeScript runtime when its source or the output of step 1 has
+   changed. It includes that output's hash (``FTWEB_RUNTIME_HASH``) in the build id, and writes the
+   id to ``build-id.txt``. ``LICENSES.txt`` gets the licences of both steps.
+3. This script writes ``manifest.json``, and a ``.gz`` beside each file that compresses well, so the
+   bridge need not compress for each phone. (Browsers do not accept brotli over plain HTTP.)
 
-The fingerprints of what was built are kept in ``build/``, not in ``static/dist``, which is
-shipped as it is.
+Fingerprints are kept in ``build/``, because everything in ``static/dist`` is shipped.
 """
 
 from __future__ import annotations
@@ -34,11 +33,11 @@ DIST = ROOT / "static" / "dist"
 WORK = ROOT / "build"
 
 COMPRESSED_ENOUGH = 0.95
-"""A ``.gz`` must be this much smaller to be worth its inflating."""
+"""A ``.gz`` is kept only if it is below this fraction of the original size."""
 
 
 def fingerprint(paths: Iterable[Path], *words: str) -> str:
-    """A hash over names and contents."""
+    """Hash the files' names and contents, and any extra words."""
     total = hashlib.sha256()
     for path in sorted(paths):
         content = hashlib.sha256(path.read_bytes()).hexdigest()
@@ -49,7 +48,7 @@ def fingerprint(paths: Iterable[Path], *words: str) -> str:
 
 
 def pyodide_inputs() -> list[Path]:
-    """All that step 1 depends on."""
+    """The files that step 1 depends on."""
     modules = [
         path
         for folder in ("ftweb", "pyodide_app")
@@ -70,7 +69,7 @@ def pyodide_inputs() -> list[Path]:
 
 
 def static_inputs() -> list[Path]:
-    """All that step 2 depends on, besides the outcome of step 1."""
+    """The files that step 2 depends on, besides the output of step 1."""
     paths = [ROOT / "package.json", ROOT / "package-lock.json", *ROOT.glob("tsconfig*.json")]
     paths.append(ROOT / "scripts" / "licenses.py")
     for folder in ("src", "scripts", "licenses"):
@@ -79,7 +78,7 @@ def static_inputs() -> list[Path]:
 
 
 def is_current(name: str, wanted: str, made: Path) -> bool:
-    """Was ``made`` built from what ``wanted`` stands for?"""
+    """Whether ``made`` was built from inputs with the fingerprint ``wanted``."""
     stamp = WORK / f"{name}.stamp"
     return made.exists() and stamp.exists() and stamp.read_text(encoding="ascii") == wanted
 
@@ -91,7 +90,7 @@ def mark_current(name: str, wanted: str) -> None:
 
 
 def say(text: str) -> None:
-    """One line of progress, like those of ``scripts/setup``."""
+    """Print a line of progress in the style of ``scripts/setup``."""
     print(f"\033[1m==>\033[0m {text}", flush=True)
 
 
@@ -105,7 +104,7 @@ def make_pyodide() -> bool:
     fresh = WORK / "pyodide-fresh"
     shutil.rmtree(fresh, ignore_errors=True)
     build_pyodide.build(fresh)
-    # Aside first: a bridge that is running from this folder misses it for a moment only.
+    # Swap it in only now, so that a running bridge loses the folder for just a moment.
     DIST.mkdir(parents=True, exist_ok=True)
     shutil.rmtree(target, ignore_errors=True)
     fresh.rename(target)
@@ -122,7 +121,7 @@ def make_static() -> bool:
         return False
     say("Browser runtime: TypeScript")
     for path in DIST.glob("*.*"):
-        path.unlink()  # what is no longer built must not be shipped
+        path.unlink()  # stale files must not be shipped
     environment = {**os.environ, "FTWEB_RUNTIME_HASH": runtime}
     subprocess.run(["npm", "run", "--silent", "build"], check=True, cwd=ROOT, env=environment)
     (DIST / "LICENSES.txt").write_text(licenses.of_runtime(DIST), encoding="utf-8")
@@ -131,7 +130,7 @@ def make_static() -> bool:
 
 
 def finish() -> None:
-    """Step 3."""
+    """Step 3: compress the files and write the manifest."""
     sizes = {}
     for path in sorted(DIST.rglob("*")):
         name = path.relative_to(DIST).as_posix()

@@ -1,18 +1,17 @@
-"""Makes ``static/dist/pyodide``: everything that a tab loads to run Python.
+"""Builds ``static/dist/pyodide``: everything that a tab loads to run Python.
 
     python scripts/build_pyodide.py TARGET_FOLDER
 
 1. Pyodide's own files come from the npm package, unchanged.
 2. The standard library is compiled to ``.pyc`` (see ``scripts/compile_archives.py``), because
-   compiling it in each tab is two thirds of a stock boot. The stock archive goes along as
-   ``python_stdlib_stock.zip``: the worker boots from it when the other one fails.
-3. The wheels are the project's own, less what only a bridge needs, and the pinned ones of
-   ``requirements/pyodide.txt``, all compiled too.
-   ``more-stdlib`` is loaded for apps with packages of their own (``MORE_STDLIB``).
+   compiling it in each tab takes two thirds of a stock boot. The stock archive is shipped too, as
+   ``python_stdlib_stock.zip``: the worker boots from it if the compiled one fails.
+3. The wheels are compiled too: ftweb without ``NOT_FOR_TABS``, those pinned in
+   ``requirements/pyodide.txt``, and ``more-stdlib`` for apps with their own packages.
 4. ``ftweb-lock.json`` names just these wheels, with their hashes, so that ``loadPyodide`` loads
    them from the bridge; Pyodide's own lock points to a server on the internet.
-5. ``modules.txt`` names what an app can import in a tab, for ``ftweb check``; ``more_modules.txt``
-   what its packages can. No tab loads them.
+5. ``modules.txt`` lists what an app can import in a tab, and ``more_modules.txt`` what its packages
+   can. They are for ``ftweb check``; no tab loads them.
 6. ``snapshot.bin`` is Python's memory with ftweb imported, and ``snapshot_stdlib.zip`` the modules
    that are not in it. Tabs start from these two; the archives above are their fallback.
 7. The same inputs give the same bytes. Nothing here needs a network once the wheels of step 3
@@ -41,8 +40,8 @@ REQUIREMENTS = ROOT / "requirements" / "pyodide.txt"
 SNAPSHOT_SCRIPT = ROOT / "static" / "scripts" / "snapshot.ts"
 
 PLATFORM = "pyemscripten_2026_0_wasm32"
-"""The platform that PyPI's wheels name for this Pyodide's ABI. Pyodide's lock calls the same
-platform by its compiler, so binary wheels are renamed on the way."""
+"""PyPI's platform tag for this Pyodide's ABI. Pyodide's lock names the same platform after its
+compiler, so the build renames binary wheels."""
 
 NOT_FOR_TABS = (
     "ftweb/__main__.py",
@@ -56,17 +55,17 @@ NOT_FOR_TABS = (
     "ftweb/simulation/",
     "ftweb/testing/",
 )
-"""What a tab never imports; it would only make every phone's download larger."""
+"""Modules that a tab never imports. They would only add to every phone's download."""
 
 MORE_STDLIB = (
     *("_pyrepl", "bdb", "doctest", "http/server", "multiprocessing", "pdb", "pydoc", "smtplib"),
     *("socketserver", "unittest", "wsgiref", "xmlrpc"),
 )
-"""What web frameworks import at once, though a tab can hardly use it."""
+"""Modules that web frameworks import eagerly, though a tab can hardly use them."""
 
 
 def for_tabs(name: str) -> bool:
-    """Does this file (a path as in the wheel) belong into the tabs' wheel?"""
+    """Whether a file, given by its path in the wheel, belongs in the tabs' wheel."""
     return not name.startswith(NOT_FOR_TABS)
 
 
@@ -91,7 +90,7 @@ def fetch_wheels() -> list[Path]:
 
 
 def own_wheel(folder: Path) -> Path:
-    """The project's wheel as hatchling builds it for tabs, less ``NOT_FOR_TABS``."""
+    """Build the project's wheel for tabs, without ``NOT_FOR_TABS``."""
     command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", str(folder)]
     environment = {**os.environ, "FTWEB_BUILD": "runtime"}
     subprocess.run(command, check=True, cwd=ROOT, env=environment, capture_output=True)
@@ -105,7 +104,7 @@ def own_wheel(folder: Path) -> Path:
 
 
 def more_stdlib(folder: Path) -> Path:
-    """The wheel ``more-stdlib``, of Pyodide's own archive."""
+    """Build the ``more-stdlib`` wheel from Pyodide's own archive."""
     version = _lock_info()["python"]
     info = f"more_stdlib-{version}.dist-info"
     wheel = folder / f"more_stdlib-{version}-py3-none-any.whl"
@@ -130,7 +129,7 @@ def _lock_info() -> dict[str, str]:
 
 
 def _final_name(wheel: Path, info: dict[str, str]) -> str:
-    """The name under which a compiled wheel is served; its tag says what the byte code needs."""
+    """The file name of a compiled wheel. Its tag names the Python that the byte code needs."""
     name, version, _python, _abi, platform = wheel.stem.split("-")
     minor = "".join(info["python"].split(".")[:2])
     if platform == "any":
@@ -162,11 +161,11 @@ def build(target: Path) -> None:
         in_pyodide("--runtime", _inside(target), *options, *script)
     _snapshot(target, [target / lock.packages[name].file_name for name in ("ftweb", "msgspec")])
     for path in target.iterdir():
-        path.chmod(0o644)  # Pyodide's file system knows no umask, and one npm file is executable
+        path.chmod(0o644)  # Pyodide's file system has no umask, and one npm file is executable
 
 
 def build_stock(target: Path) -> None:
-    """The same with nothing compiled: what ``benchmarks/pyodide_boot.py`` compares with."""
+    """Build with nothing compiled, as the baseline for ``benchmarks/pyodide_boot.py``."""
     _copy_runtime(target)
     shutil.copyfile(NPM / "python_stdlib.zip", target / "python_stdlib.zip")
     sources = _sources()
@@ -176,7 +175,7 @@ def build_stock(target: Path) -> None:
 
 
 def _snapshot(target: Path, wheels: list[Path]) -> None:
-    """Step 6."""
+    """Step 6: take the memory snapshot, and archive the modules that it lacks."""
     site, script, listed = STAGE / "site", STAGE / "snapshot.mjs", STAGE / "imported.txt"
     for wheel in wheels:
         shutil.unpack_archive(wheel, site, "zip")
@@ -201,7 +200,7 @@ def _copy_runtime(target: Path) -> None:
 
 
 def _sources() -> list[Path]:
-    """All wheels with their source, under the names that they are served by."""
+    """Stage all wheels, still uncompiled, under their final names."""
     info = _lock_info()
     shutil.rmtree(STAGE, ignore_errors=True)
     (STAGE / "own").mkdir(parents=True)
@@ -214,7 +213,7 @@ def _sources() -> list[Path]:
 
 
 def _lock(sources: list[Path]) -> PyodideLockSpec:
-    """A lock of just these wheels. From source, since the tool finds import names by ``.py``."""
+    """Lock these wheels. They must be uncompiled: the tool finds import names by ``.py`` files."""
     empty = PyodideLockSpec.from_json(NPM / "pyodide-lock.json")
     empty.packages = {}
     return add_wheels_to_spec(empty, sources, base_path=STAGE)
@@ -225,7 +224,7 @@ def _job(kind: str, source: Path, target: Path) -> dict[str, str]:
 
 
 def _stdlib() -> Path:
-    """Where the compiled standard library is kept between builds: it changes with Pyodide only."""
+    """The cache path of the compiled standard library, keyed by its source and the compiler."""
     key = hashlib.sha256((NPM / "python_stdlib.zip").read_bytes())
     key.update((ROOT / "scripts" / "compile_archives.py").read_bytes())
     folder = WORK / "stdlib"

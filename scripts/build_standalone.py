@@ -43,7 +43,7 @@ def modules() -> list[str]:
 
 
 def exists(module: str) -> bool:
-    """Whether this Python has it; the one in tabs may be newer."""
+    """Whether this Python has the module. The Python in tabs may be newer."""
     try:
         return find_spec(module) is not None
     except (ImportError, ValueError):
@@ -51,7 +51,7 @@ def exists(module: str) -> bool:
 
 
 def copy_data(target: Path) -> None:
-    """Lay out the files that are no modules, as the wheel does."""
+    """Lay out the data files as the wheel does."""
     hidden = shutil.ignore_patterns(".*", "__pycache__")
     shutil.copytree(find_runtime(), target / "_dist", ignore=hidden)
     shutil.copytree(PACKAGE / "cli" / "typescript", target / "cli" / "typescript")

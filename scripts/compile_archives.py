@@ -2,18 +2,17 @@
 
     node scripts/in_pyodide.mjs scripts/compile_archives.py JOB.json
 
-``JOB.json`` is a list of ``{"source", "target", "kind": "stdlib" | "wheel"}``. What comes out:
+``JOB.json`` is a list of ``{"source", "target", "kind": "stdlib" | "wheel"}``. In the output:
 
-1. ``module.pyc`` in the place of ``module.py`` (the layout that imports without source), with an
-   unchecked hash instead of a time stamp: nothing is compared at import, and the same source
-   gives the same bytes.
+1. ``module.pyc`` replaces ``module.py`` (the sourceless layout). It has an unchecked hash instead
+   of a timestamp, so imports check nothing and the build is reproducible.
 2. Every entry has the same date and the entries are sorted, and the zip is written by Pyodide's
    own zlib: the output depends on the source alone, not on the machine that built it.
 3. The standard library loses docstrings and assertions (level 2, which it is tested with) and
-   what a tab cannot use, see ``_left_out``. Wheels keep both: assertions are ours to fail.
-4. anyio stays source: it looks up its own names in its own ``.py`` when they are first asked for.
-5. Wheels keep their data, licences and metadata, without the read-me in it; type stubs and
-   ``*.data`` (scripts for a shell) go. ``RECORD`` is written anew.
+   modules that a tab cannot use (``_left_out``). Other code keeps its docstrings and assertions.
+4. anyio is not compiled, because its lazy imports read its own source.
+5. Wheels keep their data, licences and metadata. The README in the metadata, type stubs and
+   ``*.data`` (shell scripts) are dropped. ``RECORD`` is regenerated.
 """
 
 from __future__ import annotations
@@ -74,7 +73,7 @@ DATE = (1980, 1, 1, 0, 0, 0)
 
 
 def _left_out(name: str) -> bool:
-    """Is this file of the standard library's archive not for tabs?"""
+    """Whether tabs do without this file of the standard library."""
     stem = name.removesuffix(".py")
     if any(stem == package or stem.startswith(f"{package}/") for package in LEFT_OUT_PACKAGES):
         return True
@@ -98,22 +97,22 @@ def _write(path: Path, files: dict[str, bytes], *, compression: int) -> None:
 
 
 def compile_stdlib(source: Path, target: Path) -> None:
-    """The standard library as Pyodide imports it, straight from the zip."""
+    """Compile the standard library into a zip that Pyodide imports from directly."""
     where = f"/lib/python{sys.version_info.major}{sys.version_info.minor}.zip"
     files = {}
     with zipfile.ZipFile(source) as archive:
         for name in sorted(archive.namelist()):
             if name.endswith(".py") and not _left_out(name):
                 files[f"{name}c"] = _compiled(archive.read(name), f"{where}/{name}", optimize=2)
-    # Stored, since the bridge sends it with gzip: that is a tenth smaller than a compressed zip,
-    # and the browser's inflating is faster than Python's at each import.
+    # Uncompressed, since the bridge sends it with gzip. That is a tenth smaller than a compressed
+    # zip, and the browser decompresses faster than Python would at each import.
     _write(target, files, compression=zipfile.ZIP_STORED)
 
 
 def compile_wheel(source: Path, target: Path) -> None:
-    """A wheel that Pyodide unpacks into site-packages."""
+    """Compile a wheel for Pyodide to unpack into site-packages."""
     files = {}
-    optimize = 2 if target.name.startswith("more_stdlib") else 0  # like the rest of it
+    optimize = 2 if target.name.startswith("more_stdlib") else 0  # like the rest of the stdlib
     with zipfile.ZipFile(source) as archive:
         info = next(name for name in archive.namelist() if name.endswith(".dist-info/WHEEL"))
         info = info.removesuffix("WHEEL")
@@ -125,7 +124,7 @@ def compile_wheel(source: Path, target: Path) -> None:
                     kept = [x for x in data.decode().splitlines() if x and "Tag:" not in x]
                     data = "\n".join([*kept, f"Tag: {tag}", ""]).encode()
                 elif name == f"{info}METADATA":
-                    data = data.partition(b"\n\n")[0] + b"\n"  # without the read-me
+                    data = data.partition(b"\n\n")[0] + b"\n"  # without the README
                 elif "licenses/" not in name:
                     continue
             elif name.endswith(("/", ".pyi")) or ".data/" in name:

@@ -1,4 +1,4 @@
-"""For ``make docs``: docstrings name things in Sphinx's way, which Markdown shows as it stands."""
+"""For ``make docs``: converts Sphinx roles in docstrings, which Markdown would show verbatim."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Write docs/cli.md from what ``ftweb --help`` says; ``--check`` only compares."""
+"""Write docs/cli.md from the output of ``ftweb --help``; ``--check`` only compares."""
 
 from __future__ import annotations
 

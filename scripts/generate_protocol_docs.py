@@ -1,5 +1,4 @@
-"""Write the frame tables of docs/protocol.md from ftweb.protocol.frames; ``--check`` only
-compares."""
+"""Write the frame tables of docs/protocol.md from the frame classes; ``--check`` only compares."""
 
 from __future__ import annotations
 
@@ -18,7 +17,7 @@ PAGE = Path(__file__).parent.parent / "docs" / "protocol.md"
 
 
 def type_name(kind: object) -> str:
-    """A field's type in the words of JSON."""
+    """A field's type in JSON terms."""
     origin = typing.get_origin(kind)
     if origin is typing.Annotated:
         return type_name(typing.get_args(kind)[0])
@@ -43,7 +42,7 @@ def type_name(kind: object) -> str:
 
 
 def default_of(field: msgspec.structs.FieldInfo) -> object:
-    """A field's default; lists are made anew for each frame."""
+    """A field's default, from its factory if it has one."""
     made = field.default_factory
     return field.default if made is msgspec.NODEFAULT else made()
 

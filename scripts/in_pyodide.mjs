@@ -1,11 +1,10 @@
-// Runs a Python script inside Pyodide under Node, with the work tree mounted where it is:
+// Runs a Python script inside Pyodide under Node, with the work tree mounted at /tree:
 //
 //     node scripts/in_pyodide.mjs [--runtime FOLDER [--more]] SCRIPT.py ARGUMENTS…
 //
-// For what must run on Pyodide's own Python version, above all compiling to .pyc: the host's
-// Python is another minor version more often than not. Paths are relative to the work tree.
-// With a built runtime's folder it is the one that tabs load, with all that an app can ask for, and
-// with --more what its packages can.
+// Use it for work that needs Pyodide's Python version, such as compiling to .pyc. Paths are
+// relative to the work tree. --runtime loads a built runtime, with everything that an app can
+// import in a tab. --more adds the modules that an app's packages can import.
 
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";

@@ -35,7 +35,7 @@ def read(paths: Iterable[Path]) -> list[str]:
 
 
 def of_runtime(dist: Path) -> str:
-    """For static/dist: the wheels that tabs load, the bundled npm packages, and Pyodide."""
+    """The licences for static/dist: the tabs' wheels, the bundled npm packages, and Pyodide."""
     parts = ["The licences of ftweb and of the software that it sends to browsers.\n"]
     for wheel in sorted(dist.glob("pyodide/*.whl")):
         name, version = wheel.name.split("-")[:2]
@@ -55,7 +55,7 @@ def of_runtime(dist: Path) -> str:
 
 
 def of_standalone(*, files: set[str], libraries: set[str]) -> str:
-    """For what PyInstaller adds: all these ``files``, of which some are shared ``libraries``."""
+    """The licences for the ``files`` that PyInstaller adds, including shared ``libraries``."""
     python = (
         Path(home) / "LICENSE.txt" for home in (sysconfig.get_path("stdlib"), sys.base_prefix)
     )
@@ -84,7 +84,7 @@ def _python_package(package: metadata.Distribution) -> str:
 
 
 def _system_libraries(libraries: list[Path]) -> Iterator[str]:
-    """Debian's copyright files, and the licences that they refer to. Elsewhere only a warning."""
+    """Yield Debian's copyright files and the licences they cite. On other systems, only warn."""
     owners = ""
     if libraries and shutil.which("dpkg-query"):
         command = ["dpkg-query", "--search", *(f"*/{path.name}" for path in libraries)]

@@ -1,9 +1,9 @@
-"""Writes down every module that can be imported in a tab, one name a line. Runs inside Pyodide.
+"""Lists every module that a tab can import, one per line. Runs inside Pyodide.
 
     node scripts/in_pyodide.mjs --runtime FOLDER [--more] scripts/list_modules.py TARGET
 
-Each module that is there is imported: some need another one that is left out. Names that no file
-stands for (``os.path``) come along, since imported modules are what is listed.
+It tries to import each module, because some depend on one that is left out. The list comes from
+``sys.modules``, so it includes names that have no file, such as ``os.path``.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ def main() -> None:
     for name in sorted({*sys.builtin_module_names, *found(sys.path)}):
         if name.endswith("__main__"):
             continue  # a program
-        # Whatever keeps it from being imported, an app meets it too. One module prints a poem.
+        # An import that fails here would fail in an app too. The module "this" prints a poem.
         with contextlib.suppress(Exception), contextlib.redirect_stdout(io.StringIO()):
             importlib.import_module(name)
     names = "".join(f"{name}\n" for name in sorted(sys.modules))

@@ -1,9 +1,9 @@
-"""Prints the trace digests of simulated schedules as JSON: to compare interpreters by.
+"""Prints the trace digests of simulated schedules as JSON, for comparing interpreters.
 
     python scripts/simulation_digests.py SEED-SEED SEED …
     node scripts/in_pyodide.mjs scripts/simulation_digests.py SEED-SEED SEED …
 
-Everything is kept in memory, since Pyodide has no SQLite. There msgspec comes from the wheel that
+Everything is kept in memory, since Pyodide has no SQLite. Pyodide takes msgspec from the wheel that
 tabs load, so ``static/dist`` must have been built.
 """
 
