@@ -1,4 +1,4 @@
-"""Checks that everybody can use a page as it stands: axe-core's rules, and that it fits."""
+"""Checks that a page in its current state passes axe-core's rules and fits the screen."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ PROBLEMS = """async percent => {
 
 
 async def check_page(page: Page, name: str, size: ViewportSize = PHONE) -> None:
-    """Fail if the page breaks WCAG 2.2 AA or scrolls sideways, light or dark with 200 % text.
+    """Fail if the page breaks WCAG 2.2 AA or scrolls sideways in any of the ``LOOKS``.
 
     Args:
-        page: it must be in front. It keeps the size afterwards.
-        name: of this state. With ``FTWEB_PICTURES=DIR`` screenshots are saved under it.
-        size: of the screen.
+        page: must be in the foreground. It keeps the new size afterwards.
+        name: labels this state in failures, and in screenshots (``FTWEB_PICTURES=DIR``).
+        size: the viewport size.
     """
     if not await page.evaluate("'axe' in globalThis"):
         await page.evaluate(f"() => {{ {AXE.read_text('utf-8')} }}")

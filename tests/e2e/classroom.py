@@ -1,11 +1,11 @@
 """A class on the LAN: a laptop with a bridge and the presenter's tab, and phones.
 
 The laptop's tab is loaded from ``http://localhost``, the phones from the LAN address, which is an
-insecure origin for them, as in a real class. Every device is a browser process of its own:
-Chromium, but for those given as ``others``.
+insecure origin, as in a real class. Each device has its own browser process. All are Chromium,
+except those given as ``others``.
 
-Tests break things; :meth:`Classroom.restore` brings back the beginning: the laptop's tab hosts,
-every phone is connected and able to take over. Each test starts from there.
+Tests break things, so each one starts with :meth:`Classroom.restore`. After it the laptop's tab
+hosts, and every phone is connected and able to take over.
 """
 
 from __future__ import annotations
@@ -40,24 +40,23 @@ APPS = Path(__file__).parent / "apps"
 VOTING = ROOT / "examples" / "voting"
 
 PATIENCE = 30.0
-"""Seconds to wait for what must come; generous, since several suites may share two cores."""
+"""The default timeout in seconds. It is generous, since several suites may share two cores."""
 
 POLL_MS = 25
-"""How often a page is asked. Playwright's default asks on each animation frame, and a hidden
-page has none."""
+"""The polling interval. Playwright's default needs animation frames, which hidden pages lack."""
 
 
 async def until(
     condition: Callable[[], Awaitable[Any]], timeout: float = PATIENCE, pause: float = 0.1
 ) -> None:
-    """Ask until it is so. For what tells nobody when it changes: files, other programs' views."""
+    """Poll until the condition holds. For things that emit no events, such as files."""
     async with asyncio.timeout(timeout):
         while not await condition():  # noqa: ASYNC110 (there is no event, see above)
             await asyncio.sleep(pause)
 
 
 def with_standbys(app: Path, standbys: int, folder: Path) -> Path:
-    """A copy of an app, made in a folder, that wants so many devices to stand by."""
+    """Copy an app into ``folder``, and set its number of standbys."""
     copy = shutil.copytree(app, folder / app.name)
     with (copy / "app.py").open("a", encoding="utf-8") as code:
         code.write(f"\nserver.standbys = {standbys}\n")
@@ -79,11 +78,11 @@ class Bridge:
         self.info: dict[str, Any] = {}
 
     def command(self) -> list[str | Path]:
-        """What is run on the host."""
+        """The ``ftweb`` subcommand and its arguments."""
         return ["run", self.app, "--no-browser"]
 
     async def start(self, patience: float = PATIENCE) -> None:
-        """Start it (again, on the same data) and read the line of ``--json``."""
+        """Start it, or restart it on the same data, and read its ``--json`` line."""
         out = self.directory / "out"
         with out.open("w") as stdout, self.log.open("a") as stderr:
             self.process = self.host.popen(
@@ -100,24 +99,24 @@ class Bridge:
                 if self.process.poll() is not None:
                     said = await asyncio.to_thread(self.log.read_text)
                     raise RuntimeError(f"ftweb ended with {self.process.returncode}: {said}")
-                await asyncio.sleep(0.02)  # a file is read: there is no event to wait for
+                await asyncio.sleep(0.02)  # polling a file: there is no event to wait for
         self.info = json.loads(text.splitlines()[0])
 
     @property
     def join_url(self) -> str:
-        """What a phone opens: by LAN address, with the token in the fragment."""
+        """The URL that a phone opens: the LAN address, with the token in the fragment."""
         home = "" if (self.app / "pages" / "index.html").is_file() else "ftweb/host"
         return f"http://{self.host.address}:{self.port}/{home}#join={self.info['join_token']}"
 
     @property
     def presenter_url(self) -> str:
-        """What the laptop opens."""
+        """The URL that the laptop opens."""
         url = str(self.info["presenter_url"])
         assert url.startswith(f"http://localhost:{self.port}/"), url
         return url
 
     async def healthz(self) -> dict[str, Any]:
-        """``GET /healthz``, asked on the host itself."""
+        """Fetch ``/healthz`` from the bridge's own host."""
 
         def ask() -> dict[str, Any]:
             with self.host.connect("127.0.0.1", self.port) as connection:
@@ -134,7 +133,7 @@ class Bridge:
         return await asyncio.to_thread(ask)
 
     async def stop(self, number: int = signal.SIGTERM, timeout: float = 10.0) -> int:
-        """Signal it and wait; gives its exit code."""
+        """Send a signal, wait, and return the exit code."""
         assert self.process is not None
         if self.process.poll() is None:
             os.kill(self.process.pid, number)
@@ -145,7 +144,7 @@ class Bridge:
             raise
 
     def kill(self) -> None:
-        """SIGKILL, as by a power cut."""
+        """Send SIGKILL, to simulate a power cut."""
         assert self.process is not None
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)
@@ -162,11 +161,11 @@ class FurtherBridge(Bridge):
 
     def command(self) -> list[str | Path]:
         if self.info:
-            return ["bridge"]  # it has been here before: --data says it all
+            return ["bridge"]  # a restart needs only --data
         return [*shlex.split(self.first.info["bridge_command"])[1:]]
 
     async def takes_part(self) -> None:
-        """Wait until its replica has joined the history of the first."""
+        """Wait until it reports the same epoch and host as the first bridge."""
 
         async def joined() -> bool:
             mine, its = await self.healthz(), await self.first.healthz()
@@ -176,10 +175,10 @@ class FurtherBridge(Bridge):
 
 
 class Tab:
-    """One page, with what tests ask of it.
+    """One page, with helpers for tests.
 
-    What every browser has stands under ``holder`` and ``handle``; ``device`` and ``page`` are the
-    same with all that only Chromium has.
+    ``holder`` and ``handle`` work in every browser. ``device`` and ``page`` are the same objects,
+    typed with the features that only Chromium has.
     """
 
     def __init__(self, holder: AnyDevice, handle: AnyPage) -> None:
@@ -197,11 +196,11 @@ class Tab:
         return self.handle
 
     async def evaluate(self, expression: str, argument: Any = None) -> Any:
-        """The value of a JavaScript expression, or of its call if it is a function."""
+        """Evaluate a JavaScript expression. A function is called with ``argument``."""
         return await self.handle.evaluate(expression, argument)
 
     async def status(self) -> dict[str, Any]:
-        """``ftweb.status()``; ``{}`` until the runtime is there."""
+        """Return ``ftweb.status()``, or ``{}`` until the runtime has loaded."""
         got: dict[str, Any] = await self.evaluate("globalThis.ftweb?.status ? ftweb.status() : {}")
         return got
 
@@ -222,7 +221,7 @@ class Tab:
         return await handle.json_value()
 
     async def is_hidden(self) -> bool:
-        """It is there, and nobody sees it."""
+        """Whether the page is open but not visible."""
         if self.handle.is_closed() or not self.holder.running:
             return False
         return bool(await self.evaluate("document.visibilityState === 'hidden'"))
@@ -239,9 +238,9 @@ class Tab:
         return self.page.locator(f'[data-testid="tally"][data-option-id="{option_id}"]{wanted}')
 
     async def send(self, message: Any) -> Any:
-        """Send by a page that keeps its connection in ``globalThis.connection``.
+        """Send a message through the page's ``globalThis.connection``.
 
-        Gives the reply, or ``{"error": code, "message": …}``.
+        Returns the reply, or ``{"error": code, "message": …}``.
         """
         return await self.evaluate(
             """async message => {
@@ -272,7 +271,7 @@ class Classroom:
         names = [f"phone{number}" for number in range(1, phones + 1)]
         self.phones = [Device(lan.host(name), name, PHONE) for name in names]
         self.others = [other_browser(playwright, name, lan.host(name), PHONE) for name in others]
-        """Phones that are no Chromium: "firefox", "webkit"."""
+        """Phones that run other browsers: "firefox", "webkit"."""
         self.tabs: dict[str, Tab] = {}
 
     @property
@@ -317,7 +316,7 @@ class Classroom:
         return self.bridge.presenter_url if device is self.laptop else self.bridge.join_url
 
     async def open(self, device: AnyDevice) -> Tab:
-        """The device's tab, opened now. Does not wait for anything but the page itself."""
+        """Open the device's tab. Waits only for the page to load."""
         if not device.running:
             await device.stop()
             await device.start(self.playwright)
@@ -326,7 +325,7 @@ class Classroom:
         return tab
 
     async def restore(self) -> None:
-        """Bridge up, every tab open, in front and able to take over, the laptop's tab hosting."""
+        """Restart what is down, reopen closed or hidden tabs, and wait for :meth:`settled`."""
         if self.bridge.process is None or self.bridge.process.poll() is not None:
             await self.bridge.start()
 
@@ -343,7 +342,7 @@ class Classroom:
         await self.settled()
 
     async def settled(self, timeout: float = 60.0) -> None:
-        """The laptop's tab hosts, and every tab that can be is a member and knows so."""
+        """Wait until the laptop's tab hosts, and every tab lists all tabs as successors."""
         await self.presenter.until("s.hosting && s.quorum", timeout)
         statuses = await asyncio.gather(*(tab.status() for tab in self.tabs.values()))
         mine = (await self.presenter.status())["nodeId"]
@@ -354,7 +353,7 @@ class Classroom:
         )
 
     async def can_lose(self, voters: int) -> None:
-        """Upkeep has got so far that so many voters may leave in one moment, and all goes on."""
+        """Wait until the quorum would survive losing this many voters at once."""
 
         async def spare() -> bool:
             return int((await self.bridge.healthz())["spare"]) >= voters
@@ -371,7 +370,7 @@ class Classroom:
     # --- who hosts --------------------------------------------------------------------
 
     async def host_tab(self, *, besides: Sequence[Tab] = (), timeout: float = PATIENCE) -> Tab:
-        """The tab that hosts now. Waits until one does that is not among ``besides``."""
+        """Wait until a tab that is not in ``besides`` hosts, and return it."""
         tabs = [tab for tab in self.tabs.values() if tab not in besides]
         waiting = {asyncio.create_task(tab.until("s.hosting", timeout)): tab for tab in tabs}
         try:
@@ -390,21 +389,21 @@ class Classroom:
             await asyncio.gather(*waiting, return_exceptions=True)
 
     async def kill_browser(self, tab: Tab) -> float:
-        """SIGKILL for the tab's whole browser. Gives the clock (ms) just before."""
+        """SIGKILL the tab's whole browser. Return the time just before, in ms."""
         before = time.time() * 1000
         tab.holder.kill()
         del self.tabs[tab.holder.name]
         return before
 
     async def close_tab(self, tab: Tab) -> float:
-        """Close the tab as a user does. Gives the clock (ms) just before."""
+        """Close the tab as a user does. Return the time just before, in ms."""
         del self.tabs[tab.holder.name]
         before = time.time() * 1000
         await tab.handle.close()
         return before
 
     async def cover_phones(self) -> dict[Tab, Page]:
-        """Open a page behind each phone's tab. In front, it hides the tab in a moment."""
+        """Open a page behind each phone's tab. Bringing it to the front hides the tab at once."""
         covers = {}
         for tab in self.phone_tabs:
             covers[tab] = await tab.device.context.new_page()
@@ -414,16 +413,16 @@ class Classroom:
     # --- checks -----------------------------------------------------------------------
 
     def problems(self) -> list[str]:
-        """What went wrong in any page so far; forgotten with the asking."""
+        """Return and clear the errors that the pages have reported."""
         found = [problem for device in self.devices for problem in device.problems]
         for device in self.devices:
             device.problems.clear()
         return found
 
     async def script(self, *messages: Any, presenter: bool = False) -> dict[str, Any]:
-        """Join anew from a Python script: ``{"state": …, "replies": […]}``.
+        """Send messages from a new Python client. Return ``{"state": …, "replies": […]}``.
 
-        It runs on a host that holds nothing yet; a presenter's runs on the laptop.
+        The client runs on a separate host, or on the laptop if it is a presenter.
         """
         host = self.bridge.host if presenter else self.lan.host("latecomer")
         url = self.bridge.presenter_url if presenter else self.bridge.join_url
@@ -435,9 +434,8 @@ class Classroom:
 
 @contextlib.contextmanager
 def only_class() -> Iterator[None]:
-    """Wait until no other test process has a class: two at a time starve one another on two cores,
-    and take longer than one after the other."""
-    with Path(__file__).open() as shared:  # a file of its own could belong to another account
+    """Allow one classroom at a time across processes: two starve each other on two cores."""
+    with Path(__file__).open() as shared:  # a lock file could belong to another user
         fcntl.flock(shared, fcntl.LOCK_EX)
         yield
 
@@ -450,7 +448,7 @@ async def classroom(
     options: Sequence[str] = (),
     others: Sequence[str] = (),
 ) -> AsyncIterator[Classroom]:
-    """A LAN, a bridge and browsers, all gone at the end."""
+    """Set up a LAN, a bridge and browsers, and remove them on exit."""
     with only_class(), make_lan() as lan:
         async with (
             async_playwright() as playwright,
@@ -463,7 +461,7 @@ async def classroom(
 async def two_laptops(
     app: Path = VOTING, *, phones: int = 3
 ) -> AsyncIterator[tuple[Classroom, FurtherBridge]]:
-    """A class at the first laptop's bridge; a second laptop has joined, and everybody knows."""
+    """Set up a class with a second laptop, and wait until every tab knows both bridges."""
     async with classroom(app, phones=phones) as made:
         first = made.bridge
         second = FurtherBridge(made.lan.host("laptop2"), first)

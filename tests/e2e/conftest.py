@@ -1,4 +1,4 @@
-"""Browsers on a LAN: each module shares one class, each test begins with it restored."""
+"""End-to-end tests, in real browsers on a LAN. ``classroom.py`` is their harness."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from tests.e2e.classroom import Bridge, Classroom
 
 
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Mark what is here, so that ``-m "not browser"`` leaves it out."""
+    """Mark this folder's tests, so that ``-m "not browser"`` leaves them out."""
     for item in items:
         if "e2e" in item.path.parts:
             item.add_marker(pytest.mark.browser)
@@ -21,11 +21,11 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
 def pytest_runtest_makereport(
     item: pytest.Item, call: pytest.CallInfo[None]
 ) -> Generator[None, pytest.TestReport, pytest.TestReport]:
-    """What its bridges logged belongs to a test that fails."""
+    """Attach the bridges' logs to the report of a failed test."""
     report = yield
     if report.failed and isinstance(item, pytest.Function):
         for bridge in _bridges(item.funcargs.values()):
-            if not bridge.log.exists():  # what failed is the end of its class: its LAN is gone
+            if not bridge.log.exists():  # the failure was in teardown, so the LAN is gone
                 continue
             lines = bridge.log.read_text(errors="replace").splitlines()
             report.sections.append((f"log of {bridge.host.name}", "\n".join(lines[-60:])))

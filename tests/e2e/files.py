@@ -1,4 +1,4 @@
-"""What tests of files share: content, sharing it in a page, saving it, asking a bridge."""
+"""Helpers for file tests: create, share and save a file, and ask a bridge about it."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.e2e.classroom import ROOT, Bridge, Classroom, Tab, until
 
 FILES = ROOT / "examples" / "files"
 LARGE = 160_000_000
-"""Bytes that take long enough for something to happen meanwhile."""
+"""A size in bytes whose transfer lasts long enough to be interrupted."""
 
 
 def content(folder: Path, name: str, size: int, seed: int) -> Path:
@@ -34,13 +34,13 @@ async def share(tab: Tab, path: Path) -> None:
 
 
 async def shared(tab: Tab, name: str) -> None:
-    """Wait until a bridge has all of it."""
+    """Wait until a bridge has the whole file."""
     row = tab.page.locator('[data-testid="file"]', has_text=name)
     await row.locator(".facts", has_text="on the laptop").wait_for(timeout=60_000)
 
 
 async def saving_to(tab: Tab, folder: Path) -> Path:
-    """Have this page's browser save downloads into a folder, as a person's does."""
+    """Make this page's browser save downloads into a folder."""
     await asyncio.to_thread(folder.mkdir, exist_ok=True)
     session = await tab.page.context.new_cdp_session(tab.page)
     await session.send(
@@ -60,7 +60,7 @@ async def saved(folder: Path, name: str, size: int, timeout: float = 90) -> Path
 
 
 async def past(tab: Tab, share_of_it: float) -> None:
-    """Wait until the download that is under way has come so far, and is not at its end."""
+    """Wait until a running download has passed this fraction."""
     await tab.page.wait_for_function(
         "x => [...document.querySelectorAll('progress')].some(p => !p.hidden && p.value > x)",
         arg=share_of_it,
@@ -75,7 +75,7 @@ async def file_id_of(made: Classroom) -> str:
 
 
 async def status_of(made: Classroom, file_id: str, bridge: Bridge | None = None) -> dict[str, Any]:
-    """What a bridge says of a file; ``{}`` while it does not know it or cannot be reached."""
+    """A bridge's status for a file, or ``{}`` if the file is unknown or the bridge unreachable."""
     host = made.lan.host("latecomer")
     asked = bridge or made.bridge
     url = f"http://{asked.host.address}:{asked.port}/ftweb/files/{file_id}/status"

@@ -14,20 +14,20 @@ from tests.e2e.classroom import PATIENCE, Classroom, Tab
 
 
 class Acknowledged(NamedTuple):
-    """One vote that counted, by the page's own record."""
+    """An acknowledged vote, as the page recorded it."""
 
     number: int
     sent: float
     done: float
-    """When: ms since 1970 on this machine."""
+    """Both times are in ms since 1970, by this machine's clock."""
     term: int
-    """Whose term the page knew of when the acknowledgement came. A status comes before the
-    replies of a new host, so a higher one means that a new host had taken over."""
+    """The page's term when the acknowledgement arrived. A new host's status precedes its replies,
+    so a higher term means that a new host had taken over."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class Report:
-    """What one page cast and what became of it."""
+    """The votes that one page cast, and their results."""
 
     client_id: str
     cast: int
@@ -46,7 +46,7 @@ class Outcome:
     invented: list[tuple[str, int]] = field(default_factory=list)
     """Counted, but never cast."""
     overtaken: list[tuple[str, int]] = field(default_factory=list)
-    """Counted after a newer one of the same page."""
+    """Counted after a newer vote from the same page."""
 
     def demand_exactly_once(self) -> None:
         assert not self.lost
@@ -58,19 +58,19 @@ class Outcome:
             assert report.cast > 0
 
     def demand_in_order(self) -> None:
-        """The same, and no vote after a newer one. For a class that was never in two parts."""
+        """Assert that votes counted exactly once and in order. Only valid without a split."""
         self.demand_exactly_once()
         assert not self.overtaken
 
     def firsts(self, *, above_term: int) -> list[float]:
-        """For each page, when a vote of it was first acknowledged in a later term than that."""
+        """For each page, when its first vote was acknowledged in a term above ``above_term``."""
         return [
             min(vote.done for vote in report.acknowledged if vote.term > above_term)
             for report in self.reports
         ]
 
     def firsts_sent_after(self, moment: float) -> list[float]:
-        """The same, for votes that were cast after a moment: when no host was there to hear."""
+        """For each page, when the first vote sent after ``moment`` was acknowledged."""
         return [
             min(vote.done for vote in report.acknowledged if vote.sent > moment)
             for report in self.reports
@@ -93,7 +93,7 @@ async def report_of(tab: Tab, *, settled: bool = True) -> Report:
 
 
 def compare(reports: Sequence[Report], ledger: dict[str, Any]) -> Outcome:
-    """Hold the pages' own records against the replicated ledger."""
+    """Compare the pages' own records with the replicated ledger."""
     counted: dict[str, dict[str, int]] = ledger["counted"]
     pages = {report.client_id for report in reports}
     overtaken = [(voter, number) for voter, number in ledger["overtaken"] if voter in pages]
@@ -112,7 +112,7 @@ def compare(reports: Sequence[Report], ledger: dict[str, Any]) -> Outcome:
 
 
 async def _settled_state(reader: Tab, reports: Sequence[Report]) -> dict[str, Any]:
-    """What a page holds once it has all that was acknowledged; what is missing is found later."""
+    """Read a page's state once it has all acknowledged votes, or after a timeout."""
     wanted = {report.client_id: len(report.acknowledged) for report in reports}
     with contextlib.suppress(PlaywrightTimeout):
         await reader.until(
@@ -133,10 +133,10 @@ async def voting(
     interval: int = 25,
     reader: Tab | None = None,
 ) -> AsyncIterator[Outcome]:
-    """Phones cast votes all the time inside the block; its outcome is known after it.
+    """Keep the tabs voting during the block. The outcome is filled in on exit.
 
-    A tab that is closed or killed inside takes its record with it: its votes are only checked
-    for doubles. The ledger is read by a newcomer, or by ``reader`` where none can join.
+    A tab that is closed or killed loses its record, so its votes are only checked for duplicates. A
+    new client reads the ledger. Pass ``reader`` if no client can join.
     """
     for tab in tabs:
         await tab.evaluate("interval => votes.start(interval)", interval)

@@ -1,4 +1,4 @@
-"""Records docs/images/voting.gif: votes come in, the hosting browser is killed, votes go on.
+"""Records docs/images/voting.gif: votes come in, the hosting browser is killed, voting continues.
 
     python -m tests.e2e.recording
 

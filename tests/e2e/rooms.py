@@ -1,15 +1,15 @@
-"""Many tabs, a device each, in few browsers: a whole class on one machine.
+"""A whole class on one machine: a few browsers with many tabs, each tab a separate device.
 
-A *room* is one Chromium on one host of the LAN. Each of its tabs has a browser context of its own,
-so storage of its own, so a device id of its own: to ftweb they are as many phones. Chromium gives
-each a renderer of its own, and all of them die with the room.
+A *room* is one Chromium on one host of the LAN. Each tab has its own browser context, and so its
+own storage and device id: ftweb sees it as a phone. Each has its own renderer too, and all of them
+die with the room.
 
 Rules:
 
-1. Tabs are opened by rooms in parallel, one after the other in each: two cores boot 40 in the time
-   that 40 take at once, and none has to wait for so long that it gives up.
-2. A tab is there when it knows of a host, and its replica is up or it is not invited. One that is
-   not there in BOOT_SECONDS is loaded once more. For more replicas see ``with_standbys``.
+1. Rooms open tabs in parallel, each room one at a time. On two cores this is as fast as booting 40
+   at once, and no tab waits so long that it gives up.
+2. A tab has booted when it knows the host, and either its replica is up or it is not invited. A tab
+   that takes longer than BOOT_SECONDS is reloaded once. For more replicas see ``with_standbys``.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import asyncio
 import random
 from collections.abc import Callable, Sequence
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no type hints
 
 from tests.e2e.classroom import Classroom, Tab, until
 from tests.lan.browsers import PHONE, Device
@@ -26,7 +26,7 @@ from tests.lan.browsers import PHONE, Device
 BOOT_SECONDS = 45.0
 
 ASK_SECONDS = 0.25
-"""How often a booting tab is asked: what asks more often slows 40 of them down."""
+"""How often a booting tab is polled. Faster polling slows 40 tabs down."""
 
 
 class Room:
@@ -41,7 +41,7 @@ class Room:
         await self.device.start(self.made.playwright)
 
     async def open(self) -> Tab:
-        """One more tab, once it is there (rule 2)."""
+        """Open another tab, and wait until it has booted (rule 2)."""
         context = await self.device.browser.new_context(no_viewport=True)
         context.on("page", self.device.watch)
         page = await context.new_page()
@@ -70,15 +70,15 @@ async def fill(
     chooser: random.Random,
     tell: Callable[[int], None] = lambda count: None,
 ) -> None:
-    """Open tabs until each room has as many as wanted, in an order drawn by chance.
+    """Open tabs in random order until each room has as many as wanted.
 
-    Who comes first is a member first: so each room gets its members by chance.
+    The first tabs become members, so members are spread over the rooms at random.
 
     Args:
-        rooms: started.
-        wanted: for each how many.
-        chooser: draws the order.
-        tell: is told how many tabs there are, at each that has come.
+        rooms: rooms that have been started.
+        wanted: the number of tabs for each room.
+        chooser: shuffles the order.
+        tell: called with the total number of tabs after each one opens.
     """
     order = [
         number
@@ -99,14 +99,14 @@ async def fill(
 
 
 async def close(rooms: Sequence[Room]) -> list[str]:
-    """End them; gives what went wrong in their pages."""
+    """Stop the rooms, and return the errors that their pages reported."""
     problems = [problem for room in rooms for problem in room.device.problems]
     await asyncio.gather(*(room.device.stop() for room in rooms))
     return problems
 
 
 def memory(rooms: Sequence[Room]) -> float:
-    """What the rooms' processes hold, in MB, shared pages counted once."""
+    """The memory that the rooms' processes use, in MB. Shared pages count once."""
     total = 0.0
     for room in rooms:
         for pid in room.device.host.pids():

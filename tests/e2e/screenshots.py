@@ -2,8 +2,8 @@
 
     python -m tests.e2e.screenshots [STATE ...]
 
-Every state is brought about for real, on the namespace LAN: nothing is faked in the page. Phone and
-projector, each in the light and the dark scheme.
+Every state is produced for real on the namespace LAN; nothing is faked in the page. Each is
+captured on a phone and a projector, in the light and the dark scheme.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import ROOT, Classroom, FurtherBridge, Tab, classroom
 
 SIZES = {"phone": (390, 844), "projector": (1920, 1080)}
-"""What most phones of today have, and what projectors show."""
+"""Typical screen sizes, in CSS pixels."""
 
 IMAGES = ROOT / "docs" / "images" / "states"
 
@@ -27,7 +27,7 @@ OPTIONS = ["Air holds it back", "Weight cancels out", "The string stretches"]
 
 
 async def shoot(state: str, *tabs: Tab) -> None:
-    """Each tab in both schemes, at once: some states last for two seconds only."""
+    """Capture all tabs concurrently, in both schemes: some states last only two seconds."""
 
     async def one(tab: Tab) -> None:
         kind = "projector" if tab.holder.name == "laptop" else "phone"
@@ -45,7 +45,7 @@ async def shoot(state: str, *tabs: Tab) -> None:
 
 
 async def begin(made: Classroom) -> None:
-    """A question with three votes."""
+    """Ask a question and cast three votes."""
     presenter = made.presenter
     if await presenter.get("poll-question").count():
         return
@@ -65,7 +65,7 @@ async def connected(made: Classroom) -> None:
 
 
 async def no_quorum(made: Classroom) -> None:
-    """Three of five voters are killed in one moment; after five seconds the app goes on."""
+    """Three of five voters are killed at once. The app continues after five seconds."""
     for name in SEEN:
         stays = made.tabs[name]
         for tab in [tab for tab in made.tabs.values() if tab is not stays]:
@@ -76,7 +76,7 @@ async def no_quorum(made: Classroom) -> None:
 
 
 async def taking_over(made: Classroom) -> None:
-    """The host leaves, and nobody who is left may host: devices that crashed twice."""
+    """The host leaves, and the remaining device may not host because it has crashed twice."""
     for name in SEEN:
         stays = made.tabs[name]
         await stays.page.evaluate(
@@ -106,7 +106,7 @@ async def offline(made: Classroom) -> None:
 
 
 async def no_bridge(made: Classroom) -> None:
-    """The bridge is gone, and the tabs go on among themselves."""
+    """The bridge is gone, and the tabs continue among themselves."""
     for tab in made.tabs.values():
         await tab.until("s.channels === 3", 60)
     made.bridge.kill()
@@ -118,8 +118,8 @@ async def no_bridge(made: Classroom) -> None:
 
 
 async def provisional(made: Classroom) -> None:
-    """A second laptop has joined, and the network is cut: where most voters are not, an epoch of
-    its own begins. First two phones are there, with the second laptop; then the first laptop."""
+    """The network splits between two laptops, and the minority starts its own epoch. First the
+    minority is a phone with the second laptop, then it is the first laptop."""
     second = FurtherBridge(made.lan.host("laptop2"), made.bridge)
     await second.start()
     try:

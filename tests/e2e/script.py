@@ -1,4 +1,4 @@
-"""Joins a server from nothing, sends messages, prints ``{"state": …, "replies": […]}``.
+"""Joins a server as a new client, sends messages, prints ``{"state": …, "replies": […]}``.
 
 A refused message's reply is ``{"error": code, "message": …}``.
 

@@ -1,4 +1,4 @@
-"""Avahi on a host of the LAN: an mDNS implementation that nobody here wrote.
+"""Avahi on a host of the LAN: an independent mDNS implementation to test against.
 
 ``avahi-browse`` asks ``avahi-daemon``, which it finds on the system's D-Bus. Each host gets a bus
 of its own (``DBUS_SYSTEM_BUS_ADDRESS``) and a private ``/run/avahi-daemon``, so it works beside
@@ -93,7 +93,7 @@ class Avahi:
             )
         ]
         self._wait(bus.exists, "its D-Bus did not start")
-        # The daemon gives its directory to its own user, which a user namespace may not know.
+        # The daemon chowns its directory to the avahi user, which a user namespace may lack.
         (directory / "passwd").write_text("root:x:0:0::/:/bin/sh\navahi:x:0:0::/:/bin/false\n")
         (directory / "group").write_text("root:x:0:\navahi:x:0:\n")
         own_run = (
@@ -131,7 +131,7 @@ class Avahi:
             time.sleep(0.05)
 
     def browse(self, service_type: str) -> list[Service]:
-        """Everything of that type on the LAN now (``avahi-browse --resolve --terminate``)."""
+        """List the services of this type on the LAN (``avahi-browse --resolve --terminate``)."""
         said = self.host.run(
             *("avahi-browse", "--parsable", "--resolve", "--terminate", service_type),
             env=self._env,
@@ -139,7 +139,7 @@ class Avahi:
         return list(_parse(said))
 
     def watch(self, service_type: str, instance: str) -> Iterator[bool]:
-        """Whether a service is there, each time that this changes. Ends with :meth:`close`."""
+        """Yield True when a service appears and False when it goes, until :meth:`close`."""
         browsing = self.host.popen(
             *("avahi-browse", "--parsable", service_type), env=self._env, stdout=subprocess.PIPE
         )
@@ -168,9 +168,9 @@ class Avahi:
 
 
 def _parse(said: str) -> Iterator[Service]:
-    r"""Lines ``=;eth0;IPv4;Name;_type._tcp;local;host.local;192.0.2.1;80;"k=v" "k=v"``.
+    r"""Parse lines like ``=;eth0;IPv4;Name;_type._tcp;local;host.local;192.0.2.1;80;"k=v" "k=v"``.
 
-    Special characters in the name come as ``\DDD`` (decimal bytes).
+    Special characters in the name are escaped as ``\DDD`` (decimal bytes).
     """
     for line in said.splitlines():
         if not line.startswith("="):

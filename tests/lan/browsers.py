@@ -7,7 +7,7 @@ its default overrides. Three things depend on that:
   memory or the laptop's power goes;
 - tabs are hidden and shown as for a user: Playwright's focus emulation keeps every page visible
   and makes ``Page.setWebLifecycleState`` do nothing at all;
-- timers are throttled as for a user, because the flags that forbid it are not given.
+- timers are throttled as for a user, because we omit the flags that disable throttling.
 
 The DevTools port is on the loopback of the host's namespace; a relay on our own loopback, one per
 browser, carries Playwright's one connection there.
@@ -59,22 +59,21 @@ FLAGS = (
 )
 
 QUICK_START = "--js-flags=--wasm-tiering-budget=1000000000"
-"""Optimize only the hottest WebAssembly. By default, half of the processor time of Python's start
-goes to the optimizer, and all devices here share the same cores. With no optimizer, hashing files
-is ten times slower. For tests only: benchmarks measure what users have."""
+"""Optimize only the hottest WebAssembly. By default the optimizer takes half the CPU time of
+Python's start, and all devices here share the same cores. With no optimizer, hashing files is ten
+times slower. For tests only: benchmarks use the browser's defaults."""
 
 EXPECTED_CONSOLE = (
-    # The browser itself logs each connection that it could not make (no bridge there) or that it
-    # cut (page frozen); a page cannot prevent it.
+    # The browser logs each connection that fails (no bridge) or that it cuts (frozen page).
     re.compile(r"^WebSocket connection to 'ws://[^']*/ftweb/socket[^']*' failed"),
-    # The same for fetches, only where the network is down.
+    # Likewise for fetches, but only those that fail because the network is down.
     re.compile(r"^Failed to load resource: net::ERR_(CONNECTION|INTERNET|ADDRESS|NETWORK|TIMED)"),
 )
 """Console errors that the browser writes, not the page."""
 
 
 def find_chromium(playwright: Playwright | sync_api.Playwright | None = None) -> str:
-    """Path of Playwright's or the system's; :class:`MissingError` says how to get one."""
+    """Return the path of Playwright's Chromium or the system's, or raise :class:`MissingError`."""
     if playwright is not None and Path(playwright.chromium.executable_path).exists():
         return playwright.chromium.executable_path
     for name in ("chromium", "chromium-browser", "google-chrome"):
@@ -84,12 +83,12 @@ def find_chromium(playwright: Playwright | sync_api.Playwright | None = None) ->
 
 
 class Watched(BrowserProcess):
-    """A browser that Playwright drives, and what its pages complain about."""
+    """A browser that Playwright drives. It records its pages' errors."""
 
     expected: Sequence[re.Pattern[str]] = EXPECTED_CONSOLE
 
     def watch(self, page: Page) -> None:
-        """Record what goes wrong in a page."""
+        """Record a page's console output, errors and crashes."""
 
         def on_console(message: ConsoleMessage) -> None:
             self.log.append(f"{message.type}: {message.text}")
@@ -107,7 +106,7 @@ class Watched(BrowserProcess):
 
 
 class Device(Watched):
-    """A browser on a host: what a person holds in their hands."""
+    """Chromium on a host, standing in for one phone or laptop."""
 
     reports_network = True
     """Benchmarks that time votes turn this off: users' browsers copy no frames for a debugger."""
@@ -121,7 +120,7 @@ class Device(Watched):
         self._playwright: Playwright | None = None
 
     async def start(self, playwright: Playwright) -> None:
-        """Start the browser (again, with the same profile: the same device)."""
+        """Start the browser. A restart keeps the profile, so it is the same device."""
         self._playwright = playwright
         port_file = self.profile / "DevToolsActivePort"
         port_file.unlink(missing_ok=True)
@@ -161,7 +160,7 @@ class Device(Watched):
                     raise LanError(f"Chromium on {self.host.name} ended at once.")
                 with contextlib.suppress(FileNotFoundError, IndexError, ValueError):
                     return int((await asyncio.to_thread(port_file.read_text)).splitlines()[0])
-                await asyncio.sleep(0.02)  # the file appears; there is no event for it
+                await asyncio.sleep(0.02)  # polling a file: there is no event to wait for
 
     async def _start_relay(self, port: int) -> tuple[asyncio.Server, int]:
         async def serve(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
@@ -189,30 +188,30 @@ class Device(Watched):
 
     @property
     def browser(self) -> Browser:
-        """Playwright's handle, for further contexts (private windows)."""
+        """Playwright's handle, for additional contexts (private windows)."""
         assert self._browser is not None, "start() first"
         return self._browser
 
     # --- tabs -------------------------------------------------------------------------
 
     async def open(self, url: str) -> Page:
-        """A new tab in the foreground, at ``url``."""
+        """Open ``url`` in a new foreground tab."""
         page = await self.context.new_page()
         await page.set_viewport_size({"width": self.size[0], "height": self.size[1]})
         await page.goto(url, wait_until="domcontentloaded")
         return page
 
     async def set_lifecycle(self, page: Page, state: str) -> None:
-        """``"frozen"`` or ``"active"``: what a system does to tabs in the background."""
+        """Set a page to ``"frozen"`` or ``"active"``, as a phone does with background tabs."""
         session = await self.context.new_cdp_session(page)
         await session.send("Page.setWebLifecycleState", {"state": state})
         await session.detach()
 
     async def crash(self, page: Page) -> Page:
-        """The tab's process dies, as when a phone runs out of memory, and it is loaded again.
+        """Crash the tab, as when a phone runs out of memory. Reload it and return the new page.
 
-        Playwright gives a crashed page up for good, so this attaches anew: every page of this
-        device that was known is to be found anew, too. Gives the tab's.
+        Playwright cannot reuse a crashed page, so this reattaches to the browser. All earlier
+        ``Page`` objects of this device become invalid.
         """
         assert self._playwright is not None, "start() first"
         url = page.url
@@ -229,10 +228,10 @@ class Device(Watched):
         (again,) = [page for page in self.context.pages if page.url == url]
         return again
 
-    # --- the end ----------------------------------------------------------------------
+    # --- stopping ---------------------------------------------------------------------
 
     async def stop(self) -> None:
-        """End it for good, whatever its state, and forget the connection."""
+        """Kill the browser, whatever its state, and close the connection."""
         await self.killed()
         if self._relay is not None:
             self._relay.close()
@@ -253,20 +252,20 @@ async def _pump(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> N
 
 
 async def _pump_commands(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
-    """Playwright's, but for its offer to compress: that costs both ends more than it saves."""
+    """Forward Playwright's commands. Drop its compression offer, which costs more than it saves."""
     with contextlib.suppress(OSError, EOFError, asyncio.CancelledError):
         head = await reader.readuntil(b"\r\n\r\n")
         writer.write(re.sub(rb"(?i)\r\nSec-WebSocket-Extensions:[^\r]*", b"", head))
         if b"websocket" not in head.lower():
             await _pump(reader, writer)
         while not reader.at_eof():
-            writer.write(b"".join(await _read_frame(reader)))  # whole: ours may come in between
+            writer.write(b"".join(await _read_frame(reader)))  # whole frames: we inject ours too
             await writer.drain()
     writer.close()
 
 
 async def _read_frame(reader: asyncio.StreamReader) -> tuple[bytes, bytes]:
-    """Head and payload of a WebSocket frame (RFC 6455, section 5.2)."""
+    """Read the header and payload of a WebSocket frame (RFC 6455, section 5.2)."""
     head = await reader.readexactly(2)
     size = head[1] & 0x7F
     if size > 125:
@@ -280,11 +279,11 @@ async def _read_frame(reader: asyncio.StreamReader) -> tuple[bytes, bytes]:
 async def _pump_events(
     reader: asyncio.StreamReader, writer: asyncio.StreamWriter, browser: asyncio.StreamWriter
 ) -> None:
-    """The browser's answers and events, but for a copy of every frame on every page's sockets.
+    """Forward the browser's replies and events, except its copies of the pages' socket frames.
 
-    Playwright asks for these, and nobody here reads them. While phones vote they are so many that
-    an answer would wait behind them for seconds. Without :attr:`Device.reports_network` the first
-    one turns off all network reports of its worker.
+    Playwright subscribes to these copies, but no test reads them. While phones vote there are so
+    many that a reply would wait behind them for seconds. If :attr:`Device.reports_network` is off,
+    the first copy disables all network reports from its worker.
     """
     with contextlib.suppress(OSError, EOFError, asyncio.CancelledError):
         head = await reader.readuntil(b"\r\n\r\n")

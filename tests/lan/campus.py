@@ -26,7 +26,7 @@ SERVERS = "servers"
 
 
 class Campus(Lan):
-    """See the module. The switch's namespace is the router."""
+    """A LAN with several subnets. The switch's namespace is the router."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -35,7 +35,7 @@ class Campus(Lan):
         self._subnet(SERVERS)
 
     def _subnet(self, name: str) -> str:
-        """The first three bytes of its addresses."""
+        """Create the subnet if needed, and return the first three bytes of its addresses."""
         if name in self._subnets:
             return f"10.77.{self._subnets.index(name)}"
         self._subnets.append(name)
@@ -47,7 +47,7 @@ class Campus(Lan):
         return network
 
     def host(self, name: str, subnet: str = "room1") -> Host:
-        """The host of that name; a new one is put into ``subnet``."""
+        """Return the named host, creating it in ``subnet`` if needed."""
         if name not in self.hosts:
             network = self._subnet(subnet)
             host = self._add(name, network, subnet)
@@ -80,7 +80,7 @@ class NatsServer:
         self.url = f"nats://{self.address}:{self.port}"
 
     async def start(self) -> None:
-        """Start it, or start it again, and wait until it listens."""
+        """Start or restart it, and wait until it listens."""
         with tempfile.NamedTemporaryFile("w") as file, tempfile.TemporaryFile() as log:
             print(f"listen: {self.address}:{self.port}", self.settings, sep="\n", file=file)
             file.flush()
@@ -93,7 +93,6 @@ class NatsServer:
                     await asyncio.sleep(0.01)
 
     def kill(self) -> None:
-        """SIGKILL."""
         self.process.kill()
         self.process.wait()
 

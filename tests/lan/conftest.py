@@ -1,4 +1,4 @@
-"""A LAN of its own for each test module of this folder, and a page to load there."""
+"""A LAN of network namespaces, its browsers, and their tests. Each module gets its own LAN."""
 
 from __future__ import annotations
 
@@ -13,14 +13,14 @@ from tests.lan.probe import Probe
 
 @pytest.fixture(scope="module")
 def lan() -> Iterator[Lan]:
-    """A LAN with nobody on it yet."""
+    """A LAN with no hosts yet."""
     with Lan() as made:
         yield made
 
 
 @pytest.fixture(scope="module")
 def probe(lan: Lan) -> Iterator[Probe]:
-    """A server on the laptop, answering."""
+    """A probe server on the laptop, ready for connections."""
     made = Probe(lan)
     deadline = time.monotonic() + 20
     while True:

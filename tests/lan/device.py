@@ -1,9 +1,9 @@
-"""What every browser on the LAN has in common, whichever it is and however it is driven.
+"""The interface that all browsers on the LAN share.
 
 Chromium is driven by Playwright (``browsers.py``), Firefox by WebDriver BiDi (``firefox.py``),
 WebKitGTK by classic WebDriver (``webkit.py``). :class:`AnyPage` is the part of Playwright's
 ``Page`` that all three offer, under Playwright's names and with its meaning, so that a test reads
-the same whatever the phone holds.
+the same in every browser.
 """
 
 from __future__ import annotations
@@ -29,15 +29,15 @@ LAPTOP = (1280, 800)
 
 
 class PageError(RuntimeError):
-    """A page or its browser refused what was asked of it."""
+    """A page or its browser rejected a command."""
 
 
 class BrowserGoneError(PageError):
-    """The browser ended, or was killed, before it answered."""
+    """The browser exited, or was killed, before it answered."""
 
 
 class Value(Protocol):
-    """What a page's function gave."""
+    """The result of a function that ran in a page."""
 
     async def json_value(self) -> Any: ...
 
@@ -46,15 +46,15 @@ class AnyPage(Protocol):
     """One tab."""
 
     async def evaluate(self, expression: str, arg: Any = None, /) -> Any:
-        """The value of an expression; of its call with ``arg`` if it is a function."""
+        """Evaluate an expression. A function is called with ``arg``."""
 
     async def wait_for_function(
         self, expression: str, *, arg: Any = None, timeout: float | None, polling: Any
     ) -> Value:
-        """Ask every ``polling`` ms until it is truthy, for at most ``timeout`` ms."""
+        """Poll every ``polling`` ms until it is truthy, for at most ``timeout`` ms."""
 
     async def click(self, selector: str, /) -> None:
-        """As by a person: once the element is there, enabled, and nothing covers it."""
+        """Click like a user, once the element exists, is enabled and is not covered."""
 
     async def reload(self) -> Any: ...
 
@@ -88,30 +88,30 @@ class AnyDevice(Protocol):
 
 
 class BrowserProcess:
-    """The browser as a process group of its own on its host."""
+    """A browser that runs on a host, in its own process group."""
 
     def __init__(self, host: Host, name: str, size: tuple[int, int]) -> None:
         self.host = host
         self.name = name
         self.size = size
         self.problems: list[str] = []
-        """Page errors and unexpected console errors, of all its tabs. Tests demand none."""
+        """Page errors and unexpected console errors from all tabs. Tests expect none."""
         self.log: list[str] = []
-        """Everything its pages wrote to the console, for a failure's report."""
+        """Everything its pages wrote to the console, for failure reports."""
         self.profile = Path(tempfile.mkdtemp(prefix=f"{name}-", dir=host.lan.directory))
         self.process: subprocess.Popen[str] | None = None
         self.running = False
-        """Not merely "its process exists": a killed one takes a moment to be gone."""
+        """False as soon as it is killed, although the process takes a moment to exit."""
 
     def kill(self) -> None:
-        """SIGKILL for the whole browser. Its profile stays: it can be started again."""
+        """SIGKILL the whole browser. Its profile is kept, so it can be restarted."""
         self.running = False
         if self.process is not None and self.process.poll() is None:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.process.pid, signal.SIGKILL)
 
     async def killed(self) -> None:
-        """Kill it and wait for its end."""
+        """Kill the browser and wait for it to exit."""
         self.kill()
         if self.process is not None:
             await asyncio.to_thread(self.process.wait)
@@ -122,7 +122,7 @@ class BrowserProcess:
 
 
 def call_text(expression: str, argument: Any) -> str:
-    """JavaScript: a promise of the value as JSON. As Playwright does, it calls a function."""
+    """Wrap an expression to resolve to JSON. A function is called, as in Playwright."""
     return (
         f"(async argument => {{ const value = ({expression});"
         ' const got = await (typeof value === "function" ? value(argument) : value);'
@@ -131,7 +131,7 @@ def call_text(expression: str, argument: Any) -> str:
 
 
 class Known:
-    """A value that is here already, behind Playwright's way of asking for one."""
+    """A plain value with the interface of Playwright's ``JSHandle``."""
 
     def __init__(self, value: Any) -> None:
         self._value = value
@@ -143,7 +143,7 @@ class Known:
 async def poll(
     evaluate: Callable[[], Awaitable[Any]], *, timeout: float | None, polling: float
 ) -> Known:
-    """Ask until it is truthy (ms). What fails is asked again: the page may be loading anew."""
+    """Poll until truthy; times are in ms. Errors are retried, as the page may be reloading."""
     deadline = time.monotonic() + (30_000 if timeout is None else timeout) / 1000
     while True:
         failure: PageError | None = None
@@ -168,4 +168,4 @@ CENTRE = """selector => {
     const hit = document.elementFromPoint(x, y);
     return hit !== null && (found.contains(hit) || hit.contains(found)) ? [x, y] : null;
 }"""
-"""Where to press for an element; nothing while it is not there, disabled or covered."""
+"""Returns where to click an element, or null while it is missing, disabled or covered."""

@@ -1,9 +1,8 @@
-"""Firefox on a host of the LAN, driven by WebDriver BiDi, which it speaks itself.
+"""Firefox on a host of the LAN, driven by WebDriver BiDi, which it supports natively.
 
-Playwright and Selenium would each bring a driver of their own to download (a patched Firefox,
-geckodriver); the browser that a person has needs neither: a WebSocket, JSON, and the nine commands
-below, from the W3C's WebDriver BiDi. The socket is made on the host, so nothing has to listen
-outside of it.
+Playwright needs a patched Firefox, and Selenium needs geckodriver. A stock Firefox needs only a
+WebSocket, JSON and a few W3C commands. The socket is created on the host, so nothing has to listen
+outside it.
 """
 
 from __future__ import annotations
@@ -38,7 +37,7 @@ from tests.lan.lan import Host, LanError, MissingError
 PREFERENCES = {
     # It must not look for the internet: there is none, and waiting for it costs seconds.
     "app.update.disabledForTesting": True,
-    "browser.download.folderList": 2,  # into the folder that is given
+    "browser.download.folderList": 2,  # use browser.download.dir
     "browser.safebrowsing.downloads.remote.enabled": False,
     "browser.safebrowsing.malware.enabled": False,
     "browser.safebrowsing.phishing.enabled": False,
@@ -50,7 +49,7 @@ PREFERENCES = {
     "network.connectivity-service.enabled": False,
     "network.dns.disablePrefetch": True,
     "toolkit.telemetry.enabled": False,
-    # A killed one must come back as it was, not in safe mode and not with a question.
+    # After a kill it must restart normally, without safe mode or a prompt.
     "browser.sessionstore.resume_from_crash": False,
     "browser.shell.checkDefaultBrowser": False,
     "browser.startup.homepage_override.mstone": "ignore",
@@ -58,7 +57,7 @@ PREFERENCES = {
 }
 
 EXPECTED_LOG = (
-    # The browser's own word on a connection that it could not make or that was cut.
+    # The browser logs each connection that fails or is cut.
     re.compile(r"^Firefox can.t establish a connection to the server at ws://"),
     re.compile(r"^The connection to ws://\S* was interrupted while"),
 )
@@ -74,15 +73,15 @@ NO_WORKER_LISTENER = """(() => {
     listener.unregisterWebDriverWorkerListenerActor();
     return "ended";
 })()"""
-"""Run in Firefox's own window. Each BiDi session listens for workers, and while anybody does, a
-worker that starts a worker waits until that one is registered, on a condition on which the new one
-waits, too, and of which one waiter is woken: now and then the wrong one, and both stand still for
-good (``WorkerPrivate::SetIsDebuggerRegistered`` in dom/workers/WorkerPrivate.h). It took ten
-reloads under load. Where nobody drives the browser nobody listens."""
+"""A script for Firefox's own window that avoids a deadlock. Every BiDi session listens for workers.
+While a listener exists, a worker that starts another waits for it to be registered. Both wait on
+the same condition variable, but only one is woken. If it is the wrong one, both hang forever
+(``WorkerPrivate::SetIsDebuggerRegistered`` in dom/workers/WorkerPrivate.h). Ten reloads under load
+reproduced it. A browser that is not automated has no listener."""
 
 
 def find_firefox() -> str:
-    """Path of Firefox; :class:`MissingError` says how to get one."""
+    """Return the path of Firefox, or raise :class:`MissingError`."""
     for name in ("firefox-esr", "firefox"):
         if path := shutil.which(name):
             return path
@@ -103,7 +102,7 @@ class Bidi:
         self._reader = asyncio.create_task(self._read())
 
     async def call(self, method: str, **parameters: Any) -> Any:
-        """Send a command; gives its result."""
+        """Send a command and return its result."""
         number = next(self._numbers)
         answer = asyncio.get_running_loop().create_future()
         self._waiting[number] = answer
@@ -185,11 +184,11 @@ class FirefoxPage:
         )
 
     async def go_back(self) -> None:
-        """Does not wait: there is no load event when the page was kept."""
+        """Go back without waiting: a page from the back/forward cache fires no load event."""
         await self._bidi.call("browsingContext.traverseHistory", context=self.context, delta=-1)
 
     async def hide(self) -> None:
-        """By another tab before it."""
+        """Hide the tab by opening another in front of it."""
         made = await self._bidi.call("browsingContext.create", type="tab")
         self._cover = made["context"]
 
@@ -223,7 +222,7 @@ class FirefoxDevice(BrowserProcess):
         self.downloads = self.profile / "downloads"
 
     async def start(self, playwright: Playwright | None = None, /) -> None:
-        """Start the browser (again, with the same profile: the same device)."""
+        """Start the browser. A restart keeps the profile, so it is the same device."""
         preferences = {**PREFERENCES, "browser.download.dir": str(self.downloads)}
         lines = [f"user_pref({json.dumps(k)}, {json.dumps(v)});" for k, v in preferences.items()]
         (self.profile / "user.js").write_text("\n".join(lines))
@@ -269,7 +268,7 @@ class FirefoxDevice(BrowserProcess):
                 with contextlib.suppress(FileNotFoundError, json.JSONDecodeError):
                     text = await asyncio.to_thread(port_file.read_text)
                     return int(json.loads(text)["ws_port"])
-                await asyncio.sleep(0.02)  # the file appears; there is no event for it
+                await asyncio.sleep(0.02)  # polling a file: there is no event to wait for
 
     def _event(self, method: str, said: Any) -> None:
         if method != "log.entryAdded":
@@ -284,7 +283,7 @@ class FirefoxDevice(BrowserProcess):
             self.problems.append(f"{self.name}: {said['type']}: {text}{where}")
 
     async def open(self, url: str, /) -> FirefoxPage:
-        """A new tab in the foreground, at ``url``."""
+        """Open ``url`` in a new foreground tab."""
         assert self._bidi is not None, "start() first"
         made = await self._bidi.call("browsingContext.create", type="tab")
         page = FirefoxPage(self._bidi, made["context"])
@@ -298,7 +297,7 @@ class FirefoxDevice(BrowserProcess):
         return page
 
     async def stop(self) -> None:
-        """End it for good, whatever its state, and forget the connection."""
+        """Kill the browser, whatever its state, and close the connection."""
         await self.killed()
         if self._bidi is not None:
             await self._bidi.close()

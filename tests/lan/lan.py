@@ -11,16 +11,15 @@ Rules:
 1. The switch has a namespace of its own, so nothing appears in the machine's own network, and
    its bridge device does not snoop multicast: mDNS reaches every port, as on a home router.
 2. Every host has its loopback up, a route for 224.0.0.0/4 (mDNS), and a default route to an
-   address where nobody is: browsers gather WebRTC candidates only where there is one.
+   unused address, because browsers gather WebRTC candidates only if there is a default route.
 3. Addresses come from 192.0.2.0/24, which is reserved for documentation (RFC 5737). To a browser
    they are plain LAN addresses: *insecure* origins, as phones see them.
 4. A LAN stops only processes that run in its own namespaces, and deletes only those. Their names
-   bear a random prefix, so several LANs can exist side by side. Processes are also tied to the
-   thread that started them: when a test run is killed, they go with it.
+   have a random prefix, so several LANs can exist side by side. Processes are also tied to the
+   thread that started them: when a test run is killed, they die with it.
 
-Needs root, or a user namespace in which the process is root: :func:`become_root` enters one where
-that is allowed. Where neither is, :class:`OneMachine` stands in, and tests that need more are
-skipped (``tests/conftest.py``).
+This needs root, or a user namespace (:func:`become_root`). If neither is available,
+:class:`OneMachine` stands in, and tests that need more are skipped (``tests/conftest.py``).
 """
 
 from __future__ import annotations
@@ -53,7 +52,7 @@ GRACE_SECONDS = 3.0
 
 
 class LanError(RuntimeError):
-    """Something on the LAN does not work; the message says what."""
+    """An operation on the LAN failed."""
 
 
 class MissingError(LanError):
@@ -61,7 +60,7 @@ class MissingError(LanError):
 
 
 def _ip(*words: str, tool: str = "ip") -> str:
-    """Run ``ip``; a failure names the command and what it said."""
+    """Run ``ip``. On failure, raise an error with the command and its stderr."""
     done = subprocess.run([tool, *words], capture_output=True, text=True, check=False)
     if done.returncode != 0:
         raise LanError(f"`{tool} {' '.join(words)}` failed: {done.stderr.strip()}")
@@ -69,10 +68,10 @@ def _ip(*words: str, tool: str = "ip") -> str:
 
 
 def check_possible() -> None:
-    """Find out whether network namespaces can be made here.
+    """Check that this process can create network namespaces.
 
     Raises:
-        MissingError: they cannot; it says why.
+        MissingError: it cannot; the message says why.
     """
     if shutil.which("ip") is None:
         raise MissingError("The LAN tests need the `ip` command (Debian and Ubuntu: iproute2).")
@@ -88,10 +87,10 @@ def check_possible() -> None:
 
 
 def become_root() -> None:
-    """Where only root may make network namespaces: become root of a user namespace, if allowed.
+    """Become root of a user namespace, if allowed, in order to create network namespaces.
 
-    It has a network of its own, so nothing that this process starts can reach another machine. Call
-    it first of all: the kernel refuses it to a process with several threads.
+    The namespace has its own network, so nothing that this process starts can reach another
+    machine. Call this early: the kernel refuses once a process has several threads.
     """
     set_up = "mount -t tmpfs tmpfs /run && ip link set lo up"
     unshare = ("unshare", "--map-root-user", "--net", "--mount")
@@ -100,7 +99,7 @@ def become_root() -> None:
         if subprocess.run(trial, capture_output=True, check=False).returncode != 0:
             return
     except OSError:
-        return  # no such program: this is no Linux
+        return  # no unshare, so this is not Linux
     user, group = os.geteuid(), os.getegid()
     os.unshare(os.CLONE_NEWUSER | os.CLONE_NEWNET | os.CLONE_NEWNS)
     Path("/proc/self/setgroups").write_text("deny")
@@ -124,7 +123,7 @@ class Host:
         self.port = f"p{number}"
         """The switch's end of this host's cable."""
         self.plugged = self.port
-        """What of it is in a bridge device of the switch: with a Wi-Fi, that one's far end."""
+        """The interface attached to the switch's bridge: ``port``, or the Wi-Fi's far end."""
 
     # --- processes --------------------------------------------------------------------
 
@@ -134,7 +133,7 @@ class Host:
 
     @staticmethod
     def tie(*command: str | os.PathLike[str]) -> list[str]:
-        """The same command, which ends with the thread that starts it."""
+        """Wrap a command so that it dies with the thread that starts it."""
         tie = ["setpriv", "--pdeathsig", "KILL"] if shutil.which("setpriv") else []
         return [*tie, *(os.fspath(word) for word in command)]
 
@@ -165,7 +164,7 @@ class Host:
         check: bool = True,
         env: Mapping[str, str] | None = None,
     ) -> str:
-        """Run a command on this host to its end; gives its stdout."""
+        """Run a command on this host, wait for it, and return its stdout."""
         done = subprocess.run(
             self.argv(*command),
             env=None if env is None else {**os.environ, **env},
@@ -189,11 +188,11 @@ class Host:
     # --- the cable --------------------------------------------------------------------
 
     def _cable(self, *words: str, tool: str = "ip") -> None:
-        """Everything that is done to it."""
+        """Run a command that changes the link. Hosts without a cable override this."""
         _ip(*words, tool=tool)
 
     def unplug(self) -> None:
-        """Take the cable out of the switch: nothing is told to anybody, frames just vanish."""
+        """Detach the cable from the switch silently: frames just vanish."""
         self._cable("-n", self.lan.switch, "link", "set", self.plugged, "nomaster")
 
     def plug(self, into: str = "") -> None:
@@ -201,32 +200,32 @@ class Host:
         self._cable("-n", self.lan.switch, "link", "set", self.plugged, "master", into or self.home)
 
     def link_down(self) -> None:
-        """Take the switch's end of the cable down: this host has no carrier, the others nothing."""
+        """Take the switch's port down. This host loses its carrier; the others get no signal."""
         self._cable("-n", self.lan.switch, "link", "set", self.port, "down")
 
     def link_up(self) -> None:
-        """The end of :meth:`link_down`."""
+        """Undo :meth:`link_down`."""
         self._cable("-n", self.lan.switch, "link", "set", self.port, "up")
 
     def block_multicast(self) -> None:
-        """The switch passes no multicast on to this host, as many access points: no mDNS here.
+        """Block multicast (and so mDNS) to this host, as many access points do.
 
-        For as long as the cable is where it is. What is broadcast (ARP) still comes.
+        This lasts until the cable is moved. Broadcasts (ARP) still arrive.
         """
         words = ("type", "bridge_slave", "mcast_flood", "off")
         self._cable("-n", self.lan.switch, "link", "set", self.plugged, *words)
 
     def shun(self, other: Host) -> None:
-        """What this host sends that one vanishes, but for what is meant for all (multicast)."""
+        """Drop this host's unicast packets to ``other``. Multicast still arrives."""
         words = (other.address, "dev", "eth0", "lladdr", "02:00:00:00:00:01", "nud", "permanent")
         self._cable("-n", self.namespace, "neigh", "replace", *words)
 
     def stop_shunning(self, other: Host) -> None:
-        """The end of :meth:`shun`."""
+        """Undo :meth:`shun`."""
         self._cable("-n", self.namespace, "neigh", "del", other.address, "dev", "eth0")
 
     def slow_down(self, kilobits: int) -> None:
-        """Let it send so many kilobits a second only, as on a bad Wi-Fi; 0: as fast as before."""
+        """Limit this host's upload to ``kilobits`` per second. 0 removes the limit."""
         words = ["tbf", "rate", f"{kilobits}kbit", "burst", "16kb", "latency", "400ms"]
         if not kilobits:
             words = ["pfifo_fast"]
@@ -238,22 +237,22 @@ class Host:
     def wifi(
         self, *, delay: float = 0.0, jitter: float = 0.0, loss: float = 0.0, seed: int = 0
     ) -> None:
-        """From now on it is on a Wi-Fi like that, whatever it was on before.
+        """Put this host on a simulated Wi-Fi, replacing any earlier settings.
 
         Args:
-            delay: of each frame, in seconds, each way.
-            jitter: how much sooner or later it may come, by chance; frames stay in order.
-            loss: the share of frames that never come.
-            seed: of chance. The same frames then meet the same luck.
+            delay: the one-way delay of each frame, in seconds.
+            jitter: the largest random deviation from that delay. Frames stay in order.
+            loss: the fraction of frames that are dropped.
+            seed: makes jitter and loss repeatable for the same frames.
         """
         self._radio("wifi", delay, jitter, loss, seed)
 
     def stand_still(self, seconds: float) -> None:
-        """Nothing passes for so long from now on, as when a phone roams; then all that waited."""
+        """Hold all frames for this long, as when a phone roams, and then deliver them."""
         self._radio("still", seconds)
 
     def _radio(self, *order: str | float) -> None:
-        """Command the program that carries its frames; at first put it into the cable."""
+        """Send a command to the Wi-Fi relay. On first use, splice the relay into the cable."""
         inner, outer = f"w{self.port}", f"a{self.port}"
         if self.plugged != outer:
             devices = (inner, "type", "veth", "peer", "name", outer)
@@ -268,15 +267,15 @@ class Host:
     # --- sockets ----------------------------------------------------------------------
 
     def enter(self) -> None:
-        """The calling thread is on this host from now on, with all sockets that it makes."""
+        """Move the calling thread to this host. Sockets that it then creates live there."""
         with Path("/run/netns", self.namespace).open("rb") as handle:
             os.setns(handle.fileno(), os.CLONE_NEWNET)
 
     def new_socket(self, kind: int = socket.SOCK_STREAM, protocol: int = 0) -> socket.socket:
         """A socket that lives on this host, for use in this process.
 
-        A thread enters the namespace, makes the socket and ends: a socket stays in the
-        namespace in which it was made, and only that thread ever left ours.
+        A short-lived thread enters the namespace and creates the socket, which stays in that
+        namespace. No other thread has to leave ours.
         """
         made: list[socket.socket] = []
         failed: list[OSError] = []
@@ -311,7 +310,7 @@ class Lan:
     """A switch and its hosts. A context manager; :meth:`close` removes everything."""
 
     ftweb: Sequence[str] = (sys.executable, "-m", "ftweb")
-    """The command ``ftweb`` on its hosts."""
+    """The command that runs ``ftweb`` on this LAN's hosts."""
 
     def __init__(self) -> None:
         self.prefix = f"ft{secrets.token_hex(3)}"
@@ -322,7 +321,7 @@ class Lan:
         self._wifi: Wifi | None = None
         self._begin()
         self.directory = Path(tempfile.mkdtemp(prefix=f"{self.prefix}-"))
-        """For whatever belongs to this LAN's lifetime: wrappers, profiles, sockets."""
+        """Holds files that are deleted with this LAN: wrappers, profiles, sockets."""
         atexit.register(self.close)
 
     def _begin(self) -> None:
@@ -341,7 +340,7 @@ class Lan:
             self._bridges.append(name)
 
     def host(self, name: str) -> Host:
-        """The host of that name, made and plugged in when there is none yet."""
+        """Return the named host, creating it and plugging it in if needed."""
         return self.hosts.get(name) or self._add(name, NETWORK, "br0")
 
     def _add(self, name: str, network: str, home: str) -> Host:
@@ -364,13 +363,13 @@ class Lan:
         return host
 
     def carrier(self) -> Wifi:
-        """The program that carries the frames of hosts on a Wi-Fi; started when first needed."""
+        """Return the Wi-Fi relay, starting it on first use."""
         if self._wifi is None:
             self._wifi = Wifi(self.switch)
         return self._wifi
 
     def partition(self, *groups: Iterable[Host]) -> None:
-        """Hosts of one group reach each other only. Hosts in no group are unplugged."""
+        """Split the LAN into isolated groups. Hosts in no group are unplugged."""
         members = [list(group) for group in groups]
         named = {host.name for group in members for host in group}
         for number, group in enumerate(members):
@@ -382,15 +381,15 @@ class Lan:
                 host.unplug()
 
     def demand_hosts(self) -> None:
-        """Raise :class:`MissingError` where all hosts are one machine."""
+        """Raise :class:`MissingError` if all hosts are one machine."""
 
     def heal(self) -> None:
-        """One LAN again."""
+        """Undo :meth:`partition`, and plug every host back in."""
         for host in self.hosts.values():
             host.plug()
 
     def close(self) -> None:
-        """Stop what still runs in our namespaces, then delete these."""
+        """Stop all processes in our namespaces, then delete the namespaces."""
         if self._closed:
             return
         self._closed = True
@@ -421,10 +420,10 @@ class Lan:
 
 
 def _no_dad(namespace: str) -> None:
-    """IPv6 without duplicate address detection (RFC 4862, section 5.4).
+    """Try to disable IPv6 duplicate address detection (RFC 4862, section 5.4).
 
-    It takes a second or two, and a browser that has begun to load by then fails its requests with
-    ERR_NETWORK_CHANGED when the address is there. Where it cannot be switched off it stays.
+    It takes a second or two. When the address then appears, a browser that is already loading fails
+    its requests with ERR_NETWORK_CHANGED.
     """
     setting = "/proc/sys/net/ipv6/conf/eth0/accept_dad"
     with contextlib.suppress(LanError):
@@ -436,7 +435,7 @@ def _pids(namespaces: Sequence[str]) -> list[int]:
 
 
 def stop(pids: Callable[[], Iterable[int]]) -> None:
-    """SIGTERM, a little patience, SIGKILL, until none of these processes runs any more."""
+    """Send SIGTERM, then SIGKILL after a grace period. Wait up to ten seconds for all to exit."""
     for pid in pids():
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGTERM)
@@ -450,7 +449,7 @@ def stop(pids: Callable[[], Iterable[int]]) -> None:
 
 
 def _running(pids: Iterable[int]) -> list[int]:
-    """Without our own children that have ended but were not waited for."""
+    """Filter out processes that have exited, including zombies."""
     left = []
     for pid in pids:
         try:

@@ -1,7 +1,7 @@
-"""How much memory a browser's processes took, as the kernel counts it, and what is in it.
+"""Measures a browser's memory as the kernel counts it, and searches that memory.
 
-``VmHWM`` is the highest resident size that a process has had; writing 5 to its ``clear_refs``
-begins the count anew (proc(5)). So nothing is missed between two looks, as it would be by sampling.
+``VmHWM`` is a process's peak resident size, and writing 5 to its ``clear_refs`` resets it
+(proc(5)). Unlike sampling, this misses no peak.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Callable
 from pathlib import Path
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no type hints
 
 _KIND = re.compile(r"--(?:utility-sub-)?type=([\w.-]+)")
 
@@ -20,25 +20,25 @@ _AT_ONCE = 2**24
 """Bytes of memory that are read at once."""
 
 type Peaks = dict[str, float]
-"""Highest size in MB by kind of process: of a kind that has several, the largest one's."""
+"""Peak size in MB of the largest process of each kind."""
 
 
 def begin(pid: int) -> Peaks:
-    """Count peaks of a browser's processes from now on. Gives what they have now."""
+    """Reset the peaks of a browser's processes, and return their current sizes."""
     for process in _processes(pid):
         Path(f"/proc/{process}/clear_refs").write_text("5")
     return _largest(pid, "VmRSS")
 
 
 def peaks(pid: int) -> Peaks:
-    """The highest since :func:`begin`; of processes that are younger, since their start."""
+    """Return the peaks since :func:`begin`, or since its start for a newer process."""
     return _largest(pid, "VmHWM")
 
 
 def growing(pid: int) -> Callable[[], Peaks]:
-    """Asked later, it gives by how much a process has grown at most; new ones count in full.
+    """Return a function that reports the peak growth from now on. New processes count in full.
 
-    Each is compared with itself: a browser ends some and starts others as it sees fit.
+    Each process is compared with itself, because a browser starts and stops them at will.
     """
     begin(pid)
     before = _sizes(pid, "VmRSS")
@@ -54,24 +54,23 @@ def growing(pid: int) -> Callable[[], Peaks]:
 
 
 def holds(pid: int, text: str) -> bool:
-    """Whether a text is anywhere in what a browser's processes can write to.
+    """Whether a text is anywhere in the writable memory of a browser's processes.
 
-    That is all that its pages, their workers and Python know: scripts keep text in one or in two
-    bytes a character.
+    This covers pages, workers and Python. Strings may use one or two bytes per character.
     """
     return any(_holds(process, text) for process in _processes(pid))
 
 
 def _holds(process: int, text: str) -> bool:
     wanted = (text.encode("ascii"), text.encode("utf-16-le"))
-    with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has ended
+    with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # it has exited
         maps = Path(f"/proc/{process}/maps").read_text().splitlines()
         with Path(f"/proc/{process}/mem").open("rb", buffering=0) as memory:
             for place, rights, *_ in (line.split() for line in maps):
                 if rights.startswith("rw"):
                     first, end = (int(each, 16) for each in place.split("-"))
                     for begin in range(first, end, _AT_ONCE):
-                        with contextlib.suppress(OSError):  # it has been given back
+                        with contextlib.suppress(OSError):  # the region was unmapped
                             memory.seek(begin)
                             seen = memory.read(min(_AT_ONCE + len(wanted[1]), end - begin))
                             if any(each in seen for each in wanted):
@@ -99,7 +98,7 @@ def _sizes(pid: int, key: str) -> dict[int, tuple[str, float]]:
             command = Path(f"/proc/{process}/cmdline").read_bytes().decode()
             status = Path(f"/proc/{process}/status").read_text()
         except OSError:
-            continue  # it has ended
+            continue  # it has exited
         size = [line.split()[1] for line in status.splitlines() if line.startswith(f"{key}:")]
         if size:
             kind = named[1] if (named := _KIND.search(command)) else "browser"

@@ -1,8 +1,8 @@
-"""The LAN where network namespaces cannot be made: every host is this machine itself.
+"""A fallback LAN for systems without network namespaces: every host is this machine.
 
 Browsers, bridges and scripts all run here. Phones load their pages from this machine's address on
 its LAN, so their origin is as insecure as in a class, and no frame leaves the machine. There are no
-cables and no other machines: who needs one gets a :class:`MissingError`.
+cables and no other machines: a test that needs one gets a :class:`MissingError`.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no type hints
 
 from ftweb.mdns.addresses import lan_addresses
 from tests.lan.lan import Host, Lan, MissingError, check_possible, stop
@@ -27,7 +27,7 @@ NO_OTHER = "It needs a second computer, or what only network namespaces can stan
 
 
 def make_lan() -> Lan:
-    """A LAN of network namespaces, or this machine alone where there can be none."""
+    """Return a LAN of network namespaces if possible, or else :class:`OneMachine`."""
     try:
         check_possible()
     except MissingError:
@@ -36,7 +36,7 @@ def make_lan() -> Lan:
 
 
 class Corner(Host):
-    """A part of this machine that plays a host."""
+    """A host that is only a set of processes on this machine."""
 
     def __init__(self, lan: Lan, name: str, address: str) -> None:
         super().__init__(lan, name, 0)
@@ -63,7 +63,7 @@ class Corner(Host):
 
 
 class OneMachine(Lan):
-    """This machine as laptop and phones. One at a time: all its hosts share ports and names."""
+    """This machine as laptop and phones. Only one may run at a time, since ports are shared."""
 
     ftweb = (sys.executable, str(Path(__file__).with_name("one_machine_ftweb.py")))
 

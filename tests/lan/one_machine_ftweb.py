@@ -1,7 +1,7 @@
-"""The command ``ftweb`` for :class:`tests.lan.one_machine.OneMachine`.
+"""The ``ftweb`` command for :class:`tests.lan.one_machine.OneMachine`.
 
-A bridge takes all who come by an address of its own machine for the laptop's own tabs. Where phones
-share the machine, only those that come by loopback are.
+A bridge treats clients from any of its machine's addresses as the laptop's own tabs. Here phones
+share the machine, so only loopback counts.
 """
 
 from __future__ import annotations

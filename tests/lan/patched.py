@@ -1,9 +1,8 @@
-"""Playwright's own Firefox and WebKit on a host of the LAN: what ``playwright install`` brings.
+"""Playwright's own Firefox and WebKit on a host of the LAN, from ``playwright install``.
 
 They are patched builds that only Playwright can drive, and it must start them itself. So its
-``executable_path`` is a script that enters the host first, and notes whom to kill. Where they
-cannot be downloaded, the system's packages serve: :mod:`tests.lan.firefox`,
-:mod:`tests.lan.webkit`.
+``executable_path`` is a script that records its pid and enters the host's namespace. Without them
+the tests use the system's packages: :mod:`tests.lan.firefox`, :mod:`tests.lan.webkit`.
 """
 
 from __future__ import annotations
@@ -27,14 +26,14 @@ from tests.lan.webkit import WebKitDevice
 def other_browser(
     playwright: Playwright, engine: str, host: Host, size: tuple[int, int]
 ) -> AnyDevice:
-    """A ``"firefox"`` or a ``"webkit"`` on that host: Playwright's where it is installed."""
+    """Return a ``"firefox"`` or ``"webkit"`` device, using Playwright's build if installed."""
     if Path(getattr(playwright, engine).executable_path).exists():
         return PatchedDevice(host, engine, size)
     return (FirefoxDevice if engine == "firefox" else WebKitDevice)(host, engine, size)
 
 
 class PatchedDevice(Watched):
-    """One such browser with a profile of its own. Its name is that of its engine."""
+    """A patched browser with its own profile. ``name`` must be the name of its engine."""
 
     expected = (*EXPECTED_CONSOLE, *EXPECTED_LOG)
 
@@ -45,7 +44,7 @@ class PatchedDevice(Watched):
         self._pid_file = self.profile.with_suffix(".pid")
 
     async def start(self, playwright: Playwright, /) -> None:
-        """Start the browser (again, with the same profile: the same device)."""
+        """Start the browser. A restart keeps the profile, so it is the same device."""
         kind = getattr(playwright, self.name)
         command = shlex.join(self.host.argv(kind.executable_path))
         script = self.profile.with_suffix(".sh")
@@ -61,7 +60,7 @@ class PatchedDevice(Watched):
         self.running = True
 
     async def open(self, url: str, /) -> Page:
-        """A new tab in the foreground, at ``url``."""
+        """Open ``url`` in a new foreground tab."""
         assert self._context is not None, "start() first"
         page = await self._context.new_page()
         self.watch(page)
@@ -69,14 +68,14 @@ class PatchedDevice(Watched):
         return page
 
     def kill(self) -> None:
-        """SIGKILL for the whole browser: Playwright gives it a process group of its own."""
+        """SIGKILL the whole browser. Playwright gives it its own process group."""
         if self.running:
             self.running = False
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(int(self._pid_file.read_text()), signal.SIGKILL)
 
     async def stop(self) -> None:
-        """End it for good, whatever its state, and forget the connection."""
+        """Kill the browser, whatever its state, and close the connection."""
         await asyncio.to_thread(self.kill)
         if self._context is not None:
             with contextlib.suppress(Exception):

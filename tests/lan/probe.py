@@ -53,7 +53,7 @@ uvicorn.run(app, host="0.0.0.0", port=8080, log_level="error")
 
 
 class Probe:
-    """A server that prints what each page's socket says."""
+    """A server that prints the messages from each page's socket."""
 
     def __init__(self, lan: Lan) -> None:
         self.process = lan.host("laptop").popen(

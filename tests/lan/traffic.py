@@ -1,4 +1,4 @@
-"""What reaches a host over TCP, byte by byte: for tests of what must not."""
+"""Captures a host's incoming TCP traffic, to test that certain data never reaches it."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from tests.lan.lan import Host
 
 
 class Traffic:
-    """All that comes to a host while this is open. A context manager.
+    """A context manager that records the TCP payloads that a host receives.
 
-    Chunks of a stream are joined as they come, which on our LAN is their order.
+    Segments are joined in order of arrival, since our LAN does not reorder them.
     """
 
     def __init__(self, host: Host) -> None:
@@ -26,11 +26,11 @@ class Traffic:
         self._open = True
 
     def had(self, text: str) -> bool:
-        """Whether a text has come by."""
+        """Whether the host has received a text."""
         return any(text.encode() in stream for stream in list(self._streams.values()))
 
     def count(self, text: str) -> int:
-        """How often a text has come by."""
+        """How often the host has received a text."""
         return sum(stream.count(text.encode()) for stream in list(self._streams.values()))
 
     def _listen(self) -> None:

@@ -2,20 +2,19 @@
 
 Its driver is a small HTTP server that starts the browser; it listens on the loopback of the host's
 namespace, and each command is one request over a socket made there. A client library (Selenium)
-would need a way into the namespace all the same, and bring ten packages for eleven commands.
+would still need a way into the namespace, and would add ten packages for a few commands.
 
-What differs from the other browsers, all of it the driver's doing:
+The driver causes these differences from the other browsers:
 
 - The browser draws on a display, so each device has an ``Xvfb`` of its own. It outlives the
   browser, as a screen does.
 - An automated browser keeps nothing on disk: a killed one comes back as another device.
-- There is no console. Each page gets a recorder with the first question after it was loaded, and
-  every answer brings what was recorded; errors of workers that the page does not hear of stay
-  unknown.
-- A command means the current window, so commands wait for one another.
-- It waits for a load event even of a page that comes back from the back/forward cache, which has
-  none, and for the answer of a script whose page went into it. So it is told not to wait for
-  loading, and this module asks instead, by scripts that answer at once.
+- There is no console. The first ``evaluate`` after a load installs a recorder, and each result
+  carries what it has recorded. Worker errors that do not reach the page are missed.
+- Commands apply to the current window, so they run one at a time.
+- The driver hangs on the back/forward cache: it waits for a load event from a restored page, and
+  for a script's result from a cached one. So we turn off its waiting for loads, and poll with
+  synchronous scripts instead.
 """
 
 from __future__ import annotations
@@ -35,7 +34,7 @@ from tests.lan.device import BrowserGoneError, BrowserProcess, Known, PageError,
 from tests.lan.lan import Host, LanError, MissingError
 
 PORT = 4444
-"""Each host has a loopback of its own: there is nobody to share the port with."""
+"""A fixed port is safe, because each host has its own loopback."""
 
 ASK = """
 const done = arguments[arguments.length - 1];
@@ -62,11 +61,11 @@ const told = () => {
 CALL.then(value => done({ value, ...told() }),
           error => done({ error: `${error}`, ...told() }));
 """
-"""A script that records from now on, asks, and answers with what has been recorded."""
+"""Installs the recorder, evaluates CALL, and returns the result with the recorded output."""
 
 
 def find_webkit() -> tuple[str, str]:
-    """The driver and the browser; :class:`MissingError` says how to get them."""
+    """Return the paths of the driver and the browser, or raise :class:`MissingError`."""
     driver = shutil.which("WebKitWebDriver")
     browsers = [*Path("/usr/lib").glob("*/webkit2gtk-4.1/MiniBrowser")]
     if driver and browsers and shutil.which("Xvfb"):
@@ -120,7 +119,7 @@ class WebKitPage:
         await self._leave("/refresh")
 
     async def _leave(self, path: str, body: Any = None) -> None:
-        """Until another document is there: what this one is marked with is gone."""
+        """Mark this document, navigate, and wait for a document without the mark."""
         await self._now("globalThis.leaving = true")
         await self._command("POST", path, body)
         await self._until("!globalThis.leaving && document.readyState !== 'loading'")
@@ -138,13 +137,13 @@ class WebKitPage:
         await poll(lambda: self._now(expression), timeout=30_000, polling=10)
 
     async def hide(self) -> None:
-        """By minimizing its window."""
+        """Hide the page by minimizing its window."""
         await self._command("POST", "/window/minimize")
 
     async def show(self) -> None:
-        """Restored to the device's size.
+        """Restore the window to the device's size.
 
-        Windows after the first have a toolbar, which lets none be narrower than 447 pixels.
+        Windows after the first have a toolbar, so they are at least 447 pixels wide.
         """
         width, height = self._device.size
         place = {"x": 0, "y": 0, "width": width, "height": height}
@@ -176,7 +175,7 @@ class WebKitDevice(BrowserProcess):
         self._turn = asyncio.Lock()
 
     async def start(self, playwright: Playwright | None = None, /) -> None:
-        """Start the browser (again: as another device, see above)."""
+        """Start the browser. It keeps no storage, so a restart makes it a new device."""
         driver, browser = find_webkit()
         await self._switch_on()
         self.process = self.host.popen(
@@ -211,7 +210,7 @@ class WebKitDevice(BrowserProcess):
         self._windows = [self._spare]
 
     async def _switch_on(self) -> None:
-        """The display, which has the size of the device: full screen is all of it."""
+        """Start a display of the device's size, for the browser to fill."""
         if self._display is not None:
             return
         width, height = self.size
@@ -240,7 +239,7 @@ class WebKitDevice(BrowserProcess):
                     await asyncio.sleep(0.02)
 
     async def command(self, verb: str, path: str, body: Any = None, *, window: str = "") -> Any:
-        """One command of the session, in that window if it means one."""
+        """Send a command in this session, switching to ``window`` first if given."""
         async with self._turn:
             if window:
                 await self._ask("POST", f"{self._session}/window", {"handle": window})
@@ -251,7 +250,7 @@ class WebKitDevice(BrowserProcess):
         try:
             return await asyncio.shield(asking)
         except asyncio.CancelledError:
-            # The driver must have answered before it is asked again.
+            # The driver must finish this request before it gets another.
             await asyncio.gather(asking, return_exceptions=True)
             raise
 
@@ -273,7 +272,7 @@ class WebKitDevice(BrowserProcess):
         return value
 
     async def open(self, url: str, /) -> WebKitPage:
-        """A window at ``url``."""
+        """Open ``url`` in a window of its own."""
         handle = self._spare or await self._new_window()
         self._spare = ""
         page = WebKitPage(self, handle)
@@ -282,7 +281,7 @@ class WebKitDevice(BrowserProcess):
         return page
 
     async def _new_window(self) -> str:
-        # Asked of a window that is there: the current one may have been closed.
+        # Switch to an open window first: the current one may have been closed.
         made = await self.command(
             "POST", "/window/new", {"type": "window"}, window=self._windows[-1]
         )
@@ -290,14 +289,14 @@ class WebKitDevice(BrowserProcess):
         return str(made["handle"])
 
     async def close_window(self, handle: str) -> None:
-        """Close one; with its last window the browser itself would end."""
+        """Close a window. If it is the last, open a spare first, or the browser would exit."""
         if len(self._windows) == 1:
             self._spare = await self._new_window()
         await self.command("DELETE", "/window", window=handle)
         self._windows.remove(handle)
 
     async def stop(self) -> None:
-        """End it for good, whatever its state, and its display."""
+        """Kill the browser, whatever its state, and stop its display."""
         await self.killed()
         if self._display is not None:
             self._display.terminate()  # it removes its lock and its socket

@@ -1,21 +1,21 @@
-"""A Wi-Fi for hosts of the LAN: frames come late, in order, and some never.
+"""A simulated Wi-Fi for hosts of the LAN: it delays and drops frames, but keeps their order.
 
 ::
 
     host                       switch
     eth0 ══ veth ══ p2 ~~ this program ~~ w2 ══ veth ══ a2 ── br0
 
-Not every kernel has ``netem``, so a program carries the frames. Rules:
+Not every kernel has ``netem``, so this program relays the frames. Rules:
 
-1. One process serves all hosts of a LAN. It sleeps until a frame comes or is due.
+1. One process serves all hosts of a LAN. It sleeps until a frame arrives or is due.
 2. No frame overtakes another: a late one holds up those behind it, as on a real link. So a busy
-   link is slower: 40 ± 60 ms are 43 ms at the median of 20 frames a second, 88 ms of 1000.
-3. Loss is what the link layer's own repetitions did not repair: TCP has to. What the kernel hands
-   over as one frame (up to 64 kB of a stream) is late or lost as one.
-4. While a host stands still nothing passes in either direction. What waited goes out in order.
+   link is slower: 40 ± 60 ms gives a median of 43 ms at 20 frames a second, and 88 ms at 1000.
+3. Loss means loss after link-layer retries, so TCP has to repair it. A frame from the kernel (up to
+   64 kB of a stream) is delayed or dropped as a whole.
+4. During ``stand_still`` nothing passes in either direction. Held frames then go out in order.
 
-The LAN starts it on its switch and tells it what to do: a line of JSON each, answered by a line.
-It ends with its standard input, so with whoever started it.
+The LAN starts the relay on its switch. Each command is a line of JSON, and is answered with a line.
+The relay exits when its standard input closes, so it cannot outlive its parent.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from typing import Any, TextIO, TypedDict
 
 
 class Quality(TypedDict):
-    """What :meth:`~tests.lan.lan.Host.wifi` takes."""
+    """Arguments for :meth:`~tests.lan.lan.Host.wifi`."""
 
     delay: float
     jitter: float
@@ -46,14 +46,14 @@ BUSY: Quality = {"delay": 0.015, "jitter": 0.025, "loss": 0.01}
 BAD: Quality = {"delay": 0.040, "jitter": 0.060, "loss": 0.03}
 
 FRAME_BYTES = 1 << 17
-"""More than any frame has, header included."""
+"""Larger than any frame, header included."""
 
 BUFFER_BYTES = 1 << 24
-"""Of each socket. The usual one holds three large frames: the rest of a burst would be lost."""
+"""Each socket's buffer size. The default holds three large frames and drops the rest of a burst."""
 
 
 class Way:
-    """One direction of one host's link. The caller has the clock."""
+    """One direction of one host's link. The caller supplies the time."""
 
     def __init__(self) -> None:
         self._waiting: deque[tuple[float, bytearray]] = deque()
@@ -62,7 +62,7 @@ class Way:
         self.change(0, 0, 0, "")
 
     def change(self, delay: float, jitter: float, loss: float, seed: str) -> None:
-        """From now on. What is on its way stays in front."""
+        """Apply new settings. Frames already in flight still arrive first."""
         self._delay, self._jitter, self._loss = delay, jitter, loss
         self._chance = random.Random(seed)
 
@@ -70,7 +70,7 @@ class Way:
         self._still_until = until
 
     def take(self, frame: bytearray, now: float) -> None:
-        """A frame sets out."""
+        """Queue a frame for delivery, or drop it."""
         late = self._delay + self._jitter * self._chance.uniform(-1, 1)
         if self._chance.random() >= self._loss:
             self._last = max(self._last, now + late)
@@ -87,20 +87,20 @@ class Way:
 
 
 class Carrier:
-    """All hosts' links."""
+    """Relays the frames on all hosts' links."""
 
     def __init__(self) -> None:
         self._poll = select.epoll()
         self._ways: dict[int, tuple[Way, socket.socket, socket.socket]] = {}
-        """By the socket's number from which frames come: where they come from, and go to."""
+        """The way, source and target, by the source's file descriptor."""
         self._links: dict[str, tuple[Way, Way]] = {}
         self._frame = bytearray(FRAME_BYTES)
-        """Read into again and again: to make room for the largest is slow, and most are small."""
+        """A reused read buffer. Allocating the maximum size for each small frame is slow."""
         self._busy: dict[Way, socket.socket] = {}
-        """Where frames are under way, and where they go. Most links are idle most of the time."""
+        """The ways with frames in flight, and their targets. Most links are usually idle."""
 
     def run(self, commands: TextIO) -> None:
-        """Until there will be no more commands."""
+        """Relay frames and execute commands until ``commands`` is closed."""
         self._poll.register(commands, select.EPOLLIN)
         while True:
             for number, _ in self._poll.poll(self._pause()):
@@ -120,7 +120,7 @@ class Carrier:
                     del self._busy[way]
 
     def _pause(self) -> float | None:
-        """Seconds until a frame is due; none: until something comes."""
+        """Seconds until the next frame is due, or None if none is in flight."""
         moments = [due for way in self._busy if (due := way.due()) is not None]
         return max(0.0, min(moments) - time.monotonic()) if moments else None
 
@@ -128,16 +128,16 @@ class Carrier:
         way, source, target = self._ways[number]
         self._busy[way] = target
         now = time.monotonic()
-        with contextlib.suppress(OSError):  # nothing more is there, or the cable has been pulled
+        with contextlib.suppress(OSError):  # no more frames, or the cable has been pulled
             while True:
                 size = source.recv_into(self._frame, 0, socket.MSG_DONTWAIT)
                 way.take(self._frame[:size], now)
 
     def _obey(self, near: str, far: str, order: str, *numbers: float) -> None:
-        """One command: the two devices of a link, and what becomes of it."""
+        """Execute a command for the link between the interfaces ``near`` and ``far``."""
         if near not in self._links:
             self._links[near] = self._join(near, far)
-        for number in self._ways:  # what was sent before the command has set out before it
+        for number in self._ways:  # frames sent before the command use the old settings
             self._read(number)
         for name, way in zip(("up", "down"), self._links[near], strict=True):
             if order == "still":
@@ -156,10 +156,10 @@ class Carrier:
 
 
 def _open(device: str) -> socket.socket:
-    """All frames that come to a device, as the kernel has them.
+    """Open a raw socket for all frames that arrive on an interface.
 
-    Between hosts of one machine these have no checksums yet, and may be many segments in one. The
-    header before each says so (PACKET_VNET_HDR), and goes out again with it.
+    Frames between local hosts have no checksums yet, and may combine many segments. A header before
+    each frame (PACKET_VNET_HDR) says so, and is forwarded with it.
     """
     made = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
     packet, vnet_hdr, ignore_outgoing = 263, 15, 23  # linux/if_packet.h; Python has no names
@@ -174,7 +174,7 @@ def _open(device: str) -> socket.socket:
 
 
 class Wifi:
-    """The program on a LAN's switch, for the LAN to command."""
+    """Starts and controls the relay process on a LAN's switch."""
 
     def __init__(self, switch: str) -> None:
         self._process = subprocess.Popen(
@@ -186,7 +186,7 @@ class Wifi:
         )
 
     def tell(self, *words: Any) -> None:
-        """Give a command; it holds when this returns."""
+        """Send a command, and wait until it has taken effect."""
         assert self._process.stdin is not None
         assert self._process.stdout is not None
         print(json.dumps(words), file=self._process.stdin, flush=True)

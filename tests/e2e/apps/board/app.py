@@ -1,4 +1,4 @@
-"""Nothing: the board's server is JavaScript in its page."""
+"""A placeholder: the board's real server is the JavaScript in its page."""
 
 from typing import Any
 

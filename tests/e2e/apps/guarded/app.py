@@ -1,4 +1,4 @@
-"""Counts, on devices that the presenter trusts: for tests of who may host."""
+"""A counter that only trusted devices may host, for tests of the hosting policy."""
 
 from typing import Any
 

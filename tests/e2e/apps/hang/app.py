@@ -1,4 +1,4 @@
-"""Handlers that misbehave, for tests of what that does to everybody else."""
+"""Handlers that misbehave, for tests of how that affects everybody else."""
 
 from typing import Any
 
@@ -17,7 +17,7 @@ def receive(message: Any, source: Any) -> Any:
         case "hang":
             with server.change() as state:
                 state["count"] += 1000
-            while True:  # never gives the worker back: nothing can interrupt it but its end
+            while True:  # blocks the worker until it is terminated
                 pass
         case "raise":
             with server.change() as state:

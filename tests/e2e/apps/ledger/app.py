@@ -24,7 +24,7 @@ def receive(message: Any, source: Any) -> Any:
             voter = message.get("voter", source.client_id)
             with server.change() as state:
                 mine = state["counted"].setdefault(voter, {})
-                # So many others were counted that one of them must be newer.
+                # If n other votes have been counted, one of them must be newer.
                 if number not in mine and len(mine) >= message["n"]:
                     state["overtaken"].append([voter, message["n"]])
                 mine[number] = mine.get(number, 0) + 1

@@ -1,4 +1,4 @@
-"""A list of files, and nothing that looks after them."""
+"""A list of files, with no code to keep copies of them."""
 
 from typing import Any
 

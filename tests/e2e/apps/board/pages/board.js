@@ -1,4 +1,4 @@
-// A message board, written from FlyWeb's specification and for nothing else:
+// A message board that uses only FlyWeb's specified API:
 // navigator.publishServer(name, { uiUrl }), onfetch, onwebsocket, onclose.
 const messages = [];
 const sockets = new Set();

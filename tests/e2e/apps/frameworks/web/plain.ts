@@ -1,4 +1,4 @@
-// Without a bundler: pages name the bridge's own addresses, and tsc finds the types by `paths`.
+// Without a bundler: pages import from the bridge's URLs, and tsc finds the types by `paths`.
 import { connect, type Connection } from "/ftweb/client.js";
 import { createHelpers } from "/ftweb/helpers.js";
 import { share } from "/ftweb/files.js";

@@ -1,4 +1,4 @@
-// The panel of the kit alone; tests send what is counted.
+// Only the helpers panel; tests send the requests.
 import { connect } from "/ftweb/client.js";
 import { createHelpers } from "/ftweb/helpers.js";
 

@@ -7,13 +7,13 @@ globalThis.connection = connection;
 /** Send a vote every `interval` ms until stopped; all times are this machine's clock in ms. */
 globalThis.votes = {
   next: 1,
-  acknowledged: [], // [number, sent, acknowledged, term that the page knew of by then]
+  acknowledged: [], // [number, sent, acknowledged, the page's term at that time]
   refused: [], // [number, code, message]
   waiting: new Set(), // numbers, the oldest first
   timer: null,
 
   cast() {
-    // Far below the number of requests by which a page may be ahead of its oldest unanswered one.
+    // Stay well below the limit on how far a page may run ahead of its oldest open request.
     const [oldest = this.next] = this.waiting;
     if (this.next - oldest >= 40) return;
     const number = this.next++;
@@ -39,7 +39,7 @@ globalThis.votes = {
     clearInterval(this.timer);
     this.timer = null;
   },
-  /** Once every vote that was cast has been answered. */
+  /** Resolves once every vote has been answered. */
   async settled() {
     while (this.waiting.size > 0) {
       await new Promise((resolve) => setTimeout(resolve, 10));
