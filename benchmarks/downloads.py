@@ -75,7 +75,7 @@ type Client = Callable[[Sequence[Bridge], Manifest, Path, Progress], Awaitable[o
 class Plain(Bridge):
     """The baseline: uvicorn serves the folder ``app``, and is started and killed like a bridge."""
 
-    async def start(self) -> None:
+    async def start(self, patience: float = 30) -> None:
         command = (ROOT / "benchmarks" / "_static.py", self.app, self.host.address, str(self.port))
         self.process = self.host.popen(sys.executable, *command, stdout=subprocess.PIPE)
         assert self.process.stdout is not None

@@ -23,7 +23,7 @@ from collections.abc import AsyncIterator, Sequence
 from pathlib import Path
 from typing import Any
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no types
 from _common import finish, machine, say
 from _files import Bridge, get, make, put, right
 from playwright.async_api import Page, Playwright, async_playwright

@@ -24,7 +24,7 @@ from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no types
 from _common import count, finish, machine, say, summary
 
 from tests.e2e.classroom import VOTING, Classroom, Tab, classroom, until

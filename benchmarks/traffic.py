@@ -139,7 +139,7 @@ class Meter:
 class PlainServer(Bridge):
     """The baseline, in the place of the bridge."""
 
-    async def start(self) -> None:
+    async def start(self, patience: float = 30) -> None:
         program = Path(__file__).with_name("_plain_ledger.py")
         arguments = str(self.port), self.app / "pages", self.data
         self.process = self.host.popen(sys.executable, program, *arguments)
@@ -152,7 +152,7 @@ class PlainServer(Bridge):
                 return False
             return True
 
-        await until(listens)
+        await until(listens, patience)
 
 
 def server_for(system: str, lan: Lan) -> Bridge:

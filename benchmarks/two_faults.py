@@ -14,7 +14,7 @@ import functools
 import time
 from pathlib import Path
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no types
 from _chat import Chat, Server, absentee, run
 from _figures import Figure, Measurements
 from _scenes import Experiment

@@ -16,7 +16,7 @@ from contextlib import suppress
 from typing import Any, Final
 
 import msgspec
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no types
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st

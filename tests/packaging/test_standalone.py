@@ -13,7 +13,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no types
 import pytest
 from playwright.async_api import async_playwright
 

@@ -13,5 +13,5 @@ connection.onState((state) => {
   const before = hands.findIndex((hand) => hand.device === connection.deviceId);
   byId("raise").hidden = before >= 0;
   byId("waiting").hidden = before < 0;
-  setText(byId("place"), before === 0 ? "You are next." : `${before} before you`);
+  setText(byId("place"), before === 0 ? "You are next." : `${before} ahead of you`);
 });

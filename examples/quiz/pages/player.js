@@ -131,7 +131,7 @@ async function check() {
 try {
   connection = await connect();
   setText(byId("empty-title"), "No quiz yet.");
-  setText(byId("empty-text"), "The questions appear here by themselves.");
+  setText(byId("empty-text"), "The questions will appear here.");
   connection.onStatus((status) => showStatus(status, { "taking-over": "Switching host, answers are kept" }));
   connection.onState((value) => {
     const before = quiz;

@@ -10,7 +10,7 @@ import signal
 from collections.abc import AsyncIterator
 from pathlib import Path
 
-import psutil  # type: ignore[import-untyped]  # it comes without
+import psutil  # type: ignore[import-untyped]  # it ships no types
 import pytest
 
 from ftweb.bridge import BridgeConfig
