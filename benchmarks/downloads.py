@@ -80,7 +80,7 @@ class Plain(Bridge):
         self.process = self.host.popen(sys.executable, *command, stdout=subprocess.PIPE)
         assert self.process.stdout is not None
         with self.process.stdout as said:
-            await asyncio.to_thread(said.readline)
+            await asyncio.wait_for(asyncio.to_thread(said.readline), patience)
 
 
 def origin(server: Bridge) -> str:
