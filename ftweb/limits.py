@@ -36,7 +36,7 @@ PROOF_CHARS: Final = 235
 """Length of a presenter's proof; other proofs have 150 (:mod:`ftweb.protocol.proof`)."""
 
 PROOFS_KNOWN: Final = 8_192
-"""Verified proofs that a bridge caches (3 MB), since it sees each request again in the log."""
+"""Verified proofs that a bridge caches (1 MB), since it sees each request again in the log."""
 
 # --- replicated state -------------------------------------------------------------------
 

@@ -22,6 +22,7 @@ import base64
 import contextlib
 import hashlib
 import secrets
+from functools import lru_cache
 from typing import Any, Final
 
 import msgspec
@@ -30,7 +31,7 @@ from nacl.bindings import crypto_sign_open
 from nacl.exceptions import BadSignatureError
 
 from ftweb.errors import FrameError
-from ftweb.limits import PROOFS_KNOWN
+from ftweb.limits import CONNECTIONS, PROOFS_KNOWN
 from ftweb.protocol.keys import key_pair
 from ftweb.protocol.senders import PAGE_BYTES, split
 from ftweb.protocol.types import Source
@@ -80,7 +81,9 @@ class Verifier:
     def __init__(self, *, guid: str, presenter_token: str) -> None:
         self._guid = guid
         self._presenter = key_pair("presenter", presenter_token).public_key().public_bytes_raw()
-        self._known: dict[tuple[str, bytes], Source] = {}
+        self._known: dict[bytes, Source] = {}
+        self._shared = lru_cache(CONNECTIONS)(lambda source: source)
+        """Lets a sender's cached proofs share one object."""
 
     def hello(self, proof: str, endpoint: str, address: str, nonce: str) -> Source:
         """Verify a hello on the socket with this nonce, and return its sender.
@@ -100,8 +103,10 @@ class Verifier:
 
     def _verify(self, proof: str, *words: Any) -> Source:
         quick = _QUICK.encode(words)
-        key = (proof, hashlib.sha256(quick).digest())
-        source = self._known.pop(key, None) or self._check(proof, quick, words)
+        key = hashlib.sha256(_QUICK.encode(proof) + quick).digest()
+        source: Source = self._known.pop(key, None) or self._shared(
+            self._check(proof, quick, words)
+        )
         if len(self._known) >= PROOFS_KNOWN:
             del self._known[next(iter(self._known))]
         self._known[key] = source

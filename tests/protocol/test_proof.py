@@ -8,6 +8,7 @@ from __future__ import annotations
 import base64
 import contextlib
 import json
+import tracemalloc
 from pathlib import Path
 from typing import Any
 
@@ -148,6 +149,17 @@ def test_what_was_decoded_and_encoded_on_the_way_is_the_same(value: Any) -> None
         return  # a number that JSON has not
     assert canonical(json.loads(json.dumps(value))) == written
     assert canonical(json.loads(written)) == written
+
+
+def test_cached_proofs_take_little_memory() -> None:
+    verifier = Verifier(guid=GUID, presenter_token=TOKEN)
+    tracemalloc.start()
+    for serial in range(1000):
+        proof = PHONE.request(guid=GUID, session=1, serial=serial, payload="A")
+        verifier.request(proof, session=1, serial=serial, payload="A")
+    held, _ = tracemalloc.get_traced_memory()
+    tracemalloc.stop()
+    assert held < 1000 * 300
 
 
 if __name__ == "__main__":

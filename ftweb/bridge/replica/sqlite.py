@@ -99,6 +99,7 @@ class SqliteStorage(Durable):
             db.execute("PRAGMA locking_mode=EXCLUSIVE")
             db.execute("PRAGMA journal_mode=WAL")
             db.execute("PRAGMA synchronous=FULL")
+            db.execute("PRAGMA cache_size=-256")  # KiB: the log is read only at the start
             db.execute("PRAGMA journal_size_limit=8388608")
             db.execute("BEGIN IMMEDIATE")  # takes the lock, which is then kept
             if not tables:
