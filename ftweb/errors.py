@@ -6,7 +6,7 @@
     ├── Refusal                   raised by a handler: "no", with a code of the app's own
     ├── RequestError              a client's request was answered with an error
     ├── FrameError                a frame broke the protocol (the peer's fault)
-    ├── LimitError                a limit in ``ftweb.limits`` was exceeded
+    │   └── LimitError            a limit in ``ftweb.limits`` was exceeded
     ├── NotLeaderError            a proposal went to a node that is not the leader
     ├── StorageError              the replica could not be saved or read
     ├── FileError                 a file, manifest or chunk is invalid

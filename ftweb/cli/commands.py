@@ -124,7 +124,8 @@ def run(
     APP_DIR holds app.py (the server, with ftweb.init_server) and pages/ (index.html, and
     presenter.html if the presenter has a page of their own). Prints the address and a QR code for
     phones, and opens the presenter's page in this machine's browser, whose tab then runs the
-    server. Instead of a directory it may be a built-in app: voting, quiz, chat, files, hands-up
+    server. Instead of a directory it may be a built-in app: voting, quiz, queue, chat, files,
+    asgi, hands-up
     or fastapi.
 
     \b
