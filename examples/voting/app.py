@@ -24,6 +24,7 @@ import ftweb
 from ftweb import Refusal, Source
 
 type Title = Annotated[str, Meta(max_length=80)]
+type Tag = Annotated[str, Meta(pattern=r"^[a-z]{8}\Z")]
 type Reply = dict[str, Any]
 
 LESSONS: Final = 30
@@ -206,6 +207,7 @@ def create_poll(
     replaces: str | None = None,
     lesson_id: str | None = None,
     open: bool = True,  # noqa: A002 - the field's name in messages
+    tag: Tag | None = None,
 ) -> Reply:
     """Add a question to a lesson, and ask it unless ``open`` is false.
 
@@ -225,7 +227,7 @@ def create_poll(
             place = next((at for at, one in enumerate(order) if one not in state["polls"]), place)
         if len(order) >= POLLS:
             raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
-        poll_id = new_id(state, "p")
+        poll_id = new_id(state, "p", tag)
         state["_questions"][poll_id] = checked
         order.insert(place, poll_id)
         if open:
@@ -234,9 +236,11 @@ def create_poll(
 
 
 @server.on("quick_poll", presenter=True)
-def quick_poll(kind: Kind, question: str, options: list[str] | None = None) -> Reply:
+def quick_poll(
+    kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
+) -> Reply:
     """Ask a question on the spur of the moment. It is dropped when the lesson is used again."""
-    reply = create_poll(kind, question, options)
+    reply = create_poll(kind, question, options, tag=tag)
     with change() as state:
         state["_questions"][reply["poll_id"]]["quick"] = True
     return reply
@@ -260,12 +264,12 @@ def delete_poll(poll_id: str) -> Reply:
 
 
 @server.on("create_lesson", presenter=True)
-def create_lesson(title: Title = "") -> Reply:
+def create_lesson(title: Title = "", tag: Tag | None = None) -> Reply:
     """Add an empty lesson."""
     with change() as state:
         if len(state["lessons"]) >= LESSONS:
             raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
-        lesson_id = new_id(state, "l")
+        lesson_id = new_id(state, "l", tag)
         state["lessons"][lesson_id] = empty_lesson(title)
     return {"lesson_id": lesson_id}
 
@@ -384,10 +388,17 @@ def standing(state: Any, poll_id: str | None) -> Reply:
     return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
 
 
-def new_id(state: Any, prefix: str) -> str:
-    """Return an id that has never been used."""
+def new_id(state: Any, prefix: str, tag: str | None = None) -> str:
+    """Return a new id, made of the sender's random tag or else of a counter.
+
+    Pages send a tag. During a network split both parts would count to the same id, and the votes
+    of one part would later land in the other's poll.
+    """
     state["created"] += 1
-    return f"{prefix}{state['created']}"
+    made = f"{prefix}{tag or state['created']}"
+    if made in state["_questions"] or made in state["lessons"]:
+        raise Refusal("bad_message", "That tag is in use.")
+    return made
 
 
 def find(state: Any, poll_id: str) -> Any:

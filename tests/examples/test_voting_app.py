@@ -67,6 +67,16 @@ def test_a_poll_is_open_and_on_the_screen_as_soon_as_it_is_created(
     }
 
 
+def test_votes_replayed_after_a_split_find_their_own_poll(voting: Room) -> None:
+    with play(EXAMPLES / "voting") as other_part:
+        theirs = create(other_part, tag="abcdefgh")
+    ours = create(voting, tag="ijklmnop")
+    create(voting, tag="abcdefgh")
+    vote(voting, theirs, "1")
+    assert [voting.state["polls"][poll]["voters"] for poll in (ours, theirs)] == [0, 1]
+    assert refused(teacher(voting), {**PLANETS, "tag": "abcdefgh"}) == "bad_message"
+
+
 def test_ids_count_on_and_are_not_used_again(voting: Room) -> None:
     assert [create(voting), create(voting)] == ["p1", "p2"]
     teacher(voting).send({"type": "delete_poll", "poll_id": "p2"})

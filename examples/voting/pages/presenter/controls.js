@@ -2,6 +2,7 @@
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { t } from "../lib/words.js";
+import { newTag } from "./drafts.js";
 import { press } from "./ui.js";
 
 /** "Next" is locked this long after asking a question, so a double press reveals nothing. */
@@ -77,7 +78,7 @@ function addQuickPolls(connection) {
   ];
   for (const { name, ...poll } of polls) {
     const button = h("button", { class: "plain", "data-testid": "quick" }, name);
-    byId("quick").append(press(button, () => connection.send({ type: "quick_poll", question: t("quick"), ...poll })));
+    byId("quick").append(press(button, () => connection.send({ type: "quick_poll", tag: newTag(), question: t("quick"), ...poll })));
   }
 }
 

@@ -9,6 +9,9 @@ import { t } from "../lib/words.js";
 /** The longer side of a picture: sharp on a projector, and light enough for a whole class to load. */
 const PICTURE_PIXELS = 1280;
 
+/** Eight random letters for the id of a new poll or lesson. */
+export const newTag = () => String.fromCharCode(...crypto.getRandomValues(new Uint8Array(8)).map((byte) => 97 + (byte % 26)));
+
 /** @param {VotingConnection} connection @param {Draft} draft */
 export async function toMessage(connection, { kind, question, options, seconds, picture }) {
   const marks = options.map(({ right }) => Number(right)).join("");
@@ -17,6 +20,7 @@ export async function toMessage(connection, { kind, question, options, seconds, 
   const key = `${marks}:${salt.join("")}`;
   return {
     type: "create_poll",
+    tag: newTag(),
     kind,
     question,
     options: options.map(({ text }) => text),

@@ -5,7 +5,7 @@ import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { rich } from "../lib/ballot.js";
 import { explain, t } from "../lib/words.js";
 import { byOption, byStudent } from "./csv.js";
-import { dataUrl, toDraft, toMessage } from "./drafts.js";
+import { dataUrl, newTag, toDraft, toMessage } from "./drafts.js";
 import { BadLine, decode, format, parse } from "./markdown.js";
 import { attempt, dialog, field, keyed, press } from "./ui.js";
 
@@ -55,7 +55,7 @@ export function createLessons(connection) {
   });
   choice.onchange = () => attempt(choice, () => connection.send({ type: "select_lesson", lesson_id: choice.value }));
   files.onchange = () => attempt(files, () => importLesson(connection, [...(files.files ?? [])]).finally(() => (files.value = "")));
-  press(byId("new-lesson"), async () => connection.send({ type: "select_lesson", ...Object(await connection.send({ type: "create_lesson" })) }));
+  press(byId("new-lesson"), async () => connection.send({ type: "select_lesson", ...Object(await connection.send({ type: "create_lesson", tag: newTag() })) }));
 
   return (state, lesson) => {
     const lesson_id = state.lesson;
@@ -92,7 +92,7 @@ async function importLesson(connection, files) {
   let created;
   try {
     const { title, drafts } = parse(decode(new Uint8Array(await file.arrayBuffer())));
-    created = Object(await connection.send({ type: "create_lesson", title: [...(title || file.name)].slice(0, 80).join("") }));
+    created = Object(await connection.send({ type: "create_lesson", tag: newTag(), title: [...(title || file.name)].slice(0, 80).join("") }));
     for (const draft of drafts) {
       ({ line } = draft);
       const { picture } = draft;
