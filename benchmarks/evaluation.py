@@ -89,14 +89,16 @@ def repeatability(latest: Series, earlier: Series) -> str:
 
 def figure_of(part: str, key: str) -> tuple[Figure, Series, Series]:
     """A figure, with its values in the latest run and in the one before."""
-    latest, earlier, *_ = [*(run["figures"] for run in runs_of(part)), {}]
-    return importlib.import_module(part).FIGURES[key], latest[key], earlier.get(key, {})
+    latest, earlier, *_ = [*(run["figures"] for run in runs_of(part)), {}, {}]
+    return importlib.import_module(part).FIGURES[key], latest.get(key, {}), earlier.get(key, {})
 
 
 def block(part: str, key: str) -> str:
     """The Markdown of one figure: plot, table and command."""
     figure, latest, earlier = figure_of(part, key)
     heading = f"**{figure.title}**" + (f" ({figure.unit})" if figure.unit else "")
+    if not latest:
+        return f"\n{heading}: not measured yet. Run `make evaluation PARTS={part}`.\n\n"
     # GitHub and the documentation site both show only the picture for the reader's theme.
     plots = "\n".join(
         f"![{figure.title}](evaluation/{part}-{key}-{theme}.svg#gh-{theme}-mode-only)"
@@ -117,7 +119,7 @@ def publish() -> None:
     PAGE.write_text(page, "utf-8")
     for _, part, key, _ in PLACE.findall(page):
         figure, latest, _ = figure_of(part, key)
-        for theme in THEMES if figure.plot else ():
+        for theme in THEMES if figure.plot and latest else ():
             draw(figure, latest, theme, PLOTS / f"{part}-{key}-{theme}.svg")
 
 

@@ -22,6 +22,7 @@ import base64
 import contextlib
 import hashlib
 import secrets
+from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, Final
 
@@ -82,7 +83,7 @@ class Verifier:
         self._guid = guid
         self._presenter = key_pair("presenter", presenter_token).public_key().public_bytes_raw()
         self._known: dict[bytes, Source] = {}
-        self._shared = lru_cache(CONNECTIONS)(lambda source: source)
+        self._shared: Callable[[Source], Source] = lru_cache(CONNECTIONS)(lambda source: source)
         """Lets a sender's cached proofs share one object."""
 
     def hello(self, proof: str, endpoint: str, address: str, nonce: str) -> Source:
@@ -104,9 +105,9 @@ class Verifier:
     def _verify(self, proof: str, *words: Any) -> Source:
         quick = _QUICK.encode(words)
         key = hashlib.sha256(_QUICK.encode(proof) + quick).digest()
-        source: Source = self._known.pop(key, None) or self._shared(
-            self._check(proof, quick, words)
-        )
+        source = self._known.pop(key, None)
+        if source is None:
+            source = self._shared(self._check(proof, quick, words))
         if len(self._known) >= PROOFS_KNOWN:
             del self._known[next(iter(self._known))]
         self._known[key] = source
