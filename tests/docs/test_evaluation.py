@@ -1,0 +1,44 @@
+"""The evaluation page shows what was measured, and says how well it repeats."""
+
+from __future__ import annotations
+
+import importlib
+import re
+from pathlib import Path
+from types import ModuleType
+
+import pytest
+
+
+@pytest.fixture
+def evaluation(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
+    monkeypatch.syspath_prepend(Path(__file__).parents[2] / "benchmarks")
+    return importlib.import_module("evaluation")
+
+
+def test_the_tables_are_those_of_the_kept_runs(evaluation: ModuleType) -> None:
+    page = evaluation.PAGE.read_text("utf-8")
+    assert evaluation.filled(page) == page, "run benchmarks/evaluation.py --draw"
+
+
+def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
+    page = evaluation.PAGE.read_text("utf-8")
+    for part in (*evaluation.PARTS, *evaluation.LONG_PARTS):
+        for key in importlib.import_module(part).FIGURES:
+            assert f"<!-- figure: {part}.{key} -->" in page
+    for plot in re.findall(r"\(evaluation/([^#]+)#", page):
+        assert (evaluation.PLOTS / plot).is_file()
+
+
+def test_medians_that_do_not_repeat_are_named(evaluation: ModuleType) -> None:
+    latest = {"ours": {"3": [1, 100, 900], "9": [100], "41": [0]}}
+    assert evaluation.repeatability(latest, {}) == "One run."
+    assert "agreed" in evaluation.repeatability(latest, {"ours": {"3": [119], "41": [0]}})
+    said = evaluation.repeatability(latest, {"ours": {"3": [119], "9": [120], "41": [2]}})
+    assert said.endswith(": 120 for 100 (ours, 9); 2 for 0 (ours, 41).")
+
+
+def test_the_last_two_runs_are_kept(evaluation: ModuleType, tmp_path: Path) -> None:
+    for run in range(3):
+        evaluation.keep("part", {"values": [run, 1e-05]}, tmp_path)
+    assert evaluation.runs_of("part", tmp_path) == [{"values": [2, 1e-05]}, {"values": [1, 1e-05]}]
