@@ -93,7 +93,9 @@ def _lines(
             markersize=5,
         )
     axes.set(xlabel=figure.x, ylabel=figure.unit, yscale="log" if figure.log else "linear")
-    if not figure.log:
+    if figure.log:
+        axes.yaxis.set_major_locator(ticker.LogLocator(subs=(1, 2, 5)))
+    else:
         axes.set_ylim(0, axes.get_ylim()[1] * 1.05)
     axes.xaxis.set_major_locator(ticker.MaxNLocator(integer=True))
     axes.yaxis.set_major_formatter(lambda value, _: number(value))

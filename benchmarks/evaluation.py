@@ -89,8 +89,9 @@ def repeatability(latest: Series, earlier: Series) -> str:
 
 def figure_of(part: str, key: str) -> tuple[Figure, Series, Series]:
     """A figure, with its values in the latest run and in the one before."""
-    latest, earlier, *_ = [*(run["figures"] for run in runs_of(part)), {}, {}]
-    return importlib.import_module(part).FIGURES[key], latest.get(key, {}), earlier.get(key, {})
+    runs: list[Series] = [run["figures"].get(key, {}) for run in runs_of(part)]
+    runs += [{}, {}]
+    return importlib.import_module(part).FIGURES[key], runs[0], runs[1]
 
 
 def block(part: str, key: str) -> str:
