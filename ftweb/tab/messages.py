@@ -29,14 +29,8 @@ class FrameIn(_Message, frozen=True, tag="frame"):
     text: str
 
 
-class Visible(_Message, frozen=True, tag="visible"):
-    """The page was shown or hidden. Ignored: the host learns it from the bridge's directory."""
-
-    visible: bool
-
-
 class Stop(_Message, frozen=True, tag="stop"):
-    """The page is leaving: hand over leadership while there is time."""
+    """Hand over leadership now. The simulator sends this; a closing page has no time to."""
 
 
 class Over(_Message, frozen=True, tag="over"):
@@ -94,7 +88,7 @@ class Bridges(_Message, frozen=True, tag="bridges"):
 
 
 type Incoming = (
-    FrameIn | Visible | Stop | Over | Bridge | Access | Linked
+    FrameIn | Stop | Over | Bridge | Access | Linked
     | WireOpen | WireIn | WireClosed | Bridges
 )  # fmt: skip
 

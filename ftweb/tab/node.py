@@ -197,8 +197,6 @@ class TabNode(Listener):
             case messages.Access():
                 if self._access is not None and not self._access.done():
                     self._access.set_result(message)
-            case messages.Visible():
-                pass
 
     async def _greet(self, nonce: str) -> wire.Hello:
         self._access = self._loop.create_future()

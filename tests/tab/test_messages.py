@@ -59,7 +59,6 @@ def test_outgoing(message: messages.Outgoing, expected: dict[str, object]) -> No
     "text, expected",
     [
         ('{"kind": "frame", "text": "{}"}', messages.FrameIn(text="{}")),
-        ('{"kind": "visible", "visible": false}', messages.Visible(visible=False)),
         ('{"kind": "stop", "more": 1}', messages.Stop()),
     ],
 )

@@ -188,7 +188,6 @@ async def test_a_frame_that_is_none_is_dropped(tmp_path: Path, server: Server) -
     bridge = Bridge(tmp_path, state={"sum": 0})
     async with together(bridge, server) as (node, posts):
         node.receive(json.dumps({"kind": "frame", "text": "{"}))
-        node.receive(json.dumps({"kind": "visible", "visible": False}))
         node.receive(json.dumps({"kind": "frame", "text": codec.encode(bridge.forward())}))
         await bridge.until(lambda: bridge.session is not None)
         assert not any(post["kind"] == "failed" for post in posts)

@@ -132,7 +132,6 @@ export type NetToNode =
   | { readonly kind: "bridge"; readonly httpUrl: string }
   /** The answer to `challenged`. */
   | ({ readonly kind: "access" } & HttpAccess)
-  | { readonly kind: "visible"; readonly visible: boolean }
   /** The node's epoch was replaced: hand in what others may not know, and stop. */
   | { readonly kind: "over" }
   /** Whether there is a link to a bridge now. */

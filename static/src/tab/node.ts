@@ -195,7 +195,6 @@ export class NodeKeeper {
   show(visible: boolean): void {
     if (visible === this.visible) return;
     this.visible = visible;
-    this.post({ kind: "visible", visible });
     if (this.connected) this.announce("node_update");
   }
 

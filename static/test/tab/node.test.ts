@@ -214,18 +214,14 @@ test("frames pass both ways, once it is up", () => {
   assert.equal(sent.at(-1), '{"type":"raft"}');
 });
 
-test("hiding and showing is told to both, once", () => {
-  const { keeper, sent, last } = up();
+test("hiding and showing is reported to the bridge once", () => {
+  const { keeper, sent } = up();
   keeper.show(false);
   keeper.show(false);
   keeper.show(true);
   assert.deepEqual(sent, [
     { type: "node_update", node_id: "n1", visible: false },
     { type: "node_update", node_id: "n1", visible: true },
-  ]);
-  assert.deepEqual(last().heard.slice(1), [
-    { kind: "visible", visible: false },
-    { kind: "visible", visible: true },
   ]);
 });
 
