@@ -102,5 +102,5 @@ def _sizes(pid: int, key: str) -> dict[int, tuple[str, float]]:
         size = [line.split()[1] for line in status.splitlines() if line.startswith(f"{key}:")]
         if size:
             kind = named[1] if (named := _KIND.search(command)) else "browser"
-            found[process] = kind, int(size[0]) / 1000
+            found[process] = kind, int(size[0]) * 1024 / 1e6  # the kernel's "kB" are KiB
     return found
