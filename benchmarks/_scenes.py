@@ -32,7 +32,7 @@ class Experiment:
             self.problems.append(f"{name}: {error!r}")
         say(f"{name} took {time.perf_counter() - begin:.0f} s")
 
-    def finish(self) -> None:
+    def finish(self, **more: object) -> None:
         """Print the result and end."""
-        result = {**self._about, "figures": self.figures, "problems": self.problems}
+        result = {**self._about, **more, "figures": self.figures, "problems": self.problems}
         finish(result, ok=not self.problems)

@@ -26,12 +26,11 @@ import os
 import socket
 import sys
 import time
-from collections.abc import AsyncIterator
 from concurrent.futures import ThreadPoolExecutor
-from typing import Any
 
-from _common import finish, machine, percentile, say
-from _figures import Figure, Measurements
+from _common import percentile, say
+from _figures import Figure
+from _scenes import Experiment
 from _voter import Voter
 from load import Cpu
 from playwright.async_api import async_playwright
@@ -71,29 +70,16 @@ def sockets_on(host: Host, count: int) -> list[socket.socket]:
     return made
 
 
-class Experiment:
+class CampusVote(Experiment):
     """The campus, and what was measured on it."""
 
     def __init__(self, options: argparse.Namespace) -> None:
+        super().__init__("campus")
         self.options = options
-        self.measurements = Measurements()
-        self.problems: list[str] = []
         self.acknowledged = 0
         self.bridges: list[Bridge] = []
         self.voters: list[Voter] = []
         self.tasks: list[asyncio.Task[None]] = []
-
-    @contextlib.asynccontextmanager
-    async def scene(self, name: str, seconds: float = 45) -> AsyncIterator[None]:
-        """Bound a part of the experiment, and note its failure."""
-        started = time.monotonic()
-        try:
-            async with asyncio.timeout(seconds):
-                yield
-        except Exception as error:
-            self.problems.append(f"{name}: {error!r}"[:500])
-            say(self.problems[-1])
-        say(f"{name}: {time.monotonic() - started:.0f} s")
 
     async def run(self) -> None:
         async with self.scene("the whole", 480), contextlib.AsyncExitStack() as stack:
@@ -197,7 +183,7 @@ class Experiment:
 
     def note(self, figure: str, series: str, waits: list[float]) -> None:
         for name, percent in (("median", 50), ("p95", 95), ("longest", 100)):
-            self.measurements.add(figure, series, name, percentile(waits, percent))
+            self.figures.add(figure, series, name, percentile(waits, percent))
 
     async def measure(self, name: str, votes: int, *, public: bool = False) -> None:
         first, *others = (bridge.process.pid for bridge in self.bridges if bridge.process)
@@ -213,7 +199,7 @@ class Experiment:
                 waits = await self.cast(votes, public=public)
             self.note("wait", name, waits)
             for part in parts:
-                self.measurements.add("processor", name, part, cpu.used[part]["all"] * 1000 / votes)
+                self.figures.add("processor", name, part, cpu.used[part]["all"] * 1000 / votes)
 
     async def lose_servers(self) -> None:
         async def all_have_both() -> bool:
@@ -262,19 +248,11 @@ def main() -> None:
     parser.add_argument("--clients", type=int, default=3_000)
     parser.add_argument("--sample", type=int, default=1_000, help="votes of the later scenes")
     parser.add_argument("--kills", type=int, default=5)
-    experiment, before = Experiment(parser.parse_args()), machine()
+    experiment = CampusVote(parser.parse_args())
     make_room()
     gc.disable()  # collecting among thousands of clients would be timed as their wait
     asyncio.run(experiment.run())
-    result: dict[str, Any] = {
-        "benchmark": "campus",
-        **vars(experiment.options),
-        "acknowledged": experiment.acknowledged,
-        "figures": experiment.measurements,
-        "problems": experiment.problems,
-        "machine": before,
-    }
-    finish(result, ok=not experiment.problems)
+    experiment.finish(**vars(experiment.options), acknowledged=experiment.acknowledged)
 
 
 if __name__ == "__main__":

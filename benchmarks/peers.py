@@ -29,10 +29,10 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from _bounded import attempt
-from _common import ROOT, finish, machine
+from _common import ROOT
 from _figures import Figure, Measurements
 from _losses import FORGET, kill_laptop
+from _scenes import Experiment
 
 from tests.e2e.classroom import APPS, Classroom, classroom, until
 from tests.e2e.ledger import Acknowledged, Report, compare, report_of
@@ -249,26 +249,24 @@ async def ftweb_loses(what: str, made: Classroom, kills: int, found: Measurement
     compare(reports, state).demand_exactly_once()
 
 
-async def measure(options: argparse.Namespace, found: Measurements) -> list[str]:
-    problems: list[str] = []
-    names = [name for name in options.systems if name in PEERS]
-    if names and await attempt("installing", asyncio.to_thread(install), problems, 240):
+async def measure(options: argparse.Namespace, experiment: Experiment) -> None:
+    if names := [name for name in options.systems if name in PEERS]:
+        async with experiment.scene("installing", 240):
+            await asyncio.to_thread(install)
         with Lan() as lan:
-            for name in names:
-                scene = Peer(name, lan).run(options.kills, found)
-                await attempt(name, scene, problems, 30 + 10 * options.kills)
-    limit = 30 + 20 * options.ftweb_kills
-
-    async def in_browsers() -> None:
-        async with classroom(APPS / "ledger", phones=VOTERS) as made:
-            for what in ("host", "laptop"):
-                scene = ftweb_loses(what, made, options.ftweb_kills, found)
-                await attempt(f"ftweb, {what} killed", scene, problems, limit)
-            problems.extend(made.problems())
-
+            for name in () if experiment.problems else names:
+                async with experiment.scene(name, 30 + 10 * options.kills):
+                    await Peer(name, lan).run(options.kills, experiment.figures)
     if "ftweb" in options.systems:
-        await attempt("ftweb", in_browsers(), problems, 60 + 2 * limit)
-    return problems
+        limit = 30 + 20 * options.ftweb_kills
+        async with (
+            experiment.scene("ftweb", 60 + 2 * limit),
+            classroom(APPS / "ledger", phones=VOTERS) as made,
+        ):
+            for what in ("host", "laptop"):
+                async with experiment.scene(f"ftweb, {what} killed", limit):
+                    await ftweb_loses(what, made, options.ftweb_kills, experiment.figures)
+            experiment.problems += made.problems()
 
 
 def main() -> None:
@@ -281,10 +279,9 @@ def main() -> None:
     parser.add_argument("--kills", type=int, default=6, help="of each peer")
     parser.add_argument("--ftweb-kills", type=int, default=3, help="of the host, and of the laptop")
     options = parser.parse_args()
-    where, found = machine(), Measurements()
-    problems = asyncio.run(measure(options, found))
-    result = {"benchmark": "peers", "figures": found, "problems": problems, "machine": where}
-    finish(result, ok=not problems)
+    experiment = Experiment("peers")
+    asyncio.run(measure(options, experiment))
+    experiment.finish()
 
 
 if __name__ == "__main__":

@@ -31,10 +31,9 @@ from collections.abc import Awaitable, Sequence
 from pathlib import Path
 from typing import Any
 
-from _bounded import attempt
-from _common import finish, machine
 from _figures import Figure, Measurements
 from _losses import kill_laptop
+from _scenes import Experiment
 from playwright.async_api import Page, async_playwright
 
 from tests.e2e.classroom import APPS, Bridge, Classroom, Tab, only_class, until
@@ -374,12 +373,16 @@ class Lesson:
             self.made.bridge.kill()
 
 
-async def teach(lesson: Lesson, system: str, options: argparse.Namespace) -> list[str]:
-    """Play all scenes of one system, and return their problems."""
-    problems: list[str] = []
+async def teach(
+    lesson: Lesson, system: str, options: argparse.Namespace, experiment: Experiment
+) -> None:
+    """Play all scenes of one system."""
 
     async def play(name: str, scene: Awaitable[None], seconds: float = 60) -> bool:
-        return await attempt(f"{lesson.label}, {name}", scene, problems, seconds)
+        before = len(experiment.problems)
+        async with experiment.scene(f"{lesson.label}, {name}", seconds):
+            await scene
+        return len(experiment.problems) == before
 
     for size in sorted(options.tabs):
         if not await play(f"{size} join", lesson.join(size), 60 + 3 * size):
@@ -393,21 +396,20 @@ async def teach(lesson: Lesson, system: str, options: argparse.Namespace) -> lis
     if system == "leader":
         await play("losses", lesson.lose_early_replies(), 120)
     await play("end", lesson.end())
-    return problems + lesson.made.problems()
+    experiment.problems += lesson.made.problems()
 
 
-async def measure(options: argparse.Namespace, found: Measurements) -> list[str]:
-    problems: list[str] = []
+async def measure(options: argparse.Namespace, experiment: Experiment) -> None:
     with only_class(), Lan() as lan:
         async with async_playwright() as playwright:
             made = Classroom(lan, playwright, phones=OWN_HOSTS)
             meter = Meter(lan, made.phones[-1].host)
             try:
                 for system in options.systems:
-                    problems += await teach(Lesson(system, made, meter, found), system, options)
+                    lesson = Lesson(system, made, meter, experiment.figures)
+                    await teach(lesson, system, options, experiment)
             finally:
                 await made.close()
-    return problems
 
 
 def main() -> None:
@@ -420,10 +422,9 @@ def main() -> None:
     parser.add_argument("--hosts", type=int, default=2, help="hosts lost at each size")
     parser.add_argument("--laptops", type=int, default=1, help="laptops lost at each size")
     options = parser.parse_args()
-    where, found = machine(), Measurements()
-    problems = asyncio.run(measure(options, found))
-    result = {"benchmark": "traffic", "figures": found, "problems": problems, "machine": where}
-    finish(result, ok=not problems)
+    experiment = Experiment("traffic")
+    asyncio.run(measure(options, experiment))
+    experiment.finish()
 
 
 if __name__ == "__main__":
