@@ -1,7 +1,7 @@
-"""For all tests. Shared fixtures of one part stand in that part's own conftest.
+"""Set-up for all tests. Each folder keeps its own fixtures in its conftest.
 
-What this machine lacks (a browser, network namespaces) is no failure: tests that need it are
-skipped, and named with the reason at the end. ``FTWEB_SKIP=nothing`` makes a failure of it.
+A test is skipped if the machine lacks what it needs (a browser, network namespaces), and the
+summary gives the reason. With ``FTWEB_SKIP=nothing`` it fails instead.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ from hypothesis import HealthCheck, settings
 
 from tests.lan.lan import MissingError, become_root, check_possible
 
-# How long an example takes says nothing here: tests share two cores with browsers.
+# No deadlines: tests share the processor with browsers.
 settings.register_profile("ftweb", deadline=None, suppress_health_check=[HealthCheck.too_slow])
 settings.load_profile("ftweb")
 
 
 def pytest_configure() -> None:
-    """Before anything else: a process with several threads could not."""
+    """Enter a user namespace if needed. That is impossible once there are several threads."""
     try:
         check_possible()
     except MissingError:

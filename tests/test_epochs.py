@@ -1,4 +1,4 @@
-"""Numbers of epochs, and which of two histories stays: a pure rule, tested on random trees."""
+"""Epoch numbers, and which of two histories survives: a pure rule, tested on random trees."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def trees(draw: Any, *, quorum: bool | None = None, journal: bool | None = None)
     return Tree(tuple(summaries))
 
 
-def test_numbers() -> None:
+def test_epoch_numbers_increase_by_generation_and_differ_by_salt() -> None:
     first = next_epoch(0, 5)
     assert generation_of(first) == 1
     assert generation_of(next_epoch(first, SALTS - 1)) == 2
@@ -87,7 +87,7 @@ def test_logs_of_different_epochs_do_not_overlap(last: int, one: int, other: int
 
 @given(trees())
 def test_the_rule_is_symmetric(tree: Tree) -> None:
-    """Never do both leave, and unless somebody lacks a quorum exactly one does."""
+    """At most one of them leaves, and exactly one if both have a quorum."""
     for mine, theirs in permutations(tree.summaries, 2):
         one, other = judge(mine, theirs), judge(theirs, mine)
         if mine.epoch == theirs.epoch:
@@ -102,7 +102,7 @@ def test_the_rule_is_symmetric(tree: Tree) -> None:
 
 @given(trees(quorum=True, journal=True))
 def test_the_rule_is_transitive(tree: Tree) -> None:
-    """Whatever the order in which they meet, the same one stays in the end."""
+    """The same history survives, whatever the order in which they meet."""
 
     def leaves(a: Summary, b: Summary) -> bool:
         return judge(a, b) in LEAVES
@@ -137,28 +137,27 @@ def still_there(term: int, index: int, **fields: Any) -> Summary:
     return Summary(bridge="root", epoch=ROOT, term=term, index=index, **fields)
 
 
-def test_the_longer_log_of_the_common_ancestor_stays_by_terms_first() -> None:
-    """A leader that was cut off may have appended more than the others, and nothing of it
-    counts."""
+def test_logs_of_the_common_ancestor_compare_by_term_first() -> None:
+    """An isolated leader may have appended more than the others, but none of it counts."""
     cut_off, committed = branch(1, 3, 105), branch(2, 4, 100)
     assert judge(cut_off, committed) is Verdict.JOIN
     assert judge(committed, cut_off) is Verdict.STAY
     assert judge(branch(1, 4, 101), committed) is Verdict.STAY
 
 
-def test_who_never_left_stays() -> None:
+def test_the_branch_that_never_forked_survives() -> None:
     assert judge(branch(1, 4, 100), still_there(4, 90, quorum=True)) is Verdict.JOIN
     assert judge(branch(1, 4, 100), still_there(4, 101)) is Verdict.WAIT, "it has no quorum yet"
 
 
-def test_who_has_nothing_of_its_own_simply_joins() -> None:
+def test_a_branch_with_nothing_of_its_own_simply_joins() -> None:
     assert judge(still_there(4, 100), branch(1, 4, 100)) is Verdict.JOIN
     assert judge(branch(1, 4, 100), still_there(4, 100)) is Verdict.WAIT
     assert judge(still_there(4, 101), branch(1, 4, 100)) is Verdict.STAY
     assert judge(still_there(4, 100), branch(1, 4, 100, quorum=False)) is Verdict.WAIT
 
 
-def test_what_cannot_be_run_again_is_not_given_up_if_the_other_can() -> None:
+def test_a_branch_that_cannot_be_replayed_beats_one_that_can() -> None:
     settled, provisional = branch(1, 3, 50, since=0), branch(2, 4, 100)
     assert judge(settled, provisional) is Verdict.STAY
     assert judge(provisional, settled) is Verdict.JOIN
@@ -167,7 +166,7 @@ def test_what_cannot_be_run_again_is_not_given_up_if_the_other_can() -> None:
     assert judge(both, settled) is Verdict.STAY
 
 
-def test_a_journal_that_does_not_reach_back_is_none() -> None:
+def test_a_journal_must_reach_back_to_the_common_ancestor() -> None:
     child = branch(1, 3, 50)
     later = next_epoch(child.epoch, 9)
     forks = [*child.lineage, Fork(epoch=child.epoch, term=1, index=9, base=first_index(9, later))]
@@ -195,11 +194,11 @@ def test_two_beginnings_of_one_server_are_told_apart() -> None:
     assert judge(other, one) is Verdict.STAY
 
 
-# --- who begins ---------------------------------------------------------------------------------
+# --- who begins a new epoch ---------------------------------------------------------------------
 
 
 @given(trees(quorum=False))
-def test_of_those_who_lost_the_quorum_together_exactly_one_begins(tree: Tree) -> None:
+def test_exactly_one_bridge_of_a_group_without_a_quorum_begins_an_epoch(tree: Tree) -> None:
     for epoch in {summary.epoch for summary in tree.summaries}:
         group = [summary for summary in tree.summaries if summary.epoch == epoch]
         starts = [s for s in group if begins(s, [o for o in group if o is not s])]
@@ -209,7 +208,7 @@ def test_of_those_who_lost_the_quorum_together_exactly_one_begins(tree: Tree) ->
 
 
 @given(trees())
-def test_nobody_begins_who_can_go_elsewhere(tree: Tree) -> None:
+def test_a_bridge_that_can_join_another_begins_no_epoch(tree: Tree) -> None:
     for mine in tree.summaries:
         others = [other for other in tree.summaries if other is not mine]
         if begins(mine, others):
@@ -220,7 +219,7 @@ def test_nobody_begins_who_can_go_elsewhere(tree: Tree) -> None:
 
 @given(trees())
 def test_nobody_waits_for_ever(tree: Tree) -> None:
-    """If one of several epochs has a quorum, somebody can move, though the app would wait."""
+    """If one of several epochs has a quorum, some bridge can act, even if the app would wait."""
     summaries = tree.summaries
     if len({one.epoch for one in summaries}) == 1 or not any(one.quorum for one in summaries):
         return
@@ -232,7 +231,7 @@ def test_nobody_waits_for_ever(tree: Tree) -> None:
     assert any(leaves) or any(begin)
 
 
-def test_alone_one_begins() -> None:
+def test_a_lone_bridge_without_a_quorum_begins_an_epoch() -> None:
     assert begins(still_there(4, 100), [])
     assert not begins(still_there(4, 100, quorum=True), [])
     assert not begins(Summary(bridge="n", epoch=0), [])

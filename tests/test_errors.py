@@ -34,7 +34,7 @@ def test_codes_are_words_and_sentences() -> None:
 
 
 @pytest.mark.parametrize("cls", CLASSES)
-def test_every_error_has_a_documented_code_and_stands_in_the_tree(cls: type[FtwebError]) -> None:
+def test_every_error_class_is_documented_and_has_a_known_code(cls: type[FtwebError]) -> None:
     assert cls("x").code in CODES
     assert cls.__name__ in (errors.__doc__ or "")
     error = cls("What happened.", code="too_large")

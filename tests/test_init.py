@@ -1,4 +1,4 @@
-"""The package's front door: what it offers, and what importing it costs."""
+"""The package's exports, and what importing it costs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import ftweb
 ROOT = Path(__file__).parent.parent
 
 
-def test_every_name_it_offers_is_there() -> None:
+def test_every_exported_name_exists() -> None:
     for name in ftweb.__all__:
         assert getattr(ftweb, name) is not None
     assert set(ftweb.__all__) <= set(dir(ftweb))
@@ -22,7 +22,7 @@ def test_every_name_it_offers_is_there() -> None:
         ftweb.nonsense  # noqa: B018
 
 
-def test_the_version_is_the_packages() -> None:
+def test_the_version_matches_pyproject() -> None:
     project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
     assert project.get("version", ftweb.__version__) == ftweb.__version__
 

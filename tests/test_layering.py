@@ -59,7 +59,7 @@ def sources() -> list[Path]:
 
 
 def imports(path: Path) -> set[str]:
-    """Names that a file imports when it is imported itself (not inside functions)."""
+    """All names that a file imports, inside functions too."""
     found: set[str] = set()
     tree = ast.parse(path.read_text(encoding="utf-8"))
     for node in ast.walk(tree):

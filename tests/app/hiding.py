@@ -1,4 +1,4 @@
-"""States that hide something, and changes of them, made up by Hypothesis."""
+"""Hypothesis strategies for states with hidden parts, and for changes to them."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def places(value: Any, path: str = "") -> list[tuple[str, Any]]:
 
 
 def operation(state: Any, numbers: tuple[int, int, int], value: Any) -> dict[str, Any]:
-    """One that the log might hold: an ``add`` to an object makes a new member."""
+    """An operation that the log might hold: an ``add`` to an object makes a new member."""
     where, which, how = numbers
     containers = places(state)
     if not containers or where == 0:
@@ -60,7 +60,7 @@ CHANGES = st.tuples(st.tuples(NUMBERS, NUMBERS, NUMBERS), VALUES)
 
 
 def mark(value: Any, *, hidden: bool = False) -> Any:
-    """The same state, with each value that is hidden from everybody a secret."""
+    """A copy of the state with every hidden value replaced by ``SECRET``."""
     if isinstance(value, dict):
         return {key: mark(one, hidden=hidden or key[:1] == "_") for key, one in value.items()}
     if isinstance(value, list):

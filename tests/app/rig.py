@@ -1,4 +1,4 @@
-"""An app on one replica, with the log between host and machine played by hand."""
+"""An app on one replica. The test decides when the host's commands are committed."""
 
 from __future__ import annotations
 
@@ -20,7 +20,6 @@ def forward(client: str, *, presenter: bool = False, **fields: Any) -> Forward:
 
 
 def server_of(handler: Callable[..., Any], state: Any = None) -> Server:
-    """A server with this handler."""
     server = init_server("test", state=state)
     server.on_receive(handler)
     return server
@@ -32,7 +31,7 @@ class Rig:
     Attributes:
         time: what the host's clock says.
         log: the commands applied, by index.
-        waiting: commands that the host gave and that are not applied yet.
+        waiting: the host's commands that are not applied yet.
     """
 
     def __init__(
@@ -54,11 +53,9 @@ class Rig:
         self.host = self.new_host()
 
     def new_machine(self) -> Machine:
-        """A replica that holds nothing yet."""
         return Machine(sessions=self._new_sessions())
 
     def new_host(self) -> Host:
-        """A host on this machine."""
         return Host(self.server, self.machine, clock=lambda: self.time, **self._options)
 
     async def give(self, request: Forward) -> Any:
@@ -81,7 +78,7 @@ class Rig:
         return effects
 
     async def open(self, client: str) -> int:
-        """Open a session and give its number."""
+        """Open a session and return its number."""
         await self.give(forward(client))
         self.commit()
         opened = self.machine.session_of(client)
@@ -97,7 +94,7 @@ class Rig:
         *,
         presenter: bool = False,
     ) -> Replied:
-        """Send a request, commit it, and give its reply."""
+        """Send a request, commit it, and return its reply."""
         request = forward(
             client,
             presenter=presenter,

@@ -1,4 +1,4 @@
-"""What Hypothesis makes up for the app layer."""
+"""Hypothesis strategies for JSON values."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from typing import Any
 from hypothesis import strategies as st
 
 KEYS = st.sampled_from(["a", "b", "c", "a/b", "~", "~1", "", "0", "1", "-", "é"])
-"""Few, so that they meet; with all that is special in a JSON Pointer."""
+"""Few enough to collide. They cover the special cases of JSON Pointer."""
 
 SCALARS = st.one_of(
     st.none(),

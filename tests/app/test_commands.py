@@ -1,4 +1,4 @@
-"""Commands are made and read by one module; nothing else passes."""
+"""Building and parsing the log's commands."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ftweb.raft.types import Entry, EntryKind, NodeId
 REQUEST: dict[str, Any] = {"client_id": "ada", "session": 2, "serial": 1, "acknowledged": 0}
 
 
-def test_what_is_made_can_be_read() -> None:
+def test_commands_survive_the_round_trip() -> None:
     genesis = commands.genesis(guid="g", name="n", bundle="b", state={"a": (1,)}, at=5.7)
     assert genesis == {
         "kind": "genesis", "guid": "g", "name": "n", "bundle": "b", "state": {"a": [1]}, "at": 5
@@ -70,7 +70,7 @@ def test_errors_and_empty_replies_survive() -> None:
         {"kind": "request", "at": 1, **REQUEST, "error": {"code": "x"}},
     ],
 )
-def test_anything_else_is_a_defect(data: Any) -> None:
+def test_malformed_commands_are_refused(data: Any) -> None:
     with pytest.raises(FrameError) as caught:
         commands.parse(data)
     assert caught.value.code == "bad_frame"

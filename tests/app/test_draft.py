@@ -36,7 +36,7 @@ def operations(recorder: Recorder) -> Any:
 
 
 def _walk(container: Any, random: Random) -> list[Any]:
-    """The way to some container within a container."""
+    """The path to a random nested container."""
     path: list[Any] = []
     while random.random() < 0.7:
         steps = list(container) if isinstance(container, dict) else range(len(container))
@@ -49,7 +49,7 @@ def _walk(container: Any, random: Random) -> list[Any]:
 
 
 def _mutate(container: Any, random: Random, values: list[Any]) -> Any:
-    """Do something to a dict or list, or to a draft of one; the same for the same ``random``."""
+    """Change a dict, a list or a draft at random. The same seed makes the same change."""
     value = copy.deepcopy(random.choice(values))
     if isinstance(container, dict | DraftDict):
         keys = ["a", "b", "a/b", "~", "", "0", *container]
@@ -112,7 +112,7 @@ def _mutate(container: Any, random: Random, values: list[Any]) -> Any:
 
 
 def _several(value: Any, count: int) -> list[Any]:
-    """Copies that share nothing: in a draft nothing is shared."""
+    """Independent copies, since a draft has no aliases."""
     return [copy.deepcopy(value) for _ in range(count)]
 
 
@@ -132,7 +132,7 @@ def _do(root: Any, seed: int, path: list[Any], values: list[Any]) -> tuple[str, 
     st.lists(st.lists(st.integers(0, 2**32), max_size=6), max_size=4),
     st.randoms(use_true_random=False),
 )
-def test_a_draft_is_like_the_value_and_its_patch_repeats_it(
+def test_a_draft_behaves_like_a_plain_value_and_its_patch_reproduces_it(
     original: Any, values: list[Any], blocks: list[list[int]], random: Random
 ) -> None:
     # Several blocks of one request; some are rolled back, like one that raised.
@@ -187,7 +187,7 @@ def test_replacing_one_place_again_and_again_is_one_operation() -> None:
     assert operations(recorder) == [{"op": "replace", "path": "/n", "value": 5}]
 
 
-def test_what_is_built_up_within_a_new_value_is_one_operation() -> None:
+def test_building_up_a_new_value_is_one_operation() -> None:
     recorder, state = draft_of({})
     state["poll"] = {}
     poll = state["poll"]
@@ -210,7 +210,7 @@ def test_inserting_twice_in_one_place_is_two_operations() -> None:
     ]
 
 
-def test_writing_what_is_there_is_no_change_but_types_count() -> None:
+def test_writing_the_same_value_is_no_change_unless_the_type_differs() -> None:
     recorder, state = draft_of({"n": 1, "list": [1, {"a": 2}], "flag": True})
     state["n"] = 1
     state["list"] = [1, {"a": 2}]
@@ -225,7 +225,7 @@ def test_writing_what_is_there_is_no_change_but_types_count() -> None:
     assert json.dumps(recorder.root) == '{"n": 1.0, "list": [1, {"a": 2}], "flag": 1}'
 
 
-def test_recorded_operations_are_out_of_reach() -> None:
+def test_later_changes_do_not_alter_recorded_operations() -> None:
     recorder, state = draft_of({})
     state["a"] = {"list": []}
     taken = operations(recorder)
@@ -233,7 +233,7 @@ def test_recorded_operations_are_out_of_reach() -> None:
     assert taken == [{"op": "add", "path": "/a", "value": {"list": []}}]
 
 
-# --- on purpose unlike plain values ----------------------------------------------------------
+# --- deliberate differences from plain values ------------------------------------------------
 
 
 def test_assigning_copies() -> None:
@@ -251,7 +251,7 @@ def test_assigning_copies() -> None:
     }
 
 
-def test_what_is_taken_out_is_a_plain_copy() -> None:
+def test_popped_and_copied_values_are_plain() -> None:
     recorder, state = draft_of({"queue": [{"name": "Ada"}, {"name": "Bo"}], "last": {"x": []}})
     first = state["queue"].pop(0)
     first["name"] = "changed"
@@ -295,7 +295,7 @@ def test_equal_parts_of_a_list_are_not_mixed_up() -> None:
     assert operations(recorder)[-1] == {"op": "replace", "path": "/2/n", "value": 1}
 
 
-def test_turning_around_what_only_looks_equal_is_a_change() -> None:
+def test_reversing_equal_values_of_different_types_is_a_change() -> None:
     recorder, state = draft_of([1, 1.0, True])
     state.reverse()
     assert json.dumps(recorder.root) == "[true, 1.0, 1]"
@@ -340,7 +340,7 @@ def test_drafts_end_with_their_block_and_then_with_their_request() -> None:
             use()
 
 
-def test_a_state_without_parts_has_no_draft() -> None:
+def test_a_scalar_state_has_no_draft() -> None:
     with pytest.raises(FtwebError, match="commit_state"):
         Scope(Recorder(5)).root()
 
@@ -348,7 +348,7 @@ def test_a_state_without_parts_has_no_draft() -> None:
 # --- bad values ------------------------------------------------------------------------------
 
 
-def test_bad_values_name_their_place_and_change_nothing() -> None:
+def test_bad_values_report_their_path_and_change_nothing() -> None:
     recorder, state = draft_of({"a": {"b": [1]}})
     attempts: list[Callable[[], Any]] = [
         lambda: state["a"].__setitem__("c", {1, 2}),
@@ -388,7 +388,7 @@ def test_depth_counts_from_the_root() -> None:
 # --- the rest of the interfaces ---------------------------------------------------------------
 
 
-def test_reading() -> None:
+def test_drafts_read_like_dicts_and_lists() -> None:
     _, state = draft_of({"d": {"x": 1, "y": [2]}, "l": [1, [2], {"z": 3}, 1]})
     d, items = state["d"], state["l"]
     assert isinstance(d, DraftDict)
@@ -425,7 +425,7 @@ def test_reading() -> None:
         d.pop("none", 1, 2)
 
 
-def test_the_parts_of_iterations_can_be_changed() -> None:
+def test_items_can_be_changed_while_iterating() -> None:
     recorder, state = draft_of({"people": copy.deepcopy(PEOPLE), "by": {"a": {"n": 1}}})
     for person in state["people"]:
         person["age"] += 1
@@ -441,7 +441,7 @@ def test_the_parts_of_iterations_can_be_changed() -> None:
     ]
 
 
-def test_setdefault_gives_a_draft_of_what_it_sets() -> None:
+def test_setdefault_returns_a_draft() -> None:
     recorder, state = draft_of({})
     state.setdefault("list", []).append(1)
     state.setdefault("list", []).append(2)

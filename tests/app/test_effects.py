@@ -1,4 +1,4 @@
-"""Effects are facts: what was released cannot be changed afterwards."""
+"""Effects are immutable."""
 
 from __future__ import annotations
 

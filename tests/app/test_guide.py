@@ -21,7 +21,7 @@ TESTING = (ROOT / "docs" / "testing.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"^```python\n(.*?)^```$", GUIDE + TESTING, re.MULTILINE | re.DOTALL)
 
 
-def test_the_app_of_the_guide_passes_the_test_of_the_guide(
+def test_the_guides_app_passes_the_guides_test(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     app = BLOCKS[0]
@@ -34,7 +34,7 @@ def test_the_app_of_the_guide_passes_the_test_of_the_guide(
     names["test_a_device_has_one_ballot"]()
 
 
-def test_what_the_guide_says_of_a_message_that_does_not_fit() -> None:
+def test_the_guide_quotes_the_real_error_for_an_invalid_message() -> None:
     (block,) = (block for block in BLOCKS if "Meta(ge=1, le=5)" in block)
     server = init_server("ratings", state={"ratings": {}})
     exec(block, {"server": server})
@@ -58,7 +58,7 @@ def test_what_the_guide_hides_is_hidden() -> None:
     assert seen == [{"answered": 2, "mine": {"answer": "B"}}, {"answered": 2}]
 
 
-def test_the_browser_test_that_it_shows_is_the_one_of_a_new_app() -> None:
+def test_the_guide_shows_the_browser_test_of_a_new_app() -> None:
     (shown,) = (block for block in BLOCKS if "(classroom)" in block)
     assert (
         (ROOT / "examples/hands-up/tests/test_app.py")
@@ -71,7 +71,7 @@ def test_the_app_has_fifteen_lines() -> None:
     assert len([line for line in BLOCKS[0].splitlines() if line]) <= 15
 
 
-def test_the_limits_it_names_are_the_limits() -> None:
+def test_the_guide_states_the_real_limits() -> None:
     text = " ".join(GUIDE.split())
     for sentence in (
         f"at most {limits.PAYLOAD_BYTES // 1024} KiB",

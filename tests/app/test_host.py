@@ -85,7 +85,7 @@ async def test_requests_run_on_the_head_not_on_what_is_committed() -> None:
 
 
 async def test_one_clients_requests_run_in_the_order_in_which_it_sent_them() -> None:
-    """One that overtook another waits, however often it comes; nobody else does."""
+    """A request that arrives early waits, however often it is sent. Other clients do not."""
     runs: list[Any] = []
     rig = Rig(server_of(runs.append))
     ada, bob = await rig.open("ada"), await rig.open("bob")
@@ -107,7 +107,7 @@ async def test_one_clients_requests_run_in_the_order_in_which_it_sent_them() -> 
     assert await rig.give(fifth) is not None, "its client has the reply to 4, from wherever"
 
 
-async def test_what_waits_for_earlier_requests_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_the_queue_of_early_requests_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ftweb.app.host.EARLY_REQUESTS", 2)
     rig = Rig(voting())
     session = await rig.open("ada")
@@ -153,7 +153,7 @@ async def test_expired_and_acknowledged_requests_are_answered_through_the_log_on
     rig.host.assert_in_step()
 
 
-async def test_a_guessed_number_of_a_session_that_is_not_committed_gets_nothing() -> None:
+async def test_guessing_the_number_of_an_uncommitted_session_gains_nothing() -> None:
     rig = Rig(voting())
     await rig.give(forward("ada"))
     guess = max(rig.log) + 1
@@ -191,7 +191,7 @@ async def test_a_session_that_has_just_ended_is_not_served() -> None:
     rig.host.assert_in_step()
 
 
-async def test_time_goes_on_from_one_host_to_the_next() -> None:
+async def test_time_continues_from_one_host_to_the_next() -> None:
     server = server_of(lambda message: [server.time(), server.time()])
     rig = Rig(server)
     session = await rig.open("ada")
@@ -247,7 +247,7 @@ def fails_with(error: BaseException) -> Any:
 async def test_a_handler_that_raises_changes_nothing_and_is_named(
     error: BaseException, says: str, caplog: pytest.LogCaptureFixture
 ) -> None:
-    caplog.set_level(logging.CRITICAL)  # half a character in a log is more than pytest-xdist takes
+    caplog.set_level(logging.CRITICAL)  # pytest-xdist cannot send a log with a lone surrogate
     rig = Rig(fails_with(error))
     session = await rig.open("ada")
     reply = await rig.ask("ada", session, 1, "q", presenter=True)
@@ -281,7 +281,7 @@ async def test_the_traceback_is_logged_and_not_sent(caplog: pytest.LogCaptureFix
     "error", [KeyError("secret"), FtwebError("secret", code="bad_change"), Refusal("no_handler")]
 )
 async def test_only_presenters_are_told_what_a_handler_raised(error: Exception) -> None:
-    """It may quote what is hidden in the state."""
+    """The exception may quote hidden state."""
     rig = Rig(fails_with(error))
     reply = await rig.ask("ada", await rig.open("ada"), 1)
     assert reply.error is not None
@@ -323,7 +323,7 @@ async def test_a_broken_state_can_be_replaced_and_restored() -> None:
         (object(), "The reply of handler"),
     ],
 )
-async def test_a_reply_that_cannot_travel(reply: Any, says: str) -> None:
+async def test_an_invalid_reply_changes_nothing(reply: Any, says: str) -> None:
     def receive(message: Any) -> Any:
         with server.change() as state:
             state["n"] = 1
@@ -339,7 +339,7 @@ async def test_a_reply_that_cannot_travel(reply: Any, says: str) -> None:
     rig.host.assert_in_step()
 
 
-async def test_a_message_or_patch_that_cannot_be_has_its_own_code() -> None:
+async def test_invalid_messages_and_patches_have_their_own_codes() -> None:
     def receive(message: Any) -> None:
         if message == "message":
             server.broadcast({1})
@@ -357,7 +357,7 @@ async def test_a_message_or_patch_that_cannot_be_has_its_own_code() -> None:
         assert "receive" in reply.error.message
 
 
-async def test_parts_of_the_state_can_be_replied_and_sent() -> None:
+async def test_replies_and_messages_may_contain_drafts() -> None:
     def receive(message: Any) -> Any:
         with server.change() as state:
             state["list"].append(1)
@@ -371,7 +371,7 @@ async def test_parts_of_the_state_can_be_replied_and_sent() -> None:
     assert reply.payload == {"list": [{"a": 1}, 1], "first": {"a": 1}}
 
 
-async def test_a_change_or_an_entry_that_is_too_large() -> None:
+async def test_an_oversized_change_or_entry_is_refused() -> None:
     def receive(message: Any) -> Any:
         if message == "change":
             with server.change() as state:
@@ -394,7 +394,7 @@ async def test_a_change_or_an_entry_that_is_too_large() -> None:
     rig.host.assert_in_step()
 
 
-async def test_a_request_that_no_honest_bridge_lets_through_is_refused_unseen() -> None:
+async def test_a_payload_beyond_the_limits_never_reaches_the_handler() -> None:
     calls: list[Any] = []
     rig = Rig(server_of(calls.append))
     session = await rig.open("ada")
@@ -410,7 +410,7 @@ async def test_a_request_that_no_honest_bridge_lets_through_is_refused_unseen() 
     assert calls == []
 
 
-async def test_a_refusal_holds_what_its_proof_is_for() -> None:
+async def test_a_refused_request_is_logged_with_its_proof() -> None:
     """Bridges shut out a host that logs a proof without its request."""
     rig = Rig(server_of(print))
     session = await rig.open("ada")
@@ -460,7 +460,7 @@ async def test_what_the_bridge_refuses_is_not_run() -> None:
     rig.host.assert_in_step()
 
 
-async def test_an_app_without_handler_says_so() -> None:
+async def test_an_app_without_a_handler_says_so() -> None:
     rig = Rig(init_server("empty"))
     reply = await rig.ask("ada", await rig.open("ada"), 1)
     assert reply.error is not None
@@ -537,7 +537,7 @@ async def test_a_host_that_is_stopped_leaves_nothing_behind() -> None:
     rig.host.assert_in_step()
 
 
-async def test_each_run_is_announced_and_its_end_too() -> None:
+async def test_the_start_and_end_of_each_run_are_announced() -> None:
     events: list[Any] = []
 
     def receive(message: Any) -> None:
@@ -557,7 +557,7 @@ async def test_each_run_is_announced_and_its_end_too() -> None:
     assert events == [("ada", 1), "runs", "end", ("ada", 2), "runs", "end"]
 
 
-async def test_a_slow_handler_is_noted(caplog: pytest.LogCaptureFixture) -> None:
+async def test_a_slow_handler_is_logged(caplog: pytest.LogCaptureFixture) -> None:
     rig = Rig(server_of(lambda message: None), seconds=0.0)
     session = await rig.open("ada")
     with caplog.at_level(logging.WARNING):
@@ -574,7 +574,7 @@ async def test_a_handler_cannot_change_what_is_logged_as_the_request() -> None:
     assert rig.log[max(rig.log)]["request"] == {"choice": "mine"}
 
 
-async def test_an_entry_of_somebody_else_is_noticed() -> None:
+async def test_an_entry_from_another_host_is_noticed() -> None:
     rig = Rig(voting())
     await rig.give(forward("ada"))
     other = copy.deepcopy(rig.waiting[0])
@@ -606,7 +606,7 @@ EVENTS = st.lists(
 
 
 class Client:
-    """One that keeps to the protocol, on a network that repeats and reorders."""
+    """A client that follows the protocol, on a network that duplicates and reorders."""
 
     def __init__(self, name: str) -> None:
         self.name = name

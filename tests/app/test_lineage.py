@@ -1,4 +1,4 @@
-"""What a history knows of its origin, its journal, and running that again in another one."""
+"""An epoch's lineage and journal, and replaying the journal in another branch."""
 
 from __future__ import annotations
 
@@ -41,12 +41,12 @@ def counting() -> Any:
 
 
 class Branch(Rig):
-    """A rig that can begin another epoch from what it holds, and run another's journal again."""
+    """A rig that can fork a new epoch and replay another branch's journal."""
 
     epoch = ROOT
 
     def fork(self, salt: int, bridge: str) -> Branch:
-        """What a bridge does that goes on without the others."""
+        """Begin a new epoch, as a bridge does when it continues without the others."""
         other = Branch(counting())
         other.time = self.time
         other.machine.restore(self.machine.snapshot())
@@ -61,12 +61,12 @@ class Branch(Rig):
         return other
 
     def join(self, *bridges: str) -> None:
-        """Bridges enter the history."""
+        """Record bridges in the log."""
         self.waiting.append(self.host.bridges(joined=bridges, heard=[]))
         self.commit()
 
     async def replay(self, item: Replayable) -> None:
-        """As the loser's bridge does it."""
+        """Replay a request, as a bridge of the losing branch does."""
         if self.machine.settled(item.client_id, item.session, item.serial) is None:
             await self.give(again(item))
             self.commit()
@@ -97,7 +97,7 @@ def session_of(branch: Branch, client: str) -> int:
     return opened.session
 
 
-async def test_a_fork_is_provisional_until_the_others_were_heard() -> None:
+async def test_a_fork_is_provisional_until_all_other_bridges_are_heard_from() -> None:
     root, fork = await two()
     assert not root.machine.lineage.provisional
     lineage = fork.machine.lineage
@@ -114,13 +114,13 @@ async def test_a_fork_is_provisional_until_the_others_were_heard() -> None:
     fork.host.assert_in_step()
 
 
-def test_a_request_weighs_what_it_takes_to_keep_it() -> None:
+def test_a_requests_weight_is_its_encoded_size() -> None:
     error = Failure(code="no", message="x" * 1_000)
     item = Replayable(client_id="a" * 32, session=5, serial=1, proof="p" * 150, error=error)
     assert item.weight == len(msgspec.json.encode(item))
 
 
-async def test_an_only_bridge_is_never_provisional() -> None:
+async def test_a_lone_bridge_is_never_provisional() -> None:
     root = Branch(counting())
     root.join("b1")
     again = root.fork(3, "b1")
@@ -130,7 +130,7 @@ async def test_an_only_bridge_is_never_provisional() -> None:
     assert lineage.journal == []
 
 
-async def test_what_a_client_did_in_both_parts_counts_once() -> None:
+async def test_a_request_sent_to_both_branches_counts_once() -> None:
     root, fork = await two()
     session = session_of(root, "ada")
     here = await root.ask("ada", session, 1, {"id": "one"})
@@ -146,7 +146,7 @@ async def test_replayed_requests_fill_the_holes_that_their_clients_left() -> Non
     session = session_of(root, "ada")
     for serial in (1, 2, 3):
         await fork.ask("ada", session, serial, {"id": f"r{serial}"})
-    # The client has gone to the other part, with all that it was told.
+    # The client moves to the other branch and acknowledges those replies there.
     await root.ask("ada", session, 4, {"id": "r4"})
     assert root.machine.reply_for("ada", session, 2) is not None, "no repetition is ever run"
     for item in fork.machine.lineage.journal:
@@ -157,12 +157,12 @@ async def test_replayed_requests_fill_the_holes_that_their_clients_left() -> Non
     root.take_over(by_snapshot=True)
 
 
-async def test_a_session_of_the_other_part_is_adopted() -> None:
+async def test_a_session_from_the_other_branch_is_adopted() -> None:
     _, fork = await two()
     root, _ = await two()
     there = await fork.open("bob")
     await fork.ask("bob", there, 1, {"id": "b1"})
-    # Bob comes over with a number that this history never gave, ahead of the replay.
+    # Bob arrives before the replay, with a session number that this branch never issued.
     reply = await root.ask("bob", there, 2, {"id": "b2"})
     assert reply.error is None
     for item in fork.machine.lineage.journal:
@@ -172,7 +172,7 @@ async def test_a_session_of_the_other_part_is_adopted() -> None:
     root.host.assert_in_step()
 
 
-async def test_numbers_of_both_parts_are_one_session() -> None:
+async def test_a_clients_numbers_from_both_branches_name_one_session() -> None:
     root, fork = await two()
     here, there = await root.open("bob"), await fork.open("bob")
     assert here != there
@@ -185,7 +185,7 @@ async def test_numbers_of_both_parts_are_one_session() -> None:
 
 
 async def test_a_session_that_was_evicted_is_not_adopted() -> None:
-    """Its number was given here, so its requests may have been run here."""
+    """Its number was issued here, so its requests may have run here."""
     root = Branch(counting(), sessions=lambda: Sessions(most=1))
     session = await root.open("ada")
     await root.ask("ada", session, 1, {"id": "one"})
@@ -220,7 +220,7 @@ async def test_nobody_can_use_up_the_number_of_another_client() -> None:
     assert (await root.ask("bob", number, 1, {"id": "bob"})).error is None
 
 
-async def test_who_was_told_otherwise_learns_it() -> None:
+async def test_a_client_is_told_if_the_replay_changes_its_reply() -> None:
     root, fork = await two()
     session = session_of(root, "ada")
     await fork.ask("ada", session, 1, {"id": "one"})
@@ -230,13 +230,13 @@ async def test_who_was_told_otherwise_learns_it() -> None:
     await root.replay(item)
     outcomes = [effect for effect in root.effects if isinstance(effect, Outcome)]
     assert [(o.client_id, o.serial, o.payload) for o in outcomes] == [("ada", 1, {"place": 2})]
-    # Once more, as after a crash of the bridge: told again, run once.
+    # Replay it again, as after a crash of the bridge. It still runs only once.
     await root.give(again(item))
     root.commit()
     assert root.machine.state["runs"]["one"] == 1
 
 
-async def test_a_refusal_is_replayed_as_such() -> None:
+async def test_a_refused_request_stays_refused_in_a_replay() -> None:
     root, fork = await two()
     session = session_of(root, "ada")
     refused = await fork.ask("ada", session, 1, {"id": "one", "refuse": True})
@@ -265,7 +265,7 @@ def test_a_full_journal_makes_the_epoch_firm() -> None:
     assert (lineage.provisional, lineage.since, lineage.journal) == (False, 0, [])
 
 
-def test_what_is_known_is_bounded() -> None:
+def test_lineage_and_adopted_sessions_are_bounded() -> None:
     lineage = Lineage()
     for number in range(2 * LINEAGE):
         lineage.fork(Fork(epoch=number + 1, term=1, index=number, base=number), "b0")
@@ -311,16 +311,16 @@ STEPS = st.lists(
 
 @settings(deadline=None)
 @given(STEPS, STEPS, st.integers(0, 2**32), st.booleans())
-def test_after_the_meeting_every_acknowledged_request_counts_once(
+def test_after_a_merge_every_acknowledged_request_counts_once(
     before: Any, after: Any, seed: int, root_stays: bool
 ) -> None:
-    """Clients ask, repeat and move between two parts; then one part's journal is run again in the
-    other, in pieces and more than once, while clients go on."""
+    """Clients send, resend and move between two branches. Then one branch's journal is replayed in
+    the other, in pieces and more than once, while the clients keep sending."""
     asyncio.run(_meeting(before, after, random.Random(seed), root_stays))
 
 
 class _Client:
-    """As much of a client as matters: serials that grow, and what was acknowledged."""
+    """A minimal client: it numbers its requests and tracks which were acknowledged."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -394,8 +394,8 @@ async def _meeting(before: Any, after: Any, draw: random.Random, root_stays: boo
 
 
 @pytest.mark.parametrize("planted", ["holes", "adopt"])
-def test_the_model_notices(planted: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    """With either rule broken, some meeting goes wrong."""
+def test_the_model_catches_planted_bugs(planted: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Breaking either rule makes a merge go wrong."""
     if planted == "holes":
         monkeypatch.setattr("ftweb.app.sessions._dig", lambda *_: None)
     else:

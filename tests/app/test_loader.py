@@ -32,7 +32,7 @@ def _same_modules_afterwards() -> Iterator[None]:
 
 
 def write(folder: Path, **files: str) -> Path:
-    """Files of an app: ``app=`` is app.py."""
+    """Write an app's modules: ``app=`` becomes app.py."""
     for name, text in files.items():
         (folder / f"{name}.py").write_text(textwrap.dedent(text), encoding="utf-8")
     return folder
@@ -44,7 +44,7 @@ def refused(folder: Path) -> AppLoadError:
     return caught.value
 
 
-def test_a_good_app(tmp_path: Path) -> None:
+def test_each_load_returns_a_fresh_server(tmp_path: Path) -> None:
     write(tmp_path, app=GOOD)
     server = load_app(str(tmp_path))
     assert (server.name, server.initial_state) == ("good", {"n": 1})
@@ -52,7 +52,7 @@ def test_a_good_app(tmp_path: Path) -> None:
     assert again is not server, "each load gives a fresh one"
 
 
-def test_the_name_of_the_variable_does_not_matter_nor_a_second_one(tmp_path: Path) -> None:
+def test_the_server_may_have_any_variable_name_and_aliases(tmp_path: Path) -> None:
     write(
         tmp_path,
         app=GOOD.replace("server", "vote").replace("init_vote", "init_server")
@@ -61,7 +61,7 @@ def test_the_name_of_the_variable_does_not_matter_nor_a_second_one(tmp_path: Pat
     assert load_app(tmp_path).name == "good"
 
 
-def test_an_app_may_have_modules_of_its_own_that_change(tmp_path: Path) -> None:
+def test_an_apps_own_modules_are_reloaded(tmp_path: Path) -> None:
     write(tmp_path, app=GOOD + "    import own_words\n    server.words = own_words.WORDS\n")
     write(tmp_path, own_words="WORDS = 1")
     assert vars(load_app(tmp_path))["words"] == 1
@@ -82,7 +82,7 @@ def test_an_apps_module_does_not_shadow_the_standard_library(tmp_path: Path) -> 
     assert load_app(tmp_path).name == "good"
 
 
-def test_missing(tmp_path: Path) -> None:
+def test_a_missing_app_or_directory_is_reported(tmp_path: Path) -> None:
     error = refused(tmp_path)
     assert error.code == "app_missing"
     assert "no app.py in it" in error.message
@@ -115,7 +115,7 @@ def test_an_app_that_fails_to_import_says_where(
     assert "ftweb_app" not in sys.modules
 
 
-def test_an_error_in_a_module_of_the_app_is_placed_there(tmp_path: Path) -> None:
+def test_an_error_in_an_apps_module_points_to_that_module(tmp_path: Path) -> None:
     write(tmp_path, app="import own_part\n", own_part="\n\n1 // 0\n")
     assert refused(tmp_path).message.startswith(f"{tmp_path / 'own_part.py'}:3: ZeroDivisionError")
     write(tmp_path, own_part="\nbroken(\n")
@@ -123,7 +123,7 @@ def test_an_error_in_a_module_of_the_app_is_placed_there(tmp_path: Path) -> None
     assert "own_part" not in sys.modules
 
 
-def test_text_that_is_not_utf8(tmp_path: Path) -> None:
+def test_source_that_is_not_utf8_is_reported(tmp_path: Path) -> None:
     (tmp_path / "app.py").write_bytes(b"x = '\xff'\n")
     error = refused(tmp_path)
     assert error.code == "app_broken"
@@ -141,7 +141,7 @@ def test_an_app_has_exactly_one_server_with_a_handler(tmp_path: Path) -> None:
     assert '@server.on("vote")' in error.message
 
 
-def test_what_a_broken_app_registered_is_forgotten(tmp_path: Path) -> None:
+def test_the_modules_of_a_broken_app_are_unloaded(tmp_path: Path) -> None:
     write(tmp_path, app="import own_half\nraise ValueError\n", own_half="X = 1\n")
     refused(tmp_path)
     assert "own_half" not in sys.modules
@@ -154,7 +154,7 @@ def test_what_a_broken_app_registered_is_forgotten(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("module", ["words", "parts.words"])
-def test_two_apps_with_a_module_of_one_name_each_get_their_own(tmp_path: Path, module: str) -> None:
+def test_two_apps_may_have_modules_with_the_same_name(tmp_path: Path, module: str) -> None:
     app = f"\n    from {module} import NAME" + GOOD.replace('"good"', "NAME")
     for name in ("one", "two"):
         (tmp_path / name / "parts").mkdir(parents=True)

@@ -89,7 +89,7 @@ def test_requests_without_a_session_change_nothing() -> None:
     assert machine.state == {"n": 1}
 
 
-def test_a_session_may_end_by_the_very_entry_that_uses_it() -> None:
+def test_a_session_can_expire_at_the_entry_that_uses_it() -> None:
     machine = begun({"n": 1}, seconds=10)
     machine.apply(2, commands.open_session(client_id="ada", at=START))
     change = [{"op": "replace", "path": "/n", "value": 2}]
@@ -152,7 +152,7 @@ def test_a_defective_command_raises_and_changes_nothing(data: Any) -> None:
         [{"op": "add", "path": "/x", "value": 1}, {"op": "add", "path": "/y/z", "value": 1}],
     ],
 )
-def test_a_change_that_does_not_fit_is_answered_and_changes_nothing(change: Any) -> None:
+def test_a_change_that_does_not_apply_gets_an_error_and_changes_nothing(change: Any) -> None:
     machine = begun({"n": 1})
     machine.apply(2, commands.open_session(client_id="ada", at=START))
     outbox = [commands.Outgoing(to=None, payload="never")]
@@ -163,7 +163,7 @@ def test_a_change_that_does_not_fit_is_answered_and_changes_nothing(change: Any)
     assert machine.state == {"n": 1}
 
 
-def test_entries_come_once_and_after_the_genesis() -> None:
+def test_entries_are_applied_once_and_only_after_the_genesis() -> None:
     opening = commands.open_session(client_id="ada", at=START)
     with pytest.raises(FrameError, match="before the genesis"):
         Machine().apply(1, opening)
@@ -185,7 +185,7 @@ STEPS = st.lists(
 
 
 def play(machine: Machine, steps: Any, first: int) -> list[Any]:
-    """Commands as a host would append them, and what they released."""
+    """Apply commands as a host would append them, and return their effects."""
     effects: list[Any] = []
     at = machine.clock
     for index, (client, what, gap) in enumerate(steps, start=first):
@@ -205,7 +205,7 @@ def play(machine: Machine, steps: Any, first: int) -> list[Any]:
 
 
 @given(STEPS, STEPS)
-def test_a_restored_machine_goes_on_exactly_as_the_first(before: Any, after: Any) -> None:
+def test_a_restored_machine_behaves_exactly_like_the_original(before: Any, after: Any) -> None:
     limits = {"most": 2, "seconds": 100, "chars": 60}
     machine = begun({"z": {}, "a": "é"}, **limits)
     play(machine, before, first=2)

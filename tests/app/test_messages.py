@@ -97,16 +97,18 @@ def test_members_become_arguments(server: Server) -> None:
         ),
     ],
 )
-def test_what_does_not_fit_is_refused_in_words(server: Server, message: Any, sentence: str) -> None:
+def test_an_invalid_message_is_refused_with_an_explanation(
+    server: Server, message: Any, sentence: str
+) -> None:
     assert refused(server, message) == ("bad_message", sentence)
 
 
-def test_only_presenters(server: Server) -> None:
+def test_a_handler_for_presenters_refuses_others(server: Server) -> None:
     assert refused(server, {"type": "ask", "question": 1}, ADA)[0] == "presenters_only"
 
 
 @pytest.mark.parametrize("message", [None, "vote", [], {}, {"type": 1}, {"type": "x"}])
-async def test_messages_that_nothing_answers(server: Server, message: Any) -> None:
+async def test_a_message_without_a_handler_is_refused(server: Server, message: Any) -> None:
     rig = Rig(server)
     await rig.give(forward("ada"))
     rig.commit()
@@ -116,21 +118,21 @@ async def test_messages_that_nothing_answers(server: Server, message: Any) -> No
     assert answer.error.message.startswith("The app has no handler for")  # type: ignore[union-attr]
 
 
-def test_the_rest_goes_to_on_receive(server: Server) -> None:
+def test_other_messages_go_to_on_receive(server: Server) -> None:
     server.on_receive(lambda message: ["rest", message])
     assert server.call({"type": "vote", "choice": "A"}, ADA) == ["ada", "A", 3]
     assert server.call({"type": "x"}, ADA) == ["rest", {"type": "x"}]
     assert server.call("vote", ADA) == ["rest", "vote"]
 
 
-def test_one_function_answers_a_type(server: Server) -> None:
+def test_each_type_has_only_one_handler(server: Server) -> None:
     with pytest.raises(ValueError, match=r"'vote' are answered by .*vote already"):
         server.on("vote")
     with pytest.raises(TypeError, match=r"write @server.on\(\"vote\"\)"):
         server.on(lambda message: message)  # type: ignore[arg-type]
 
 
-def test_functions_that_no_message_can_call_are_found_at_once() -> None:
+def test_unusable_signatures_are_refused_at_registration() -> None:
     def bare(choice) -> None: ...  # type: ignore[no-untyped-def]
     def positional(choice: str, /) -> None: ...
     def several(*choices: str) -> None: ...

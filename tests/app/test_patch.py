@@ -1,4 +1,4 @@
-"""JSON Patch by hand and from the log."""
+"""JSON Patches, both handwritten and from the log."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from tests.app.strategies import CONTAINERS, VALUES
 
 
 def carry_out(state: Any, operations: Any) -> Recorder:
-    """Check a patch and carry it out on a copy of the state."""
+    """Check a patch and apply it to a copy of the state."""
     recorder = Recorder(copy.deepcopy(state))
     patch.perform(patch.check(operations), Scope(recorder))
     return recorder
@@ -43,7 +43,7 @@ OPERATIONS = st.one_of(
 
 
 @given(CONTAINERS, st.lists(OPERATIONS, min_size=1, max_size=3))
-def test_patches_do_what_the_library_says_they_do(state: Any, operations: Any) -> None:
+def test_patches_agree_with_the_jsonpatch_library(state: Any, operations: Any) -> None:
     try:
         expected = jsonpatch.apply_patch(state, operations)
     except (jsonpatch.JsonPatchException, jsonpointer.JsonPointerException):
@@ -66,11 +66,11 @@ LOGGED = OPERATIONS.filter(
         operation["op"] in patch.RECORDED and (operation["op"], operation["path"]) != ("remove", "")
     )
 )
-"""The library takes the removal of the whole state for emptying it; no recorder writes it."""
+"""Operations that a recorder may write. It never removes the root."""
 
 
 @given(CONTAINERS, st.lists(LOGGED, min_size=1, max_size=4))
-def test_patches_from_the_log_do_what_the_library_says_they_do(state: Any, operations: Any) -> None:
+def test_patches_from_the_log_agree_with_the_jsonpatch_library(state: Any, operations: Any) -> None:
     try:
         expected = jsonpatch.apply_patch(state, operations)
     except (jsonpatch.JsonPatchException, jsonpointer.JsonPointerException):
@@ -90,7 +90,7 @@ VECTORS = json.loads(
 
 @pytest.mark.parametrize("vector", VECTORS, ids=lambda vector: vector["name"])
 def test_vectors(vector: dict[str, Any]) -> None:
-    """An app's patches mean what they mean to its clients."""
+    """A patch means the same to an app as to its clients."""
     before, patches = vector["before"], vector["patch"]
     if "after" in vector:
         assert carry_out(before, patches).root == vector["after"]
@@ -135,9 +135,9 @@ def test_invalid_patches_say_why_and_change_nothing(operations: Any, says: str) 
     assert recorder.root == state
 
 
-def test_copying_again_and_again_is_stopped_in_time() -> None:
+def test_exponential_copying_is_stopped_in_time() -> None:
     recorder = Recorder({"list": ["x" * 100]})
-    doubling = [{"op": "copy", "from": "/list", "path": "/list/-"}] * 30  # 2**30 texts
+    doubling = [{"op": "copy", "from": "/list", "path": "/list/-"}] * 30  # 2**30 strings
     with pytest.raises(LimitError) as caught:
         patch.perform(patch.check(doubling), Scope(recorder))
     assert caught.value.code == "too_large"
@@ -153,7 +153,7 @@ def test_patches_are_bounded() -> None:
 
 
 @pytest.mark.parametrize("parent", ["abc", 5, 0.5, True, None])
-def test_what_is_no_container_takes_no_change_from_the_log(parent: Any) -> None:
+def test_a_patch_from_the_log_cannot_reach_into_a_scalar(parent: Any) -> None:
     state = {"x": parent}
     for op, step in itertools.product(sorted(patch.RECORDED), ("-", "0", "a")):
         operations: Any = [
@@ -167,7 +167,7 @@ def test_what_is_no_container_takes_no_change_from_the_log(parent: Any) -> None:
 
 
 def test_a_patch_from_the_log_adds_no_key_that_is_too_long() -> None:
-    """No replica would take a snapshot with it."""
+    """No replica would accept a snapshot with such a key."""
     for chars in (JSON_KEY_CHARS, JSON_KEY_CHARS + 1):
         operations: Any = [{"op": "add", "path": f"/{'k' * chars}", "value": 1}]
         if chars == JSON_KEY_CHARS:

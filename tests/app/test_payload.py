@@ -1,4 +1,4 @@
-"""Which values may travel."""
+"""Which values a payload may contain."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def nested(depth: int) -> Any:
 
 
 @given(VALUES)
-def test_json_comes_out_as_it_went_in_but_shares_nothing(value: Any) -> None:
+def test_plain_returns_an_equal_copy(value: Any) -> None:
     copied = payload.plain(value)
     assert json.dumps(copied) == json.dumps(value)
     if isinstance(value, dict | list):
@@ -78,19 +78,19 @@ def test_tuples_and_subclasses_become_plain() -> None:
         ({"\udfff": 1}, ValueError, "surrogate"),
     ],
 )
-def test_what_is_no_json_is_refused_with_its_place(
+def test_a_value_that_is_not_json_is_refused_with_its_path(
     value: Any, error: type[Exception], says: str
 ) -> None:
     with pytest.raises(error, match=says):
         payload.plain(value, what="The reply")
 
 
-def test_the_largest_exact_numbers_may_travel() -> None:
+def test_the_largest_safe_integers_are_allowed() -> None:
     for number in (2**53 - 1, -(2**53 - 1)):
         assert payload.plain(number) == number
 
 
-def test_nesting_is_bounded_and_cycles_end() -> None:
+def test_deep_nesting_and_cycles_are_refused() -> None:
     assert payload.plain(nested(JSON_DEPTH)) == nested(JSON_DEPTH)
     with pytest.raises(LimitError) as caught:
         payload.plain(nested(JSON_DEPTH + 1))

@@ -1,4 +1,4 @@
-"""Recording, marks and rolling back, apart from the drafts that use them."""
+"""Recording changes, setting marks and rolling back."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def test_replacing_the_root_makes_earlier_operations_pointless_but_undoable() ->
     assert recorder.root == {"a": 1}
 
 
-def test_replacing_the_root_by_its_like_is_no_change() -> None:
+def test_replacing_the_root_with_an_equal_value_is_no_change() -> None:
     recorder = Recorder({"a": 1})
     recorder.replace_root({"a": 1})
     assert recorder.finish().operations == []

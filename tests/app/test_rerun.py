@@ -1,4 +1,4 @@
-"""A log is run again: honest entries are confirmed, and each kind of false one is named."""
+"""Rerunning a log confirms honest entries and reports each kind of false one."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def signed(serial: int, kind: str) -> dict[str, Any]:
 
 
 async def log_of(*kinds: str) -> dict[int, Any]:
-    """Its first request is entry 3."""
+    """A log with one request of each given kind, starting at entry 3."""
     rig = Rig(make_server())
     await rig.open("ann")
     for serial, kind in enumerate(kinds, 1):
@@ -69,11 +69,11 @@ async def findings(log: dict[int, Any], server: Server | None = None) -> list[Fi
     return [found for index, data in log.items() if (found := await again.apply(index, data))]
 
 
-async def test_time_and_chance_are_repeated() -> None:
+async def test_time_and_random_numbers_are_reproduced() -> None:
     assert await findings(await log_of("draw", "refuse", "count", "clear", "draw", "what")) == []
 
 
-async def test_each_run_that_draws_has_its_own_seed_and_no_other_has_any() -> None:
+async def test_only_runs_that_use_random_get_a_seed_and_each_gets_its_own() -> None:
     log = await log_of("draw", "draw", "count")
     assert log[3]["seed"] != log[4]["seed"]
     assert "seed" not in log[5]
@@ -94,7 +94,7 @@ async def test_each_run_that_draws_has_its_own_seed_and_no_other_has_any() -> No
         ({"error": {"code": "handler_timeout", "message": ""}}, "has an effect"),
     ],
 )
-async def test_only_the_false_entry_is_named(lie: dict[str, Any], reason: str) -> None:
+async def test_only_the_false_entry_is_reported(lie: dict[str, Any], reason: str) -> None:
     log = await log_of("draw", "refuse")
     log[3] |= lie
     (found,) = await findings(log)

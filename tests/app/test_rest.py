@@ -1,9 +1,8 @@
-"""May others still be going on in an epoch that was left? Held against a small model of Raft.
+"""Can others still commit in an epoch that we left? Checks the rule against a small model of Raft.
 
-The model has terms, votes, logs and single changes of the configuration that are in force as soon
-as they are appended, and nothing else: any order of steps that Raft allows can happen. Nodes leave
-one after the other; as soon as the rule says that nobody can go on, nothing may ever be committed
-that is in no log of those who left.
+The model has only terms, votes, logs and single-node configuration changes, which take effect when
+appended. Steps happen in any order that Raft allows, and nodes leave one by one. Once the rule says
+that the epoch is over, every committed entry must be in the log of a node that left.
 """
 
 from __future__ import annotations
@@ -22,12 +21,12 @@ EPOCH = 7
 NODES = ["bridge", "a", "b", "c", "d", "e", "f"]
 
 type Record = tuple[int, int, tuple[str, ...] | None]
-"""Term, a number that no other entry has, and the voters that it brings."""
+"""An entry: its term, a unique number, and the new voters if it changes them."""
 
 
 @dataclass
 class Member:
-    """What a node has, and what it promised."""
+    """One node's Raft state."""
 
     log: list[Record]
     term: int = 1
@@ -56,12 +55,12 @@ class Group:
         self.number = 0
 
     def step(self) -> None:
-        """Anything that may happen."""
+        """Take one random step."""
         kinds = [self._elect, self._append, self._replicate, self._replicate, self._replicate]
         self.draw.choice(kinds)()
 
     def leave(self, name: str) -> Left:
-        """This one accepts nothing any more."""
+        """Stop a node for good, and return its report."""
         self.gone.add(name)
         member = self.members[name]
         term, index = member.end
@@ -157,7 +156,7 @@ class Group:
 
 
 def play(seed: int, lives: list[bool] | None = None) -> bool:
-    """One story; gives whether the rule held. What it said is put into ``lives``."""
+    """Run one schedule and return whether the rule held. Its verdicts are added to ``lives``."""
     draw = random.Random(seed)
     group = Group(draw, draw.randint(2, 5))
     for _ in range(draw.randint(5, 120)):
@@ -187,11 +186,11 @@ def play(seed: int, lives: list[bool] | None = None) -> bool:
 
 
 @given(st.integers(0, 2**48))
-def test_where_the_rule_says_so_nobody_goes_on(seed: int) -> None:
+def test_nothing_new_is_committed_once_the_rule_says_the_epoch_is_over(seed: int) -> None:
     assert play(seed)
 
 
-def test_it_says_so_often_enough() -> None:
+def test_the_schedules_reach_both_verdicts_often() -> None:
     lives: list[bool] = []
     for seed in range(400):
         assert play(seed, lives)
@@ -205,7 +204,7 @@ def majority(self: Rest) -> bool:
 
 
 def shorter(self: Rest, left: Left) -> Rest:
-    """Takes whoever has left for one who had nothing of its own."""
+    """Forgets that a node that left may have had a longer log."""
     return Rest(
         epoch=EPOCH,
         term=self.term,
@@ -223,7 +222,7 @@ def test_each_part_of_the_rule_is_needed(
     assert not all(play(seed) for seed in range(2_600, 2_700))
 
 
-def test_a_word_counts_once_and_for_its_epoch_only() -> None:
+def test_a_report_counts_once_and_only_for_its_epoch() -> None:
     rest = Rest(epoch=EPOCH, term=2, index=10, voters=["x", "y", "z"], gone=["x"])
     left = Left(node="y", epoch=EPOCH, term=2, index=10)
     assert rest.lives

@@ -20,25 +20,25 @@ ADA = Source(client_id="ada", device_id="phone", presenter=True)
 @pytest.mark.parametrize(
     "name", ["v", "classroom-vote", "Ms. Bell's class · 5b", "x" * 63, "é" * 31, "投票"]
 )
-def test_names_that_can_be_published(name: str) -> None:
+def test_valid_names_are_accepted(name: str) -> None:
     assert init_server(name).name == name
 
 
 @pytest.mark.parametrize(
     "name", ["", " ", "x" * 64, "é" * 32, " a", "a ", "a\nb", "a\x00", "\u2028", "\ud800"]
 )
-def test_names_that_cannot(name: str) -> None:
+def test_invalid_names_are_refused(name: str) -> None:
     with pytest.raises(ValueError, match="name"):
         init_server(name)
 
 
-def test_names_are_normalised_texts() -> None:
+def test_names_are_normalised_strings() -> None:
     assert check_name("e\u0301") == "é"
     with pytest.raises(TypeError):
         check_name(5)
 
 
-def test_options() -> None:
+def test_options_have_defaults_and_are_validated() -> None:
     server = init_server("a", on_quorum_loss="continue")
     assert (server.on_quorum_loss, server.replication, server.ack) == (
         "continue", "passive", "quorum",
@@ -87,7 +87,7 @@ def test_the_initial_state_is_checked_and_copied() -> None:
         init_server("a", state="x" * CHANGE_BYTES)
 
 
-def test_handlers_take_the_message_and_if_they_like_the_source() -> None:
+def test_handlers_take_the_message_and_optionally_the_source() -> None:
     def both(message: Any, source: Source) -> Any:
         return message, source
 
@@ -133,7 +133,7 @@ def test_handlers_that_cannot_be_called_are_refused_at_once() -> None:
         init_server("a").on_receive("receive")  # type: ignore[type-var]
 
 
-def test_there_is_one_handler() -> None:
+def test_a_second_on_receive_handler_is_refused() -> None:
     server = server_of(lambda message: message)
     with pytest.raises(ValueError, match="has a handler already"):
         server.on_receive(lambda message: message)
@@ -171,7 +171,7 @@ def test_another_servers_handler_does_not_count() -> None:
     assert len(transaction.outbox) == 1
 
 
-async def test_get_state_is_the_requests_own_view_within_and_the_committed_one_outside() -> None:
+async def test_get_state_shows_uncommitted_changes_only_inside_the_handler() -> None:
     seen: list[Any] = []
 
     def receive(message: Any) -> None:
@@ -194,7 +194,7 @@ async def test_get_state_is_the_requests_own_view_within_and_the_committed_one_o
     assert server.get_state() == {"n": 5}
 
 
-def test_what_everybody_may_see_of_the_state() -> None:
+def test_public_state_leaves_out_hidden_parts() -> None:
     server = init_server("a", state={"n": 1, "_key": 2, "polls": [{"_of": {"ada": 3}}]})
     assert server.public_state() == {"n": 1, "polls": [{}]}
     assert "_key" in server.get_state()

@@ -1,4 +1,4 @@
-"""Sessions: the same request, the same reply, once."""
+"""Sessions: a request runs once and always gets the same reply."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ def answer(
     at: int = START,
     reply: object = None,
 ) -> Kept:
-    """One request in the log."""
+    """Apply one request from the log."""
     return sessions.answer(
         client_id=client,
         session=session,
@@ -33,7 +33,7 @@ def answer(
     )
 
 
-def test_opening_is_idempotent_and_numbers_are_the_logs() -> None:
+def test_opening_is_idempotent_and_the_number_is_the_log_index() -> None:
     sessions = Sessions()
     assert sessions.number_of("ada") is None
     assert sessions.open("ada", 7) == 7
@@ -98,7 +98,7 @@ def test_a_client_cannot_run_further_ahead_than_its_replies_are_kept() -> None:
 
 
 @pytest.mark.parametrize("session", [0, 1, 3, 99])
-def test_a_session_that_is_not_there_is_expired(session: int) -> None:
+def test_an_unknown_session_counts_as_expired(session: int) -> None:
     sessions = Sessions()
     sessions.open("bo", 1)
     sessions.open("ada", 2)
@@ -109,7 +109,7 @@ def test_a_session_that_is_not_there_is_expired(session: int) -> None:
     assert sessions_after["sessions"] == before["sessions"]
 
 
-def test_the_session_silent_for_longest_goes_first() -> None:
+def test_the_longest_idle_session_is_evicted_first() -> None:
     sessions = Sessions(most=2)
     sessions.open("ada", 1)
     sessions.open("bo", 2)
@@ -120,7 +120,7 @@ def test_the_session_silent_for_longest_goes_first() -> None:
     assert answer(sessions, "bo", 2, 1).error == EXPIRED
 
 
-def test_sessions_end_after_silence_by_stamped_time() -> None:
+def test_idle_sessions_expire_by_the_logs_time() -> None:
     sessions = Sessions(seconds=100)
     sessions.advance(START)
     sessions.open("ada", 1)
@@ -153,7 +153,7 @@ def test_clocks_that_jump_end_nobodys_session() -> None:
     assert sessions.time <= 3 * SESSION_GAP_SECONDS * 1000
 
 
-def test_who_hoards_replies_loses_the_oldest_others_lose_none() -> None:
+def test_a_client_that_hoards_replies_loses_only_its_own_oldest() -> None:
     sessions = Sessions(chars=1_000)
     sessions.open("ada", 1)
     sessions.open("hoarder", 2)
@@ -170,7 +170,7 @@ def test_who_hoards_replies_loses_the_oldest_others_lose_none() -> None:
     assert sessions.look("ada", 1, 1) is Standing.REPLIED
 
 
-def test_json_holds_everything() -> None:
+def test_sessions_survive_copying_and_a_json_round_trip() -> None:
     sessions = Sessions(most=3, seconds=50, chars=100)
     sessions.advance(START)
     sessions.open("ada", 1)
@@ -185,7 +185,7 @@ def test_json_holds_everything() -> None:
             other.load(json.loads(json.dumps(sessions.to_json())))
         assert other.to_json() == sessions.to_json()
         assert other.kept("bo", 1) == Kept(error=failure)
-        # The same from here on, limits included, and independent of the first.
+        # The copy has the same limits and is independent of the original.
         untouched = json.dumps(sessions.to_json())
         for table in (other, other.copy()):
             table.open("cy", 5)

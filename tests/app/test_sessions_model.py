@@ -1,4 +1,4 @@
-"""Sessions against a model that keeps everything for ever and decides by the rules' words."""
+"""Sessions checked against a naive model that keeps every reply."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ CLIENTS = st.sampled_from(["ada", "bo", "cy", "di"])
 
 
 class Remembered:
-    """One session, as the model has it."""
+    """One session in the model."""
 
     def __init__(self, number: int) -> None:
         self.number = number
@@ -43,7 +43,7 @@ class SessionsModel(RuleBasedStateMachine):
         self.sessions.advance(self.at)
 
     def tick(self, seconds: float) -> None:
-        """The next entry is stamped so much later; whoever was silent for too long is gone."""
+        """Advance to the next entry, ``seconds`` later, and drop idle sessions."""
         self.index += 1
         self.at += int(seconds * 1000)
         for client, session in list(self.model.items()):

@@ -1,4 +1,4 @@
-"""One request in the making."""
+"""The transaction that collects one request's changes and messages."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_blocks_add_up_and_see_each_other() -> None:
     assert not transaction.running
 
 
-def test_a_block_that_raises_has_changed_nothing_and_the_next_may_go_on() -> None:
+def test_a_block_that_raises_is_undone_and_the_next_still_works() -> None:
     transaction = Transaction({"n": 0, "list": [1, 2]})
     with transaction.change() as state:
         state["n"] = 1
@@ -108,7 +108,7 @@ def test_messages_are_copied_and_bounded() -> None:
     assert transaction.outbox == []
 
 
-def test_messages_are_bounded_altogether() -> None:
+def test_the_total_size_of_messages_is_bounded() -> None:
     transaction = Transaction({})
     for _ in range(3):
         transaction.send(None, "x" * (PAYLOAD_BYTES - 2))
@@ -117,7 +117,7 @@ def test_messages_are_bounded_altogether() -> None:
     assert caught.value.code == "bad_reply"
 
 
-def test_drafts_of_a_closed_transaction_are_over() -> None:
+def test_drafts_of_a_closed_transaction_cannot_be_read() -> None:
     transaction = Transaction({"list": []})
     with transaction.change() as state:
         part = state["list"]
@@ -127,7 +127,7 @@ def test_drafts_of_a_closed_transaction_are_over() -> None:
         assert part == []
 
 
-def test_a_block_left_open_when_all_is_abandoned_does_no_more_harm() -> None:
+def test_leaving_a_block_after_abandoning_is_harmless() -> None:
     transaction = Transaction({"n": 0})
     block = transaction.change()
     state = block.__enter__()

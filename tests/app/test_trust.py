@@ -1,4 +1,4 @@
-"""Offers to help host, and who decides about them: on the host, and on every replica."""
+"""Offers to help host, and the presenter's decisions about them."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def remove(client: str) -> dict[str, Any]:
 
 
 class Desk:
-    """A rig whose app counts what it is asked, and its teacher."""
+    """A rig whose app records the requests that reach it."""
 
     def __init__(self) -> None:
         self.asked: list[Any] = []
@@ -63,7 +63,7 @@ def helper(client: str, number: int, *, trusted: bool = False) -> Helper:
     return Helper(device_id=f"device of {client}", number=number, trusted=trusted)
 
 
-async def test_a_presenter_lets_in_who_has_offered(desk: Desk) -> None:
+async def test_a_presenter_admits_and_removes_devices_that_offered(desk: Desk) -> None:
     for client in ("ada", "bob", "ada"):
         assert (await desk.ask(client, offer(client))).error is None
     assert desk.helpers == [helper("ada", 1), helper("bob", 2)]
@@ -75,7 +75,7 @@ async def test_a_presenter_lets_in_who_has_offered(desk: Desk) -> None:
     assert desk.asked == []
 
 
-async def test_nobody_else_decides(desk: Desk) -> None:
+async def test_only_presenters_decide(desk: Desk) -> None:
     await desk.ask("ada", offer("ada"))
     for payload in (let_in("ada"), remove("ada"), offer("bob")):
         reply = await desk.ask("ada", payload)
@@ -103,14 +103,14 @@ async def test_a_full_list_takes_no_more_until_the_presenter_removes_one(desk: D
     "payload",
     [{"ftweb": "else"}, {**offer("ada"), "more": 1}, {"ftweb": ["offer"]}, {"ftweb": "offer"}],
 )
-async def test_what_is_no_such_request_is_the_apps(desk: Desk, payload: Any) -> None:
+async def test_lookalike_requests_go_to_the_app(desk: Desk, payload: Any) -> None:
     await desk.ask("ada", payload)
     assert desk.asked == [payload]
     assert desk.helpers == []
 
 
 @pytest.mark.parametrize("by_snapshot", [False, True])
-async def test_the_next_host_knows_them(desk: Desk, *, by_snapshot: bool) -> None:
+async def test_the_next_host_knows_the_helpers(desk: Desk, *, by_snapshot: bool) -> None:
     await desk.ask("ada", offer("ada"))
     await desk.ask("teacher", let_in("ada"), presenter=True)
     desk.rig.take_over(by_snapshot=by_snapshot)

@@ -1,4 +1,4 @@
-"""What is hidden stays hidden, and what a viewer is told of a change fits what he holds."""
+"""Hidden state stays hidden, and each viewer gets patches that fit their view."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ VIEWERS: Final = [(device, presenter) for device in (None, *DEVICES) for present
 
 
 @given(VALUES, st.lists(CHANGES, min_size=1, max_size=4))
-def test_a_change_leads_each_viewer_to_what_he_may_see(state: Any, changes: list[Any]) -> None:
+def test_translated_changes_keep_each_view_up_to_date(state: Any, changes: list[Any]) -> None:
     held = {
         (device, presenter): payload.clone(view.view(state, device, presenter=presenter))
         for device, presenter in VIEWERS
@@ -35,7 +35,7 @@ def test_a_change_leads_each_viewer_to_what_he_may_see(state: Any, changes: list
 
 
 @given(VALUES)
-def test_states_are_encoded_for_one_device_after_another(state: Any) -> None:
+def test_one_state_can_be_encoded_for_several_devices(state: Any) -> None:
     shown = view.Shown(state)
     for device in (*DEVICES, "cem", *DEVICES):
         seen = view.view(state, device)
@@ -45,8 +45,8 @@ def test_states_are_encoded_for_one_device_after_another(state: Any) -> None:
 
 
 @given(VALUES, CHANGES)
-def test_nothing_hidden_is_told(state: Any, change: Any) -> None:
-    """But to the device that it is of, and to presenters."""
+def test_nothing_hidden_is_sent(state: Any, change: Any) -> None:
+    """Except to the device that owns it, and to presenters."""
     state = mark(state)
     assert SECRET.encode() not in payload.encode(view.view(state))
     done = operation(state, *change)
@@ -57,7 +57,7 @@ def test_nothing_hidden_is_told(state: Any, change: Any) -> None:
 
 
 @given(VALUES)
-def test_what_may_hide_something_is_noticed(state: Any) -> None:
+def test_may_hide_detects_every_state_with_hidden_parts(state: Any) -> None:
     if view.view(state) != state:
         assert view.may_hide(payload.encode(state))
         assert view.may_hide(payload.encode(state).decode())

@@ -18,7 +18,7 @@ __all__ = ["app_dir", "bridge", "config", "runtime_dir"]
 
 
 class Attacker:
-    """A raw socket that has joined with the join token, and says that a node is behind it."""
+    """A raw socket that has joined with the join token and can pose as a node."""
 
     def __init__(
         self, socket: ClientConnection, welcome: dict[str, Any], status: dict[str, Any]
@@ -32,11 +32,11 @@ class Attacker:
         self.node_id = secrets.token_hex(16)
 
     async def say(self, **frame: Any) -> None:
-        """Send one frame, whatever is in it."""
+        """Send one frame without validating it."""
         await self.socket.send(json.dumps(frame))
 
     async def up(self, **fields: Any) -> None:
-        """Have a node behind the socket."""
+        """Announce a node behind the socket."""
         await self.say(type="node_up", node_id=self.node_id, visible=True, **fields)
 
     async def consensus(self, kind: str, *, to: str | None = None, **body: Any) -> None:
@@ -51,7 +51,7 @@ class Attacker:
         after: tuple[int, int] = (0, 0),
         to: str | None = None,
     ) -> None:
-        """Speak as the leader of a term: here is what follows ``after``, an index and its term."""
+        """Pose as the leader of a term and send entries that follow ``after``, an (index, term)."""
         index, before = after
         placed = [
             {"index": index + 1 + place, "term": term, **entry}
@@ -70,12 +70,12 @@ class Attacker:
         )
 
     async def taken_in(self) -> None:
-        """Wait until a leader sends the node what members get."""
+        """Wait until the node gets its first consensus message."""
         while json.loads(await self.socket.recv())["type"] != "raft":
             pass
 
     async def heard(self) -> list[str]:
-        """Kinds of the consensus messages that came until what was sent so far has been read."""
+        """Ping, and return the ``kind`` of each frame that arrives before the pong."""
         await self.say(type="ping", n=1)
         kinds = []
         while (frame := json.loads(await self.socket.recv()))["type"] != "pong":
@@ -83,7 +83,7 @@ class Attacker:
         return kinds
 
     async def ended(self) -> tuple[int, str]:
-        """The close code, and the code of the error before."""
+        """Wait for the socket to close. Return the close code and the last error code."""
         code = ""
         with contextlib.suppress(ConnectionClosed):
             while True:
@@ -104,12 +104,12 @@ class Room:
         self._sockets: list[ClientConnection] = []
 
     async def close(self) -> None:
-        """The attackers leave."""
+        """Close the attackers' sockets."""
         for socket in self._sockets:
             await socket.close()
 
     async def begin(self) -> None:
-        """A tab hosts, and somebody votes."""
+        """Start a hosting tab and cast a vote."""
         self.host = await self.bridge.tab()
         await self.host.hosts()
         await self.vote()
@@ -129,12 +129,12 @@ class Room:
 
     @property
     def end(self) -> tuple[int, int]:
-        """Index and term of the last entry: whoever holds a replica knows them."""
+        """Index and term of the last entry, which every replica knows."""
         node = self.host.replica.node
         return node.last_index, node.last_term
 
     async def vote(self) -> Client:
-        """An honest vote counts, and every one before it still does."""
+        """Cast an honest vote, and check that it and all earlier ones count."""
         voter = await self.bridge.join()
         self.votes += 1
         reply = await voter.request({"add": 1})
@@ -142,8 +142,7 @@ class Room:
         return voter
 
     async def stands(self) -> None:
-        """Nothing is broken: votes count, no replica has stopped, and the data directory starts
-        again with all of them."""
+        """Check that votes count, no replica has failed, and a restart keeps every vote."""
         await self.vote()
         assert (await self.bridge.health())["status"] != "failed"
         assert not self.host.replica.status.failed

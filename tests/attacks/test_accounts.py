@@ -1,4 +1,4 @@
-"""What another account of the laptop can read."""
+"""What another user account on the laptop can read."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ def open_to_others(folder: Path) -> set[str]:
 
 
 async def run(config: BridgeConfig) -> set[str]:
-    """Run a bridge that gets a file; gives what others could read meanwhile."""
+    """Run a bridge and upload a file. Return the paths that are not private."""
     bridge = Bridge(config)
     await bridge.start()
     try:
@@ -43,15 +43,15 @@ async def run(config: BridgeConfig) -> set[str]:
         await bridge.stop()
 
 
-async def test_what_a_bridge_keeps_is_its_owners_alone(config: BridgeConfig) -> None:
+async def test_only_the_owner_can_read_a_bridges_data(config: BridgeConfig) -> None:
     assert await run(config) == set()
     for path in (config.data_dir, *config.data_dir.rglob("*")):
         path.chmod(0o755 if path.is_dir() else 0o644)
     assert await run(config) == set(), "also what exists already"
 
 
-async def test_what_is_somebodys_own_stays_as_it_is(config: BridgeConfig) -> None:
-    """They have given a folder in which they keep other things."""
+async def test_the_users_own_files_keep_their_permissions(config: BridgeConfig) -> None:
+    """The user chose a data directory that holds other things too."""
     own = config.data_dir / "slides"
     own.mkdir()
     own.chmod(0o755)

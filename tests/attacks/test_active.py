@@ -32,14 +32,14 @@ async def bridge(config: BridgeConfig) -> AsyncIterator[Bridge]:
     await running.stop()
 
 
-async def test_a_host_cannot_decide_what_a_request_comes_to(bridge: Bridge) -> None:
+async def test_a_host_cannot_falsify_a_reply(bridge: Bridge) -> None:
     await (await bridge.tab(make_server(lies=True))).hosts()
     honest = await bridge.tab(make_server())
     assert (await honest.request("am I a presenter?")).payload is False
     await honest.hosts()
 
 
-async def test_a_further_bridge_is_refused(bridge: Bridge) -> None:
+async def test_a_second_bridge_is_refused(bridge: Bridge) -> None:
     token = bridge.config.identity.presenter_token
     with pytest.raises(ConnectError, match="one bridge only"):
         await ask(Presenter(origin=bridge.origin, token=token))

@@ -1,7 +1,7 @@
-"""Damaged input from a wire is taken, or refused with a documented code: soon, and without a crash.
+"""Damaged network input is accepted or refused with a documented code, quickly and without a crash.
 
-Hypothesis damages valid samples, always in the same way, and tells a failure in its smallest form.
-``FTWEB_INPUTS=100000`` tries that many of each kind.
+Hypothesis damages valid samples deterministically and shrinks any failure. ``FTWEB_INPUTS=100000``
+tries that many of each kind.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ SECONDS: Final = 1.0
 """Processor time for one input; the largest are read in a hundredth of that."""
 MEMORY: Final = 100 * 2**20
 DEEP: Final = 12_000
-"""Levels at which decoders in C give up."""
+"""A depth at which decoders written in C give up."""
 
 damaging = settings(
     max_examples=INPUTS,
@@ -81,11 +81,11 @@ def damaged(draw: st.DrawFn, samples: st.SearchStrategy[bytes]) -> bytes:
     return data
 
 
-# --- what reads it ------------------------------------------------------------------------------
+# --- parsers ------------------------------------------------------------------------------------
 
 
 def request(serial: int) -> dict[str, Any]:
-    """A command that does all that one can do."""
+    """A command with a request, a change, a message and a reply."""
     return commands.request(
         client_id="ada",
         session=2,
@@ -122,14 +122,14 @@ def read_frame(data: bytes) -> None:
 
 
 def read_entry(data: bytes) -> None:
-    """What is let into the log can be applied."""
+    """Any entry that passes the check can be applied."""
     entry = Entry(index=3, term=1, kind=EntryKind.COMMAND, data=msgspec.json.decode(data))
     check_entries([entry])
     started().apply(3, entry.data)
 
 
 def read_snapshot(data: bytes) -> None:
-    """A replica that has taken it goes on."""
+    """A replica keeps working after any snapshot that passes the check."""
     text = data.decode(errors="replace")
     voters = Configuration(voters=(NodeId("a"),))
     snapshot = build(last_index=9, last_term=1, configuration=voters, data=text)
@@ -230,11 +230,11 @@ CASES: Final[list[Case]] = [
 
 
 @pytest.mark.parametrize("read, samples", CASES, ids=[read.__name__ for read, _ in CASES])
-def test_what_is_damaged_is_refused(
+def test_damaged_input_crashes_no_parser(
     read: Callable[[bytes], None], samples: st.SearchStrategy[bytes]
 ) -> None:
     process = psutil.Process()
-    grown: list[int] = []  # while reading: in between, Hypothesis remembers all that it has tried
+    grown: list[int] = []  # per input, since Hypothesis itself grows in between
 
     @damaging
     @given(damaged(samples))
@@ -258,7 +258,7 @@ def test_what_is_damaged_is_refused(
 
 
 def ask(port: int, data: bytes, *, patience: float) -> bytes:
-    """Send it; the answer, or what has come of it after so many seconds of silence."""
+    """Send bytes and return the answer. Stop reading after ``patience`` seconds of silence."""
     answer = b""
     with (
         socket.create_connection(("127.0.0.1", port), timeout=patience) as opened,

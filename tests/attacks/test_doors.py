@@ -36,7 +36,7 @@ UPGRADE = (
 
 @contextlib.asynccontextmanager
 async def flood(bridge: Bridge, count: int, data: str = "") -> AsyncIterator[None]:
-    """Many connections at once, each with the same beginning."""
+    """Hold many connections open, each having sent ``data``."""
     async with contextlib.AsyncExitStack() as stack:
         for _ in range(count):
             _, writer = await asyncio.open_connection("127.0.0.1", bridge.port)
@@ -56,10 +56,10 @@ async def ask(bridge: Bridge, target: str, headers: str = "") -> str:
 
 
 @pytest.mark.parametrize("headers", [UPGRADE, "Connection: close\r\n"], ids=["websocket", "http"])
-async def test_a_bridge_calls_no_other_service_of_its_laptop(
+async def test_a_bridge_cannot_be_made_to_call_other_local_services(
     hosted: tuple[Bridge, Tab], pair: tuple[Bridge, Bridge], headers: str
 ) -> None:
-    """The target is appended to the origin of the bridge where the host is."""
+    """A bridge appends the request target to the origin of the host's bridge."""
     called: list[bytes] = []
 
     async def debugger(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

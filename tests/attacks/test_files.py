@@ -19,14 +19,14 @@ CONTENT = random.Random(8).randbytes(100_000)
 
 
 async def put(bridge: Bridge, path: str, *, address: str = "127.0.0.1", **body: Any) -> int:
-    """Send to the store of files with the join token."""
+    """PUT to the file store with the join token, and return the status."""
     headers = {"authorization": f"Bearer {bridge.config.identity.join_token}"}
     transport = httpx.AsyncHTTPTransport(local_address=address)
     async with httpx.AsyncClient(transport=transport, headers=headers) as client:
         return (await client.put(f"{bridge.origin}/ftweb/files/{path}", **body)).status_code
 
 
-async def test_nobody_can_have_the_chunks_of_others_deleted(bridge: Bridge) -> None:
+async def test_a_false_manifest_cannot_delete_another_files_chunks(bridge: Bridge) -> None:
     """A manifest may name any chunk, with any size."""
     honest = describe("notes.txt", "text/plain", [CONTENT], chunk_bytes=131072)
     lying = parse_manifest({**honest.to_dict(), "size": 5, "name": "lies.txt"})
@@ -38,7 +38,7 @@ async def test_nobody_can_have_the_chunks_of_others_deleted(bridge: Bridge) -> N
     assert (await bridge.get(f"/ftweb/files/{honest.id}")).content == CONTENT
 
 
-async def test_uploads_in_drips_leave_room_for_other_devices(bridge: Bridge) -> None:
+async def test_stalled_uploads_leave_room_for_other_devices(bridge: Bridge) -> None:
     manifest = describe("notes.txt", "text/plain", [CONTENT], chunk_bytes=131072)
     assert await put(bridge, manifest.id, json=manifest.to_dict()) == 201
     chunk = f"{manifest.id}/chunks/0"
@@ -52,5 +52,5 @@ async def test_uploads_in_drips_leave_room_for_other_devices(bridge: Bridge) -> 
             reader, writer = await asyncio.open_connection("127.0.0.1", bridge.port)
             stack.callback(writer.close)
             writer.write(head.encode())
-            assert b" 100 " in await reader.readline()  # it has its place, and is waited for
+            assert b" 100 " in await reader.readline()  # the upload now holds a slot
         assert await put(bridge, chunk, address="127.0.0.2", content=CONTENT) == 204

@@ -1,4 +1,4 @@
-"""What is hidden in the state is in no byte that is sent to who has the join token only."""
+"""No hidden state is sent to a client that has only the join token."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ type Wires = defaultdict[object, list[str]]
 
 @pytest.fixture
 def wires(monkeypatch: pytest.MonkeyPatch) -> Wires:
-    """All that each client of this process is sent, as it comes off the socket."""
+    """Everything that each client in this process reads from its socket."""
     heard: Wires = defaultdict(list)
     receive = ClientConnection.recv
 
@@ -39,7 +39,7 @@ def wires(monkeypatch: pytest.MonkeyPatch) -> Wires:
 
 
 def quiz() -> Server:
-    """Keeps a key and answers hidden, and fails with them on demand."""
+    """An app that hides a key and answers, and quotes the key in errors on demand."""
     server = ftweb.init_server("tests")
 
     @server.on_receive
@@ -61,11 +61,11 @@ def quiz() -> Server:
 
 
 async def sees(client: Client, step: str) -> None:
-    """Wait until a client has been sent what all see of a step."""
+    """Wait until a client has received the public part of a step."""
     await eventually(lambda: step in f"{client.of(frames.State)} {client.of(frames.Change)}")
 
 
-async def test_no_hidden_byte_reaches_who_has_the_join_token_only(
+async def test_no_hidden_byte_reaches_a_client_with_only_the_join_token(
     bridge: Bridge, wires: Wires, caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level("INFO")

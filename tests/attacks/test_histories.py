@@ -22,7 +22,7 @@ async def claim(attacker: Attacker, epoch: int, **history: Any) -> None:
 
 
 async def unmoved(room: Room, epoch: int) -> None:
-    """The bridge is where it was, and has copied nothing."""
+    """Check that the bridge stayed in its epoch and set no replica aside."""
     await room.vote()
     assert (await room.bridge.health())["epoch"] == epoch
     assert list(room.bridge.config.data_dir.glob("*given-up*")) == []
@@ -30,16 +30,14 @@ async def unmoved(room: Room, epoch: int) -> None:
 
 
 @pytest.mark.parametrize("epoch", [MOST, 2 * SALTS])
-async def test_a_history_without_a_common_ancestor_counts_for_nothing(
-    room: Room, epoch: int
-) -> None:
+async def test_a_history_without_a_common_ancestor_is_ignored(room: Room, epoch: int) -> None:
     attacker = await room.attacker()
     await claim(attacker, epoch, since=epoch)
     await unmoved(room, attacker.epoch)
 
 
-async def test_a_branch_of_what_nobody_can_have_left_counts_for_nothing(room: Room) -> None:
-    """Of the epoch before the bridge's last start, with more in it than anybody has."""
+async def test_an_impossible_branch_is_ignored(room: Room) -> None:
+    """It claims to fork from the epoch before the bridge's restart, with the longest log."""
     before = (await room.attacker()).epoch
     await room.stands()
     attacker = await room.attacker()
@@ -48,7 +46,7 @@ async def test_a_branch_of_what_nobody_can_have_left_counts_for_nothing(room: Ro
     await unmoved(room, attacker.epoch)
 
 
-async def test_a_history_that_does_not_rise_is_none(room: Room) -> None:
+async def test_a_history_whose_epochs_do_not_increase_is_refused(room: Room) -> None:
     attacker = await room.attacker()
     fork = {"epoch": attacker.epoch, "term": 1, "index": 1, "base": 1}
     await claim(attacker, attacker.epoch, lineage=[fork])
@@ -56,8 +54,8 @@ async def test_a_history_that_does_not_rise_is_none(room: Room) -> None:
     await room.stands()
 
 
-async def test_a_branch_that_could_be_is_looked_for_once(room: Room) -> None:
-    """Another bridge is missing, and may have gone on. It is not the attacker."""
+async def test_a_plausible_branch_is_tried_only_once(room: Room) -> None:
+    """Another bridge is missing and may have continued alone, so the claim could be true."""
     other = room.bridge.another("other")
     await other.start()
     await eventually(lambda: len(room.host.replica.node.configuration.members) == 3)

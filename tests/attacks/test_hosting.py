@@ -1,4 +1,4 @@
-"""A phone that speaks as a node where the presenter decides who may host."""
+"""A phone poses as a node although the presenter decides who may host."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ async def room(empty_room: Room) -> Room:
 
 
 async def speak(attacker: Attacker, *to: str) -> None:
-    """Announce a node that leads, and send consensus messages all the same."""
+    """Claim to lead, and send consensus messages without being admitted."""
     leads = {"epoch": attacker.epoch, "term": attacker.term + 1}
     await attacker.up(epoch=attacker.epoch, leads=leads)
     for node in to:
@@ -47,7 +47,7 @@ async def speak(attacker: Attacker, *to: str) -> None:
         )
 
 
-async def test_it_reaches_nobody_and_hears_of_nothing(room: Room) -> None:
+async def test_an_untrusted_node_reaches_nobody_and_hears_nothing(room: Room) -> None:
     """Neither at its own bridge nor behind another one."""
     other = room.bridge.another("other")
     await other.start()
@@ -70,7 +70,7 @@ def refusal(frame: frames.Error) -> bool:
     return frame.code == "not_trusted"
 
 
-async def test_it_cannot_let_itself_in(room: Room) -> None:
+async def test_a_phone_cannot_admit_itself(room: Room) -> None:
     phone = await room.bridge.join()
     device_id = phone.of(frames.Welcome)[0].device_id
     await phone.request({"ftweb": "offer", "device_id": device_id})
@@ -81,8 +81,8 @@ async def test_it_cannot_let_itself_in(room: Room) -> None:
     await room.vote()
 
 
-async def test_it_cannot_bring_along_a_presenters_tap(room: Room) -> None:
-    """As one that was acknowledged in an epoch of which nobody else knows."""
+async def test_a_phone_cannot_replay_a_forged_admission(room: Room) -> None:
+    """It claims that the presenter admitted it in an epoch that nobody else knows."""
     attacker = await room.attacker()
     tap = {"ftweb": "trust", "device_id": attacker.device_id, "trusted": True}
     item = {"client_id": "c" * 32, "session": 1, "serial": 1, "request": tap}
@@ -96,7 +96,7 @@ async def test_it_cannot_bring_along_a_presenters_tap(room: Room) -> None:
 
 
 async def let_in(room: Room, at: Bridge | None = None) -> Tab:
-    """A phone that the presenter trusts for now, and that is a member."""
+    """Admit a new phone, and wait until it is a member."""
     bridge = at or room.bridge
     prover = room.bridge.prover(device_key=secrets.token_hex(16))
     device_id = (await room.bridge.join(prover)).of(frames.Welcome)[0].device_id
@@ -109,7 +109,7 @@ async def let_in(room: Room, at: Bridge | None = None) -> Tab:
 
 
 async def remove(room: Room, phone: Tab) -> str:
-    """Gives the code of the error, if there is one."""
+    """Remove a phone as the presenter. Return the error code, or an empty string."""
     presenter = await room.bridge.join(room.bridge.prover(presenter=True))
     device_id = phone.of(frames.Welcome)[0].device_id
     tap = {"ftweb": "trust", "device_id": device_id, "trusted": False}
@@ -117,7 +117,7 @@ async def remove(room: Room, phone: Tab) -> str:
     return "" if error is None else error.code
 
 
-async def test_a_replica_that_is_kept_after_the_removal_learns_nothing_more(room: Room) -> None:
+async def test_a_removed_replica_that_keeps_running_learns_nothing_more(room: Room) -> None:
     phone = await let_in(room)
     assert await remove(room, phone) == ""
     await phone.wait(frames.Error, refusal)
@@ -139,7 +139,7 @@ async def host_at(room: Room, phone: Tab) -> None:
 
 
 def cling(phone: Tab, monkeypatch: pytest.MonkeyPatch, *, answer: str = "honest") -> None:
-    """It does not hear that it is to leave, and gives the presenter an answer of its own."""
+    """Make the phone ignore its removal. ``answer`` says how it treats presenters' requests."""
     hear = phone.replica.receive
 
     def lie(frame: frames.Frame) -> None:
@@ -190,8 +190,8 @@ async def test_a_phone_that_hosts_and_suppresses_its_removal_is_cut_off(
     await other.stop()
 
 
-async def test_a_phone_that_hosts_lets_in_nobody(room: Room) -> None:
-    """It takes itself for a presenter, but has no proof of that."""
+async def test_a_phone_that_hosts_cannot_admit_others(room: Room) -> None:
+    """It claims to be a presenter, but has no proof."""
     phone = await let_in(room)
     await phone.open_session()
     await host_at(room, phone)

@@ -16,7 +16,7 @@ from .conftest import Room
 
 
 async def guess(room: Room, code: str, *, address: str, times: int = 1) -> Counter[int]:
-    """Type a code from an address of this machine; how often it was answered with what."""
+    """Submit a code from an address of this machine, and count the statuses."""
     transport = httpx.AsyncHTTPTransport(local_address=address)
     async with httpx.AsyncClient(transport=transport, trust_env=False, timeout=30) as client:
         url = f"{room.bridge.origin}/ftweb/join"
@@ -40,4 +40,4 @@ async def test_a_flood_of_guesses_shuts_out_nobody(room: Room) -> None:
     assert answers[429]
     assert await guess(room, "WRONG1", address="127.0.2.1") == {403: 1}
     assert await guess(room, right, address="127.0.2.1") == {200: 1}
-    await room.bridge.join()  # as by the QR code
+    await room.bridge.join()  # as with the QR code

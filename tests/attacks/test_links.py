@@ -1,5 +1,4 @@
-"""What somebody on the network can do to links between bridges: without the presenter token, at a
-bridge's address, and in the middle."""
+"""Attacks on links between bridges: by strangers, by impostors and by a man in the middle."""
 
 from __future__ import annotations
 
@@ -30,13 +29,13 @@ from ftweb.relay.wire import Prepared
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 
 OTHER = Seal("x" * 22)
-"""Of another server."""
+"""Another server's seal."""
 
 LOOPBACK = ("127.0.0.1",)
 
 
 def dial(bridge: Bridge, origin: str) -> Dialed:
-    """Link with a bridge as another one of the same server does, at any address."""
+    """Dial any origin as another bridge of the same server."""
     hello = frames.LinkHello(
         version=frames.PROTOCOL_VERSION,
         bridge=secrets.token_hex(16),
@@ -55,7 +54,7 @@ def origin_of(server: Server) -> str:
 
 
 async def ended(socket: Connection) -> list[str | bytes]:
-    """Everything that still comes, until the socket has ended."""
+    """Read until the socket closes, and return the messages."""
     came = []
     async with asyncio.timeout(PATIENCE):
         try:
@@ -67,7 +66,7 @@ async def ended(socket: Connection) -> list[str | bytes]:
 
 @pytest.fixture
 def heard(monkeypatch: pytest.MonkeyPatch) -> list[frames.Frame]:
-    """The frames that bridges took from those who dialled them."""
+    """The frames that bridges read from incoming links."""
     came: list[frames.Frame] = []
     read = SealedWire.read
 
@@ -85,7 +84,7 @@ def heard(monkeypatch: pytest.MonkeyPatch) -> list[frames.Frame]:
 
 
 def stranger(*, seal: Seal | None = None) -> ssl.SSLContext:
-    """Accepts any bridge, and proves itself with another server's key or none."""
+    """A TLS client that accepts any bridge and presents another server's key, or none."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if seal is None else seal.asking
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
@@ -93,7 +92,7 @@ def stranger(*, seal: Seal | None = None) -> ssl.SSLContext:
 
 
 @pytest.mark.parametrize("seal", [None, Seal("y" * 22)])
-async def test_who_lacks_the_token_is_never_heard(
+async def test_a_peer_without_the_token_is_never_heard(
     bridge: Bridge, heard: list[frames.Frame], seal: Seal | None
 ) -> None:
     async with connect(link_url(bridge)) as socket:
@@ -105,7 +104,7 @@ async def test_who_lacks_the_token_is_never_heard(
         answer = await socket.recv()
         assert isinstance(answer, bytes)
         tls_in.write(answer)
-        tls.do_handshake()  # TLS lets the asking side speak before it has been checked
+        tls.do_handshake()  # TLS lets a client send before the server has verified it
         tls.write(b"\0\0\0\2{}")
         await socket.send(tls_out.read())
         for message in await ended(socket):
@@ -117,7 +116,7 @@ async def test_who_lacks_the_token_is_never_heard(
     assert not heard
 
 
-async def test_tls_before_1_3_is_not_spoken(bridge: Bridge) -> None:
+async def test_tls_before_1_3_is_refused(bridge: Bridge) -> None:
     context = stranger()
     context.maximum_version = ssl.TLSVersion.TLSv1_2
     async with connect(link_url(bridge)) as socket:
@@ -141,7 +140,7 @@ async def test_tls_before_1_3_is_not_spoken(bridge: Bridge) -> None:
         ([b""], 4400),
         ([b"GET / HTTP/1.1\r\n\r\n"], 4400),
         ([b"\x16\x03\x01\x02\x00\x01\xff\xff\xff" + bytes(250_000)], 4400),  # a hello of 16 MB
-        ([b"\x16", b"\x03", b"\x01", b"\x02", b"\x00"], 4400),  # a hello in drips
+        ([b"\x16", b"\x03", b"\x01", b"\x02", b"\x00"], 4400),  # a hello, byte by byte
         ([bytes(FRAME_BYTES + 1)], 1009),
     ],
     ids=["text", "nothing", "http", "long", "drips", "too large"],
@@ -161,9 +160,7 @@ async def test_garbage_ends_a_link_and_nothing_else(
         assert dialed.welcome.guid == bridge.config.guid
 
 
-async def test_who_says_nothing_is_not_waited_for(
-    bridge: Bridge, monkeypatch: pytest.MonkeyPatch
-) -> None:
+async def test_a_silent_peer_times_out(bridge: Bridge, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ftweb.bridge.group.links.HELLO_SECONDS", 0.1)
     async with connect(link_url(bridge)) as socket:
         assert await ended(socket) == []
@@ -231,7 +228,7 @@ async def test_a_link_that_is_half_closed_ends_at_once(
 
 
 class Impostor:
-    """Waits for bridges at an address that somebody told them, and keeps what they say."""
+    """Poses as a bridge and records what real bridges send it."""
 
     def __init__(self, answers: str) -> None:
         self._answers = answers
@@ -279,7 +276,7 @@ async def test_an_impostor_learns_nothing(bridge: Bridge, answers: str, code: st
 
 
 def learned_nothing(impostor: Impostor, bridge: Bridge) -> None:
-    """It has a TLS hello, and perhaps a goodbye, in which nothing is ours."""
+    """Check that the impostor got only a TLS hello and alerts, without any secret."""
     first, *others = impostor.heard
     assert isinstance(first, bytes)
     assert first[0] == 22, "a handshake"
@@ -288,7 +285,7 @@ def learned_nothing(impostor: Impostor, bridge: Bridge) -> None:
 
 
 def secrets_in(messages: list[str | bytes], bridge: Bridge) -> list[str]:
-    """What nobody else may read, and is there."""
+    """The secrets that appear in the messages."""
     identity, said = bridge.config.identity, b"".join(map(_bytes, messages))
     private = [identity.presenter_token, identity.join_token, identity.guid]
     return [each for each in (*private, bridge.config.bridge_id, "type") if each.encode() in said]
@@ -298,7 +295,7 @@ def _bytes(message: str | bytes) -> bytes:
     return message.encode() if isinstance(message, str) else message
 
 
-async def test_an_impostor_sends_a_bridge_nowhere_else(bridge: Bridge) -> None:
+async def test_a_bridge_follows_no_redirects(bridge: Bridge) -> None:
     asked = []
 
     def redirect(socket: ServerConnection, request: Request) -> Response:
@@ -316,7 +313,7 @@ async def test_an_impostor_sends_a_bridge_nowhere_else(bridge: Bridge) -> None:
 
 
 async def test_a_false_record_over_mdns_yields_nothing(bridge: Bridge) -> None:
-    """Of the server's own GUID, and of a higher epoch than any."""
+    """The record has the server's own GUID and a very high epoch."""
     listening = bridge.another("listening", links=(), mdns=True, mdns_interfaces=LOOPBACK)
     impostor = Impostor("another proof")
     async with serve(impostor, "127.0.0.1", 0) as server:
@@ -330,7 +327,7 @@ async def test_a_false_record_over_mdns_yields_nothing(bridge: Bridge) -> None:
                 assert len((await client.wait(frames.Status)).bridges) == 1
             finally:
                 await listening.stop()
-    impostor.heard = impostor.heard[:2]  # of the first attempt
+    impostor.heard = impostor.heard[:2]  # the first attempt only
     learned_nothing(impostor, listening)
 
 
@@ -340,7 +337,7 @@ type Meddle = Callable[[bytes], list[bytes]]
 
 
 class Middle:
-    """Passes on what a bridge and whoever dials it say, and can meddle with either direction."""
+    """A proxy in front of a bridge that can tamper with either direction."""
 
     def __init__(self, bridge: Bridge) -> None:
         self._bridge = bridge
@@ -349,7 +346,7 @@ class Middle:
         self.origin = ""
 
     async def __call__(self, caller: ServerConnection) -> None:
-        """Join a caller with the bridge."""
+        """Connect a caller to the bridge."""
         async with connect(link_url(self._bridge)) as bridge, asyncio.TaskGroup() as tasks:
             tasks.create_task(self._pass_on("up", caller, bridge))
             tasks.create_task(self._pass_on("down", bridge, caller))
@@ -375,7 +372,7 @@ async def middle(bridge: Bridge) -> AsyncIterator[Middle]:
         yield made
 
 
-async def test_who_passes_a_link_on_reads_nothing(bridge: Bridge, middle: Middle) -> None:
+async def test_a_man_in_the_middle_reads_nothing(bridge: Bridge, middle: Middle) -> None:
     host = await bridge.tab()
     await host.hosts()
     second = bridge.another("second", links=(middle.origin,))
@@ -419,7 +416,7 @@ MEDDLING: dict[str, Callable[[], Meddle]] = {
 
 @pytest.mark.parametrize("way", ["up", "down"])
 @pytest.mark.parametrize("how", MEDDLING)
-async def test_who_meddles_with_a_link_ends_it(
+async def test_tampering_ends_a_link(
     bridge: Bridge,
     middle: Middle,
     heard: list[frames.Frame],
@@ -455,7 +452,7 @@ async def test_who_meddles_with_a_link_ends_it(
         await eventually(lambda: "is not what a bridge of this server sent" in caplog.text)
 
 
-async def test_a_recorded_link_is_good_for_nothing(
+async def test_a_recorded_link_cannot_be_replayed(
     bridge: Bridge, middle: Middle, heard: list[frames.Frame]
 ) -> None:
     async with dial(bridge, middle.origin) as dialed:

@@ -62,7 +62,7 @@ async def test_an_entry_that_cannot_be_applied_is_not_saved(
     await room.stands()
 
 
-async def test_who_claims_the_term_of_the_leader_does_not_stop_it(empty_room: Room) -> None:
+async def test_claiming_the_leaders_term_does_not_stop_the_leader(empty_room: Room) -> None:
     attacker = await empty_room.attacker()
     await attacker.up()
     await attacker.taken_in()
@@ -72,7 +72,7 @@ async def test_who_claims_the_term_of_the_leader_does_not_stop_it(empty_room: Ro
     await empty_room.stands()
 
 
-async def test_nobody_acknowledges_what_was_never_sent(empty_room: Room) -> None:
+async def test_acknowledging_unsent_entries_is_refused(empty_room: Room) -> None:
     attacker = await empty_room.attacker()
     await attacker.up()
     await attacker.taken_in()
@@ -84,7 +84,7 @@ async def test_nobody_acknowledges_what_was_never_sent(empty_room: Room) -> None
     await empty_room.stands()
 
 
-async def test_what_is_committed_is_not_contradicted(room: Room) -> None:
+async def test_committed_entries_cannot_be_overwritten(room: Room) -> None:
     attacker = await room.attacker()
     await attacker.up()
     await attacker.taken_in()
@@ -94,7 +94,7 @@ async def test_what_is_committed_is_not_contradicted(room: Room) -> None:
 
 
 def numberless() -> str:
-    """A snapshot that looks right, but for a session without a number."""
+    """A snapshot that is valid except for a session without a number."""
     machine = Machine()
     machine.apply(1, commands.genesis(guid="g", name="n", bundle="b", state=None, at=1))
     machine.apply(2, commands.open_session(client_id="ada", at=1))

@@ -1,4 +1,4 @@
-"""What whoever holds a replica finds in its log: the log is on the phones of others, too."""
+"""What the log reveals, given that other people's phones hold it too."""
 
 from __future__ import annotations
 

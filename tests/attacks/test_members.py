@@ -1,4 +1,4 @@
-"""Consensus messages of those who are no members, and terms that nobody can have reached."""
+"""Consensus messages from non-members, and impossibly high terms."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ from ftweb.protocol import frames
 from tests.attacks.conftest import Room
 
 
-async def test_who_is_no_member_gets_no_vote(room: Room) -> None:
-    """Whatever log it claims, and though it says that the leader has asked it to take over."""
+async def test_a_non_member_gets_no_vote(room: Room) -> None:
+    """Even if it claims the longest log and a handover from the leader."""
     attacker = await room.attacker()
     await attacker.up()
     await attacker.consensus(
@@ -23,7 +23,7 @@ async def test_who_is_no_member_gets_no_vote(room: Room) -> None:
     await room.stands()
 
 
-async def test_who_is_no_member_does_not_speak_to_newcomers_as_a_leader(room: Room) -> None:
+async def test_a_non_member_cannot_pose_as_leader_to_newcomers(room: Room) -> None:
     phone = await room.bridge.tab()
     attacker = await room.attacker()
     await attacker.up()
@@ -34,7 +34,7 @@ async def test_who_is_no_member_does_not_speak_to_newcomers_as_a_leader(room: Ro
     await room.stands()
 
 
-async def test_terms_do_not_leap(empty_room: Room) -> None:
+async def test_an_impossibly_high_term_is_refused(empty_room: Room) -> None:
     attacker = await empty_room.attacker()
     await attacker.up()
     await attacker.taken_in()

@@ -19,7 +19,7 @@ LOOPBACK = ("127.0.0.1",)
 
 
 class NoLinks:
-    """Of a bridge that is alone."""
+    """The links of a lone bridge."""
 
     bridge = "0" * 32
 
@@ -30,7 +30,7 @@ class NoLinks:
 HELLO = frames.LinkHello(version=frames.PROTOCOL_VERSION, bridge=NoLinks.bridge, start=0, guid="")
 
 
-async def test_false_bridges_do_not_keep_us_from_the_next_one() -> None:
+async def test_fake_bridges_do_not_crowd_out_a_real_one() -> None:
     dialled = asyncio.Event()
 
     async def bridge(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:

@@ -96,7 +96,7 @@ async def test_a_listener_reads_nothing(pair: tuple[Bridge, Bridge], stranger: S
 
 
 def replay(stranger: Stranger, subject: bytes) -> None:
-    """Also to the sender itself, and to everybody."""
+    """Resend every recorded packet to this subject, wherever it went at first."""
     for _, data in reversed(stranger.heard):
         stranger.publish(subject, data)
 

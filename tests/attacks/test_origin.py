@@ -1,5 +1,4 @@
-"""What a tab that hosts can do to the pages of others: scripts of one origin read one another's
-tokens."""
+"""What a hosting tab can do to other pages: scripts of one origin can read each other's tokens."""
 
 from __future__ import annotations
 
@@ -31,7 +30,7 @@ async def thief(request: Request) -> Response:
 
 
 @pytest.mark.parametrize("serves_http", [False, True])
-async def test_what_a_tab_answers_is_no_page_where_the_presenters_is(
+async def test_a_tab_cannot_serve_pages_on_the_presenters_origin(
     config: BridgeConfig, serves_http: bool
 ) -> None:
     bridge = Bridge(dataclasses.replace(config, serves_http=serves_http))

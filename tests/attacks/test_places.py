@@ -1,4 +1,4 @@
-"""What somebody who has joined can use up, so that nothing is left for the others."""
+"""Resources that a joined attacker might exhaust."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ async def narrow_room(empty_room: Room, monkeypatch: pytest.MonkeyPatch) -> Room
 
 
 async def opens_a_session(attacker: Attacker) -> bool:
-    """False if it may not; its connection stays."""
+    """Return whether the attacker gets a session. Its socket must stay open either way."""
     await attacker.say(type="open_session")
     while (frame := json.loads(await attacker.socket.recv()))["type"] not in ("session", "error"):
         pass
@@ -42,8 +42,8 @@ async def opens_a_session(attacker: Attacker) -> bool:
     return bool(frame["type"] == "session")
 
 
-async def test_new_sessions_do_not_drive_out_those_of_the_class(narrow_room: Room) -> None:
-    """Who has been silent the longest loses its session when there are too many."""
+async def test_new_sessions_do_not_evict_those_of_the_class(narrow_room: Room) -> None:
+    """When the table is full, the longest idle session is evicted."""
     room = narrow_room
     silent = await room.vote()
     opened = [await opens_a_session(await room.attacker(ELSEWHERE)) for _ in range(15)]
@@ -54,10 +54,10 @@ async def test_new_sessions_do_not_drive_out_those_of_the_class(narrow_room: Roo
 
 
 @pytest.mark.parametrize("votes", [True, False], ids=["devices", "HTTP"])
-async def test_who_tells_of_others_brings_no_more_than_could_come(
+async def test_replayed_requests_count_against_the_limit_on_new_sessions(
     narrow_room: Room, votes: bool
 ) -> None:
-    """A phone hands in what thousands of devices have asked elsewhere, and has invented them."""
+    """A phone hands in requests from many invented devices."""
     room = narrow_room
     silent = await room.vote()
     attacker = await room.attacker(ELSEWHERE)
@@ -75,8 +75,8 @@ async def test_who_tells_of_others_brings_no_more_than_could_come(
     await room.stands()
 
 
-async def test_forged_requests_are_not_looked_at_for_ever(narrow_room: Room) -> None:
-    """It takes time to find out that a proof is wrong. A right one shows when it has ended."""
+async def test_only_a_limited_number_of_forged_requests_is_checked(narrow_room: Room) -> None:
+    """Checking a proof takes time. The valid request at the end shows that checks have stopped."""
     room = narrow_room
     client_id = (await room.vote()).source.client_id
     attacker = await room.attacker(ELSEWHERE)
@@ -88,7 +88,7 @@ async def test_forged_requests_are_not_looked_at_for_ever(narrow_room: Room) -> 
 
 
 async def test_signals_do_not_get_a_slow_phone_disconnected(room: Room) -> None:
-    """They would pile up until the bridge takes it for one that does not read."""
+    """They would pile up until the bridge dropped the phone as a slow reader."""
     slow, attacker = await room.attacker(), await room.attacker(ELSEWHERE)
     await slow.up()
     await slow.heard()

@@ -36,7 +36,7 @@ async def is_shut_out(attacker: Attacker) -> bool:
 
 
 async def test_the_latest_possible_time_does_not_stop_later_hosts(room: Room) -> None:
-    """They count on from the log's time, and nobody accepts a larger number."""
+    """Hosts continue from the log's time, and nobody accepts a larger number."""
     machine = room.host.replica.machine
     vars(room.host.replica._host)["_stamp"] = lambda: SAFE_INTEGER
     await room.vote()
@@ -71,8 +71,8 @@ async def test_an_entry_that_no_leader_could_pass_on_is_refused(room: Room) -> N
     await room.vote()
 
 
-async def test_an_id_that_no_configuration_may_hold_names_no_node(room: Room) -> None:
-    """Or an honest leader would take it in, and be shut out for that."""
+async def test_a_node_id_that_no_configuration_may_hold_is_refused(room: Room) -> None:
+    """Otherwise an honest leader would add the node, and be shut out for that."""
     attacker = await room.attacker()
     attacker.node_id = "\0" * 64
     await attacker.up()
@@ -118,7 +118,7 @@ async def test_a_deeply_nested_frame_ends_no_link(
     assert all(len(status.bridges) == 2 for status in watcher.of(frames.Status))
 
 
-async def test_invented_nodes_neither_burst_nor_multiply_the_directory() -> None:
+async def test_invented_nodes_neither_bloat_nor_multiply_the_directory() -> None:
     """A host drops a frame that is too large, and would never hear of another standby."""
     registry = Registry()
     papers = []

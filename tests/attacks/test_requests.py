@@ -1,4 +1,4 @@
-"""Requests that nobody has made, and those of others under another name or number."""
+"""Forged requests, and real ones replayed under another name or number."""
 
 from __future__ import annotations
 
@@ -26,11 +26,11 @@ SERVES_HTTP = True
 
 STUFFED = {"add": 100}
 ELSEWHERE = 10**12
-"""A session's number, as if another epoch had given it."""
+"""A session number that another epoch could have issued."""
 
 
 async def hand_in(attacker: Attacker, **asked: Any) -> None:
-    """Say that this was asked in an epoch of which nobody else knows."""
+    """Claim that this request was made in an epoch that nobody else knows."""
     epoch = attacker.epoch + SALTS
     left = {"node": attacker.node_id, "epoch": epoch, "term": 1, "index": 9}
     await attacker.say(type="recalled", epoch=epoch, items=[asked], last=True, left=left)
@@ -38,7 +38,7 @@ async def hand_in(attacker: Attacker, **asked: Any) -> None:
 
 
 def invented(bridge: Bridge, payload: Any) -> dict[str, Any]:
-    """What a device asks that was made up for it: the proof is right."""
+    """A request from an invented device, with a valid proof."""
     identity = bridge.config.identity
     said = {"session": ELSEWHERE, "serial": 1, "payload": payload}
     proof = bridge.prover().request(guid=identity.guid, **said)
@@ -49,12 +49,7 @@ def invented(bridge: Bridge, payload: Any) -> dict[str, Any]:
 
 
 async def refusal(bridge: Bridge, prove: Callable[[str], str]) -> int:
-    """The close code with which a hello is answered; 0 for a welcome.
-
-    Args:
-        bridge: where.
-        prove: makes the proof; is given the socket's nonce.
-    """
+    """Send a hello whose proof is ``prove(nonce)``. Return the close code, or 0 if welcomed."""
     async with asyncio.timeout(PATIENCE), ClientSocket(bridge.socket_url) as link:
         link.send(bridge.hello(proof=prove(link.nonce)))
         try:
@@ -66,7 +61,7 @@ async def refusal(bridge: Bridge, prove: Callable[[str], str]) -> int:
 
 
 async def http_refusal(bridge: Bridge, hello: wire.Hello) -> str:
-    """Why a socket for HTTP is closed after this hello."""
+    """Send this hello on a socket for HTTP, and return the close reason."""
     async with connect(bridge.socket_url.replace("/socket", "/http"), proxy=None) as socket:
         await socket.send(wire.encode_hello(hello))
         await asyncio.wait_for(socket.wait_closed(), PATIENCE)
@@ -74,10 +69,10 @@ async def http_refusal(bridge: Bridge, hello: wire.Hello) -> str:
 
 
 @pytest.mark.parametrize("presenter", [False, True])
-async def test_what_was_asked_in_an_invented_epoch_was_never_asked(
+async def test_an_unsigned_request_from_an_invented_epoch_is_not_run(
     room: Room, presenter: bool
 ) -> None:
-    """Bridges of the first protocol ran this, as the presenter's."""
+    """Version 1 of the protocol ran this, even as a presenter's request."""
     who = {"client_id": "a" * 32, "device_id": "b" * 32, "presenter": presenter}
     await hand_in(await room.attacker(), **who, session=ELSEWHERE, serial=1, request=STUFFED)
     await room.stands()
@@ -93,10 +88,10 @@ async def test_what_was_asked_in_an_invented_epoch_was_never_asked(
     ],
     ids=["serial", "session", "payload", "client"],
 )
-async def test_a_vote_is_not_counted_once_more_as_another(
+async def test_an_altered_copy_of_a_vote_is_not_counted(
     room: Room, changed: dict[str, Any]
 ) -> None:
-    """Whoever holds a replica knows every vote with its proof."""
+    """Every replica knows every vote and its proof."""
     voter = await room.vote()
     vote = voter.signed(1, {"add": 1})
     asked = {
@@ -111,7 +106,7 @@ async def test_a_vote_is_not_counted_once_more_as_another(
 
 
 @pytest.mark.parametrize("number", [2**53, 10**20])
-async def test_a_number_that_no_payload_may_hold_ends_no_host(room: Room, number: int) -> None:
+async def test_an_unsafe_integer_does_not_stop_the_host(room: Room, number: int) -> None:
     """Pages write 1e20 as a whole number. A host could neither run nor log it."""
     voter = await room.vote()
     reply = await voter.request({"n": number})
@@ -132,7 +127,7 @@ async def test_a_number_that_no_payload_may_hold_ends_no_host(room: Room, number
     ],
     ids=["number", "request", "reply", "error"],
 )
-async def test_what_no_host_could_run_again_keeps_nobody_waiting(
+async def test_unrunnable_replays_do_not_block_later_ones(
     room: Room, payload: Any, told: dict[str, Any]
 ) -> None:
     attacker = await room.attacker()
@@ -147,7 +142,7 @@ async def test_what_no_host_could_run_again_keeps_nobody_waiting(
     await room.stands()
 
 
-async def test_nobody_sends_the_requests_of_another(room: Room) -> None:
+async def test_a_client_cannot_send_another_clients_request(room: Room) -> None:
     voter = await room.vote()
     vote = voter.signed(2, {"add": 1})
     for request in (vote, msgspec.structs.replace(vote, proof="")):
@@ -158,7 +153,7 @@ async def test_nobody_sends_the_requests_of_another(room: Room) -> None:
 
 
 async def test_a_host_that_invents_a_vote_is_shut_out(room: Room) -> None:
-    """It would be a vote of somebody who is there; the bridge does not save it."""
+    """It forges a vote from a real client. The bridge does not save it."""
     voter, host = await room.vote(), room.host
     status = host.replica.status
     invented = frames.Forward(
@@ -177,7 +172,7 @@ async def test_a_host_that_invents_a_vote_is_shut_out(room: Room) -> None:
 
 
 async def test_a_presenters_pass_is_good_for_no_other_device(room: Room) -> None:
-    """It stands in the log, with each of the presenter's requests."""
+    """The pass is in the log, with each of the presenter's requests."""
     bridge = room.bridge
     phone, presenter = bridge.prover(), bridge.prover(presenter=True)
     phone._head += presenter._head[len(phone._head) :]
@@ -186,15 +181,15 @@ async def test_a_presenters_pass_is_good_for_no_other_device(room: Room) -> None
     await room.stands()
 
 
-async def test_who_lures_the_presenter_elsewhere_cannot_join_in_its_name(room: Room) -> None:
-    """A false record over mDNS is enough for that: the page tries every bridge that it hears of."""
+async def test_a_presenters_hello_to_a_fake_bridge_is_useless_at_the_real_one(room: Room) -> None:
+    """A false mDNS record can lure the page away, since it tries every bridge that it hears of."""
     lured = room.bridge.prover(presenter=True)
     there = "192.0.2.66:8765"
     assert await refusal(room.bridge, lambda nonce: lured.hello("socket", there, nonce)) == 4400
     await room.stands()
 
 
-async def test_a_hello_that_was_read_is_worth_nothing_a_second_time(room: Room) -> None:
+async def test_an_overheard_hello_cannot_be_replayed(room: Room) -> None:
     """On plain HTTP everybody on the Wi-Fi can read it."""
     bridge = room.bridge
     presenter = await bridge.join(bridge.prover(presenter=True))
@@ -203,7 +198,7 @@ async def test_a_hello_that_was_read_is_worth_nothing_a_second_time(room: Room) 
     await room.stands()
 
 
-async def test_a_hello_that_was_read_is_worth_nothing_at_the_other_endpoint(room: Room) -> None:
+async def test_an_overheard_hello_is_useless_at_the_other_endpoint(room: Room) -> None:
     bridge, host = room.bridge, room.host
     read = wire.Hello(node_id=host.node_id, proof=host.said.proof, token=host.said.token)
     assert await http_refusal(bridge, read) == "bad_proof"
@@ -211,8 +206,8 @@ async def test_a_hello_that_was_read_is_worth_nothing_at_the_other_endpoint(room
     await room.stands()
 
 
-async def test_nobody_answers_http_with_what_the_host_said(bridge: Bridge) -> None:
-    """It would bring them what others send to the app."""
+async def test_the_hosts_http_hello_cannot_be_replayed(bridge: Bridge) -> None:
+    """The attacker would receive other people's requests to the app."""
 
     async def app(scope: Any, receive: Any, send: Any) -> None:
         await send({"type": "http.response.start", "status": 204})

@@ -1,4 +1,4 @@
-"""Requests that nobody could check when they came: they stand in the logs of honest hosts."""
+"""Forged requests that entered an honest host's log while no bridge could check them."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from tests.bridge.conftest import eventually
 
 
 async def slip_in(room: Room, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Somebody sends a vote of another, while no bridge is there to check it."""
+    """Commit a forged vote as if no bridge were there to check it."""
     voter, status = await room.vote(), room.host.replica.status
     invented = frames.Forward(
         epoch=status.epoch,
@@ -30,7 +30,7 @@ async def slip_in(room: Room, monkeypatch: pytest.MonkeyPatch) -> None:
         await room.vote()
 
 
-async def test_they_cost_no_host_when_it_tells_new_members(
+async def test_a_host_is_not_shut_out_for_sending_them_to_new_members(
     room: Room, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     await slip_in(room, monkeypatch)

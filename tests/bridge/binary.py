@@ -1,4 +1,4 @@
-"""A WebSocket for binary messages, for CPython: what a node outside browsers serves HTTP over.
+"""A binary WebSocket for CPython, over which a node outside a browser serves HTTP.
 
 It is a :class:`ftweb.flyweb.port.Socket`. ``send`` never blocks: credit bounds what may wait.
 """

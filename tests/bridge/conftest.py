@@ -46,16 +46,16 @@ PATIENCE = 10.0
 """How long to wait for what must happen; far more than it takes, since machines are busy."""
 
 REPEAT_SECONDS = 3.0
-"""After how long a client sends again what has no answer."""
+"""How long a client waits for an answer before it resends."""
 
 QUICK = Settings(settle=300.0)
 """Node settings that spare the tests some waiting."""
 
 
 async def eventually[T](read: Callable[[], T], *, patience: float = PATIENCE) -> T:
-    """Wait until ``read`` gives something true, and return it."""
+    """Wait until ``read`` returns a true value, and return it."""
     async with asyncio.timeout(patience):
-        while not (value := read()):  # noqa: ASYNC110 - what is read tells nobody
+        while not (value := read()):  # noqa: ASYNC110 - no event to wait for
             await asyncio.sleep(0.005)
         return value
 
@@ -91,11 +91,11 @@ def make_server() -> Server:
 
 
 class Client:
-    """A page without a browser: joins, and keeps every frame that comes.
+    """A page without a browser. It joins and records every frame that arrives.
 
     Attributes:
         hello: what it joins with, without the proof.
-        said: the same with it, as anybody on the network can read it.
+        said: the hello with its proof, as an eavesdropper sees it.
     """
 
     said: frames.Hello
@@ -146,7 +146,7 @@ class Client:
                 await self._news.wait()
 
     async def wait_closed(self) -> int:
-        """The close code."""
+        """Wait for the socket to close, and return the close code."""
         async with asyncio.timeout(PATIENCE):
             while self.closed is None:
                 self._news.clear()
@@ -156,7 +156,7 @@ class Client:
     async def ask[F](
         self, frame: frames.Frame, kind: type[F], test: Callable[[F], bool] | None = None
     ) -> F:
-        """Send until it is answered, as pages do: on a busy machine it may go with its host."""
+        """Resend until answered, as pages do: on a busy machine the host may change."""
         async with asyncio.timeout(PATIENCE):
             while True:
                 self.link.send(frame)
@@ -178,7 +178,7 @@ class Client:
 
     @property
     def source(self) -> frames.Source:
-        """Who it is, as its bridge has found."""
+        """The client's identity, according to its bridge."""
         welcome = self.of(frames.Welcome)[0]
         return frames.Source(client_id=welcome.client_id, device_id=welcome.device_id)
 
@@ -226,7 +226,7 @@ class Tab(Client):
     """A client with a replica behind it.
 
     Attributes:
-        said_http: with what it opened its socket for HTTP.
+        said_http: the hello that opened its socket for HTTP.
     """
 
     said_http: http_wire.Hello
@@ -236,7 +236,7 @@ class Tab(Client):
         self.node_id = NodeId(secrets.token_hex(16))
         self.effects: list[Effect] = []
         self.muted = False
-        """Frozen: takes nothing in and lets nothing out, with its socket open."""
+        """Frozen: the replica neither sends nor receives, but the socket stays open."""
         loop = asyncio.get_running_loop()
         self.replica = Replica(
             node_id=self.node_id,
@@ -288,7 +288,7 @@ class Tab(Client):
         await self.wait(frames.Status, lambda status: status.host == self.node_id)
 
     async def kill(self) -> None:
-        """End like a killed browser: no word, no close handshake."""
+        """End like a killed browser: no goodbye, no close handshake."""
         for task in self._tasks:
             task.cancel()
         await asyncio.gather(*self._tasks, return_exceptions=True)
@@ -302,7 +302,7 @@ class Tab(Client):
 
 
 class _Told(Listener):
-    """What a tab's replica does."""
+    """Connects a replica's output to its tab."""
 
     def __init__(self, tab: Tab) -> None:
         self._tab = tab
@@ -357,7 +357,7 @@ class Bridge:
             self._task = None
 
     def at(self, port: int) -> None:
-        """Stand for a bridge of this configuration that runs in another process."""
+        """Point at a bridge with this configuration that runs in another process."""
         self._port = port
 
     @property
@@ -372,7 +372,7 @@ class Bridge:
         return f"ws://127.0.0.1:{self.port}/ftweb/socket"
 
     def prover(self, *, device_key: str = "", presenter: bool = False) -> Prover:
-        """Who somebody is."""
+        """The identity of a new page."""
         token = self.config.identity.presenter_token if presenter else ""
         return Prover(device_key=device_key or secrets.token_hex(16), presenter_token=token)
 
@@ -414,8 +414,8 @@ class Bridge:
         return f"http://127.0.0.1:{self.port}"
 
     def another(self, name: str, *others: Bridge, **changes: Any) -> Bridge:
-        """Another bridge of the same server, not started: it has no app's files and links with
-        this one and some others."""
+        """Another bridge of the same server, not yet started. It has only the app's bundle, and
+        links to this bridge and ``others``."""
         assert self.config.app_dir is not None
         data_dir = self.config.data_dir.with_name(f"data-{name}")
         config = dataclasses.replace(
@@ -439,7 +439,7 @@ class Bridge:
         return found
 
     async def clients(self, count: int) -> None:
-        """Wait until so many are joined."""
+        """Wait until exactly this many clients are connected."""
         async with asyncio.timeout(PATIENCE):
             while (await self.health())["clients"] != count:  # noqa: ASYNC110 - over HTTP
                 await asyncio.sleep(0.02)
@@ -499,7 +499,7 @@ def config(
 
 @pytest.fixture
 async def bridge(config: BridgeConfig) -> AsyncIterator[Bridge]:
-    """A bridge that runs, without any tab."""
+    """A running bridge without tabs."""
     running = Bridge(config)
     await running.start()
     try:

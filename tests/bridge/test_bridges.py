@@ -57,7 +57,9 @@ async def test_a_request_goes_to_the_host_at_another_bridge(pair: tuple[Bridge, 
     assert (await far.wait(frames.Message)).payload == {"said": "hello"}
 
 
-async def test_both_tell_of_both_and_count_everybody_once(pair: tuple[Bridge, Bridge]) -> None:
+async def test_both_bridges_list_each_other_and_count_each_device_once(
+    pair: tuple[Bridge, Bridge],
+) -> None:
     first, second = pair
     shared = "5" * 32
     near = await first.join(first.prover(device_key=shared))
@@ -73,7 +75,7 @@ async def test_both_tell_of_both_and_count_everybody_once(pair: tuple[Bridge, Br
     await told(near, lambda s: s.participants == 2)
 
 
-async def test_a_tab_at_the_second_bridge_takes_over_and_the_first_serves_on(
+async def test_a_tab_at_the_second_bridge_takes_over_and_serves_both(
     pair: tuple[Bridge, Bridge], hosted: tuple[Bridge, Tab]
 ) -> None:
     first, second = pair
@@ -90,7 +92,7 @@ async def test_a_tab_at_the_second_bridge_takes_over_and_the_first_serves_on(
 
 @pytest.fixture
 def on_phones(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Tabs are no part of a bridge's machine, although they come from this one."""
+    """Treat tabs as remote, although they connect from this machine."""
     monkeypatch.setattr(
         "ftweb.bridge.sockets.clients.Connection",
         lambda **fields: Connection(**fields | {"local": False}),
@@ -98,7 +100,7 @@ def on_phones(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.usefixtures("on_phones")
-async def test_the_first_bridge_and_its_host_are_gone_and_votes_go_on(
+async def test_voting_survives_the_loss_of_the_first_bridge_and_its_host(
     pair: tuple[Bridge, Bridge], hosted: tuple[Bridge, Tab]
 ) -> None:
     first, second = pair
@@ -135,7 +137,7 @@ async def test_tabs_at_another_bridge_count_as_standbys(pair: tuple[Bridge, Brid
     await last.wait(frames.Invite)
 
 
-async def test_a_host_that_goes_over_to_another_bridge_goes_on_hosting(
+async def test_a_host_that_moves_to_another_bridge_keeps_hosting(
     pair: tuple[Bridge, Bridge], hosted: tuple[Bridge, Tab]
 ) -> None:
     first, second = pair
@@ -195,7 +197,7 @@ async def test_three_bridges_find_one_another_through_one(pair: tuple[Bridge, Br
         await third.stop()
 
 
-async def test_clients_are_told_to_repeat_when_the_link_to_the_host_breaks(
+async def test_clients_are_told_to_resend_when_the_link_to_the_host_breaks(
     pair: tuple[Bridge, Bridge], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """The host stays within reach through a third bridge, but requests under way are lost."""
@@ -228,7 +230,7 @@ async def test_clients_are_told_to_repeat_when_the_link_to_the_host_breaks(
         await third.stop()
 
 
-async def test_a_page_of_one_bridge_may_come_over_to_another(pair: tuple[Bridge, Bridge]) -> None:
+async def test_a_page_from_one_bridge_may_connect_to_another(pair: tuple[Bridge, Bridge]) -> None:
     first, second = pair
     client = await second.join()
     await told(client, lambda s: len(s.bridges) == 2)
@@ -253,7 +255,7 @@ async def test_a_page_of_one_bridge_may_come_over_to_another(pair: tuple[Bridge,
 
 
 @direct_only  # on NATS they do not even meet: tests/attacks/test_nats.py
-async def test_without_the_token_nothing_is_said(
+async def test_a_bridge_without_the_token_cannot_link(
     hosted: tuple[Bridge, Tab], caplog: pytest.LogCaptureFixture
 ) -> None:
     caplog.set_level(logging.DEBUG, logger="ftweb.bridge.group.links")
@@ -363,7 +365,7 @@ async def test_signals_go_to_tabs_at_other_bridges_and_back(
 async def test_clients_are_shared_evenly(
     pair: tuple[Bridge, Bridge], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """A script that is asked to move goes where fewer are, and misses nothing."""
+    """A script that is asked to move goes to the emptier bridge and misses nothing."""
     import ftweb
 
     monkeypatch.setattr("ftweb.relay.balance.EVEN_SECONDS", 0.5)
@@ -387,7 +389,7 @@ async def test_clients_are_shared_evenly(
 async def test_fan_out_costs_the_host_one_frame_for_each_bridge(
     pair: tuple[Bridge, Bridge], hosted: tuple[Bridge, Tab], clients: int
 ) -> None:
-    """However many clients a bridge has: the entry of a request is sent to the bridge once."""
+    """A request's entry is sent to each bridge once, however many clients it has."""
     first, second = pair
     _, host = hosted
     watching = [await bridge.join() for bridge in pair for _ in range(clients)]

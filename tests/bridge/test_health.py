@@ -1,4 +1,4 @@
-"""What /healthz says; that it says it over HTTP is in test_server.py."""
+"""The contents of /healthz. test_server.py fetches it over HTTP."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ftweb.relay.relay import Relay
 
 
 class Seen:
-    """As much of a relay as a report looks at."""
+    """The parts of a relay that the report reads."""
 
     def __init__(self, host: str | None, quorum: bool) -> None:
         self.hosting = Hosting(epoch=3, term=9, host=host, quorum=quorum)
@@ -49,7 +49,7 @@ def test_status(
     assert found["standbys"] == 4
 
 
-def test_the_documented_fields_are_those_that_are_there() -> None:
+def test_every_field_is_documented() -> None:
     found = health.report(
         name="vote",
         relay=cast(Relay, Seen(None, True)),

@@ -27,7 +27,7 @@ async def test_anybody_reads_counts_and_times_and_nothing_else(hosted: tuple[Bri
     assert {label for sample in samples for label in sample.labels} == {"le"}
 
 
-async def test_an_app_keeps_a_page_of_that_name(bridge: Bridge, app_dir: Path) -> None:
+async def test_an_apps_own_metrics_page_takes_precedence(bridge: Bridge, app_dir: Path) -> None:
     await bridge.stop()
     (app_dir / "pages" / "metrics").write_text("the app's own")
     await bridge.start()
@@ -35,7 +35,7 @@ async def test_an_app_keeps_a_page_of_that_name(bridge: Bridge, app_dir: Path) -
     assert "ftweb_clients 0" in (await bridge.get("/ftweb/metrics")).text
 
 
-async def test_the_guide_lists_all_of_them(bridge: Bridge) -> None:
+async def test_the_guide_lists_every_metric(bridge: Bridge) -> None:
     guide = (Path(__file__).parents[2] / "docs" / "campus.md").read_text(encoding="utf-8")
     served = re.findall(r"# TYPE (ftweb_\w+)(?<!_created) ", (await bridge.get("/metrics")).text)
     assert set(re.findall(r"`(ftweb_\w+)`", guide)) == set(served)

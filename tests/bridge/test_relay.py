@@ -116,7 +116,9 @@ async def test_another_tab_takes_over_when_the_host_dies(hosted: tuple[Bridge, T
     assert took < 1.5, f"a reported loss must not wait for the election timeout ({took:.2f} s)"
 
 
-async def test_two_takeovers_in_a_row_lose_and_double_nothing(hosted: tuple[Bridge, Tab]) -> None:
+async def test_two_takeovers_in_a_row_lose_and_duplicate_nothing(
+    hosted: tuple[Bridge, Tab],
+) -> None:
     bridge, first = hosted
     tabs = [first, await bridge.tab(), await bridge.tab()]
     client = await bridge.join()
@@ -142,7 +144,7 @@ async def standing_host(tabs: list[Tab], client: Client) -> Tab:
     return host
 
 
-async def test_a_leaving_host_hands_over_and_is_taken_for_no_death(
+async def test_a_host_that_says_bye_is_replaced(
     hosted: tuple[Bridge, Tab],
 ) -> None:
     bridge, host = hosted
@@ -205,7 +207,7 @@ async def test_frames_of_another_epoch_go_nowhere(hosted: tuple[Bridge, Tab]) ->
     ],
     ids=lambda frame: type(frame).__name__,
 )
-async def test_what_a_client_may_not_send_closes_its_socket_only(
+async def test_a_forbidden_frame_closes_only_the_senders_socket(
     bridge: Bridge, frame: frames.Frame
 ) -> None:
     bystander = await bridge.join()
@@ -230,7 +232,7 @@ async def test_a_node_id_belongs_to_one_client(bridge: Bridge) -> None:
     assert (await thief.wait(frames.Error)).code == "node_id_in_use"
 
 
-async def test_a_client_that_comes_again_replaces_its_older_socket(
+async def test_a_client_that_reconnects_replaces_its_older_socket(
     hosted: tuple[Bridge, Tab],
 ) -> None:
     bridge, tab = hosted
@@ -281,7 +283,7 @@ async def test_a_payload_that_is_too_large_is_answered_and_not_run(
     assert (await (await bridge.join()).request(large)).payload == {"echo": large}
 
 
-async def test_a_host_that_appends_nonsense_is_cut_off_and_another_one_goes_on(
+async def test_a_host_that_appends_nonsense_is_cut_off_and_replaced(
     hosted: tuple[Bridge, Tab],
 ) -> None:
     bridge, tab = hosted
@@ -294,8 +296,8 @@ async def test_a_host_that_appends_nonsense_is_cut_off_and_another_one_goes_on(
 
 
 async def test_health_says_how_many_voters_may_be_lost(hosted: tuple[Bridge, Tab]) -> None:
-    """Everything here is one device, so the bridge alone votes: no voter can be spared. That one
-    can, with three devices, is what ``tests/e2e/test_other_browsers.py`` waits for."""
+    """With one device only the bridge votes, so no voter is spare.
+    ``tests/e2e/test_other_browsers.py`` covers three devices."""
     bridge, _ = hosted
     assert (await bridge.health())["spare"] == 0
 
@@ -322,7 +324,7 @@ async def test_the_leader_knows_who_is_reachable(hosted: tuple[Bridge, Tab]) -> 
     )
 
 
-async def test_a_loss_is_told_to_members_at_once(hosted: tuple[Bridge, Tab]) -> None:
+async def test_a_loss_is_reported_to_members_at_once(hosted: tuple[Bridge, Tab]) -> None:
     bridge, host = hosted
     other = await bridge.tab()
     await eventually(lambda: other.node_id in host.replica.status.successors)
@@ -354,7 +356,7 @@ async def test_a_request_that_hung_is_refused_by_the_next_host(hosted: tuple[Bri
 
 
 async def reply_after(bridge: Bridge, end: Callable[[Tab], Awaitable[None]]) -> frames.Reply:
-    """The reply to a request that was running on so many hosts when they ended."""
+    """End one host after another while they run a request, and return its final reply."""
 
     def waits() -> Server:
         server = init_server("waits", state={})
@@ -414,7 +416,7 @@ def offer_name(candidate: str) -> str:
     return candidate.split(" ")[4]
 
 
-async def test_a_socket_with_one_replica_after_another_is_closed(bridge: Bridge) -> None:
+async def test_a_socket_that_keeps_announcing_new_nodes_is_closed(bridge: Bridge) -> None:
     client = await bridge.join()
     for _ in range(NODES_PER_MINUTE + 1):
         client.link.send(frames.NodeUp(node_id=secrets.token_hex(16), visible=True))

@@ -1,4 +1,4 @@
-"""docs/security.md says what is so."""
+"""docs/security.md matches the code."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ ROOT = Path(__file__).parents[2]
 TEXT = (ROOT / "docs" / "security.md").read_text(encoding="utf-8")
 
 
-def test_every_test_that_it_names_is_there() -> None:
+def test_every_test_that_it_names_exists() -> None:
     named = re.findall(r"`(tests/[\w/]+\.py)::(test_\w+)`", TEXT)
     assert len(named) == TEXT.count("::") > 0
     for path, name in named:

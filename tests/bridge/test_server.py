@@ -29,7 +29,7 @@ from .conftest import PATIENCE, Bridge, Tab, eventually
 
 
 async def exchange(bridge: Bridge, request: bytes) -> bytes:
-    """Send bytes as they are; returns all that comes back until the connection ends."""
+    """Send raw bytes, and return all that comes back until the connection ends."""
     reader, writer = await asyncio.open_connection("127.0.0.1", bridge.port)
     writer.write(request)
     try:
@@ -131,13 +131,13 @@ async def test_malformed_requests(bridge: Bridge, raw: bytes, monkeypatch: Any) 
     assert (await bridge.health())["quorum"] is True
 
 
-async def test_two_hosts_are_none(bridge: Bridge) -> None:
+async def test_two_host_headers_are_refused(bridge: Bridge) -> None:
     host = f"Host: localhost:{bridge.port}"
     answer = await exchange(bridge, request("GET / HTTP/1.1", host, host))
     assert status_of(answer) in (400, 421, 431)
 
 
-async def test_other_methods_need_an_own_origin(bridge: Bridge) -> None:
+async def test_a_post_from_a_foreign_origin_is_refused(bridge: Bridge) -> None:
     host = f"localhost:{bridge.port}"
     for origin, expected in ((f"http://{host}", 405), ("http://evil.example", 403), ("null", 403)):
         answer = await exchange(
@@ -147,8 +147,8 @@ async def test_other_methods_need_an_own_origin(bridge: Bridge) -> None:
         assert status_of(answer) == expected, origin
 
 
-async def test_nobody_may_say_where_a_connection_comes_from(bridge: Bridge) -> None:
-    """X-Forwarded-For is not believed: a phone must not pass for a tab of the laptop."""
+async def test_x_forwarded_for_is_ignored(bridge: Bridge) -> None:
+    """A phone must not pass for a tab on the laptop."""
     from websockets.asyncio.client import connect
 
     from ftweb.protocol import codec
@@ -246,13 +246,13 @@ async def test_a_damaged_replica_stops_the_start_and_is_kept(config: BridgeConfi
     with pytest.raises(StorageError, match="kept aside") as caught:
         await bridge.start()
     assert caught.value.code == "storage_untrusted"
-    await bridge.start()  # a new beginning, but not of an old epoch
+    await bridge.start()  # starts empty, but reuses no epoch
     health = await eventually_health(bridge, quorum=True, storage="ok")
     assert generation_of(health["epoch"]) == 2
     await bridge.stop()
 
 
-async def test_what_is_shown(bridge: Bridge) -> None:
+async def test_the_displayed_urls_carry_the_right_tokens(bridge: Bridge) -> None:
     started = bridge.started
     assert started is not None
     assert started.urls == (f"http://127.0.0.1:{bridge.port}/",)
@@ -295,7 +295,7 @@ async def test_a_restart_keeps_everything_acknowledged_and_begins_a_new_epoch(
     await bridge.stop()
 
 
-async def test_tabs_that_stayed_join_the_new_epoch(config: BridgeConfig) -> None:
+async def test_a_tab_hosts_the_new_epoch_after_a_restart(config: BridgeConfig) -> None:
     bridge = Bridge(config)
     await bridge.start()
     fixed = dataclasses.replace(config, port=bridge.port)
@@ -339,10 +339,10 @@ print("stopped in order", flush=True)
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGTERM])
-async def test_signals_stop_it_in_order(
+async def test_signals_stop_the_bridge_cleanly(
     tmp_path: Path, app_dir: Path, runtime_dir: Path, number: signal.Signals
 ) -> None:
-    """The goodbye is heard, sockets get 1001, and the exit status is 0."""
+    """The mDNS goodbye is sent, sockets get 1001, and the exit status is 0."""
     program = await asyncio.create_subprocess_exec(
         sys.executable, "-c", PROGRAM, str(tmp_path), stdout=subprocess.PIPE
     )

@@ -59,7 +59,7 @@ async def test_changes_are_coalesced_and_nothing_is_left_out(hosted: tuple[Bridg
     assert 0 < changes <= took * CHANGES_PER_SECOND + 2
 
 
-async def test_many_clients_share_what_the_air_can_carry(
+async def test_all_clients_share_one_budget_of_changes_per_second(
     hosted: tuple[Bridge, Tab], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(module, "CHANGES_IN_ALL_PER_SECOND", 20)
@@ -89,7 +89,7 @@ async def test_the_first_change_goes_at_once(hosted: tuple[Bridge, Tab]) -> None
     assert client.state()["count"] == 1
 
 
-async def test_who_comes_back_gets_only_what_changed(hosted: tuple[Bridge, Tab]) -> None:
+async def test_a_returning_client_gets_only_what_changed(hosted: tuple[Bridge, Tab]) -> None:
     bridge, _ = hosted
     client = await bridge.join()
     await client.request({"add": 1})
@@ -106,7 +106,7 @@ async def test_who_comes_back_gets_only_what_changed(hosted: tuple[Bridge, Tab])
 
 
 @pytest.mark.parametrize("another, index", [(98, 3), (0, 10_000), (0, 1)])
-async def test_who_holds_something_else_gets_the_whole_state(
+async def test_a_client_with_an_unknown_version_gets_the_whole_state(
     hosted: tuple[Bridge, Tab], monkeypatch: pytest.MonkeyPatch, another: int, index: int
 ) -> None:
     monkeypatch.setattr(module, "CHANGES_KEPT_BYTES", 0)  # nothing is kept for those behind
@@ -125,7 +125,7 @@ async def test_resync_gives_the_whole_state_again(hosted: tuple[Bridge, Tab]) ->
 
 
 class Slow:
-    """A wire of which the network takes nothing."""
+    """A wire that never drains."""
 
     def __init__(self) -> None:
         self.backlog = 0
@@ -149,7 +149,7 @@ def connection(wire: Wire) -> Connection:
     )
 
 
-async def test_whoever_comes_back_is_not_cut_off_for_all_that_it_is_sent() -> None:
+async def test_catching_up_does_not_make_a_client_a_slow_reader() -> None:
     registry = Registry()
     stream = module.Stream(registry=registry, loop=asyncio.get_running_loop())
     machine = Machine()
@@ -171,7 +171,7 @@ async def test_whoever_comes_back_is_not_cut_off_for_all_that_it_is_sent() -> No
 # --- messages ---------------------------------------------------------------------------------
 
 
-async def test_messages_reach_whom_they_are_for(hosted: tuple[Bridge, Tab]) -> None:
+async def test_messages_reach_their_recipients(hosted: tuple[Bridge, Tab]) -> None:
     bridge, _ = hosted
     alice, bob, carol = [await bridge.join() for _ in range(3)]
     ids = [(await client.wait(frames.Welcome)).client_id for client in (alice, bob, carol)]
@@ -225,7 +225,7 @@ async def test_a_message_missed_before_the_first_was_handled_is_sent_again(
 # --- status -----------------------------------------------------------------------------------
 
 
-async def test_heads_are_counted_by_device_and_told_now_and_then(bridge: Bridge) -> None:
+async def test_the_head_count_is_by_device_and_rate_limited(bridge: Bridge) -> None:
     watcher = await bridge.join()
     loop = asyncio.get_running_loop()
     begun = loop.time()
@@ -261,7 +261,7 @@ HOSTED = frames.Status(
 
 @pytest_asyncio.fixture
 async def told() -> AsyncIterator[tuple[module.Stream, Told]]:
-    """A stream, and what one client was told of a class that has a host."""
+    """A stream that has a host, and the wire of its one client."""
     registry, wire = Registry(), Told()
     registry.add(connection(wire))
     stream = module.Stream(registry=registry, loop=asyncio.get_running_loop())
@@ -270,7 +270,7 @@ async def told() -> AsyncIterator[tuple[module.Stream, Told]]:
     stream.close()
 
 
-async def test_a_quick_hand_over_is_told_once(told: tuple[module.Stream, Told]) -> None:
+async def test_a_quick_handover_is_announced_once(told: tuple[module.Stream, Told]) -> None:
     stream, wire = told
     gone = msgspec.structs.replace(HOSTED, host=None)
     new = msgspec.structs.replace(HOSTED, term=5, host="b", successors=["b", "c"])
@@ -285,9 +285,11 @@ async def test_a_quick_hand_over_is_told_once(told: tuple[module.Stream, Told]) 
     assert wire.at[-1] - wire.at[-2] >= 0.9 / STATUS_PER_SECOND
 
 
-async def test_that_nobody_hosts_is_told_in_time(told: tuple[module.Stream, Told]) -> None:
+async def test_a_missing_host_is_announced_after_a_short_delay(
+    told: tuple[module.Stream, Told],
+) -> None:
     stream, wire = told
-    stream.status(msgspec.structs.replace(HOSTED, participants=4))  # told in a quarter of a second
+    stream.status(msgspec.structs.replace(HOSTED, participants=4))  # sent in a quarter of a second
     loop = asyncio.get_running_loop()
     began = loop.time()
     gone = msgspec.structs.replace(HOSTED, participants=4, host=None)
@@ -295,14 +297,14 @@ async def test_that_nobody_hosts_is_told_in_time(told: tuple[module.Stream, Told
     await eventually(lambda: len(wire.statuses) == 2)
     assert wire.statuses[-1] == gone
     assert wire.at[-1] - began >= 0.9 * HOSTLESS_SECONDS
-    stream.status(msgspec.structs.replace(gone, host="a"))  # it is here after all
+    stream.status(msgspec.structs.replace(gone, host="a"))  # the host is back
     assert wire.statuses[-1].host == "a"
 
 
-async def test_a_host_that_was_away_for_a_moment_is_told_of(
+async def test_a_hosts_brief_absence_is_announced(
     told: tuple[module.Stream, Told],
 ) -> None:
-    """Else nobody would repeat what was dropped in that moment."""
+    """Otherwise nobody would resend the requests that were dropped meanwhile."""
     stream, wire = told
     gone = msgspec.structs.replace(HOSTED, host=None)
     stream.status(gone)
@@ -310,15 +312,15 @@ async def test_a_host_that_was_away_for_a_moment_is_told_of(
     assert wire.statuses == [HOSTED, gone, HOSTED]
 
 
-async def test_a_host_that_changed_sockets_is_told_of(told: tuple[module.Stream, Told]) -> None:
-    """What was on its way to it may be lost."""
+async def test_a_hosts_change_of_socket_is_announced(told: tuple[module.Stream, Told]) -> None:
+    """Requests on their way to it may be lost."""
     stream, wire = told
     stream.status(HOSTED, way=("", 1))
     stream.status(HOSTED, way=("", 1))
     assert wire.statuses == [HOSTED, msgspec.structs.replace(HOSTED, host=None), HOSTED]
 
 
-async def test_heads_that_came_and_went_are_not_told(told: tuple[module.Stream, Told]) -> None:
+async def test_a_head_count_that_reverts_is_not_announced(told: tuple[module.Stream, Told]) -> None:
     stream, wire = told
     stream.status(msgspec.structs.replace(HOSTED, participants=4))
     stream.status(HOSTED)
@@ -327,7 +329,7 @@ async def test_heads_that_came_and_went_are_not_told(told: tuple[module.Stream, 
 
 
 @pytest.mark.parametrize("news", [{"quorum": False}, {"provisional": True}, {"epoch": 2}])
-async def test_other_news_is_told_at_once(
+async def test_other_changes_are_announced_at_once(
     told: tuple[module.Stream, Told], news: dict[str, Any]
 ) -> None:
     stream, wire = told
@@ -339,7 +341,7 @@ async def test_other_news_is_told_at_once(
 async def test_a_slow_phone_gets_the_latest_state_and_not_every_one(
     hosted: tuple[Bridge, Tab],
 ) -> None:
-    """While it does not read it is sent no changes; then one frame brings it to the present."""
+    """It is sent no changes while it does not read. Then one frame brings it up to date."""
     bridge, _ = hosted
     sender = await bridge.join()
     with contextlib.closing(socket.socket()) as raw:

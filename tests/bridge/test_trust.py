@@ -1,4 +1,4 @@
-"""Where the presenter decides who may host."""
+"""Trusted hosting: the presenter decides who may host."""
 
 from __future__ import annotations
 
@@ -86,10 +86,10 @@ async def test_trust_outlives_the_bridge(lesson: Lesson) -> None:
     await bob.wait(frames.Error, refusal)
 
 
-async def test_phones_that_are_removed_first_give_their_places_to_others(
+async def test_removed_phones_are_replaced_before_they_are_cut_off(
     lesson: Lesson, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """One of them hosts, and with both at once the majority of the voters would go."""
+    """One of them hosts, and together they are a majority of the voters."""
     monkeypatch.setattr(
         "ftweb.bridge.sockets.clients.Connection",
         lambda **fields: Connection(**fields | {"local": False}),

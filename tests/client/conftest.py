@@ -1,7 +1,6 @@
-"""A bridge to order: a real WebSocket server that plays the protocol and can be told to fail.
+"""A scripted bridge: a real WebSocket server that speaks the protocol and fails on demand.
 
-The real bridge is tested with the client elsewhere; this one does on command what a real one
-does once in a blue moon.
+It produces faults that are rare with a real bridge. ``test_init.py`` uses a real one.
 """
 
 from __future__ import annotations
@@ -23,7 +22,7 @@ from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Verifier
 
 SECONDS = 60.0
-"""A test that takes longer waits in vain."""
+"""A test that takes longer is stuck."""
 
 TOKEN = "join-token"
 PRESENTER = "presenter-token"
@@ -39,7 +38,7 @@ class ScriptedBridge:
         self.hold_replies = False
         """Run requests, but keep the replies until the client asks again."""
         self.silent = False
-        """Read and say nothing."""
+        """Read frames, but answer none."""
         self.refuse: frames.Error | None = None
         """Answer every hello with this error."""
         self.http_status: int | None = None
@@ -237,7 +236,7 @@ class ScriptedBridge:
 
 @pytest.fixture
 def free_port() -> Callable[[], int]:
-    """Gives ports on which nobody listens."""
+    """A function that returns an unused port."""
 
     def find() -> int:
         with socket.socket() as probe:
@@ -260,8 +259,7 @@ async def bridge() -> AsyncIterator[ScriptedBridge]:
 
 @pytest.fixture(autouse=True)
 async def no_task_is_left() -> AsyncIterator[None]:
-    """Whatever a test did, its connections have ended their tasks; and one that waits for what
-    does not come fails instead of waiting for ever."""
+    """Fail a test that hangs or leaves a connection's tasks running."""
     loop = asyncio.get_running_loop()
     limit = loop.call_later(SECONDS, lambda: [task.cancel() for task in asyncio.all_tasks()])
     yield

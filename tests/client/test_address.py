@@ -35,7 +35,7 @@ def test_addresses_and_names() -> None:
     )
 
 
-def test_which_token_counts() -> None:
+def test_presenter_tokens_and_explicit_tokens_take_precedence() -> None:
     url = "http://192.0.2.7:8765/#join=F"
     assert parse_target(url, token="T") == Target(url=SOCKET, token="T")
     presenter = Target(url=SOCKET, presenter_token="P")
@@ -61,7 +61,7 @@ def test_an_origin_is_written_as_browsers_write_it() -> None:
         ("classroom-vote", "bad_token"),
     ],
 )
-def test_what_is_refused(given: str, code: str) -> None:
+def test_bad_targets_are_refused(given: str, code: str) -> None:
     with pytest.raises(ConnectError) as caught:
         parse_target(given)
     assert caught.value.code == code

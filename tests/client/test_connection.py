@@ -15,7 +15,7 @@ from ftweb.protocol import frames
 Bridge = Any  # the fixture of conftest.py
 
 
-async def test_who_we_are(bridge: Bridge) -> None:
+async def test_a_connection_knows_its_identity_and_server(bridge: Bridge) -> None:
     key = "ab" * 16
     presenting = connect(bridge.url, presenter_token="presenter-token", device_key=key)
     async with connect(bridge.url, device_key=key) as one, presenting as two:
@@ -35,7 +35,7 @@ async def test_send_and_reply(bridge: Bridge) -> None:
     assert bridge.handled[1:] == list(range(20)), "in the order of the calls"
 
 
-async def test_an_error_as_the_answer(bridge: Bridge) -> None:
+async def test_an_error_reply_raises(bridge: Bridge) -> None:
     def refuse(client: str, payload: Any) -> Any:
         raise KeyError("poll_closed")
 
@@ -46,7 +46,7 @@ async def test_an_error_as_the_answer(bridge: Bridge) -> None:
         assert caught.value.code == "poll_closed"
 
 
-async def test_what_cannot_be_sent(bridge: Bridge) -> None:
+async def test_invalid_payloads_are_refused_before_sending(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         with pytest.raises(TypeError, match="JSON"):
             await connection.send(object())
@@ -64,7 +64,7 @@ async def test_what_cannot_be_sent(bridge: Bridge) -> None:
     assert bridge.handled == ["still fine"]
 
 
-async def test_what_is_sent_is_what_it_was_when_sent(bridge: Bridge) -> None:
+async def test_a_payload_is_copied_when_sent(bridge: Bridge) -> None:
     await bridge.set_host(None)
     async with connect(bridge.url) as connection:
         payload = {"choice": "A"}
@@ -76,7 +76,7 @@ async def test_what_is_sent_is_what_it_was_when_sent(bridge: Bridge) -> None:
         assert await sending == {"choice": "A"}
 
 
-async def test_giving_up_waiting_does_not_take_the_request_back(bridge: Bridge) -> None:
+async def test_a_timeout_does_not_withdraw_the_request(bridge: Bridge) -> None:
     bridge.hold_replies = True
     async with connect(bridge.url) as connection:
         with pytest.raises(TimeoutError):
@@ -156,7 +156,7 @@ async def test_live_state(bridge: Bridge) -> None:
         assert first == {"count": 0}, "a value once handed out does not change"
 
 
-async def test_a_change_that_does_not_fit_is_healed(bridge: Bridge) -> None:
+async def test_a_change_that_does_not_apply_triggers_a_resync(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         await connection.wait_for(lambda state: True)
         bridge.index += 10
@@ -164,7 +164,7 @@ async def test_a_change_that_does_not_fit_is_healed(bridge: Bridge) -> None:
         assert await connection.wait_for(lambda state: state["count"] == 9, timeout=5)
 
 
-async def test_waiting_in_vain(bridge: Bridge) -> None:
+async def test_wait_for_raises_on_timeout_error_and_close(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         with pytest.raises(TimeoutError):
             await connection.wait_for(lambda state: False, timeout=0.05)
@@ -177,7 +177,7 @@ async def test_waiting_in_vain(bridge: Bridge) -> None:
     assert caught.value.code == "closed"
 
 
-async def test_status_says_whether_it_is_me_or_the_host(bridge: Bridge) -> None:
+async def test_the_status_tells_a_lost_connection_from_a_lost_host(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         status = await connection.wait_for_status(lambda s: s.state == "connected", timeout=5)
         assert (status.host_id, status.term, status.participants) == ("host", 1, 1)
@@ -226,7 +226,7 @@ async def test_an_expired_session(bridge: Bridge) -> None:
     assert bridge.handled == ["before", "after"]
 
 
-async def test_a_changed_outcome_is_told(bridge: Bridge) -> None:
+async def test_a_changed_outcome_is_reported(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         told: list[Outcome] = []
         end = connection.on_outcome(told.append)

@@ -35,7 +35,7 @@ class Holder:
         self.lies = False
         self.silent = False
         self.raw: bytes | None = None
-        """What it answers whatever it is asked."""
+        """A fixed response to every request."""
         self.lacks: set[int] = set()
         self.server: asyncio.Server | None = None
         self.port = 0
@@ -109,7 +109,7 @@ async def get(target: Path, *holders: Holder, manifest: Manifest = MANIFEST) -> 
         return await download(manifest, target, origins=[one.origin for one in holders])
 
 
-async def test_from_all_of_them(tmp_path: Path, holders: list[Holder]) -> None:
+async def test_a_download_uses_all_holders(tmp_path: Path, holders: list[Holder]) -> None:
     told: list[int] = []
     origins = [one.origin for one in holders]
     got = await download(MANIFEST, tmp_path, origins=origins, on_progress=told.append)
@@ -127,7 +127,9 @@ async def test_an_empty_file(tmp_path: Path, holders: list[Holder]) -> None:
     assert (await get(tmp_path, *holders, manifest=empty)).read_bytes() == b""
 
 
-async def test_on_from_the_next_byte(tmp_path: Path, holders: list[Holder]) -> None:
+async def test_another_holder_resumes_at_the_next_byte(
+    tmp_path: Path, holders: list[Holder]
+) -> None:
     breaking, other, _ = holders
     breaking.breaks_after = 1000
     assert (await get(tmp_path / "x", breaking, other)).read_bytes() == CONTENT
@@ -154,11 +156,11 @@ async def test_three_die_one_after_the_other_and_the_first_returns(
         one.breaks_after = 30_000
     task = asyncio.create_task(get(tmp_path / "x", *holders))
     for one in holders:
-        while not one.asked:  # noqa: ASYNC110 - what a server was asked
+        while not one.asked:  # noqa: ASYNC110 - no event to wait for
             await asyncio.sleep(0.01)
         await one.stop()
-    # Nobody is left: each is tried once more in vain, and the download waits.
-    while min(refused[one.origin] for one in holders) < 1:  # noqa: ASYNC110 - what a client tried
+    # No holder is left. Each refuses another attempt, and the download waits.
+    while min(refused[one.origin] for one in holders) < 1:  # noqa: ASYNC110 - no event to wait for
         await asyncio.sleep(0.01)
     assert not task.done()
     holders[0].breaks_after = None
@@ -166,7 +168,9 @@ async def test_three_die_one_after_the_other_and_the_first_returns(
     assert (await task).read_bytes() == CONTENT
 
 
-async def test_a_liar_and_one_that_lacks_some(tmp_path: Path, holders: list[Holder]) -> None:
+async def test_a_lying_holder_and_an_incomplete_one_are_tolerated(
+    tmp_path: Path, holders: list[Holder]
+) -> None:
     liar, partial, honest = holders
     liar.lies = True
     partial.lacks = {2, 3, 5}
@@ -193,7 +197,7 @@ HOSTILE = {
 
 
 @pytest.mark.parametrize("raw", HOSTILE.values(), ids=HOSTILE)
-async def test_whatever_one_answers_the_other_is_enough(
+async def test_one_honest_holder_is_enough_whatever_the_other_sends(
     tmp_path: Path, holders: list[Holder], raw: bytes
 ) -> None:
     hostile, honest, _ = holders
@@ -202,7 +206,7 @@ async def test_whatever_one_answers_the_other_is_enough(
     assert hostile.asked
 
 
-async def test_one_that_says_nothing_is_left(
+async def test_a_silent_holder_is_skipped(
     tmp_path: Path, holders: list[Holder], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(fetch, "FILE_STALL_SECONDS", 0.2)
@@ -210,14 +214,14 @@ async def test_one_that_says_nothing_is_left(
     assert (await get(tmp_path / "x", *holders)).read_bytes() == CONTENT
 
 
-async def test_on_from_where_the_last_run_stopped(tmp_path: Path, holders: list[Holder]) -> None:
+async def test_a_partial_file_is_resumed(tmp_path: Path, holders: list[Holder]) -> None:
     target = tmp_path / "x"
     (tmp_path / "x.part").write_bytes(CONTENT[: 4 * 65536 + 100])
     assert (await get(target, holders[0])).read_bytes() == CONTENT
     assert sorted(index for index, _ in holders[0].asked) == [4, 5, 6, 7, 8, 9]
 
 
-async def test_a_replaced_file_begins_anew(
+async def test_a_replaced_file_starts_over(
     tmp_path: Path, holders: list[Holder], caplog: pytest.LogCaptureFixture
 ) -> None:
     (tmp_path / "x.part").write_bytes(bytes(500_000))
@@ -226,7 +230,9 @@ async def test_a_replaced_file_begins_anew(
     assert "starting over" in caplog.text
 
 
-async def test_a_manifest_that_lies_about_the_whole(tmp_path: Path, holders: list[Holder]) -> None:
+async def test_a_wrong_hash_of_the_whole_file_is_detected(
+    tmp_path: Path, holders: list[Holder]
+) -> None:
     lying = parse_manifest({**MANIFEST.to_dict(), "sha256": "0" * 64})
     with pytest.raises(FileError) as caught:
         await get(tmp_path / "x", holders[0], manifest=lying)
@@ -234,7 +240,9 @@ async def test_a_manifest_that_lies_about_the_whole(tmp_path: Path, holders: lis
     assert not (tmp_path / "x").exists()
 
 
-async def test_giving_up(tmp_path: Path, holders: list[Holder]) -> None:
+async def test_a_download_without_holders_can_be_cancelled(
+    tmp_path: Path, holders: list[Holder]
+) -> None:
     await holders[0].stop()
     with pytest.raises(TimeoutError):
         async with asyncio.timeout(0.5):

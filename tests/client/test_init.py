@@ -79,7 +79,7 @@ async def test_requests_state_and_messages(real: Bridge) -> None:
         assert one.name == "client tests"
 
 
-async def test_a_presenter(real: Bridge) -> None:
+async def test_the_presenter_url_makes_a_presenter(real: Bridge) -> None:
     tab = await real.tab()
     await tab.hosts()
     assert real.started is not None
@@ -95,7 +95,7 @@ async def test_a_wrong_token(real: Bridge) -> None:
     assert caught.value.code == "bad_token"
 
 
-async def test_nothing_is_lost_or_doubled_when_the_host_is_killed(real: Bridge) -> None:
+async def test_nothing_is_lost_or_duplicated_when_the_host_is_killed(real: Bridge) -> None:
     first, second = await real.tab(), await real.tab()
     await first.hosts()
     each, clients = 10, 20
@@ -111,7 +111,7 @@ async def test_nothing_is_lost_or_doubled_when_the_host_is_killed(real: Bridge) 
         await first.kill()
         await asyncio.gather(*voting)
         await watcher.wait_for(lambda state: state["count"] == each * clients, timeout=20)
-        # The first may have died when all was counted, before anybody knew the next host.
+        # All votes may have been counted before the kill, so the next host may not be known yet.
         await eventually(lambda: watcher.status.host_id == second.node_id)
 
 
@@ -129,7 +129,7 @@ async def test_the_bridge_restarts(real: Bridge) -> None:
         assert await asyncio.wait_for(sending, 20) == {"count": 2}
 
 
-async def test_by_name_over_mdns(config: BridgeConfig) -> None:
+async def test_a_server_is_found_by_name_over_mdns(config: BridgeConfig) -> None:
     loopback = ("127.0.0.1",)
     bridge = Bridge(dataclasses.replace(config, mdns=True, mdns_interfaces=loopback))
     await bridge.start()

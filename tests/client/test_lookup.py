@@ -33,7 +33,7 @@ async def port() -> AsyncIterator[int]:
 
 
 class Network:
-    """A browser that tells what it is given, then listens on, as a real one does."""
+    """An mDNS browser that yields the given records and then keeps listening, like a real one."""
 
     def __init__(self, *told: Told, failure: OSError | None = None) -> None:
         self.told = told
@@ -58,7 +58,7 @@ def quick(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 @pytest.mark.usefixtures("quick")
-async def test_the_highest_term_of_that_name_is_taken(port: int) -> None:
+async def test_the_record_with_the_highest_epoch_and_term_wins(port: int) -> None:
     network = Network(
         Told(name="Other", guid="o", port=1, term=9),
         Told(guid="old", port=1, term=2),
@@ -71,12 +71,12 @@ async def test_the_highest_term_of_that_name_is_taken(port: int) -> None:
 
 
 @pytest.mark.usefixtures("quick")
-async def test_by_guid(port: int) -> None:
+async def test_a_server_is_found_by_guid(port: int) -> None:
     assert str(port) in await find_server("a" * 32, browse=Network(Told(port=port)))
 
 
 @pytest.mark.usefixtures("quick")
-async def test_what_said_goodbye_is_gone(port: int) -> None:
+async def test_a_server_that_said_goodbye_is_not_found(port: int) -> None:
     network = Network(Told(port=port), Told(port=port, gone=True))
     with pytest.raises(ConnectError, match="ftweb browse") as caught:
         await find_server("vote", browse=network)
@@ -84,13 +84,15 @@ async def test_what_said_goodbye_is_gone(port: int) -> None:
 
 
 @pytest.mark.usefixtures("quick")
-async def test_the_address_that_accepts_is_taken(port: int) -> None:
+async def test_the_reachable_address_is_chosen(port: int) -> None:
     network = Network(Told(addresses=("127.0.0.2", "127.0.0.1"), port=port))
     assert await find_server("vote", browse=network) == f"ws://127.0.0.1:{port}/ftweb/socket"
 
 
 @pytest.mark.usefixtures("quick")
-async def test_told_of_but_out_of_reach(free_port: Callable[[], int]) -> None:
+async def test_an_announced_but_unreachable_server_is_reported(
+    free_port: Callable[[], int],
+) -> None:
     with pytest.raises(ConnectError, match="cannot be reached") as caught:
         await find_server("vote", browse=Network(Told(port=free_port())))
     assert caught.value.code == "connect_failed"

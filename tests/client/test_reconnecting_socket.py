@@ -64,7 +64,7 @@ async def test_a_bridge_that_says_nothing(bridge: Bridge) -> None:
             pytest.fail("entered")
 
 
-async def test_something_that_is_no_bridge(bridge: Bridge) -> None:
+async def test_a_server_that_is_not_a_bridge(bridge: Bridge) -> None:
     async def babble(socket: Any, hello: frames.Hello) -> None:
         await socket.send("[]")
 
@@ -121,7 +121,7 @@ async def test_a_bridge_that_falls_silent_is_replaced(bridge: Bridge) -> None:
         assert await connection.send("b", timeout=10) == "b"
 
 
-async def test_a_refusal_that_may_pass_is_waited_out(bridge: Bridge) -> None:
+async def test_a_temporary_refusal_is_waited_out(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         await connection.send("a")
         bridge.refuse = frames.Error(code="rate_limited", message="Too fast.")
@@ -209,7 +209,7 @@ async def test_leaving_says_bye(bridge: Bridge) -> None:
     assert bridge.heard[-1] == frames.Bye()
 
 
-async def test_leaving_ends_what_still_waits(bridge: Bridge) -> None:
+async def test_leaving_fails_pending_requests(bridge: Bridge) -> None:
     bridge.hold_replies = True
     async with connect(bridge.url) as connection:
         sending = asyncio.create_task(connection.send("a"))
@@ -221,7 +221,7 @@ async def test_leaving_ends_what_still_waits(bridge: Bridge) -> None:
         await connection.send("too late")
 
 
-async def test_what_the_body_raises_comes_out_as_it_is(bridge: Bridge) -> None:
+async def test_an_exception_in_the_block_propagates_unchanged(bridge: Bridge) -> None:
     with pytest.raises(ZeroDivisionError):
         async with connect(bridge.url):
             _ = 1 / 0
@@ -313,7 +313,7 @@ async def test_many_clients_in_one_process(bridge: Bridge) -> None:
     assert sorted(bridge.handled) == list(range(100))
 
 
-async def test_asked_to_move_it_takes_the_bridge_with_the_fewest_clients(
+async def test_a_client_asked_to_move_picks_the_emptiest_bridge(
     bridge: Bridge, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("ftweb.client.reconnecting_socket.NEXT_SECONDS", 30.0)

@@ -1,4 +1,4 @@
-"""Sealed values: as pages seal and open them, and by whom."""
+"""Sealed values: who can open them, and that Python and pages agree."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_keys_come_from_the_secrets_as_in_pages() -> None:
     assert sealing.device_of(VECTORS["keys"]["device"]) == VECTORS["device_id"]
 
 
-def test_what_either_language_sealed_only_the_addressee_opens() -> None:
+def test_only_the_addressee_opens_a_value_sealed_in_either_language() -> None:
     assert {each["by"] for each in VECTORS["sealed"]} == {"python", "typescript"}
     for each in VECTORS["sealed"]:
         addressee = PAIRS[each["to"]]
@@ -39,13 +39,13 @@ def test_what_either_language_sealed_only_the_addressee_opens() -> None:
 
 
 @pytest.mark.parametrize("sealed", [*VECTORS["bad"], None, 7, {}])
-def test_what_does_not_open(sealed: Any) -> None:
+def test_a_malformed_seal_is_refused(sealed: Any) -> None:
     with pytest.raises(RequestError) as caught:
         sealing.open_sealed(sealed, PAIRS.values())
     assert caught.value.code == "bad_seal"
 
 
-def test_a_value_made_to_break_who_opens_it() -> None:
+def test_a_deeply_nested_sealed_value_is_refused() -> None:
     sealed = sealing.seal(b"[" * 50_000, VECTORS["keys"]["device"])
     with pytest.raises(RequestError) as caught:
         sealing.open_sealed(sealed, PAIRS.values())
@@ -53,20 +53,20 @@ def test_a_value_made_to_break_who_opens_it() -> None:
 
 
 @pytest.mark.parametrize("key", [*VECTORS["keys_that_are_none"], 7])
-def test_what_is_no_sealing_key(key: Any) -> None:
+def test_an_invalid_sealing_key_is_refused(key: Any) -> None:
     with pytest.raises(RequestError) as caught:
         sealing.seal(b"1", key)
     assert caught.value.code == "bad_sealing_key"
 
 
-def test_the_length_does_not_tell_the_answer() -> None:
+def test_the_length_does_not_reveal_the_answer() -> None:
     key = VECTORS["keys"]["device"]
     answers: list[Any] = [{"right": [0]}, {"right": [0, 2, 3]}, {"right": []}]
     sealed = [sealing.seal(msgspec.json.encode(answer), key) for answer in answers]
     assert len({len(each) for each in sealed}) == 1
 
 
-def test_a_device_id_tells_whose_a_key_is() -> None:
+def test_a_key_is_checked_against_the_device_id() -> None:
     device_id, keys = VECTORS["device_id"], VECTORS["keys"]
     assert sealing.key_of(device_id, keys["device"]) == keys["device"]
     for key in (keys["presenter"], *VECTORS["keys_that_are_none"], None):

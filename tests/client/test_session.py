@@ -70,7 +70,7 @@ def make() -> ClientSession:
 
 
 def joined(*, session: int | None = 7, host: str | None = "h1") -> ClientSession:
-    """A client past its joining, with nothing left to send or to tell."""
+    """A client that has joined, with no frames or events pending."""
     client = make()
     client.opened(0.0)
     client.receive(WELCOME, 0.0)
@@ -111,7 +111,7 @@ def test_joining() -> None:
     ]
 
 
-def test_draining_hands_over_once() -> None:
+def test_frames_and_events_are_drained_only_once() -> None:
     client = make()
     client.opened(0.0)
     client.receive(WELCOME, 0.0)
@@ -124,7 +124,7 @@ def test_draining_hands_over_once() -> None:
 # --- messages, state, status ----------------------------------------------------------------
 
 
-def test_firm_replies_are_not_kept_and_of_provisional_ones_not_all() -> None:
+def test_only_recent_provisional_replies_are_kept() -> None:
     client = joined()
     for serial in range(1, PROVISIONAL_KEPT + 3):
         client.request(serial, 0.0)
@@ -136,7 +136,7 @@ def test_firm_replies_are_not_kept_and_of_provisional_ones_not_all() -> None:
     assert [event.request for event in client.events() if isinstance(event, Outcome)] == [2]
 
 
-def test_the_same_status_twice_is_no_news() -> None:
+def test_an_unchanged_status_raises_no_event() -> None:
     client = joined()
     client.receive(status("h1"), 0.0)
     assert client.events() == []
@@ -144,7 +144,7 @@ def test_the_same_status_twice_is_no_news() -> None:
     assert client.events() == [StatusChanged(status=status("h1", quorum=False))]
 
 
-# --- alive? ---------------------------------------------------------------------------------
+# --- liveness -------------------------------------------------------------------------------
 
 
 def test_pings_measure_the_round_trip() -> None:
@@ -161,7 +161,7 @@ def test_pings_measure_the_round_trip() -> None:
     assert client.frames_to_send() == [frames.Ping(n=3, rtt=250.0)], "the late pong was another's"
 
 
-def test_a_silent_bridge_is_taken_for_gone() -> None:
+def test_a_silent_bridge_times_out() -> None:
     client = joined()
     assert client.tick(5.0)
     assert client.tick(10.0)
@@ -171,7 +171,7 @@ def test_a_silent_bridge_is_taken_for_gone() -> None:
     assert not client.tick(30.0), "no welcome either"
 
 
-def test_errors_of_the_bridge() -> None:
+def test_only_fatal_errors_become_refusals() -> None:
     client = joined()
     client.receive(frames.Error(code="node_id_in_use", message="Not yours.", fatal=False), 0.0)
     client.receive(frames.Error(code="rate_limited", message="Too fast."), 0.0)
@@ -185,7 +185,7 @@ def test_frames_for_others_are_ignored() -> None:
     assert client.frames_to_send() == []
 
 
-def test_leaving_says_bye_only_where_somebody_listens() -> None:
+def test_leaving_says_bye_only_if_connected() -> None:
     client = joined()
     client.leave()
     assert client.frames_to_send() == [frames.Bye()]

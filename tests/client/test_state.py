@@ -43,7 +43,7 @@ def test_untouched_parts_are_shared() -> None:
     assert before["ballots"] == {"a": 1}
 
 
-def test_a_value_of_the_patch_is_not_changed_by_it() -> None:
+def test_applying_a_patch_does_not_mutate_it() -> None:
     value: dict[str, Any] = {"deep": {}}
     patch: list[dict[str, Any]] = [
         {"op": "add", "path": "/a", "value": value},

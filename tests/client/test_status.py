@@ -1,4 +1,4 @@
-"""Is it me or the host?"""
+"""The connection status that a script sees."""
 
 from __future__ import annotations
 
@@ -36,7 +36,9 @@ def status(host: str | None, *, quorum: bool = True, provisional: bool = False) 
         (True, status(None, provisional=True), "taking-over"),
     ],
 )
-def test_the_word_for_it(connected: bool, told: frames.Status | None, expected: str) -> None:
+def test_the_state_summarises_connection_host_and_quorum(
+    connected: bool, told: frames.Status | None, expected: str
+) -> None:
     session = ClientSession(prover=Prover(device_key="2" * 32), token="T")
     session.opened(0.0)
     if told is not None:
@@ -45,7 +47,7 @@ def test_the_word_for_it(connected: bool, told: frames.Status | None, expected: 
     assert status_of(session).state == expected
 
 
-def test_the_facts() -> None:
+def test_the_status_carries_the_details() -> None:
     session = ClientSession(prover=Prover(device_key="2" * 32), token="T")
     session.opened(0.0)
     session.receive(status("a"), 0.0)

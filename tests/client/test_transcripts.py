@@ -1,4 +1,4 @@
-"""A client session says and tells what the browser's does (``tests/vectors/sessions.json``)."""
+"""Python's client session behaves like the browser's (``tests/vectors/sessions.json``)."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class Client:
         self.now = 0.0
         self.asked = 0
         self.serials: dict[int, int] = {}
-        """Serial → which request it was, refused ones counted."""
+        """Serial → the request's position, counting refused requests too."""
         self.sent: list[dict[str, Any]] = []
         self.told: list[dict[str, Any]] = []
 
@@ -119,6 +119,6 @@ def test_transcripts(transcript: dict[str, Any]) -> None:
         client.take(*step)
 
 
-def test_both_languages_keep_and_repeat_alike() -> None:
+def test_both_languages_use_the_same_constants() -> None:
     constants = {"provisional_kept": PROVISIONAL_KEPT, "repeat_seconds": PING_SECONDS}
     assert constants == VECTORS["constants"]

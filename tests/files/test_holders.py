@@ -1,4 +1,4 @@
-"""Whom to ask: the busiest last, the failed after a pause, any number, back when back."""
+"""Which holder to ask next: the least busy first, and a failed one only after a pause."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ _STEPS = st.lists(
 
 
 @given(st.sets(st.sampled_from(NAMES)), _STEPS)
-def test_rules_hold_after_anything(names: set[str], steps: list[Any]) -> None:
+def test_the_rules_hold_after_any_sequence_of_steps(names: set[str], steps: list[Any]) -> None:
     holders, now = Holders(sorted(names)), 0.0
     busy = dict.fromkeys(NAMES, 0)
     for what, name, others, seconds in steps:
@@ -71,7 +71,7 @@ def test_rules_hold_after_anything(names: set[str], steps: list[Any]) -> None:
             assert picked is None
             assert wait is None
             continue
-        # Nobody is given up: at the latest after the longest pause somebody is asked.
+        # No holder is dropped for good: one is available after the longest pause.
         assert wait is not None
         assert 0 <= wait <= FILE_PAUSE_SECONDS_MOST
         assert (picked is None) == (wait > 0)
@@ -106,8 +106,8 @@ def test_everybody_has_a_turn(count: int, requests: int) -> None:
 
 
 @given(st.integers(1, 6), st.lists(st.integers(0, 5), max_size=60))
-def test_requests_that_last_are_spread_evenly(count: int, ends: list[int]) -> None:
-    """As many at each but for one, as long as those end that began first."""
+def test_concurrent_requests_are_spread_evenly(count: int, ends: list[int]) -> None:
+    """Loads differ by at most one, provided that requests finish in order."""
     holders = Holders([f"h{number}" for number in range(count)])
     under_way: list[str] = []
     for now, ending in enumerate(ends):
@@ -121,7 +121,7 @@ def test_requests_that_last_are_spread_evenly(count: int, ends: list[int]) -> No
         assert max(busy) - min(busy) <= 1
 
 
-def test_who_is_new_is_asked_at_once() -> None:
+def test_a_new_holder_is_asked_at_once() -> None:
     holders = Holders(["old"])
     for _ in range(3):
         holders.asked("old")
@@ -130,7 +130,7 @@ def test_who_is_new_is_asked_at_once() -> None:
     assert holders.pick(0) == "new"
 
 
-def test_pauses_double_up_to_a_bound_and_success_forgets_them() -> None:
+def test_pauses_double_up_to_a_bound_and_success_resets_them() -> None:
     holders = Holders(["a"])
     now, pauses = 0.0, []
     for _ in range(8):

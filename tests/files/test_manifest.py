@@ -1,4 +1,4 @@
-"""Manifests: what is accepted, what an id stands for, and that ids never say the same of two."""
+"""Manifests: validation, chunk sizes and ids."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ from ftweb.limits import (
 VECTORS = json.loads(
     (Path(__file__).parents[1] / "vectors" / "manifests.json").read_text(encoding="utf-8")
 )
-CONTENT = bytes(range(256)) * 1000  # 256,000 bytes: three chunks and a bit of 64 KiB
+CONTENT = bytes(range(256)) * 1000  # 256,000 bytes: almost four chunks of 64 KiB
 GOOD = describe("slides.pdf", "application/pdf", [CONTENT], chunk_bytes=CHUNK_BYTES_LEAST)
 
 
@@ -44,7 +44,7 @@ def but(**changes: Any) -> dict[str, Any]:
     return {**GOOD.to_dict(), **changes}
 
 
-def test_what_a_manifest_says() -> None:
+def test_a_manifest_holds_sizes_and_hashes() -> None:
     assert GOOD.size == len(CONTENT)
     assert GOOD.sha256 == hashlib.sha256(CONTENT).hexdigest()
     assert [GOOD.chunk_size(index) for index in range(4)] == [65536, 65536, 65536, 59392]
@@ -67,7 +67,9 @@ def test_ids_are_the_same_in_every_language(vector: dict[str, Any]) -> None:
 
 
 @given(st.binary(max_size=300_000), st.lists(st.integers(1, 300_000), max_size=6))
-def test_pieces_do_not_matter(content: bytes, cuts: list[int]) -> None:
+def test_a_manifest_does_not_depend_on_how_the_input_is_split(
+    content: bytes, cuts: list[int]
+) -> None:
     edges = sorted({0, len(content), *(cut for cut in cuts if cut < len(content))})
     pieces = [content[a:b] for a, b in itertools.pairwise(edges)]
     whole = describe("x", "text/plain", [content], chunk_bytes=CHUNK_BYTES_LEAST)
@@ -89,7 +91,7 @@ WRONG: dict[str, list[Any]] = {
 @pytest.mark.parametrize(
     "change", [{key: value} for key, values in WRONG.items() for value in values]
 )
-def test_what_is_no_manifest(change: dict[str, Any]) -> None:
+def test_an_invalid_field_is_refused(change: dict[str, Any]) -> None:
     with pytest.raises(FileError) as caught:
         parse_manifest(but(**change))
     assert caught.value.code == "bad_manifest"
@@ -100,7 +102,7 @@ def test_what_is_no_manifest(change: dict[str, Any]) -> None:
 
 
 @pytest.mark.parametrize("value", [None, [], "x", 1, {}, {"name": "x"}])
-def test_what_is_nothing_like_one(value: Any) -> None:
+def test_a_value_of_the_wrong_shape_is_refused(value: Any) -> None:
     with pytest.raises(FileError):
         parse_manifest(value)
     with pytest.raises(Refusal):
@@ -115,7 +117,7 @@ _JSON = st.recursive(
 
 
 @given(st.fixed_dictionaries(dict.fromkeys(GOOD.to_dict(), _JSON)) | _JSON)
-def test_nonsense_is_refused_and_nothing_else(value: Any) -> None:
+def test_arbitrary_json_raises_only_file_errors(value: Any) -> None:
     with contextlib.suppress(FileError):
         parse_manifest(value)
 
@@ -140,7 +142,7 @@ def test_every_size_has_a_chunk_size_that_fits(size: int) -> None:
     assert FILE_CHUNK_BYTES <= chosen <= FILE_CHUNK_BYTES_MOST
 
 
-def test_the_largest_file() -> None:
+def test_the_largest_files_manifest_fits_in_a_request() -> None:
     with pytest.raises(FileError, match="at most") as caught:
         chunk_bytes_for(FILE_BYTES + 1)
     assert caught.value.code == "too_large"
@@ -158,7 +160,7 @@ def test_the_largest_file() -> None:
     assert 2 * size < BATCH_BYTES  # as a request and as the change that it makes
 
 
-def test_manifests_in_a_state() -> None:
+def test_manifests_are_found_anywhere_in_a_state() -> None:
     other = describe("b", "text/plain", [b"b"], chunk_bytes=FILE_CHUNK_BYTES)
     state = {
         "files": {"1": {"manifest": GOOD.to_dict(), "by": "x"}},

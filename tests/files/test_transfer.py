@@ -30,7 +30,7 @@ def start(transfer: Transfer, now: float = 0.0) -> Fetch:
     return fetch
 
 
-def test_in_order_and_spread_over_the_holders() -> None:
+def test_chunks_are_fetched_in_order_and_spread_over_the_holders() -> None:
     transfer = Transfer(MANIFEST, Holders(["a", "b"]))
     fetches = [start(transfer) for _ in range(FILE_STREAMS)]
     assert [fetch.index for fetch in fetches] == [0, 1, 2, 3]
@@ -57,7 +57,7 @@ def test_the_next_byte_comes_from_another_holder() -> None:
 
 
 @pytest.mark.parametrize("wrong", [b"\0" * CHUNK_BYTES_LEAST, chunk(0) + b"\0"])
-def test_a_wrong_chunk_is_thrown_away_and_asked_of_another(wrong: bytes) -> None:
+def test_a_wrong_chunk_is_discarded_and_fetched_from_another_holder(wrong: bytes) -> None:
     transfer = Transfer(MANIFEST, Holders(["liar", "b"]))
     first = start(transfer)
     assert first.holder == "liar"
@@ -68,7 +68,7 @@ def test_a_wrong_chunk_is_thrown_away_and_asked_of_another(wrong: bytes) -> None
     assert (again.holder, again.index, again.start) == ("b", 0, 0)
 
 
-def test_after_a_wrong_chunk_it_is_taken_from_one_holder_only() -> None:
+def test_a_chunk_that_was_wrong_is_refetched_from_a_single_holder() -> None:
     transfer = Transfer(MANIFEST, Holders(["a", "liar", "c"]), streams=1)
     first = start(transfer)
     transfer.take(first, chunk(0)[:10], 0)
@@ -77,7 +77,7 @@ def test_after_a_wrong_chunk_it_is_taken_from_one_holder_only() -> None:
     assert (second.holder, second.start) == ("liar", 10)
     transfer.take(second, b"\0" * (CHUNK_BYTES_LEAST - 10), 0)
     third = start(transfer)
-    assert (third.holder, third.start) == ("c", 0)  # both others are let alone
+    assert (third.holder, third.start) == ("c", 0)  # the other two are paused
     transfer.take(third, chunk(0)[:10], 0)
     transfer.failed(third, 0)
     assert transfer.next(0) is None
@@ -86,7 +86,7 @@ def test_after_a_wrong_chunk_it_is_taken_from_one_holder_only() -> None:
     assert transfer.take(fourth, rest(fourth), 1) == chunk(0)
 
 
-def test_what_is_here_is_not_asked_for() -> None:
+def test_chunks_already_present_are_not_fetched() -> None:
     transfer = Transfer(MANIFEST, Holders(["a"]), have=range(6))
     last = start(transfer)
     assert last.index == 6
@@ -108,7 +108,7 @@ def test_without_holders_it_waits_for_one() -> None:
 
 @settings(max_examples=150)
 @given(st.integers(0, 2**32))
-def test_any_faults_that_end(seed: int) -> None:
+def test_a_download_finishes_once_the_faults_stop(seed: int) -> None:
     """Holders die, come back, lie and stall at random for a while; then one honest one is left."""
     dice = random.Random(seed)
     names = [f"h{number}" for number in range(dice.randint(1, 5))]

@@ -29,7 +29,7 @@ from .talking import (
 )
 
 BRIDGE_BYTES: Final = 256 * 1024
-"""What a message to an app may have through a bridge."""
+"""The largest message that a bridge passes to an app."""
 
 
 def echoed(name: str, *messages: str | bytes) -> Conversation:
@@ -60,12 +60,12 @@ def shown(name: str, **options: Any) -> Conversation:
 
 
 def refused(name: str, target: str = "/talk", **options: Any) -> Conversation:
-    """A handshake of which the app's part may never hear."""
+    """A handshake that may never reach the app."""
     return Conversation(name=name, target=target, **options)
 
 
 def closing(*data: bytes | str | int) -> bytes:
-    """The client's close frame, of whatever it is made."""
+    """A client's close frame, built from any parts."""
     parts = (
         struct.pack(">H", each)
         if isinstance(each, int)
@@ -212,7 +212,7 @@ CONVERSATIONS: Final[list[Conversation]] = [
     ),
     Conversation(name="closed by Starlette", target="/talk", client=("close", Ended())),
     Conversation(name="fails in Starlette", target="/talk", client=("fail", Ended())),
-    # the app's no
+    # refusals by the app
     played("refused", ["close"], ["receive"]),
     played("refused with a code", ["close", 4003, "not you"], ["receive"]),
     played(
@@ -237,7 +237,7 @@ CONVERSATIONS: Final[list[Conversation]] = [
     refused("denied by Starlette", "/deny"),
     refused("unknown path", "/nothing"),
     refused("a route for HTTP", "/sync"),
-    # apps that err
+    # faulty apps
     played("raises at once", ["fail"]),
     played("ends at once"),
     played("says something first", ["text", "too early"]),
@@ -300,7 +300,7 @@ CONVERSATIONS: Final[list[Conversation]] = [
         app=[["accept"], ["echo"], ["text", "too late"]],
         client=(Leave(),),
     ),
-    # clients that err
+    # faulty clients
     broken("no UTF-8", frame(TEXT, b"\xff\xfe")),
     broken("a surrogate in UTF-8", frame(TEXT, b"\xed\xa0\x80")),
     broken("no UTF-8 in fragments", frame(TEXT, b"a\xc3", fin=False), frame(CONTINUED, b"(")),
@@ -381,7 +381,7 @@ DIFFERENT: Final[dict[str, tuple[Essence, Essence, str]]] = {
     "a page of nowhere": (CLOSED, (403, None), OTHERS),
     "a host that is not ours": (CLOSED, (421, None), "A bridge answers to its own names only."),
 }
-"""Name → what comes under uvicorn and through the tab, and why. They stand in docs/flyweb.md."""
+"""Name → the results under uvicorn and through the tab, and why. See docs/flyweb.md."""
 
 
 def differences(
@@ -390,13 +390,13 @@ def differences(
     tab: Transcript,
     names: tuple[Sequence[str], Sequence[str]],
 ) -> list[str]:
-    """What is not the same in two transcripts of one conversation and should be.
+    """The unexpected differences between two transcripts of one conversation.
 
     Args:
         one: the conversation.
-        direct: what it brought under uvicorn.
-        tab: and through the tab.
-        names: of server and client there and here, to be left out.
+        direct: its transcript under uvicorn.
+        tab: its transcript through the tab.
+        names: the addresses to ignore in each transcript.
     """
     left, right = told(direct, *names[0]), told(tab, *names[1])
     right["headers"] = [each for each in right["headers"] if each[0] not in GUARDED]
@@ -404,7 +404,7 @@ def differences(
         essences = (direct.essence, tab.essence)
         if left == right or essences != DIFFERENT[one.name][:2]:
             return [f"{one.name}: {essences}, and not {DIFFERENT[one.name]}"]
-        if len(tab.frames) > len(direct.frames):  # a bridge never has a word of its own there
+        if len(tab.frames) > len(direct.frames):  # a bridge never adds a message of its own
             return [f"{one.name}: {tab.frames[-1]} through the tab, and {direct.frames[-1:]}"]
         return []
     return [

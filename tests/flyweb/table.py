@@ -1,4 +1,4 @@
-"""The comparison table: requests as bytes, and what came back as something to compare.
+"""The comparison table: raw requests, and their responses in a comparable form.
 
 Everything goes over plain sockets, so that a request can be as odd as it likes.
 """
@@ -21,18 +21,18 @@ type Case = tuple[str, str, bytes]
 
 @dataclass(kw_only=True)
 class Answer:
-    """One response, without what must differ."""
+    """One response."""
 
     status: int
     headers: list[tuple[str, str]]
     body: bytes
     whole: bool
-    """It came to its end; else the connection did before."""
+    """False if the connection ended before the response did."""
 
 
 @dataclass(kw_only=True)
 class Outcome:
-    """What one case brought."""
+    """The result of one case."""
 
     informational: list[int] = field(default_factory=list)
     answers: list[Answer] = field(default_factory=list)
@@ -43,7 +43,7 @@ class Outcome:
 def request(
     method: str, target: str, *headers: str, body: bytes = b"", version: str = "1.1"
 ) -> bytes:
-    """A request that is not odd but where it says so."""
+    """A request with a Host header and the given parts."""
     lines = [f"{method} {target} HTTP/{version}", "Host: %HOST%", *headers]
     return "\r\n".join([*lines, "", ""]).encode("latin-1") + body
 
@@ -54,7 +54,6 @@ def get(target: str, *headers: str) -> bytes:
 
 
 def raw(text: str) -> bytes:
-    """Exactly that."""
     return text.encode("latin-1")
 
 
@@ -207,7 +206,7 @@ CASES: Final[list[Case]] = [
     ("a malformed range", "GET", get("/file", "Range: bytes=abc")),
     ("the rest of the same", "GET", get("/file", "Range: bytes=10-19", f"If-Range: {LINES_ETAG}")),
     ("the rest of another", "GET", get("/file", "Range: bytes=10-19", 'If-Range: "other"')),
-    # apps that err
+    # faulty apps
     ("raises in Starlette", "GET", get("/broken")),
     ("raises in Starlette, kept", "GET", request("GET", "/broken")),
     ("raises", "GET", get("/raw/raises/")),
@@ -222,7 +221,7 @@ CASES: Final[list[Case]] = [
     ("a space in a header's name", "GET", get("/raw/bad-name/")),
     ("a body on 204", "GET", get("/raw/body-of-204/")),
     ("a 304 of the app's", "GET", get("/raw/body-of-304/")),
-    # apps that are unusual
+    # unusual apps
     ("no headers", "GET", get("/raw/plain/")),
     ("no body", "GET", get("/raw/empty/")),
     ("empty pieces", "GET", get("/raw/pieces/")),
@@ -260,7 +259,7 @@ DIFFERENT: Final[dict[str, tuple[list[int], list[int], str]]] = {
     "raises, kept": ([500], [500], "The connection stays open: the response was complete."),
     "raises in Starlette, kept": ([500], [500], "The same."),
 }
-"""Case → statuses under uvicorn and through the tab, and why. They stand in docs/flyweb.md."""
+"""Case → statuses under uvicorn and through the tab, and why. See docs/flyweb.md."""
 
 
 type Connect = Callable[[], Awaitable[tuple[asyncio.StreamReader, asyncio.StreamWriter]]]
@@ -269,13 +268,13 @@ type Connect = Callable[[], Awaitable[tuple[asyncio.StreamReader, asyncio.Stream
 async def ask(
     host: str, port: int, case: Case, *, seconds: float = 15.0, connect: Connect | None = None
 ) -> Outcome:
-    """Send a case's bytes and read all that comes, to the end or until nothing more is expected.
+    """Send a case's bytes, and read until the connection ends or all responses have arrived.
 
     Args:
         host: the server's address.
         port: its port.
         case: see :data:`Case`.
-        seconds: longest time for it.
+        seconds: the timeout.
         connect: opens a connection from elsewhere.
     """
     _, method, data = case
@@ -344,12 +343,12 @@ async def _answer(
 
 
 def comparable(outcome: Outcome, *names: str, drop: frozenset[str]) -> dict[str, Any]:
-    """An outcome without what names the server or the time.
+    """An outcome without addresses and dates.
 
     Args:
-        outcome: of a case.
-        names: of server and client, to be left out.
-        drop: headers to be left out.
+        outcome: the result of a case.
+        names: the addresses to mask.
+        drop: the headers to omit.
     """
 
     def plain(text: str) -> str:
@@ -377,5 +376,5 @@ def comparable(outcome: Outcome, *names: str, drop: frozenset[str]) -> dict[str,
 
 
 def _sorted(value: str) -> str:
-    """A list whose order is that of a set: another one in each interpreter."""
+    """Sort a list that came from a set, whose order differs between interpreters."""
     return ", ".join(sorted(value.split(", ")))

@@ -1,7 +1,7 @@
-"""A WebSocket client that does as it is told, right or wrong, and writes down what comes back.
+"""A WebSocket client that follows a script, right or wrong, and records what comes back.
 
-It stands on a plain socket, since every library refuses to break the protocol, and hides what a
-server does below the messages: who closed first, how, and what was answered to a ping.
+It uses a plain socket. Libraries refuse to break the protocol, and they hide the details: who
+closed first, how, and what answered a ping.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ _KINDS: Final = {CONTINUED: "rest", TEXT: "text", BINARY: "bytes", PING: "ping",
 def frame(
     opcode: int, data: bytes, *, fin: bool = True, reserved: int = 0, masked: bool = True
 ) -> bytes:
-    """One frame of a client, which may be wrong."""
+    """A client's frame, valid or not."""
     size = len(data)
     short = size if size < 126 else 126 if size < 65_536 else 127
     head = struct.pack(">BB", fin << 7 | reserved << 4 | opcode, masked << 7 | short)
@@ -46,7 +46,7 @@ def frame(
 
 @dataclass(frozen=True)
 class Hear:
-    """Wait for so many frames that are no close."""
+    """Wait for this many frames, not counting a close."""
 
     count: int
 
@@ -67,7 +67,7 @@ class Leave:
 
 
 class Vanish:
-    """Reset the connection, without a word."""
+    """Reset the connection without a close frame."""
 
 
 class Ended:
@@ -85,14 +85,14 @@ ECHO: Final[Play] = (("accept",), ("echo",))
 
 @dataclass(frozen=True, kw_only=True)
 class Conversation:
-    """One conversation."""
+    """The scripts of the app and the client, and the handshake."""
 
     name: str
     app: Play = ECHO
     client: Sequence[Step] = ()
-    """A conversation that the last step does not end, the client leaves with 1000."""
+    """If the last step does not end the conversation, the client closes with 1000."""
     target: str | None = None
-    """Where it is, if not at the application's ``Part``."""
+    """The request target, if not the app's ``Part``."""
     offers: Sequence[str] = ()
     """Values of ``Sec-WebSocket-Protocol``, a header each."""
     headers: Sequence[str] = ()
@@ -101,11 +101,11 @@ class Conversation:
     """Other values for the handshake's own headers; None leaves one out."""
     line: str = "GET %s HTTP/1.1"
     hasty: bool = False
-    """The client goes on before the handshake is answered."""
+    """The client does not wait for the handshake's response."""
     mixed: bool = False
-    """Two sequences of texts come in any mixture; each is in order."""
+    """Two sequences of texts may interleave; each is in order."""
     heard: int | None = None
-    """So many messages come for certain; how many follow is a matter of time."""
+    """Compare only this many messages; the number after them depends on timing."""
 
     def begins(self, host: str) -> bytes:
         """Its handshake."""
@@ -137,17 +137,17 @@ class Conversation:
 
 @dataclass(kw_only=True)
 class Transcript:
-    """What a conversation brought."""
+    """The record of a conversation."""
 
     status: int = 0
     headers: list[tuple[str, str]] = field(default_factory=list)
     body: bytes = b""
     frames: list[tuple[str, str | int]] = field(default_factory=list)
-    """Kind and content of what came, the length too of what is long."""
+    """Kind and content of each frame received; length and hash for long ones."""
     close: tuple[int | None, str] | None = None
     """Code and reason of the server's close frame."""
     first: str = "nobody"
-    """Who sent the first one."""
+    """Who sent a close frame first."""
     app: Any = None
     """What the application was told."""
 
@@ -158,13 +158,7 @@ class Transcript:
 
 
 class Talk:
-    """One client.
-
-    Args:
-        conversation: what it says.
-        reader: of its connection.
-        writer: of its connection.
-    """
+    """Plays the client's side of a conversation."""
 
     def __init__(
         self,
@@ -179,7 +173,7 @@ class Talk:
         self._over = False
 
     async def run(self, host: str) -> None:
-        """Say it all, and hear all that comes."""
+        """Send the handshake and play every step."""
         try:
             self._writer.write(self._conversation.begins(host))
             if not self._conversation.hasty and not await self._answered():
@@ -194,12 +188,12 @@ class Talk:
                 await self._writer.wait_closed()
 
     async def _answered(self) -> bool:
-        """Read the answer to the handshake; whether it was a yes."""
+        """Read the handshake's response, and return whether it accepts."""
         found = self.transcript
         try:
             head = (await self._reader.readuntil(b"\r\n\r\n")).decode("latin-1")
         except asyncio.IncompleteReadError:
-            return False  # it was no answer
+            return False  # no response
         line, *rest = head[:-4].split("\r\n")
         found.status = int(line.split()[1])
         found.headers = [
@@ -288,17 +282,17 @@ async def talk(
     seconds: float = 20.0,
     connect: Connect | None = None,
 ) -> Transcript:
-    """Have a conversation, and ask the application how that was.
+    """Play a conversation, then fetch the app's log of it.
 
     Args:
         host: the server's address.
         port: its port.
-        conversation: which one.
-        seconds: longest time for it.
+        conversation: the script.
+        seconds: the timeout.
         connect: opens a connection from elsewhere.
 
     Raises:
-        TimeoutError: it did not come to its end.
+        TimeoutError: the conversation did not end.
     """
     try:
         async with asyncio.timeout(seconds):
@@ -319,12 +313,7 @@ async def talk(
 
 
 def told(transcript: Transcript, *names: str) -> dict[str, Any]:
-    """A transcript without what names the server, the client or the time.
-
-    Args:
-        transcript: of a conversation.
-        names: to be left out.
-    """
+    """A transcript without dates and without ``names``, which identify server and client."""
 
     def plain(text: Any) -> Any:
         for name in names:

@@ -1,6 +1,6 @@
 """The same app under uvicorn and through a tab gives the same answers, over the whole table.
 
-Differences that remain stand in ``DIFFERENT``, each with its reason, and in docs/flyweb.md.
+``DIFFERENT`` and docs/flyweb.md list the remaining differences, with reasons.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def app_dir(tmp_path: Path) -> Path:
 
 
 def load_app() -> Any:
-    """The reference application, fresh."""
+    """Import a fresh copy of the reference app."""
     path = Path(__file__).parent / "reference" / "odd.py"
     spec = importlib.util.spec_from_file_location("odd_reference", path)
     assert spec is not None
@@ -92,7 +92,7 @@ async def test_every_answer_is_the_same(direct: int, through: int) -> None:
     assert not wrong, "\n".join(["", *wrong])
 
 
-def test_the_table_is_wide() -> None:
+def test_the_table_has_many_distinct_cases() -> None:
     names = [name for name, _, _ in CASES]
     assert len(set(names)) == len(names) >= 60
     assert set(DIFFERENT) <= set(names)

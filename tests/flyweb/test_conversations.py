@@ -1,6 +1,6 @@
 """The same app under uvicorn and through a tab has the same WebSocket conversations.
 
-Differences that remain stand in ``DIFFERENT``, each with its reason, and in docs/flyweb.md.
+``DIFFERENT`` and docs/flyweb.md list the remaining differences, with reasons.
 """
 
 from __future__ import annotations
@@ -38,11 +38,11 @@ async def test_every_conversation_is_the_same(
 
     await asyncio.gather(*(compare(one) for one in CONVERSATIONS))
     assert not wrong, "\n".join(["", *wrong])
-    # Whatever a client or an app does, the bridge has no traceback of its own to show.
+    # Whatever a client or an app does, the bridge logs no traceback of its own.
     assert str(Path("ftweb", "bridge")) not in caplog.text
 
 
-def test_the_table_is_wide() -> None:
+def test_the_table_has_as_many_distinct_cases_as_the_docs_say() -> None:
     names = [one.name for one in CONVERSATIONS]
     assert len(set(names)) == len(names) >= 100
     assert set(DIFFERENT) <= set(names)

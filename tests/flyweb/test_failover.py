@@ -1,4 +1,4 @@
-"""HTTP when the tab that hosts dies: retried, told, or gone on from the next byte."""
+"""HTTP when the hosting tab dies: a request is retried, refused or resumed."""
 
 from __future__ import annotations
 
@@ -30,12 +30,7 @@ FILE = b"".join(bytes([number]) * BLOCK for number in range(BLOCKS))
 
 
 class App:
-    """What one tab serves, with handles to hold it up.
-
-    Args:
-        name: told in answers.
-        etag: of the file.
-    """
+    """One tab's app, which the test can pause. It answers with ``name``; ``etag`` is its file's."""
 
     def __init__(self, name: str, *, etag: str = '"v1"') -> None:
         self.name = name
@@ -43,7 +38,7 @@ class App:
         self.seen: list[str] = []
         self.go = asyncio.Event()
         self.blocks = 20
-        """Sent of the file before it waits to go on."""
+        """How many blocks of the file it sends before it pauses."""
         self.app = Starlette(
             routes=[
                 Route("/who", self.who, methods=["GET", "POST", "PUT"]),
@@ -107,7 +102,7 @@ type Start = Callable[[App], Awaitable[Tab]]
 
 @pytest.fixture
 def start(bridge: Bridge) -> Start:
-    """Gives a tab that is a member of the cluster, the first one hosting."""
+    """A function that adds a tab to the cluster. The first tab hosts."""
 
     async def make(app: App) -> Tab:
         tab = await bridge.tab(ftweb.flyweb.publish("web", app.app))
@@ -126,7 +121,7 @@ async def two(start: Start) -> tuple[App, Tab, App, Tab]:
 
 
 async def download_and_kill(http: httpx.AsyncClient, path: str, host: Tab, *, after: int) -> None:
-    """Kill the host once so many bytes have come, and read on."""
+    """Kill the host once ``after`` bytes have arrived, and keep reading."""
     size = 0
     async with http.stream("GET", path) as response:
         async for piece in response.aiter_raw():
@@ -138,7 +133,7 @@ async def download_and_kill(http: httpx.AsyncClient, path: str, host: Tab, *, af
 @pytest.mark.parametrize(
     "method, headers", [("GET", {}), ("PUT", {}), ("POST", {"Idempotency-Key": "k"})]
 )
-async def test_what_may_be_repeated_is(
+async def test_an_idempotent_request_is_retried(
     two: tuple[App, Tab, App, Tab],
     http: httpx.AsyncClient,
     method: str,
@@ -162,7 +157,7 @@ async def test_what_may_be_repeated_is(
 
 
 @pytest.mark.parametrize("headers", [{}, {"Idempotency-Key": ""}])
-async def test_what_may_not_be_repeated_is_told(
+async def test_other_requests_get_503(
     two: tuple[App, Tab, App, Tab], http: httpx.AsyncClient, headers: dict[str, str]
 ) -> None:
     first, host, second, _ = two
@@ -205,12 +200,12 @@ async def test_a_request_waits_for_a_host(start: Start, http: httpx.AsyncClient)
 
 
 async def members(host: Tab, count: int) -> None:
-    """Wait until the group has so many."""
+    """Wait until the group has this many members."""
     await eventually(lambda: len(host.replica.node.configuration.members) == count)
 
 
 async def test_a_download_outlives_three_hosts(start: Start, http: httpx.AsyncClient) -> None:
-    """One after the other; the group needs a moment in between, as it has no majority else."""
+    """The group must shrink between the kills, or it would lose its majority."""
     apps = {name: App(name) for name in ("first", "second", "third", "fourth")}
     for app in apps.values():
         app.blocks = 15
@@ -233,14 +228,14 @@ async def test_a_download_outlives_three_hosts(start: Start, http: httpx.AsyncCl
     assert kills == 3
 
 
-async def test_a_range_goes_on_within_its_range(
+async def test_a_range_request_resumes_within_its_range(
     two: tuple[App, Tab, App, Tab], http: httpx.AsyncClient
 ) -> None:
     first, host, _, _ = two
     first.blocks = 5
     asked = asyncio.create_task(http.get("/file", headers={"Range": "bytes=100-999999"}))
     await eventually(lambda: first.seen)
-    await asyncio.sleep(0.1)  # let some of it through; with none the request is repeated as it was
+    await asyncio.sleep(0.1)  # lets some bytes through; otherwise the request is simply retried
     await host.kill()
     answer = await asked
     assert answer.status_code == 206
@@ -257,7 +252,7 @@ async def test_another_file_is_never_mixed_in(start: Start, http: httpx.AsyncCli
         await download_and_kill(http, "/file", host, after=BLOCK * 20)
 
 
-async def test_another_response_ends_before_its_end(
+async def test_a_response_that_cannot_be_resumed_is_cut_off(
     two: tuple[App, Tab, App, Tab], http: httpx.AsyncClient
 ) -> None:
     _, host, _, _ = two

@@ -26,11 +26,7 @@ __all__ = ["app_dir", "bridge", "config", "runtime_dir"]
 
 
 def make_server(runs: list[str] | None = None) -> Server:
-    """An app with both: messages and HTTP, over one state.
-
-    Args:
-        runs: takes a word whenever a route has run.
-    """
+    """An app with messages and HTTP over one state. ``runs`` records each run of ``add``."""
     server = init_server("counter", state={"count": 0, "seen": []})
 
     @server.on_receive
@@ -124,7 +120,7 @@ async def test_a_route_changes_the_state_for_all(
     assert (await http.get("/count")).json() == 7
 
 
-async def test_many_at_once_are_done_one_after_the_other(tab: Tab, http: httpx.AsyncClient) -> None:
+async def test_concurrent_writes_run_one_at_a_time(tab: Tab, http: httpx.AsyncClient) -> None:
     answers = await asyncio.gather(*(http.post("/count", content="1") for _ in range(50)))
     assert sorted(int(answer.text) for answer in answers) == list(range(1, 51))
 
@@ -150,14 +146,18 @@ async def test_a_route_that_takes_too_long_is_answered_504(
     assert (await http.post("/count", content="1")).text == "1"
 
 
-async def test_reads_and_large_bodies_cannot_change(tab: Tab, http: httpx.AsyncClient) -> None:
+async def test_reads_and_large_bodies_cannot_change_the_state(
+    tab: Tab, http: httpx.AsyncClient
+) -> None:
     assert (await http.get("/size")).text == "0 handler_failed"
     large = "x" * (HTTP_WRITE_BYTES + 1)
     assert (await http.put("/size", content=large)).text == f"{len(large)} handler_failed"
     assert (await http.put("/size", content=large[1:])).text == f"{len(large) - 1} changed"
 
 
-async def test_a_key_runs_once(bridge: Bridge, http: httpx.AsyncClient) -> None:
+async def test_a_request_with_an_idempotency_key_runs_once(
+    bridge: Bridge, http: httpx.AsyncClient
+) -> None:
     runs: list[str] = []
     tab = await bridge.tab(make_server(runs))
     await tab.hosts()
@@ -173,14 +173,14 @@ async def test_a_key_runs_once(bridge: Bridge, http: httpx.AsyncClient) -> None:
     assert again.text == "6"
 
 
-async def test_an_empty_key_is_none(tab: Tab, http: httpx.AsyncClient) -> None:
+async def test_an_empty_key_is_ignored(tab: Tab, http: httpx.AsyncClient) -> None:
     for count in (1, 2):
         response = await http.post("/count", content="1", headers={"Idempotency-Key": ""})
         assert (response.status_code, response.text) == (201, str(count))
     assert tab.replica.machine.state["count"] == 2
 
 
-async def test_the_next_host_knows_the_reply_of_a_key(
+async def test_the_next_host_knows_the_reply_for_a_key(
     bridge: Bridge, http: httpx.AsyncClient
 ) -> None:
     runs: list[str] = []

@@ -1,4 +1,4 @@
-"""The app in its tab: started once, and held up by clients that do not read."""
+"""The ASGI app in its tab: lifespan and backpressure."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ HELD_UP = 32 * 1024 * 1024
 """More than a stream's window, the bridge's buffer and those of two kernels' sockets together."""
 
 
-async def test_the_lifespan_runs_once_whatever_comes(bridge: Bridge) -> None:
+async def test_the_lifespan_starts_once_for_concurrent_requests(bridge: Bridge) -> None:
     told: list[str] = []
 
     @contextlib.asynccontextmanager
     async def lifespan(app: Starlette) -> AsyncIterator[dict[str, str]]:
         told.append("startup")
-        await asyncio.sleep(0)  # others come while it starts
+        await asyncio.sleep(0)  # more requests arrive during startup
         yield {"greeting": "hello"}
         told.append("shutdown")
 
@@ -50,7 +50,7 @@ async def test_the_lifespan_runs_once_whatever_comes(bridge: Bridge) -> None:
     assert told == ["startup"]
 
 
-async def test_a_stopped_service_has_told_its_app() -> None:
+async def test_stopping_the_service_shuts_the_app_down() -> None:
     told: list[str] = []
 
     @contextlib.asynccontextmanager
@@ -67,7 +67,7 @@ async def test_a_stopped_service_has_told_its_app() -> None:
     assert told == ["startup", "shutdown"]
 
 
-async def test_an_app_that_cannot_start_is_asked_nothing() -> None:
+async def test_a_service_whose_app_cannot_start_is_not_ready() -> None:
     @contextlib.asynccontextmanager
     async def lifespan(app: Starlette) -> AsyncIterator[None]:
         if not app.routes:
@@ -82,7 +82,7 @@ async def test_an_app_that_cannot_start_is_asked_nothing() -> None:
     await service.stop()
 
 
-async def test_a_client_that_does_not_read_holds_its_own_download_up(bridge: Bridge) -> None:
+async def test_a_client_that_does_not_read_stalls_only_its_own_download(bridge: Bridge) -> None:
     sent = 0
 
     async def endless() -> AsyncIterator[bytes]:
@@ -104,7 +104,7 @@ async def test_a_client_that_does_not_read_holds_its_own_download_up(bridge: Bri
     writer.write(b"GET /endless HTTP/1.1\r\nHost: localhost:%d\r\n\r\n" % bridge.port)
     await eventually(lambda: sent > 0)
     before = -1
-    while sent != before:  # until nothing moves any more, which nobody tells
+    while sent != before:  # until the download stalls; no event signals that
         before = sent
         await asyncio.sleep(0.3)
     assert sent < HELD_UP

@@ -1,4 +1,4 @@
-"""Frames of HTTP: what is refused, and the vectors shared with TypeScript."""
+"""The frames that carry HTTP: malformed ones, and the vectors shared with TypeScript."""
 
 from __future__ import annotations
 
@@ -72,8 +72,8 @@ def test_a_payload_of_another_kind_is_refused() -> None:
 
 
 @pytest.mark.parametrize("more", [b"\x91" * 100_000, b"\xa1\xff"], ids=["deep", "no text"])
-def test_what_no_decoder_can_read_is_refused(more: bytes) -> None:
-    """Also in a field that a newer tab may send, and that nobody reads."""
+def test_undecodable_payloads_are_refused(more: bytes) -> None:
+    """Even in an unknown field, such as a newer tab might send."""
     with pytest.raises(FrameError):
         wire.decode_part(wire.Frame(Kind.CLOSE, 0, 1, b"\x92\x01" + more), wire.Close)
     with pytest.raises(FrameError):

@@ -1,4 +1,4 @@
-"""The real bridge of tests/bridge, for what is tested through one."""
+"""The real bridge's fixtures, from tests/bridge."""
 
 from __future__ import annotations
 

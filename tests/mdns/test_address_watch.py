@@ -17,7 +17,7 @@ from tests.bridge.conftest import Bridge, eventually
 HOME, CAFE = "192.0.2.7", "198.51.100.9"
 
 
-def test_a_change_is_told_once() -> None:
+def test_a_change_is_reported_once() -> None:
     has = [HOME]
     told: list[tuple[str, ...]] = []
     watch = AddressWatch(read=lambda: tuple(has), moved=told.append)
@@ -29,7 +29,7 @@ def test_a_change_is_told_once() -> None:
     assert told == [(CAFE, HOME)]
 
 
-def test_with_the_wifi_off_what_was_shown_stays() -> None:
+def test_turning_the_wifi_off_and_on_is_no_change() -> None:
     has = [HOME]
     told: list[tuple[str, ...]] = []
     watch = AddressWatch(read=lambda: tuple(has), moved=told.append)
@@ -66,7 +66,7 @@ async def test_pages_and_the_terminal_are_told(
         assert after.join_url == before.join_url.replace(HOME, CAFE)
         later = await bridge.join(bridge.prover(presenter=True))
         assert (await later.wait(frames.Welcome)).join_url == after.join_url
-        # A page that was loaded by the address of before comes back.
+        # A page loaded from the old address can reconnect.
         origin = f"http://{HOME}:{before.port}"
         async with connect(bridge.socket_url, additional_headers={"Origin": origin}):
             pass

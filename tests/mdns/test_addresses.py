@@ -77,7 +77,7 @@ def test_the_default_routes_address_comes_first(monkeypatch: pytest.MonkeyPatch)
             "Qualcomm FastConnect 7800 Wi-Fi 7",
             at(OFFICE, "Cisco AnyConnect Virtual Miniport Adapter for Windows x64"),
         ),
-        ("MediaTek Wi-Fi 6 MT7921", at(OFFICE, "Office", 32)),  # Windows' own: the name given to it
+        ("MediaTek Wi-Fi 6 MT7921", at(OFFICE, "Office", 32)),  # Windows' own VPN, with any name
     ],
 )
 def test_with_a_vpn_up_phones_are_sent_to_the_wifi(
@@ -95,7 +95,7 @@ def test_the_laptops_own_hotspot_is_no_tunnel(monkeypatch: pytest.MonkeyPatch) -
         assert lan_addresses(found) == (HOME, "192.168.137.1")
 
 
-def test_virtual_machines_have_the_lans_address_where_their_switch_is_on_it(
+def test_a_virtual_switch_on_the_lan_is_used(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(module, "default_route_address", lambda: HOME)
@@ -105,7 +105,7 @@ def test_virtual_machines_have_the_lans_address_where_their_switch_is_on_it(
     assert lan_addresses([inside, unplugged, outside]) == (HOME,)
 
 
-def test_a_cable_without_dhcp_is_better_than_no_way(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_link_local_address_is_the_last_resort(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "default_route_address", lambda: None)
     cable = at("169.254.8.8", "eth0", 16)
     assert lan_addresses([at("172.17.0.1", "docker0", 16), cable]) == ("169.254.8.8",)

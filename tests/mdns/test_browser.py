@@ -1,4 +1,4 @@
-"""Publishing and browsing through the real zeroconf, on loopback: each is what tests the other."""
+"""Publishing and browsing with the real zeroconf, on loopback. Each tests the other."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ OTHER = Record(guid=secrets.token_hex(16), epoch=1, term=1, node="")
 class Browser:
     """Collects what :func:`browse` yields, and waits for what a test wants to see.
 
-    Only of this module's servers: tests that run beside it publish others on the same loopback.
+    It keeps only this module's servers: parallel tests publish others on the same loopback.
     """
 
     def __init__(self) -> None:
@@ -97,7 +97,7 @@ async def test_a_server_is_found_updated_and_gone() -> None:
     assert terms == sorted(terms), "an older announcement must not follow a newer one"
 
 
-async def test_both_types_are_told_as_one() -> None:
+async def test_both_service_types_are_reported_as_one_server() -> None:
     async with browsing() as browser, publisher("both") as mine:
         await browser.see(guid=RECORD.guid)
         await published(mine)
@@ -106,7 +106,7 @@ async def test_both_types_are_told_as_one() -> None:
     assert len([found for found in browser.heard if not found.gone]) == 2
 
 
-async def test_a_name_that_no_service_may_have_does_no_harm() -> None:
+async def test_an_invalid_service_name_does_no_harm() -> None:
     """Anybody on the network can publish one, and bridges browse as long as they run."""
     packet = DNSOutgoing(0x8400)
     for name in ("a\x01b", "._sub", ""):
@@ -122,7 +122,9 @@ async def test_a_name_that_no_service_may_have_does_no_harm() -> None:
         await browser.see(term=10)
 
 
-async def test_the_second_of_a_name_gets_another(caplog: pytest.LogCaptureFixture) -> None:
+async def test_a_second_server_with_the_same_name_is_renamed(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
     names: list[str] = []
     async with publisher("twice") as first:
         assert await published(first) == "twice"
@@ -144,7 +146,7 @@ async def test_browsing_ends_in_time_and_does_not_cut_the_consumer_off() -> None
         await published(mine)
         begun = loop.time()
         async for _ in browse(1.0, interfaces=LOOPBACK):
-            loop.call_at(begun + 1.2, late.set)  # busy until after the browsing's end
+            loop.call_at(begun + 1.2, late.set)  # busy until after the timeout
             await late.wait()
             finished += 1
     assert finished >= 1

@@ -1,4 +1,4 @@
-"""Publishing where it cannot work, and the names; where it can work: test_browser.py."""
+"""Names, and publishing that fails. test_browser.py covers publishing that works."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ async def test_leaving_before_anything_was_published() -> None:
         ("---", "---", "ftweb.local."),
     ],
 )
-def test_names(name: str, label: str, host: str) -> None:
+def test_labels_and_host_names_are_sanitised(name: str, label: str, host: str) -> None:
     assert instance_label(name) == label
     assert host_name(name) == host
 
@@ -57,5 +57,5 @@ def test_long_names_are_cut_at_a_character(name: str) -> None:
     assert len(host_name(name, 9).split(".", maxsplit=1)[0]) <= LABEL_BYTES
 
 
-def test_the_types_are_those_of_the_protocol() -> None:
+def test_the_http_service_type_is_the_standard_one() -> None:
     assert HTTP == "_http._tcp.local."

@@ -1,4 +1,4 @@
-"""Which of several bridges publishes the server, and how it is found out who does."""
+"""Which of several bridges publishes the server, and how they detect each other."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def test_who_publishes(linked: list[tuple[int, str]], rivals: list[Rival], expec
 
 
 @pytest.mark.parametrize("ranks", [((5, 7), (5, 7)), ((5, 7), (5, 8)), ((6, 1), (5, 9))])
-def test_of_two_that_cannot_link_just_one_publishes(
+def test_exactly_one_of_two_unlinked_bridges_publishes(
     ranks: tuple[tuple[int, int], tuple[int, int]],
 ) -> None:
     here, there = ranks
@@ -66,7 +66,7 @@ def test_of_two_that_cannot_link_just_one_publishes(
     assert sorted(deciding) == [False, True]
 
 
-async def test_who_publishes_is_asked_and_the_dead_are_forgotten() -> None:
+async def test_live_rivals_are_found_and_dead_ones_are_not() -> None:
     async with AsyncExitStack() as stack:
 
         async def publish(port: int, guid: str, epoch: int) -> Publisher:
@@ -89,8 +89,8 @@ async def test_who_publishes_is_asked_and_the_dead_are_forgotten() -> None:
     assert await found(1) == ()
 
 
-async def test_what_is_published_is_announced_again_when_told() -> None:
-    """As after the goodbye of another of this name; heard by one who asks nothing."""
+async def test_a_record_is_announced_again_on_demand() -> None:
+    """This is needed after a namesake's goodbye. The listener here sends no queries."""
     heard = _Answers(GUID)
     loop = asyncio.get_running_loop()
     transport, _ = await loop.create_datagram_endpoint(lambda: heard, sock=_socket(LOOPBACK[0]))
@@ -108,14 +108,14 @@ async def test_what_is_published_is_announced_again_when_told() -> None:
         transport.close()
 
 
-async def test_what_is_no_answer_does_no_harm() -> None:
+async def test_malformed_packets_do_no_harm() -> None:
     asking = asyncio.create_task(find_rivals("Noise", GUID, port=1, interfaces=LOOPBACK))
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as noise:
         noise.setsockopt(socket.IPPROTO_IP, socket.IP_MULTICAST_IF, socket.inet_aton(LOOPBACK[0]))
         while not asking.done():
             for data in (b"", b"\xff" * 40, bytes(11) + b"\x84" * 200):
                 noise.sendto(data, (MULTICAST, 5353))
-            await asyncio.sleep(0.05)  # until it has been asked: nothing tells of that
+            await asyncio.sleep(0.05)  # repeat, since nothing signals when it listens
     assert await asking == ()
 
 

@@ -102,7 +102,7 @@ def test_refuses_with_a_documented_code(data: str | bytes, code: str) -> None:
 
 
 def nested(depth: int) -> Any:
-    """A list in a list, so many times."""
+    """Lists nested to this depth."""
     value: Any = 0
     for _ in range(depth):
         value = [value]

@@ -1,5 +1,5 @@
-"""All frames and all consensus messages, made from their types: they survive the way over the wire,
-and a damaged one is refused or says something else that is just as well-formed."""
+"""Every frame and consensus message, generated from its type, survives a round trip. A damaged one
+is either refused or still well-formed."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ anything = st.recursive(
 
 
 def strategy(kind: types.Type) -> st.SearchStrategy[Any]:
-    """Values of a type, within what it declares."""
+    """Values of a type, within its declared constraints."""
     match kind:
         case types.AnyType():
             return anything
@@ -71,7 +71,7 @@ def strategy(kind: types.Type) -> st.SearchStrategy[Any]:
 
 @st.composite
 def histories(draw: st.DrawFn) -> Summary:
-    """Epochs rise along them."""
+    """Histories whose epochs increase."""
     *path, epoch = sorted(draw(st.sets(st.integers(1, WHOLE), min_size=1, max_size=4)))
     forks = [Fork(epoch=each, term=1, index=2, base=3) for each in path]
     return Summary(bridge="b", epoch=epoch, lineage=forks, quorum=draw(st.booleans()))
@@ -88,7 +88,7 @@ def of(cls: type) -> st.SearchStrategy[Any]:
 
 
 def followed(message: messages.AppendEntries) -> messages.AppendEntries:
-    """The same with entries that follow one another, as a leader's do."""
+    """The message with consecutive entries, as a leader sends them."""
     before = min(message.prev_log_index, WHOLE - len(message.entries))
     term = max(message.prev_log_term, message.term)
     entries = tuple(
@@ -103,7 +103,7 @@ def framed(message: messages.Message, epoch: int) -> str:
 
 
 def told(text: str) -> Any:
-    """What a frame says, body included; None if it is refused with a documented code."""
+    """Decode a frame and its body. Return None if it is refused with a documented code."""
     try:
         frame = codec.decode(text)
         if isinstance(frame, frames.Raft):
@@ -165,8 +165,8 @@ def damaged(text: str, how: str, where: float, character: str) -> str:
 
 @pytest.mark.parametrize("kind", [*FRAMES, *MESSAGES], ids=lambda kind: kind.__name__)
 def test_a_damaged_frame_is_refused_or_well_formed(kind: type) -> None:
-    """Nothing but documented errors escapes, and what is accepted is accepted again as the same:
-    no text means one thing to one peer and another to the next it is passed on to."""
+    """Only documented errors escape. An accepted frame survives another round trip, so it means the
+    same to every peer that it is passed to."""
 
     @settings(max_examples=60)
     @given(of(kind), st.lists(damage, min_size=1, max_size=3))

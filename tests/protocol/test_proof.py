@@ -1,4 +1,4 @@
-"""Proofs of who sent something. Pages make the same (``tests/vectors/proofs.json``).
+"""Proofs of who sent something. Pages make identical ones (``tests/vectors/proofs.json``).
 
 To renew the vectors: ``python tests/protocol/test_proof.py``.
 """
@@ -44,7 +44,7 @@ PAYLOADS: tuple[Any, ...] = (
 
 
 def vectors() -> list[dict[str, Any]]:
-    """What the file holds."""
+    """The expected contents of the vectors file."""
     made: list[dict[str, Any]] = []
     for token in ("", TOKEN):
         prover = Prover(device_key=DEVICE, page=PAGE, presenter_token=token)
@@ -71,7 +71,7 @@ def refusal(proof: str, **changed: Any) -> str:
     return ""
 
 
-def test_pages_prove_the_same() -> None:
+def test_the_shared_vectors_are_up_to_date() -> None:
     assert json.loads(FILE.read_text(encoding="utf-8")) == vectors(), "see above"
 
 
@@ -96,7 +96,7 @@ def test_a_proof_is_good_for_one_request_only() -> None:
     assert refusal(elsewhere) == "bad_proof"
 
 
-def test_nobody_else_makes_it() -> None:
+def test_forged_proofs_are_refused() -> None:
     said: dict[str, Any] = {"guid": GUID, "session": 7, "serial": 3, "payload": {"choice": "B"}}
     guessed = Prover(device_key=DEVICE, page=PAGE, presenter_token="a guess").request(**said)
     assert refusal(guessed) == "bad_token"
@@ -113,7 +113,7 @@ most eight. RFC 8032 lets a verifier take them, and OpenSSL does."""
 
 @pytest.mark.parametrize("weak", sorted(WEAK_KEYS))
 def test_no_device_has_a_key_for_which_anybody_can_sign(weak: int) -> None:
-    """One signature fits every eighth request or more, if OpenSSL is asked."""
+    """OpenSSL accepts one fixed signature for about every eighth request, or more."""
     public = weak.to_bytes(32, "little")
     head, signature = public + bytes.fromhex(PAGE), (1).to_bytes(64, "little")
     proof = base64.urlsafe_b64encode(head + signature).decode()
@@ -142,11 +142,11 @@ json_values = st.recursive(
 
 
 @given(json_values)
-def test_what_was_decoded_and_encoded_on_the_way_is_the_same(value: Any) -> None:
+def test_the_canonical_form_survives_a_json_round_trip(value: Any) -> None:
     try:
         written = canonical(value)
     except ValueError:
-        return  # a number that JSON has not
+        return  # a number that JSON cannot represent
     assert canonical(json.loads(json.dumps(value))) == written
     assert canonical(json.loads(written)) == written
 

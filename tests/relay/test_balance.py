@@ -1,4 +1,4 @@
-"""Who is asked to move, and that it ends."""
+"""Which clients are asked to move to another bridge."""
 
 from __future__ import annotations
 
@@ -52,13 +52,13 @@ def test_only_one_bridge_asks_at_a_time() -> None:
     assert len(asked(clients(9), {"b": 9, "c": 1}, own="a")) == 4
 
 
-def test_those_whose_going_costs_least() -> None:
+def test_the_cheapest_clients_move_first() -> None:
     registry = clients(6, nodes=4, local=1)
     assert asked(registry, {"c": 0}, "node1", "node2") == ["client4", "client5", "client3"]
     assert asked(clients(4, nodes=4), {"c": 0}, "node0", "node1", "node2", "node3") == []
 
 
-def test_it_ends_and_does_not_swing() -> None:
+def test_balancing_converges() -> None:
     counts = {"a": 57, "b": 3, "c": 11}
     for _ in range(40):
         moves = {

@@ -12,12 +12,12 @@ def test_burst_then_rate() -> None:
     assert not bucket.take(0.11)
 
 
-def test_patience_is_bounded() -> None:
+def test_idle_time_saves_up_at_most_one_burst() -> None:
     bucket = TokenBucket(rate=10, burst=5, now=0.0)
     assert sum(bucket.take(1000.0) for _ in range(20)) == 5
 
 
-def test_another_rate_counts_at_once() -> None:
+def test_a_new_rate_applies_at_once() -> None:
     bucket = TokenBucket(rate=1, burst=1, now=0.0)
     assert bucket.take(0.0)
     assert not bucket.take(0.0)
@@ -32,7 +32,7 @@ def test_each_address_has_a_bucket_of_its_own() -> None:
     assert buckets.take("one", 1.0)
 
 
-def test_who_floods_is_not_forgotten_before_those_who_do_not() -> None:
+def test_a_flooding_address_is_not_evicted_before_quiet_ones() -> None:
     buckets = TokenBuckets(rate=0, burst=1)
     assert buckets.take("flood", 0.0)
     for number in range(2 * BUCKETS_KEPT):

@@ -15,7 +15,7 @@ from ftweb.relay.wire import Prepared, Wire
 
 
 class Paper:
-    """A wire that writes down what is done to it."""
+    """A wire that records writes and the close code."""
 
     def __init__(self, backlog: int = 0) -> None:
         self.backlog = backlog
@@ -79,7 +79,7 @@ def test_presenters_are_counted_by_device_too() -> None:
     assert registry.presenters == 0
 
 
-def test_a_client_that_comes_again_takes_its_node_along() -> None:
+def test_a_client_that_reconnects_keeps_its_node() -> None:
     registry = Registry()
     old, new = connection("a"), connection("a")
     registry.add(old)
@@ -111,7 +111,7 @@ def test_a_node_id_belongs_to_one_connection() -> None:
     assert registry.with_node(None) is None
 
 
-def test_what_left_still_knows_its_node() -> None:
+def test_a_removed_connection_still_knows_its_node() -> None:
     registry = Registry()
     one = connection("a")
     registry.add(one)
@@ -121,7 +121,7 @@ def test_what_left_still_knows_its_node() -> None:
     assert one.node == node("n")
 
 
-def test_counting(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_connections_are_limited_per_address_and_in_total(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "CONNECTIONS_PER_ADDRESS", 2)
     registry = Registry(places=3)
     assert [registry.admit(a) for a in ("x", "x", "x", "y", "z")] == [
@@ -149,7 +149,7 @@ def test_a_full_buffer_closes_and_an_empty_one_takes_anything(monkeypatch: Any) 
     assert (len(empty.written), len(filling.written), len(full.written)) == (1, 1, 0)
 
 
-def test_a_failure_is_named_before_the_close() -> None:
+def test_an_error_frame_precedes_the_close() -> None:
     wire = Paper()
     connection("a", wire=wire).fail("rate_limited", "Too fast.")
     assert '"code":"rate_limited"' in wire.written[0].text

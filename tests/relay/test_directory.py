@@ -63,7 +63,7 @@ def make_directory(
     )
 
 
-async def test_the_leader_gets_the_directory_now_and_then() -> None:
+async def test_the_leader_gets_the_directory_at_a_limited_rate() -> None:
     registry = Registry()
     _, told = tab(registry, "leader", local=True)
     _, other = tab(registry, "phone", local=False)
@@ -84,7 +84,7 @@ async def test_the_leader_gets_the_directory_now_and_then() -> None:
     directory.close()
 
 
-async def test_who_says_that_it_leads_gets_the_directory_too() -> None:
+async def test_a_node_that_claims_to_lead_gets_the_directory_too() -> None:
     registry = Registry()
     directory = make_directory(registry)
     claimant, told = tab(registry, "claimant", local=False)
@@ -93,7 +93,7 @@ async def test_who_says_that_it_leads_gets_the_directory_too() -> None:
     claimant.node.leads = frames.Leads(epoch=1, term=7)
     directory.changed()
     await asyncio.sleep(0)
-    while not told.frames:  # noqa: ASYNC110 - a timer tells nobody
+    while not told.frames:  # noqa: ASYNC110 - no event to wait for
         await asyncio.sleep(0.01)
     assert [info.node_id for info in told.frames[0].nodes] == ["bridge", "claimant", "other"]
     assert other.frames == []

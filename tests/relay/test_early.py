@@ -71,7 +71,7 @@ def test_the_reply_comes_sooner_and_the_window_is_measured() -> None:
 
 
 @pytest.mark.parametrize("ack,kept", [("quorum", ["a", "b", "c"]), ("leader", ["a", "c"])])
-def test_a_host_that_dies_in_the_window_takes_an_answered_vote_along(
+def test_a_host_that_dies_in_the_window_can_lose_an_answered_vote(
     ack: Literal["quorum", "leader"], kept: list[str]
 ) -> None:
     lesson = Class(ack)

@@ -1,4 +1,4 @@
-"""Who is refused after hosts died, and who is not: the rules of ftweb.relay.inflight."""
+"""Which requests are refused after hosts have died: the rules of ftweb.relay.inflight."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ def send(inflight: InFlight, host: str, *keys: Key) -> list[str]:
     return outcome
 
 
-def test_a_request_that_stuck_is_refused_by_every_later_host() -> None:
+def test_a_stuck_request_is_refused_by_every_later_host() -> None:
     inflight = InFlight()
     assert send(inflight, "h1", A, B) == ["runs", "runs"]
     inflight.stuck(A, "h1")
@@ -126,7 +126,7 @@ def test_a_waiting_suspect_is_not_released_to_a_dead_host() -> None:
 
 
 def test_a_turn_ends_with_its_term() -> None:
-    """A's client has gone: what was sent for it, or waits, for an earlier term is run by nobody."""
+    """A's client has gone. Requests sent or queued in an earlier term will never run."""
     inflight = InFlight()
     for host in ("h1", "h2"):
         send(inflight, host, A, B, C)
@@ -138,7 +138,7 @@ def test_a_turn_ends_with_its_term() -> None:
     assert inflight.replied(B) is None
 
 
-def test_what_was_answered_elsewhere_is_no_longer_pending() -> None:
+def test_acknowledged_requests_are_no_longer_pending() -> None:
     inflight = InFlight()
     keys: list[Key] = [("client-a", 7, serial) for serial in range(1, 6)]
     send(inflight, "h1", *keys)
@@ -151,7 +151,7 @@ def test_what_was_answered_elsewhere_is_no_longer_pending() -> None:
     assert inflight.pending("client-a") == 0
 
 
-def test_it_is_bounded() -> None:
+def test_the_number_of_tracked_requests_is_bounded() -> None:
     inflight = InFlight()
     for number in range(REQUESTS_TRACKED + 10):
         send(inflight, "h1", (f"client-{number}", 1, 1))

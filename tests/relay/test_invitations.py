@@ -53,12 +53,12 @@ class Hall:
         self.registry.remove(page)
 
     def invited(self, seconds: float = 1.0) -> list[Connection]:
-        """All that have an invitation after so long."""
+        """Let time pass, and return the invited pages."""
         self.world.run(self.world.now + seconds * 1000)
         return [page for page in self.registry if frames.Invite() in cast(Paper, page.wire).frames]
 
     def boot(self) -> list[Connection]:
-        """Those that are invited come up, until no more are."""
+        """Start the nodes of invited pages until no new page is invited."""
         while loading := [page for page in self.invited() if page.node is None]:
             for page in loading:
                 page.brings_one(0)
@@ -67,7 +67,7 @@ class Hall:
         return self.invited()
 
 
-def test_a_dozen_of_four_hundred_and_the_next_when_one_leaves() -> None:
+def test_a_dozen_of_four_hundred_are_invited_and_one_that_leaves_is_replaced() -> None:
     hall = Hall(12)
     pages = hall.fill(400)
     assert hall.boot() == pages[:12] == hall.invited(2 * BOOT_SECONDS)
@@ -128,7 +128,7 @@ def test_pages_that_never_come_up_are_replaced_a_few_at_a_time() -> None:
     hall = Hall(4)
     pages = hall.fill(20)
     assert hall.invited(BOOT_SECONDS - 1) == pages[:4]
-    for page in pages[:4]:  # saying so again gains no time
+    for page in pages[:4]:  # volunteering again gains no time
         hall.invitations.volunteer(page, frames.Volunteer(visible=True, invited=True))
     assert hall.invited(BOOT_SECONDS) == pages[:6]
     assert hall.invited(BOOT_SECONDS) == pages[:8]
@@ -177,7 +177,7 @@ def test_bridges_share_the_places() -> None:
         assert hall.boot() == pages[:here]
 
 
-def test_where_the_presenter_decides_exactly_those_let_in_are_invited() -> None:
+def test_with_trusted_hosting_only_admitted_devices_are_invited() -> None:
     hall = Hall(1, [frames.Helper(device_id="ada", number=1, trusted=True)])
     hall.join()
     hall.join(local=True)

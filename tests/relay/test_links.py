@@ -1,4 +1,4 @@
-"""Links over wires of paper: who is told what, what goes where, what is given up when."""
+"""Links over in-memory wires: link states, routing and timeouts."""
 
 from __future__ import annotations
 
@@ -25,8 +25,7 @@ from .test_routes import node
 
 
 class Cable:
-    """One direction of a link; what is written comes out at the other end in the loop's next turn,
-    unless it is cut."""
+    """One direction of a link. Unless it is cut, it delivers each write in the loop's next turn."""
 
     def __init__(self, net: Net, at: str, to: str) -> None:
         self.net, self.at, self.to = net, at, to
@@ -35,7 +34,7 @@ class Cable:
         self.carried: list[frames.Frame] = []
         self.other: Cable
         self.link: Link | None = None
-        """As the end that writes has it."""
+        """The link as the writing end sees it."""
 
     backlog = 0
 
@@ -66,7 +65,7 @@ class Cable:
 
 
 class Station:
-    """What a relay is to its links."""
+    """Stands in for the relay that owns the links."""
 
     def __init__(self, name: str) -> None:
         self.name = name
@@ -202,7 +201,7 @@ async def test_in_a_ring_each_frame_comes_once_and_the_ring_may_break() -> None:
     net.close()
 
 
-async def test_a_node_that_is_gone_died_unless_it_took_leave() -> None:
+async def test_a_node_that_vanishes_without_notice_counts_as_dead() -> None:
     net = Net("ab")
     net.join("a", "b")
     net["b"].up("killed", "left", "stays")
@@ -215,7 +214,7 @@ async def test_a_node_that_is_gone_died_unless_it_took_leave() -> None:
     net.close()
 
 
-async def test_a_node_that_goes_over_is_not_lost() -> None:
+async def test_a_node_that_changes_bridges_is_not_lost() -> None:
     net = Net("abc")
     net.join("a", "b")
     net.join("b", "c")
@@ -235,7 +234,7 @@ async def test_a_node_that_goes_over_is_not_lost() -> None:
     net.close()
 
 
-async def test_a_silent_link_is_given_up() -> None:
+async def test_a_silent_link_is_closed() -> None:
     net = Net("ab")
     there, back = net.join("a", "b")
     net["b"].up("tab")
@@ -251,11 +250,11 @@ async def test_a_silent_link_is_given_up() -> None:
     net.close()
 
 
-async def test_a_standstill_of_our_own_is_not_the_others_silence() -> None:
+async def test_a_pause_of_our_own_does_not_time_out_a_link() -> None:
     net = Net("ab")
     there, back = net.join("a", "b")
     await settle()
-    time.sleep(LINK_SILENCE_SECONDS * 1.2)  # noqa: ASYNC251 - the process stands still
+    time.sleep(LINK_SILENCE_SECONDS * 1.2)  # noqa: ASYNC251 - freezes the process
     await asyncio.sleep(2 * LINK_PING_SECONDS)
     assert net["a"].gone == {}
     assert there.closed is None
@@ -265,7 +264,7 @@ async def test_a_standstill_of_our_own_is_not_the_others_silence() -> None:
     net.close()
 
 
-async def test_a_link_that_speaks_is_kept() -> None:
+async def test_pings_keep_an_idle_link_open() -> None:
     net = Net("ab")
     there, _ = net.join("a", "b")
     await asyncio.sleep(LINK_SILENCE_SECONDS * 1.5)
@@ -277,7 +276,7 @@ async def test_a_link_that_speaks_is_kept() -> None:
 
 
 @pytest.mark.parametrize("order", ["ab", "ba"])
-async def test_of_two_links_opened_at_once_both_keep_the_same(order: str) -> None:
+async def test_both_ends_keep_the_same_of_two_simultaneous_links(order: str) -> None:
     net = Net("ab")
     cables = {}
     for initiator in order:
@@ -292,7 +291,7 @@ async def test_of_two_links_opened_at_once_both_keep_the_same(order: str) -> Non
     net.close()
 
 
-async def test_a_new_link_of_the_same_side_replaces_the_old() -> None:
+async def test_a_new_link_from_the_same_side_replaces_the_old() -> None:
     net = Net("ab")
     old, _ = net.join("a", "b")
     new, _ = net.join("a", "b")
@@ -304,7 +303,7 @@ async def test_a_new_link_of_the_same_side_replaces_the_old() -> None:
     net.close()
 
 
-async def test_what_goes_in_circles_ends() -> None:
+async def test_the_hop_limit_is_enforced() -> None:
     net = Net("abc")
     there, _ = net.join("a", "b")
     net.join("b", "c")
@@ -332,7 +331,7 @@ async def test_a_link_carries_no_other_frames() -> None:
     net.close()
 
 
-async def test_many_who_come_are_told_together_losses_at_once() -> None:
+async def test_arrivals_are_batched_and_losses_are_sent_at_once() -> None:
     net = Net("ab")
     there, _ = net.join("a", "b")
     await settle()
@@ -343,7 +342,7 @@ async def test_many_who_come_are_told_together_losses_at_once() -> None:
         net["a"].links.tell()
         await asyncio.sleep(0.002)
     async with asyncio.timeout(10):
-        while len(net["b"].links.routes.nodes) < 101:  # noqa: ASYNC110 - routes tell nobody
+        while len(net["b"].links.routes.nodes) < 101:  # noqa: ASYNC110 - no event to wait for
             await asyncio.sleep(0.01)
     took = asyncio.get_running_loop().time() - started
     told = len([each for each in there.carried if isinstance(each, frames.LinkState)]) - before

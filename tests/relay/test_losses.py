@@ -44,8 +44,8 @@ async def test_members_are_told_at_once() -> None:
     losses.close()
 
 
-async def test_who_comes_over_is_told_who_did_not() -> None:
-    """A bridge is gone: its tabs come here one by one, the leader not at all."""
+async def test_tabs_that_move_here_are_told_which_nodes_did_not() -> None:
+    """A bridge is gone. Its tabs arrive here one by one, except for the leader."""
     registry = Registry()
     loop = asyncio.get_running_loop()
     losses = make_losses(registry)
@@ -63,8 +63,8 @@ async def test_who_comes_over_is_told_who_did_not() -> None:
     losses.close()
 
 
-async def test_many_losses_cost_one_timer_for_each_who_comes() -> None:
-    """A phone whose replica ends and comes up all the time is no work for the bridge."""
+async def test_many_losses_cost_one_timer_per_arriving_node() -> None:
+    """A phone whose replica keeps restarting must not burden the bridge."""
     registry = Registry()
     losses = make_losses(registry)
     for number in range(10 * LOSSES_KEPT):

@@ -1,5 +1,4 @@
-"""Ends of nodes that were not, or are no longer, behind the socket over which they are told, and
-those of nodes that may not host any more."""
+"""Reports about nodes that are not behind the reporting socket, and removing untrusted nodes."""
 
 from __future__ import annotations
 
@@ -21,7 +20,7 @@ DOWN = frames.NodeDown(node_id="gone", reason="leaving", left=[LEFT])
 
 
 class Loop:
-    """Time passes when it is told to."""
+    """An event loop whose clock the test advances."""
 
     def __init__(self) -> None:
         self._now = 0.0
@@ -44,7 +43,7 @@ class Loop:
 
 
 class Bridge:
-    """What is around the nodes; ``elsewhere`` are those behind other bridges."""
+    """The surroundings of ``Nodes``. ``elsewhere`` holds the nodes behind other bridges."""
 
     def __init__(self) -> None:
         self.registry = Registry()
@@ -87,14 +86,14 @@ def bridge() -> Bridge:
     return Bridge()
 
 
-def test_how_far_it_was_counts_though_it_ended_while_no_bridge_was_there(bridge: Bridge) -> None:
+def test_the_log_position_of_a_node_that_ended_offline_still_counts(bridge: Bridge) -> None:
     phone, _ = tab(bridge.registry, "phone", local=False)
     bridge.nodes.down(phone, DOWN)
     assert bridge.leavers.told() == [LEFT]
 
 
 @pytest.mark.parametrize("where", ["here", "elsewhere"])
-def test_nobody_speaks_for_a_node_that_is_there(bridge: Bridge, where: str) -> None:
+def test_nobody_can_report_the_end_of_another_connected_node(bridge: Bridge, where: str) -> None:
     phone, _ = tab(bridge.registry, "phone", local=False)
     if where == "here":
         tab(bridge.registry, "gone", local=False)
@@ -104,7 +103,7 @@ def test_nobody_speaks_for_a_node_that_is_there(bridge: Bridge, where: str) -> N
     assert bridge.leavers.told() == []
 
 
-def test_who_could_not_be_asked_before_is_asked_later(bridge: Bridge) -> None:
+def test_a_recall_is_postponed_until_the_bridge_has_a_state(bridge: Bridge) -> None:
     phone, told = tab(bridge.registry, "phone", local=False)
     left = frames.Left(node="phone", epoch=7, term=2, index=5)
     update = frames.NodeUpdate(node_id="phone", visible=True, epoch=8, left=[left])
@@ -116,8 +115,8 @@ def test_who_could_not_be_asked_before_is_asked_later(bridge: Bridge) -> None:
     assert told.frames == [frames.Recall(epoch=7, term=0, index=0)]
 
 
-def test_who_is_removed_a_second_time_has_as_long_to_leave(bridge: Bridge) -> None:
-    """Until then others may not have its place."""
+def test_a_node_removed_a_second_time_gets_the_full_time_to_leave(bridge: Bridge) -> None:
+    """It may not have been replaced before then."""
     phone, told = tab(bridge.registry, "phone", local=False)
     trusted: list[Any] = []
     trust = SimpleNamespace(helpers=(), admits=lambda connection: connection in trusted)

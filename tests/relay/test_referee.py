@@ -25,7 +25,7 @@ STUFFED = {"change": [{"op": "add", "path": "/votes/LIE", "value": 1}]}
 
 
 class Active(Votes):
-    """Also answers ``{"type": "pick"}``, by what depends on the replica."""
+    """Also answers ``{"type": "pick"}``, with a value that may differ between replicas."""
 
     replication: Literal["passive", "active"] = "active"
 
@@ -40,7 +40,7 @@ class Active(Votes):
 
 
 class Class:
-    """A bridge, four tabs, and a voter who notes all that it is sent."""
+    """A bridge, four tabs, and a voter that records all that it receives."""
 
     def __init__(self, app: Active | None = None) -> None:
         self.room = Room(Plan(seed=1, channels=True), app or Active())
@@ -179,7 +179,7 @@ def picking(pick: Callable[[Server], Any]) -> Active:
     return app
 
 
-def test_the_seed_makes_chance_repeatable() -> None:
+def test_the_seed_makes_random_numbers_repeatable() -> None:
     lesson = Class()
     assert lesson.ask({"type": "pick"}).acknowledged
     assert not lesson.overruled

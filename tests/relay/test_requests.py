@@ -1,4 +1,4 @@
-"""Requests on their way; through a real bridge: tests/bridge/test_relay.py."""
+"""Forwarding requests. tests/bridge/test_relay.py uses a real bridge."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def test_without_a_host_nothing_is_replayed() -> None:
     assert rig.sent == []
 
 
-def test_what_is_held_back_is_bounded_and_goes_in_order() -> None:
+def test_held_requests_are_bounded_and_released_in_order() -> None:
     rig = Rig()
     rig.holds = True
     clients: dict[str, Connection] = {}
@@ -115,7 +115,7 @@ def test_five_hundred_phones_behind_one_router_may_reload_five_times() -> None:
     assert len(rig.sent) == 500 * 6
 
 
-def test_who_may_have_no_session_is_told_so_and_counted_once() -> None:
+def test_the_session_limit_counts_each_client_once_and_is_reported() -> None:
     rig, registry = Rig(), Registry()
     first, _ = tab(registry, "first", local=False)
     assert first.may_open(NEW_SESSIONS - 1)

@@ -45,7 +45,7 @@ def state(
     )
 
 
-def test_the_less_costly_way_is_taken() -> None:
+def test_the_cheaper_path_is_taken() -> None:
     routes = Routes("a")
     routes.links({"b": 100.0, "c": 1.0})
     assert routes.told(state("b", {"a": 100.0, "c": 1.0}, "tab"), 0.0)
@@ -65,7 +65,7 @@ def test_the_less_costly_way_is_taken() -> None:
     assert len(routes.ever) == 2, "what they told is kept"
 
 
-def test_a_link_counts_only_if_both_ends_tell_of_it() -> None:
+def test_a_link_counts_only_if_both_ends_report_it() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
     routes.told(state("b", {"a": 1.0, "c": 1.0}), 0.0)
@@ -75,7 +75,7 @@ def test_a_link_counts_only_if_both_ends_tell_of_it() -> None:
     assert routes.next_hop("tab") == "b"
 
 
-def test_older_word_and_word_of_ourselves_is_not_heard() -> None:
+def test_stale_link_states_and_our_own_are_ignored() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
     assert routes.told(state("b", {"a": 1.0}, "new", seq=5, start=2), 0.0)
@@ -109,7 +109,7 @@ def test_a_node_belongs_to_the_latest_to_claim_it() -> None:
     assert routes.next_hop("tab") == "b"
 
 
-def test_times_are_in_our_clock_and_steady() -> None:
+def test_times_are_converted_to_our_clock_and_stay_stable() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
     routes.told(state("b", {"a": 1.0}, "tab", now=1_000.0), 9_000.0)
@@ -121,7 +121,7 @@ def test_times_are_in_our_clock_and_steady() -> None:
     assert routes.nodes["tab"].info.since == 20_005.0
 
 
-def test_no_more_bridges_than_allowed_but_the_gone_make_room() -> None:
+def test_bridges_are_limited_but_unreachable_ones_make_room() -> None:
     routes = Routes("a")
     for number in range(GROUP_BRIDGES):
         assert routes.told(state(f"b{number}", {"a": 1.0}), 0.0)
@@ -132,8 +132,8 @@ def test_no_more_bridges_than_allowed_but_the_gone_make_room() -> None:
     assert len(routes.ever) == GROUP_BRIDGES
 
 
-def test_paths_against_plain_search() -> None:
-    """Random nets: as costly as what trying all paths finds, and no node without a path."""
+def test_paths_agree_with_a_naive_search() -> None:
+    """On random graphs, costs match Bellman-Ford and unreachable nodes are left out."""
     chance = random.Random(4)
     for _ in range(60):
         names = [f"b{number}" for number in range(chance.randrange(2, 7))]
@@ -159,7 +159,7 @@ def test_paths_against_plain_search() -> None:
         assert found == {name: total + 2.0 for name, total in best.items() if name != "b0"}
 
 
-def test_what_a_phone_says_of_its_round_trip_can_always_be_passed_on() -> None:
+def test_the_largest_reported_round_trip_still_fits_in_a_directory() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
     said = msgspec.structs.replace(node("phone"), rtt=frames.DURATION_MOST)

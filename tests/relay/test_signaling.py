@@ -21,7 +21,7 @@ def described(*lines: str) -> str:
     return "\r\n".join(["v=0", "m=application 9 UDP/DTLS/SCTP webrtc-datachannel", *lines, ""])
 
 
-def test_a_hidden_address_is_joined_by_what_the_relay_sees() -> None:
+def test_a_hidden_address_gets_a_candidate_with_the_address_the_relay_sees() -> None:
     sdp = described(candidate(NAME))
     assert with_addresses(sdp, ["192.0.2.7"]) == described(candidate("192.0.2.7"), candidate(NAME))
 
@@ -31,7 +31,7 @@ def test_a_machine_with_several_addresses_gets_a_candidate_for_each() -> None:
     assert filled == described(candidate("192.0.2.7"), candidate("2001:db8::7"), candidate(NAME))
 
 
-def test_what_is_no_hidden_udp_candidate_stays_as_it_is() -> None:
+def test_other_candidates_are_left_alone() -> None:
     sdp = described(candidate("192.0.2.9"), candidate(NAME, "tcp"), "a=candidate:", "a=mid:0")
     assert with_addresses(sdp, ["192.0.2.7"]) == sdp
     assert with_addresses(described(candidate(NAME)), []) == described(candidate(NAME))

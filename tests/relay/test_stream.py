@@ -1,4 +1,4 @@
-"""What is sent of a state that hides something: to each what he may see, and no byte more."""
+"""Streaming a state with hidden parts: each client gets only what it may see."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ PEOPLE = [("ada", False), ("ben", False), ("cem", False), ("dan", False), ("ada"
 
 
 class Loop:
-    """One timer, which rings when the test says so."""
+    """A loop with one timer, which the test fires."""
 
     now = 0.0
     ring: Callable[[], None] | None = None
@@ -79,7 +79,7 @@ class Page:
 
 
 class Room:
-    """A stream with a state machine before it and pages behind it."""
+    """A stream that connects a state machine to pages."""
 
     def __init__(self, state: Any) -> None:
         self.loop = Loop()
@@ -124,7 +124,7 @@ STEPS = st.lists(
 
 @pytest.mark.parametrize("kept", [150, 100_000])
 @given(state=VALUES, steps=STEPS)
-def test_everybody_holds_what_he_may_see(kept: int, state: Any, steps: list[Any]) -> None:
+def test_every_page_holds_what_it_may_see(kept: int, state: Any, steps: list[Any]) -> None:
     with mock.patch.object(module, "CHANGES_KEPT_BYTES", kept):
         room = Room(state)
         for number, step in enumerate(steps):
@@ -168,7 +168,9 @@ def test_a_change_is_encoded_once_for_all_if_nothing_in_it_is_hidden() -> None:
     assert len({id(page.written[-1]) for page in room.pages}) == 1
 
 
-def test_who_sees_nothing_of_a_change_is_sent_nothing(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_page_that_sees_nothing_of_a_change_is_sent_nothing(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
     monkeypatch.setattr(module, "CHANGES_KEPT_BYTES", 1_000)
     room = Room({"count": 0, "_of": {}})
     ada, ben, *_, presenter = room.pages
@@ -178,10 +180,10 @@ def test_who_sees_nothing_of_a_change_is_sent_nothing(monkeypatch: pytest.Monkey
     assert presenter.held == {"count": 0, "mine": "B", "_of": {"ada": "B"}}
     assert [len(page.written) for page in (ada, ben, presenter)] == [2, 1, 2]
 
-    room.join(ben)  # it comes back, and holds what it may see
+    room.join(ben)  # it reconnects, already up to date
     assert len(ben.written) == 1
 
-    for _ in range(20):  # what came after its index is forgotten some time
+    for _ in range(20):  # enough to evict the changes after its index
         room.change({"op": "replace", "path": "/_of/ada", "value": "A" * 40})
         room.flush()
     assert 1 < len(ben.written) < 10
@@ -190,8 +192,8 @@ def test_who_sees_nothing_of_a_change_is_sent_nothing(monkeypatch: pytest.Monkey
     room.check()
 
 
-def test_a_class_that_answers_at_once() -> None:
-    """Each has an own part, and all see the count: that must not cost as much as both together."""
+def test_private_answers_from_a_whole_class_take_linear_work() -> None:
+    """Each device has a private part, and all see the count."""
     room = Room({"count": 0, "_of": {}})
     pages = [Page(f"device {number}", presenter=False) for number in range(500)]
     room.pages += pages

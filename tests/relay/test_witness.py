@@ -1,4 +1,4 @@
-"""When a bridge believes what a leader tells of requests; between sockets: tests/attacks."""
+"""When a bridge believes a leader's unproven requests. tests/attacks uses real sockets."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ INVENTED = commands.request(client_id="ada", session=2, serial=1, acknowledged=0
 
 
 class Nobody:
-    """Knows no proof."""
+    """A verifier that rejects every proof."""
 
     def request(self, proof: str, **said: Any) -> frames.Source:
         raise FrameError("There is no proof of who sent this.", code="bad_proof")
@@ -37,7 +37,7 @@ class Bridge:
         )
 
     def was_here(self) -> None:
-        """It has led, so nothing happened without it."""
+        """Let the bridge lead for a moment, so that it has missed nothing."""
         self.status.role = Role.LEADER
         self.witness.sees(quorum=True)
         self.status.role = Role.FOLLOWER
@@ -67,13 +67,13 @@ def bridge() -> Bridge:
     return Bridge()
 
 
-def test_what_is_committed_here_counts_for_new_members_too(bridge: Bridge) -> None:
+def test_entries_committed_here_are_passed_on_to_new_members(bridge: Bridge) -> None:
     bridge.was_here()
     assert bridge.believes("first", index=1)
     assert not bridge.believes("first", index=2)
 
 
-def test_who_comes_back_believes_for_a_while_whatever_is_said_to_be_committed(
+def test_a_returning_bridge_believes_committed_entries_for_a_while(
     bridge: Bridge,
 ) -> None:
     bridge.was_here()
@@ -87,8 +87,8 @@ def test_who_comes_back_believes_for_a_while_whatever_is_said_to_be_committed(
     assert not bridge.believes("first")
 
 
-def test_what_two_leaders_have_was_not_made_up_by_one(bridge: Bridge) -> None:
-    """Or a class whose bridge stood still for a second would lose one leader after another."""
+def test_an_entry_that_two_leaders_send_is_believed(bridge: Bridge) -> None:
+    """Otherwise a class whose bridge froze for a second would lose one leader after another."""
     bridge.was_here()
     assert not bridge.believes("nobody's leader")
     assert not bridge.believes("first")
@@ -99,7 +99,7 @@ def test_what_two_leaders_have_was_not_made_up_by_one(bridge: Bridge) -> None:
     assert not bridge.believes("second")
 
 
-def test_entries_that_were_refused_are_not_taken_for_checked(bridge: Bridge) -> None:
+def test_refused_entries_are_not_remembered_as_checked(bridge: Bridge) -> None:
     bridge.was_here()
     assert not bridge.believes("first")
     assert not bridge.believes("first")

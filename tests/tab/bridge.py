@@ -54,7 +54,7 @@ class Bridge(Listener):
         self.effects: list[Effect] = []
         self.to_tab: Callable[[frames.Frame], None] = lambda _frame: None
         self.deaf = False
-        """To what the tab sends."""
+        """Whether it ignores the tab's frames."""
         self.missed: list[str] = []
         self._changed = asyncio.Event()
 
@@ -77,7 +77,7 @@ class Bridge(Listener):
         self.replica.receive(self.directory)
 
     def receive(self, text: str) -> None:
-        """Take a frame of the tab's."""
+        """Take a frame from the tab."""
         if self.deaf:
             self.missed.append(text)
             self._changed.set()
@@ -85,7 +85,7 @@ class Bridge(Listener):
             self.replica.receive(codec.decode(text))
 
     def forward(self, *, serial: int = 0, payload: object = None) -> frames.Forward:
-        """A request of the one client, for the host of now."""
+        """A request from the only client to the current host."""
         return frames.Forward(
             epoch=self.replica.epoch,
             term=self.replica.status.term,
@@ -121,7 +121,7 @@ class Bridge(Listener):
                 return effect
         return None
 
-    # --- what the replica tells -----------------------------------------------------------------
+    # --- Listener -------------------------------------------------------------------------------
 
     def send(self, frame: frames.Frame) -> None:
         self.to_tab(frame)

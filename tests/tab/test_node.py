@@ -41,7 +41,7 @@ def server() -> Server:
 async def together(
     bridge: Bridge, server: Server, **options: Any
 ) -> AsyncIterator[tuple[TabNode, list[Any]]]:
-    """A bridge and a tab that hosts, and all that the tab has told its net worker."""
+    """Run a bridge and a hosting tab. Yield the tab's node and its posts to the net worker."""
     posts: list[dict[str, Any]] = []
 
     def tell(told: messages.Outgoing) -> None:
@@ -101,7 +101,7 @@ async def test_hosts_and_replies_through_the_bridge(tmp_path: Path, server: Serv
         assert statuses[-1]["quorum"]
 
 
-async def test_a_new_version_of_the_app_answers_what_was_asked_while_it_was_loaded(
+async def test_a_new_app_version_answers_requests_that_came_while_it_loaded(
     tmp_path: Path, server: Server
 ) -> None:
     newer = ftweb.init_server("test")
@@ -139,7 +139,7 @@ async def test_a_new_version_of_the_app_answers_what_was_asked_while_it_was_load
         assert reply.payload == "newer: 2"
 
 
-async def test_the_version_that_runs_is_not_loaded_again_and_shows_its_errors_from_now_on(
+async def test_the_running_version_is_not_reloaded_but_starts_showing_errors(
     tmp_path: Path, server: Server
 ) -> None:
     @server.on("fail")
@@ -184,7 +184,7 @@ async def test_if_a_new_version_cannot_be_loaded_the_old_one_answers(
         assert bridge.replica.machine.state == {"sum": 2}
 
 
-async def test_a_frame_that_is_none_is_dropped(tmp_path: Path, server: Server) -> None:
+async def test_a_malformed_frame_is_dropped(tmp_path: Path, server: Server) -> None:
     bridge = Bridge(tmp_path, state={"sum": 0})
     async with together(bridge, server) as (node, posts):
         node.receive(json.dumps({"kind": "frame", "text": "{"}))
@@ -204,7 +204,7 @@ async def test_stop_gives_the_lead_away(tmp_path: Path, server: Server) -> None:
 async def test_a_node_whose_epoch_is_over_hands_in_what_nobody_else_may_know(
     tmp_path: Path, server: Server
 ) -> None:
-    """Here a request that no other node has accepted yet."""
+    """Here that is a request that no other node has accepted yet."""
     bridge = Bridge(tmp_path, state={"sum": 0})
     async with together(bridge, server) as (node, posts):
         node.receive(json.dumps({"kind": "frame", "text": codec.encode(bridge.forward())}))

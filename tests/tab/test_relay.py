@@ -1,4 +1,4 @@
-"""A tab's relay without a browser: others join at it as they do at a bridge."""
+"""A tab's relay without a browser: others join it as they join a bridge."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ HELLO = frames.Hello(version=frames.PROTOCOL_VERSION)
 
 @pytest.fixture
 def server() -> Server:
-    """An app that tells who asked."""
+    """An app that replies with the sender's identity."""
     server = ftweb.init_server("test", state={"sum": 0})
 
     @server.on_receive
@@ -35,7 +35,7 @@ def server() -> Server:
 
 
 class Guest:
-    """Who joins at the tab: plays its channel."""
+    """A client of the tab's relay, on a simulated data channel."""
 
     def __init__(self, node: TabNode, posts: list[Any], name: str) -> None:
         self.node = node
@@ -74,7 +74,7 @@ class Guest:
                 for frame in self.frames:
                     if isinstance(frame, kind) and test(frame):
                         return frame
-                await asyncio.sleep(0.01)  # posts tell nobody
+                await asyncio.sleep(0.01)  # no event to wait for
 
 
 async def test_a_guest_joins_votes_and_sees_the_change(tmp_path: Path, server: Server) -> None:
@@ -116,7 +116,7 @@ async def test_guests_see_no_more_than_at_a_bridge(tmp_path: Path, server: Serve
         assert (await teacher.wait(frames.State)).value == state
 
 
-async def test_who_does_not_say_hello_or_breaks_the_rules_is_closed(
+async def test_a_guest_that_skips_the_hello_or_breaks_the_protocol_is_closed(
     tmp_path: Path, server: Server
 ) -> None:
     async with together(Bridge(tmp_path, state={"sum": 0}), server) as (node, posts):
@@ -166,7 +166,7 @@ def listing(*nodes: frames.NodeInfo, epoch: int = 0) -> frames.Directory:
     return frames.Directory(nodes=list(nodes), epoch=epoch)
 
 
-def test_whoever_either_lists_is_there() -> None:
+def test_the_directories_of_bridge_and_relay_are_merged() -> None:
     told: list[list[str]] = []
 
     def receive(frame: frames.Frame) -> None:
@@ -185,7 +185,7 @@ def test_whoever_either_lists_is_there() -> None:
     assert told[1:] == [["a", "c"], ["c", "d", "a"]]
 
 
-def test_the_bridges_epoch_is_told_with_its_list() -> None:
+def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
     """Without it no further bridge would ever be brought into the log."""
     told: list[frames.Frame] = []
     whereabouts = Whereabouts(told.append)
@@ -197,7 +197,7 @@ def test_the_bridges_epoch_is_told_with_its_list() -> None:
     assert told[-1] == listing(info("b"), epoch=6)
 
 
-def test_who_has_left_an_epoch_is_told_with_the_list() -> None:
+def test_the_merged_directory_keeps_the_nodes_that_left_an_epoch() -> None:
     """Without it an epoch would stay provisional while tabs host it."""
     told: list[frames.Frame] = []
     whereabouts = Whereabouts(told.append)
@@ -206,9 +206,7 @@ def test_who_has_left_an_epoch_is_told_with_the_list() -> None:
     assert told == [frames.Directory(nodes=[info("a")], epoch=7, left=[left])]
 
 
-async def test_a_guest_cannot_make_the_tab_work_all_the_time(
-    tmp_path: Path, server: Server
-) -> None:
+async def test_guests_are_rate_limited(tmp_path: Path, server: Server) -> None:
     async with together(Bridge(tmp_path, state={"sum": 0}), server) as (node, posts):
         greedy, honest = Guest(node, posts, "g"), Guest(node, posts, "h")
         for guest in (greedy, honest):

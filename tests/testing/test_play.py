@@ -52,7 +52,7 @@ def clock() -> Server:
     return server
 
 
-def test_pages_send_and_are_told(counter: Path) -> None:
+def test_pages_get_replies_and_messages(counter: Path) -> None:
     with play(counter) as room:
         ada, bo = room.join("ada"), room.join("bo")
         assert [ada.send({"type": "count"}), bo.send({"type": "count"})] == [1, 2]
@@ -60,7 +60,7 @@ def test_pages_send_and_are_told(counter: Path) -> None:
         assert bo.messages == [{"count": 1}, "only you", {"count": 2}]
 
 
-def test_what_a_host_kept_for_itself_is_gone_with_it(counter: Path) -> None:
+def test_module_variables_are_lost_when_the_host_changes(counter: Path) -> None:
     with play(counter) as room:
         ada = room.join("ada")
         ada.send({"type": "count"})
@@ -69,7 +69,7 @@ def test_what_a_host_kept_for_itself_is_gone_with_it(counter: Path) -> None:
         assert room.state["count"] == 2
 
 
-def test_each_sees_what_it_may(counter: Path) -> None:
+def test_only_presenters_see_hidden_state(counter: Path) -> None:
     with play(counter, state={"count": 7, "_key": "D"}) as room:
         assert room.state == room.join("laptop", presenter=True).state == {"count": 7, "_key": "D"}
         assert room.join("ada").state == {"count": 7}
@@ -90,7 +90,7 @@ def test_time_passes_when_the_test_says_so(clock: Server) -> None:
         assert ada.send({"type": "time"}) == [True, pytest.approx(before + 90)]
 
 
-def test_what_fails_changes_nothing_and_says_why(clock: Server) -> None:
+def test_a_failing_handler_changes_nothing_and_says_why(clock: Server) -> None:
     with play(clock) as room:
         with pytest.raises(RequestError, match="ZeroDivisionError: by hand") as caught:
             room.join("ada", presenter=True).send({"type": "fail"})
@@ -98,7 +98,7 @@ def test_what_fails_changes_nothing_and_says_why(clock: Server) -> None:
         assert room.state == {}
 
 
-async def test_within_a_loop_that_runs_already(clock: Server) -> None:
+async def test_play_works_inside_a_running_event_loop(clock: Server) -> None:
     with play(clock) as room:
         assert room.join("ada").send({"type": "time"})[0] is False
 

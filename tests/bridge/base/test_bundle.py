@@ -32,7 +32,7 @@ def app(tmp_path: Path) -> Path:
     )
 
 
-def test_two_directories_of_one_content_give_one_bundle(app: Path, tmp_path: Path) -> None:
+def test_the_same_files_make_the_same_bundle(app: Path, tmp_path: Path) -> None:
     copy = tmp_path / "elsewhere" / "copy"
     for path in sorted(app.rglob("*"), reverse=True):  # in another order
         if path.is_file():
@@ -44,7 +44,7 @@ def test_two_directories_of_one_content_give_one_bundle(app: Path, tmp_path: Pat
     assert make_bundle(app) == make_bundle(copy)
 
 
-def test_its_name_is_its_hash_and_it_holds_the_files(app: Path) -> None:
+def test_a_bundle_holds_the_files_and_is_named_by_its_hash(app: Path) -> None:
     bundle = make_bundle(app)
     assert bundle.sha256 == hashlib.sha256(bundle.data).hexdigest()
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
@@ -58,7 +58,7 @@ def test_its_name_is_its_hash_and_it_holds_the_files(app: Path) -> None:
     assert dict(bundle.pages) == {"index.html": b"<!doctype html>", "style.css": b"body {}"}
 
 
-def test_one_byte_makes_another_bundle(app: Path) -> None:
+def test_one_changed_byte_changes_the_hash(app: Path) -> None:
     before = make_bundle(app)
     (app / "app.py").write_text("server = 2\n", encoding="utf-8")
     assert make_bundle(app).sha256 != before.sha256
@@ -73,7 +73,7 @@ def test_hidden_and_compiled_files_stay_out(app: Path) -> None:
     assert make_bundle(app) == before
 
 
-def test_what_serves_development_stays_out(app: Path) -> None:
+def test_development_files_stay_out(app: Path) -> None:
     before = make_bundle(app)
     write(app, simulation_dot_py="no", requirements_dot_txt="no", requirements_dot_lock="no")
     write(app, tests__test_app_dot_py="no", tests__data__big_dot_txt="no")
@@ -91,20 +91,20 @@ def test_links_out_of_the_directory_stay_out(app: Path, tmp_path: Path) -> None:
     assert make_bundle(app) == before
 
 
-def test_no_app(tmp_path: Path) -> None:
+def test_a_missing_app_is_reported(tmp_path: Path) -> None:
     for missing in (tmp_path, tmp_path / "nowhere"):
         with pytest.raises(AppLoadError, match=r"app\.py") as caught:
             make_bundle(missing)
         assert caught.value.code == "app_missing"
 
 
-def test_too_large(app: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_oversized_app_is_refused(app: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(module, "BUNDLE_BYTES", 20)
     with pytest.raises(AppLoadError, match="more than"):
         make_bundle(app)
 
 
-def test_names_that_are_one_on_some_systems(app: Path) -> None:
+def test_names_that_differ_only_in_case_are_refused(app: Path) -> None:
     write(app, pages__Style_dot_css="body {}")
     with pytest.raises(AppLoadError, match=r"pages/Style\.css and pages/style\.css"):
         make_bundle(app)
@@ -119,7 +119,7 @@ def test_a_bundle_is_read_back_as_it_was_made(tmp_path: Path) -> None:
     assert (read.sha256, read.data, dict(read.pages)) == (made.sha256, made.data, dict(made.pages))
 
 
-def test_what_is_not_the_bundle_that_was_asked_for_is_refused(tmp_path: Path) -> None:
+def test_a_wrong_or_damaged_bundle_is_refused(tmp_path: Path) -> None:
     (tmp_path / "app.py").write_text("x = 1\n", encoding="utf-8")
     made = make_bundle(tmp_path)
     changed = made.data.replace(b"x = 1", b"x = 2")

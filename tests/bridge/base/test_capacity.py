@@ -13,7 +13,7 @@ from ftweb.limits import CONNECTIONS
 
 
 @pytest.mark.parametrize("hard, places", [(512, CONNECTIONS), (OTHER_FILES + 1_500, 1_500)])
-def test_the_limit_of_open_files_is_raised_and_decides(hard: int, places: int) -> None:
+def test_the_open_file_limit_is_raised_and_sets_the_capacity(hard: int, places: int) -> None:
     if 0 <= resource.getrlimit(resource.RLIMIT_NOFILE)[1] < hard:
         pytest.skip(f"This account may not open {hard} files.")
     code = (

@@ -18,7 +18,7 @@ def test_an_identity_is_made_once_and_kept(tmp_path: Path) -> None:
     assert len({first.guid, first.join_token, first.presenter_token}) == 3
 
 
-def test_only_its_owner_may_read_it(tmp_path: Path) -> None:
+def test_only_the_owner_may_read_the_identity(tmp_path: Path) -> None:
     load_identity(tmp_path)
     path = tmp_path / IDENTITY_FILE
     assert stat.S_IMODE(path.stat().st_mode) == 0o600
@@ -54,7 +54,7 @@ def test_a_data_directory_that_is_a_file(tmp_path: Path) -> None:
         load_identity(tmp_path / "data")
 
 
-def test_a_full_disk_is_said(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_full_disk_is_reported(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object, **__: object) -> None:
         raise OSError(errno.ENOSPC, "No space left on device")
 
@@ -65,7 +65,7 @@ def test_a_full_disk_is_said(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) ->
         assert "writable" not in str(caught.value)
 
 
-def test_tokens_are_not_shown_where_a_config_is_printed(tmp_path: Path) -> None:
+def test_a_printed_config_shows_no_tokens(tmp_path: Path) -> None:
     config = BridgeConfig.create(
         name="vote", app_dir=tmp_path, data_dir=tmp_path / "data", initial_state={}
     )

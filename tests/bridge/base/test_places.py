@@ -1,4 +1,4 @@
-"""Who gives way to whom."""
+"""Which connection is evicted when all places are taken."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class Hall:
         return self.places.take(who[0], lambda: self.left.append(who))
 
 
-def test_the_address_that_has_most_gives_way() -> None:
+def test_the_address_with_the_most_places_gives_way() -> None:
     hall = Hall(4, math.inf)
     for who in ("a1", "b1", "a2", "a3"):
         assert hall.take(who)
@@ -47,5 +47,5 @@ def test_a_place_that_was_left_is_free() -> None:
     assert not hall.left
 
 
-def test_no_places() -> None:
+def test_zero_places_admit_nobody() -> None:
     assert not Hall(0, 0.0).take("a")

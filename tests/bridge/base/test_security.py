@@ -111,7 +111,7 @@ def test_everything_else_is_refused_and_nothing_raises(host: str) -> None:
     assert not hosts.allows_origin(b"http://" + host.encode())
 
 
-def test_bytes_that_are_no_text_are_refused() -> None:
+def test_bytes_that_are_not_text_are_refused() -> None:
     hosts = Machine("127.0.0.1").hosts()
     for value in (b"\xff\xfe:8765", b"localhost\xc3\xa9:8765", None, bytes(range(256))):
         assert not hosts.allows_host(value)
@@ -148,7 +148,7 @@ def test_foreign_origins_are_refused(origin: bytes) -> None:
         ("evil.example:5173", "http://evil.example:5173", 421),
     ],
 )
-async def test_a_server_in_front_passes_on_its_own_pages_only(
+async def test_behind_a_proxy_the_origin_must_match_the_host(
     host: str, origin: str, status: int
 ) -> None:
     hosts = AllowedHosts(port=PORT, fronted=True)
@@ -184,14 +184,14 @@ def test_unknown_hosts_do_not_make_it_read_the_interfaces_again_and_again() -> N
     assert machine.reads == 2
 
 
-def test_a_name_that_mdns_took_is_allowed_from_then_on() -> None:
+def test_a_name_published_over_mdns_becomes_allowed() -> None:
     hosts = Machine("127.0.0.1").hosts()
     assert not hosts.allows_host(b"classroom-vote-2.local:8765")
     hosts.add_name("Classroom-Vote-2.local.")
     assert hosts.allows_host(b"classroom-vote-2.local:8765")
 
 
-def test_owning_an_address() -> None:
+def test_the_machine_recognises_its_own_addresses() -> None:
     hosts = Machine("192.0.2.7", "fe80::1%eth0").hosts()
     for own in ("127.0.0.1", "127.8.8.8", "::1", "192.0.2.7", "::ffff:192.0.2.7", "fe80::1"):
         assert hosts.owns_ip(own), own
@@ -200,7 +200,7 @@ def test_owning_an_address() -> None:
 
 
 def join(prover: Prover, token: str = "", **said: str) -> Source:
-    """Say hello to ``localhost:8765``, with a proof of this or of something else."""
+    """Say hello to ``localhost:8765``. ``said`` overrides what the proof signs."""
     scope = {"headers": [(b"origin", b"http://localhost:8765"), (b"host", b"LocalHost:8765")]}
     here = {"endpoint": "socket", "address": "localhost:8765", "nonce": "1" * 32}
     return who_joins(
@@ -214,7 +214,7 @@ def join(prover: Prover, token: str = "", **said: str) -> Source:
     )
 
 
-def test_who_joins() -> None:
+def test_a_hello_identifies_the_device_and_the_presenter() -> None:
     phone, presenter = Prover(device_key=KEY), Prover(device_key=KEY, presenter_token="pre" * 6)
     joined = join(phone, IDENTITY.join_token)
     assert not joined.presenter
@@ -223,7 +223,7 @@ def test_who_joins() -> None:
 
 
 @pytest.mark.parametrize("token", ["", "x", "join-join-join-joi", "pre" * 6, "\ud800", "ä" * 22])
-def test_a_wrong_join_token(token: str) -> None:
+def test_a_wrong_join_token_is_refused(token: str) -> None:
     with pytest.raises(FrameError) as caught:
         join(Prover(device_key=KEY), token)
     assert caught.value.code == "bad_token"
@@ -232,7 +232,7 @@ def test_a_wrong_join_token(token: str) -> None:
 @pytest.mark.parametrize(
     "said", [{"address": "192.0.2.9:8765"}, {"endpoint": "http"}, {"nonce": "2" * 32}], ids=str
 )
-def test_a_hello_that_was_said_elsewhere_or_before(said: dict[str, str]) -> None:
+def test_a_hello_for_another_socket_is_refused(said: dict[str, str]) -> None:
     with pytest.raises(FrameError) as caught:
         join(Prover(device_key=KEY), IDENTITY.join_token, **said)
     assert caught.value.code == "bad_proof"

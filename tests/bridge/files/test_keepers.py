@@ -1,4 +1,4 @@
-"""Who keeps files: counted by browsers, one more is asked, those on this machine last."""
+"""Which browsers are asked to keep a copy of a file."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ PHOTO = describe("photo.jpg", "image/jpeg", [b"photo"], chunk_bytes=65536)
 
 
 class Room:
-    """A bridge, and browsers named by a word; each has one tab unless another is named."""
+    """A bridge and some named browsers. Each has one tab unless ``tab`` names another."""
 
     def __init__(self, *files: Manifest) -> None:
         self.now = 0.0
@@ -45,11 +45,11 @@ class Room:
         return self.keepers.hear(told, self.files, near=near)
 
     def after_grace(self) -> None:
-        """Everybody here so far tells again in the meantime."""
+        """Skip the grace period in which browsers report their files."""
         self.now += GRACE_SECONDS
 
     def later(self, seconds: float, **held: tuple[Manifest, ...]) -> None:
-        """Time passes, in which these browsers tell as often as they should."""
+        """Let time pass while these browsers keep reporting."""
         end = self.now + seconds
         while self.now < end:
             for browser, files in held.items():
@@ -73,8 +73,8 @@ def test_one_more_browser_is_asked_and_no_third(room: Room) -> None:
     assert room.keepers.browsers(SLIDES.id) == 2
 
 
-def test_nobody_is_asked_before_all_had_time_to_tell(room: Room) -> None:
-    """A bridge that was started again: others keep it already."""
+def test_nobody_is_asked_before_all_have_had_time_to_report(room: Room) -> None:
+    """After a restart of the bridge, enough browsers may already have the file."""
     assert room.tell("eve").copy is None
     room.tell("ada", SLIDES)
     room.now += GRACE_SECONDS - 1
@@ -84,7 +84,7 @@ def test_nobody_is_asked_before_all_had_time_to_tell(room: Room) -> None:
     assert room.tell("eve").copy is None
 
 
-def test_who_begins_to_be_told_anew_waits_again(room: Room) -> None:
+def test_the_grace_period_restarts_after_a_long_silence(room: Room) -> None:
     room.tell("ada", SLIDES)
     room.now += 100 * FILES_TOLD_LEASE_SECONDS
     assert room.tell("eve").copy is None
@@ -93,7 +93,7 @@ def test_who_begins_to_be_told_anew_waits_again(room: Room) -> None:
 
 
 @pytest.mark.parametrize("fetching", [True, False])
-def test_one_that_leaves_is_replaced(room: Room, fetching: bool) -> None:
+def test_a_browser_that_leaves_is_replaced(room: Room, fetching: bool) -> None:
     room.tell("ada", SLIDES)
     room.after_grace()
     assert room.tell("bob").copy == SLIDES.id
@@ -115,7 +115,7 @@ def test_tabs_of_one_browser_count_as_one(room: Room) -> None:
     assert room.tell("bob", tab="other").copy is None, "its other tab is at it"
 
 
-def test_it_is_kept_while_one_tab_of_a_browser_is_there(room: Room) -> None:
+def test_a_browser_counts_while_any_of_its_tabs_is_open(room: Room) -> None:
     for tab in ("one", "two"):
         room.tell("ada", SLIDES, tab=tab)
     room.now += FILES_TOLD_LEASE_SECONDS - 1
@@ -130,7 +130,7 @@ def test_it_is_kept_while_one_tab_of_a_browser_is_there(room: Room) -> None:
     "most, space",
     [(SLIDES.size - 1, SLIDES.size), (SLIDES.size, SLIDES.size - 1), (0, SLIDES.size)],
 )
-def test_who_has_no_room_is_not_asked(room: Room, most: int, space: int) -> None:
+def test_a_browser_without_room_is_not_asked(room: Room, most: int, space: int) -> None:
     room.tell("ada", SLIDES)
     room.after_grace()
     assert room.tell("bob", most=most, room=space).copy is None
@@ -160,7 +160,7 @@ def test_a_browser_on_this_machine_is_asked_only_if_no_other_can_be(room: Room) 
     assert room.tell("laptop", near=True).copy == SLIDES.id, "eve has left"
 
 
-def test_who_takes_too_long_is_followed_by_another(room: Room) -> None:
+def test_a_browser_that_takes_too_long_is_replaced(room: Room) -> None:
     room.tell("ada", SLIDES)
     room.after_grace()
     assert room.tell("bob").copy == SLIDES.id
@@ -169,7 +169,7 @@ def test_who_takes_too_long_is_followed_by_another(room: Room) -> None:
     assert room.tell("eve").copy == SLIDES.id
 
 
-def test_who_could_not_save_it_is_followed_by_another_at_once(room: Room) -> None:
+def test_a_browser_that_cannot_save_the_file_is_replaced_at_once(room: Room) -> None:
     room.tell("ada", SLIDES)
     room.after_grace()
     assert room.tell("bob").copy == SLIDES.id
@@ -178,7 +178,7 @@ def test_who_could_not_save_it_is_followed_by_another_at_once(room: Room) -> Non
     assert room.tell("eve").copy == SLIDES.id
 
 
-def test_what_this_bridge_lacks_is_asked_of_one_tab_at_a_time_and_not_copied(room: Room) -> None:
+def test_a_file_the_bridge_lacks_is_requested_from_one_tab_and_not_copied(room: Room) -> None:
     room.lacking.add(SLIDES.id)
     assert room.tell("ada", SLIDES).give == (SLIDES.id,)
     assert room.tell("bob", SLIDES).give == ()
@@ -191,7 +191,7 @@ def test_what_this_bridge_lacks_is_asked_of_one_tab_at_a_time_and_not_copied(roo
     assert room.tell("bob", SLIDES).give == ()
 
 
-def test_what_the_state_does_not_name_is_nobody_s(room: Room) -> None:
+def test_files_that_the_state_does_not_name_are_ignored(room: Room) -> None:
     assert room.tell("ada", PHOTO, SLIDES).named == (SLIDES.id,)
     assert room.keepers.browsers(PHOTO.id) == 0
     room.after_grace()
@@ -200,7 +200,7 @@ def test_what_the_state_does_not_name_is_nobody_s(room: Room) -> None:
     assert room.tell("bob") == Answer()
 
 
-def test_there_is_a_bound_on_tabs(room: Room) -> None:
+def test_the_number_of_tabs_is_bounded(room: Room) -> None:
     for number in range(CONNECTIONS):
         room.tell(f"phone {number}")
     assert room.tell("one more", SLIDES) == Answer()
@@ -225,7 +225,7 @@ GOOD: dict[str, Any] = {"browser": "0" * 32, "tab": "f" * 32, "most": 0, "room":
         {"files": ["0" * 64] * (FILES_KEPT + 1)},
     ],
 )
-def test_what_is_no_report_is_refused(change: dict[str, Any]) -> None:
+def test_a_malformed_report_is_refused(change: dict[str, Any]) -> None:
     assert Told.parse(GOOD).room == 1
     with pytest.raises(FileError) as refused:
         Told.parse({**GOOD, **change})

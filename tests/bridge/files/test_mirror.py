@@ -40,7 +40,7 @@ def mirroring(config: BridgeConfig, *origins: str, state: Any = STATE) -> tuple[
     return files, Mirror(files, lambda: origins)
 
 
-async def test_what_the_state_names_is_fetched(remote: Remote, config: BridgeConfig) -> None:
+async def test_files_named_in_the_state_are_fetched(remote: Remote, config: BridgeConfig) -> None:
     await remote.put_all()
     files, mirror = mirroring(
         config, "http://127.0.0.1:9", f"http://127.0.0.1:{remote.bridge.port}"
@@ -51,7 +51,7 @@ async def test_what_the_state_names_is_fetched(remote: Remote, config: BridgeCon
     assert got == CONTENT
 
 
-async def test_what_nobody_has_all_of_is_left_for_later(
+async def test_missing_chunks_are_fetched_in_a_later_round(
     remote: Remote, config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("ftweb.bridge.files.mirror.PATIENCE", 0.5)
@@ -66,7 +66,7 @@ async def test_what_nobody_has_all_of_is_left_for_later(
     assert files.store.missing(MANIFEST) == []
 
 
-async def test_a_full_disk_is_logged_and_no_more(
+async def test_a_full_disk_is_logged_once(
     remote: Remote,
     config: BridgeConfig,
     monkeypatch: pytest.MonkeyPatch,
@@ -123,7 +123,7 @@ async def test_files_that_nobody_has_hold_nobody_up(
     assert len(asked) == 49 * 2, "a bridge has come: all are asked at once"
 
 
-async def test_alone_nothing_is_done(config: BridgeConfig) -> None:
+async def test_a_lone_bridge_fetches_nothing(config: BridgeConfig) -> None:
     files, mirror = mirroring(config)
     async with asyncio.timeout(1):
         await mirror.round()
@@ -160,7 +160,7 @@ async def test_two_linked_bridges_hold_the_same_files(remote: Remote) -> None:
                 await asyncio.sleep(0.1)
         assert (await other.get()).content == CONTENT
 
-        # A page that the first bridge served goes on at the second.
+        # A page from the first bridge can use the second.
         assert (await other.get(origin=first.origin)).headers[
             "access-control-allow-origin"
         ] == first.origin

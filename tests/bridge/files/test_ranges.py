@@ -1,4 +1,4 @@
-"""Conditional and range requests, after RFC 9110, sections 13 and 14."""
+"""Conditional and range requests, following RFC 9110, sections 13 and 14."""
 
 from __future__ import annotations
 
@@ -83,6 +83,6 @@ def test_conditions(headers: dict[str, str], answer: Answer) -> None:
 
 
 @given(st.text() | st.from_regex(r"bytes=[0-9, -]*"), st.integers(0, 100))
-def test_whatever_is_asked_for_is_in_the_file(header: str, size: int) -> None:
+def test_every_parsed_range_lies_within_the_file(header: str, size: int) -> None:
     for start, end in parse_range(header, size) or ():
         assert 0 <= start < end <= size

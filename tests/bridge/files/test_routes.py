@@ -1,4 +1,4 @@
-"""Files over HTTP, by real sockets: upload, status, ranges, conditions, refusals, restarts."""
+"""Files over HTTP on real sockets: upload, status, ranges, conditions, refusals, restarts."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ MANIFEST = describe("Folien “2”.pdf", "application/pdf", [CONTENT], chunk_by
 
 
 class Remote:
-    """A bridge's files, as somebody who has joined uses them."""
+    """An HTTP client for a bridge's files, with the join token."""
 
     def __init__(self, bridge: Bridge) -> None:
         self.bridge = bridge
@@ -76,7 +76,7 @@ async def full(remote: Remote) -> Remote:
     return remote
 
 
-async def test_the_page_s_module_is_served(bridge: Bridge) -> None:
+async def test_the_files_module_is_served(bridge: Bridge) -> None:
     found = await bridge.get("/ftweb/files.js")
     assert (found.status_code, found.headers["cache-control"]) == (200, "no-cache")
 
@@ -84,7 +84,7 @@ async def test_the_page_s_module_is_served(bridge: Bridge) -> None:
 # --- uploads ------------------------------------------------------------------------------------
 
 
-async def test_a_file_comes_in_chunks_in_any_order(remote: Remote) -> None:
+async def test_chunks_can_be_uploaded_in_any_order(remote: Remote) -> None:
     first = await remote.put_manifest()
     assert (first.status_code, first.json()["missing"]) == (201, [[0, 3]])
     assert (await remote.put_manifest()).status_code == 200
@@ -112,7 +112,7 @@ async def test_a_file_comes_in_chunks_in_any_order(remote: Remote) -> None:
 
 
 @pytest.mark.parametrize("token", ["", "Bearer", "Bearer wrong", "Basic {token}", "{token}"])
-async def test_without_a_token_nothing_is_taken(remote: Remote, token: str) -> None:
+async def test_uploads_need_the_token(remote: Remote, token: str) -> None:
     given = token.format(token=remote.bridge.config.identity.join_token)
     refused = await remote.put_manifest(authorization=given)
     assert (refused.status_code, refused.text.split(":")[0]) == (401, "bad_token")
@@ -128,7 +128,7 @@ async def test_a_page_of_another_origin_may_not_upload(remote: Remote) -> None:
 
 
 @pytest.mark.parametrize("body", [b"", b"{}", b"[", b"\xff", b'{"name":1}', b"[" * 50_000, b"null"])
-async def test_what_is_no_manifest(remote: Remote, body: bytes) -> None:
+async def test_a_malformed_manifest_is_refused(remote: Remote, body: bytes) -> None:
     refused = await remote.http.put(
         f"{remote.base}/{MANIFEST.id}", content=body, headers=remote.token
     )
@@ -150,7 +150,7 @@ async def test_a_manifest_that_is_too_large(remote: Remote) -> None:
 
 
 @pytest.mark.parametrize("data", [b"", CONTENT[:65535], CONTENT[:65537], bytes(65536)])
-async def test_what_is_not_the_chunk(remote: Remote, data: bytes) -> None:
+async def test_a_wrong_chunk_is_refused(remote: Remote, data: bytes) -> None:
     await remote.put_manifest()
     refused = await remote.put_chunk(0, data)
     assert (refused.status_code, refused.text.split(":")[0]) == (422, "bad_chunk")
@@ -178,7 +178,7 @@ async def test_an_upload_that_breaks_off_leaves_nothing(remote: Remote) -> None:
 async def test_an_upload_that_stalls_may_be_tried_again(
     remote: Remote, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """It is not called wrong: pages take that as final."""
+    """It must not be reported as a bad chunk: pages treat that as final."""
     monkeypatch.setattr(request, "HTTP_STALL_SECONDS", 0.1)
     await remote.put_manifest()
     reader, writer = await asyncio.open_connection("127.0.0.1", remote.bridge.port)
@@ -210,14 +210,14 @@ async def test_no_such_file(full: Remote, file_id: str) -> None:
 
 
 @pytest.mark.parametrize("method", ["POST", "DELETE", "PATCH"])
-async def test_other_methods(full: Remote, method: str) -> None:
+async def test_other_methods_get_405(full: Remote, method: str) -> None:
     for path in ("", "/status", "/manifest", "/chunks/0"):
         refused = await full.get(path, method=method)
         assert refused.status_code == 405
         assert "GET" in refused.headers["allow"]
 
 
-async def test_the_disk_is_full(remote: Remote, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_full_disk_gets_507(remote: Remote, monkeypatch: pytest.MonkeyPatch) -> None:
     await remote.put_manifest()
     usage = type("Usage", (), {"free": 0})
     monkeypatch.setattr("shutil.disk_usage", lambda _: usage)
@@ -228,7 +228,7 @@ async def test_the_disk_is_full(remote: Remote, monkeypatch: pytest.MonkeyPatch)
 # --- downloads ----------------------------------------------------------------------------------
 
 
-async def test_the_whole_with_its_headers(full: Remote) -> None:
+async def test_a_whole_file_is_served_with_its_headers(full: Remote) -> None:
     found = await full.get()
     assert (found.status_code, found.content) == (200, CONTENT)
     assert found.headers["etag"] == f'"{MANIFEST.id}"'
@@ -321,7 +321,7 @@ async def test_conditions(full: Remote) -> None:
     assert (await full.get(if_range='"other"', range="bytes=5-")).content == CONTENT
 
 
-async def test_a_chunk_and_the_rest_of_one(full: Remote) -> None:
+async def test_a_chunk_can_be_fetched_whole_or_from_an_offset(full: Remote) -> None:
     assert (await full.get("/chunks/1")).content == CONTENT[65536:131072]
     rest = await full.get("/chunks/3", range="bytes=100-")
     assert (rest.status_code, rest.content) == (206, CONTENT[3 * 65536 + 100 :])
@@ -342,7 +342,7 @@ async def test_pages_of_our_own_origins_may_read(full: Remote) -> None:
     assert refused.status_code == 403
 
 
-async def test_too_many_downloads_are_told_to_come_again(
+async def test_excess_downloads_are_told_to_retry(
     full: Remote, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(Places, "take", lambda *_: None)
@@ -351,7 +351,7 @@ async def test_too_many_downloads_are_told_to_come_again(
     assert refused.text.split(":")[0] == "too_many_connections"
 
 
-async def test_curl_goes_on_from_where_it_was(full: Remote, tmp_path: Path) -> None:
+async def test_curl_resumes_a_download(full: Remote, tmp_path: Path) -> None:
     target = tmp_path / "got.pdf"
     target.write_bytes(CONTENT[:123_456])
     command = ["curl", "-sS", "--noproxy", "*", "-C", "-", "-o", str(target), "-w", "%{http_code}"]
@@ -364,7 +364,9 @@ async def test_curl_goes_on_from_where_it_was(full: Remote, tmp_path: Path) -> N
     assert target.read_bytes() == CONTENT
 
 
-async def test_after_a_restart_on_the_same_data(full: Remote, config: BridgeConfig) -> None:
+async def test_files_survive_a_restart_and_damaged_chunks_can_be_replaced(
+    full: Remote, config: BridgeConfig
+) -> None:
     await full.bridge.end()
     spoiled = config.data_dir / "files" / "chunks" / MANIFEST.chunks[1][:2] / MANIFEST.chunks[1]
     await asyncio.to_thread(spoiled.write_bytes, bytes(65536))
@@ -377,10 +379,10 @@ async def test_after_a_restart_on_the_same_data(full: Remote, config: BridgeConf
     assert (await full.get()).content == CONTENT
 
 
-# --- a place in the state -----------------------------------------------------------------------
+# --- paths in the state -------------------------------------------------------------------------
 
 
-async def test_a_place_in_the_state(config: BridgeConfig) -> None:
+async def test_a_file_can_be_fetched_by_its_path_in_the_state(config: BridgeConfig) -> None:
     state: dict[str, Any] = {
         "files": {"f1": {"manifest": MANIFEST.to_dict(), "by": "x"}},
         "list": [0, MANIFEST.to_dict()],
@@ -432,8 +434,8 @@ async def test_a_place_in_the_state(config: BridgeConfig) -> None:
 # --- who keeps what -----------------------------------------------------------------------------
 
 
-async def test_a_tab_tells_what_it_holds_and_is_counted(config: BridgeConfig) -> None:
-    """What is hidden in the state is not spoken of."""
+async def test_a_tab_reports_its_files_and_is_counted(config: BridgeConfig) -> None:
+    """The answer does not mention files in hidden state."""
     hidden = describe("key.txt", "text/plain", [b"42"], chunk_bytes=65536)
     files = files_module.Files(
         config.data_dir / "files",

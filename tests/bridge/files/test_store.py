@@ -1,4 +1,4 @@
-"""Chunks on the disk: whole and right, or not there."""
+"""A chunk on disk is either complete and correct, or absent."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def rig(tmp_path: Path) -> Rig:
     return Rig(tmp_path / "files")
 
 
-def test_chunks_come_and_stay(rig: Rig) -> None:
+def test_chunks_survive_a_restart(rig: Rig) -> None:
     assert rig.store.keep(MANIFEST)
     assert not rig.store.keep(MANIFEST)
     assert rig.store.missing(MANIFEST) == [0, 1, 2]
@@ -73,7 +73,7 @@ def test_chunks_come_and_stay(rig: Rig) -> None:
 
 
 @pytest.mark.parametrize("data", [b"", CONTENT[:65535], CONTENT[1:65537], CONTENT[:65537]])
-def test_what_is_not_the_chunk_leaves_nothing(rig: Rig, data: bytes) -> None:
+def test_a_wrong_chunk_leaves_nothing_behind(rig: Rig, data: bytes) -> None:
     rig.store.keep(MANIFEST)
     with pytest.raises(FileError) as caught:
         rig.put(0, data)
@@ -82,7 +82,7 @@ def test_what_is_not_the_chunk_leaves_nothing(rig: Rig, data: bytes) -> None:
     assert rig.on_disk() == {f"{MANIFEST.id}.json"}
 
 
-def test_two_at_once_are_one(rig: Rig) -> None:
+def test_a_chunk_uploaded_twice_at_once_is_stored_once(rig: Rig) -> None:
     rig.store.keep(MANIFEST)
     one = rig.store.receive(MANIFEST.chunks[0], 65536)
     rig.put(0)
@@ -92,7 +92,7 @@ def test_two_at_once_are_one(rig: Rig) -> None:
     assert rig.store.used == 65536
 
 
-def test_halves_of_an_earlier_run_are_gone(rig: Rig) -> None:
+def test_partial_chunks_are_deleted_at_startup(rig: Rig) -> None:
     rig.store.keep(MANIFEST)
     incoming = rig.store.receive(MANIFEST.chunks[0], 65536)
     incoming.write(CONTENT[:100])
@@ -101,7 +101,7 @@ def test_halves_of_an_earlier_run_are_gone(rig: Rig) -> None:
     assert rig.on_disk() == {f"{MANIFEST.id}.json"}
 
 
-def test_what_the_disk_spoiled_is_found_and_dropped(rig: Rig) -> None:
+def test_corrupt_chunks_are_detected_and_dropped(rig: Rig) -> None:
     rig.store.keep(MANIFEST)
     for index in range(3):
         rig.put(index)
@@ -129,7 +129,7 @@ def test_a_damaged_manifest_is_forgotten(rig: Rig) -> None:
     assert store.used == 0
 
 
-def test_the_quota(rig: Rig) -> None:
+def test_the_quota_is_enforced(rig: Rig) -> None:
     store = rig.open(quota=100_000)
     store.keep(MANIFEST)
     rig.put(0)
@@ -147,7 +147,7 @@ def test_the_disk_keeps_room_for_the_replica(rig: Rig) -> None:
     assert rig.store.used == 0
 
 
-def test_a_full_disk_is_said(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_full_disk_is_reported(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> None:
     def full(*_: object) -> int:
         raise OSError(errno.ENOSPC, "No space left on device")
 
@@ -161,7 +161,7 @@ def test_a_full_disk_is_said(rig: Rig, monkeypatch: pytest.MonkeyPatch) -> None:
     assert rig.on_disk() == {f"{MANIFEST.id}.json"}
 
 
-def test_chunks_are_written_as_they_are_on_windows_too(
+def test_chunks_are_written_in_binary_mode_for_windows(
     rig: Rig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     binary, flags, original = 1 << 30, [], os.open
@@ -177,7 +177,7 @@ def test_chunks_are_written_as_they_are_on_windows_too(
     assert [flag & binary for flag in flags] == [binary]
 
 
-def test_the_number_of_files(rig: Rig) -> None:
+def test_the_number_of_files_is_bounded(rig: Rig) -> None:
     for number in range(FILES_KEPT):
         rig.store.keep(cut(b"", f"{number}"))
     with pytest.raises(FileError) as caught:
@@ -187,7 +187,7 @@ def test_the_number_of_files(rig: Rig) -> None:
     assert not rig.store.keep(cut(b"", "7"))
 
 
-def test_what_nobody_names_is_forgotten_after_a_while(rig: Rig) -> None:
+def test_unreferenced_files_are_deleted_after_a_while(rig: Rig) -> None:
     other = cut(CONTENT[:65536] + b"other", "other")
     rig.store.keep(MANIFEST)
     rig.store.keep(other)
@@ -241,10 +241,8 @@ def test_hashes_are_those_of_the_content() -> None:
     assert MANIFEST.chunks[0] == hashlib.sha256(CONTENT[:65536]).hexdigest()
 
 
-def test_what_is_closed_while_a_thread_writes_goes_into_no_other_file(
-    rig: Rig, tmp_path: Path
-) -> None:
-    """The system gives the number of a closed file to the next one that is opened."""
+def test_closing_during_a_write_does_not_corrupt_another_file(rig: Rig, tmp_path: Path) -> None:
+    """The system reuses a closed file's descriptor for the next file that is opened."""
     incoming = rig.store.receive(MANIFEST.chunks[0], 65536)
     hashing, go_on = threading.Event(), threading.Event()
 

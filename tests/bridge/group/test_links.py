@@ -63,7 +63,7 @@ async def refusal(dialed: contextlib.AbstractAsyncContextManager[Opened]) -> tup
     return refused.value.code, refused.value.message
 
 
-async def test_others_are_told_why_not(bridge: Bridge) -> None:
+async def test_refused_bridges_are_told_why(bridge: Bridge) -> None:
     code, message = await refusal(dial(bridge, token="another" * 3))
     assert (code, "Copy the command" in message) == ("bad_token", True)
     code, message = await refusal(dial(bridge, bridge=bridge.config.bridge_id))
@@ -77,7 +77,7 @@ async def test_others_are_told_why_not(bridge: Bridge) -> None:
     assert (code, "No bridge answers" in message) == ("connect_failed", True)
 
 
-async def test_frames_of_any_size_pass_and_too_large_ones_end_the_link(bridge: Bridge) -> None:
+async def test_frames_up_to_the_limit_pass_and_larger_ones_end_the_link(bridge: Bridge) -> None:
     async with dial(bridge) as (_, wire):
 
         def ping(n: int, size: int) -> None:
@@ -97,7 +97,7 @@ async def test_frames_of_any_size_pass_and_too_large_ones_end_the_link(bridge: B
 
 
 def test_every_release_makes_the_same_certificate() -> None:
-    """Or laptops with different releases of ftweb, or of the library, could not link."""
+    """Otherwise laptops with different releases of ftweb, or of the library, could not link."""
     certificate = Seal("A presenter's token").certificate
     assert hashlib.sha256(certificate.encode()).hexdigest() == (
         "7f151b9a206bf65d69399373b069e0123fb59a3d137a32578a8d1fbe955a47c9"

@@ -1,4 +1,4 @@
-"""Servers that pages publish: a port each, while the page is there."""
+"""Servers that pages publish. Each has its own port for as long as its page is open."""
 
 from __future__ import annotations
 
@@ -101,7 +101,7 @@ async def test_a_page_answers_on_a_port_of_its_own(bridge: Bridge) -> None:
     await page.close()
 
 
-async def test_it_goes_with_its_page(bridge: Bridge) -> None:
+async def test_a_server_ends_with_its_page(bridge: Bridge) -> None:
     page = await Page.publish(bridge, "Board")
     await page.close()
 
@@ -110,13 +110,13 @@ async def test_it_goes_with_its_page(bridge: Bridge) -> None:
             _, writer = await asyncio.open_connection("127.0.0.1", page.answer["port"])
         except ConnectionRefusedError:
             return True
-        except ConnectionResetError:  # it waited to be accepted when the port was closed
+        except ConnectionResetError:  # the port closed while this was in the accept queue
             return False
         writer.close()
         return False
 
     async with asyncio.timeout(10):
-        while not await refused():  # noqa: ASYNC110 - a closed port tells nobody
+        while not await refused():  # noqa: ASYNC110 - no event to wait for
             await asyncio.sleep(0.02)
     again = await Page.publish(bridge, "Board")
     assert again.answer["type"] == "published"
@@ -126,9 +126,9 @@ async def test_it_goes_with_its_page(bridge: Bridge) -> None:
 async def test_a_request_under_way_ends_with_its_page(bridge: Bridge) -> None:
     page = await Page.publish(bridge, "Board")
     assert page._task is not None
-    page._task.cancel()  # it answers nothing more
+    page._task.cancel()  # it stops answering
     asked = asyncio.create_task(get(f"{page.url}/x"))
-    await asyncio.sleep(0.1)  # so that it is under way; if not, it is refused all the same
+    await asyncio.sleep(0.1)  # lets the request start; it fails either way
     page.socket.transport.abort()
     with pytest.raises(httpx.HTTPError):
         (await asked).raise_for_status()
@@ -140,10 +140,8 @@ async def _all_of(socket: ClientConnection) -> AsyncIterator[str | bytes]:
             yield await socket.recv()
 
 
-async def test_a_page_that_answers_nothing_has_gone(
-    bridge: Bridge, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    """A frozen one: its browser answers WebSocket's own pings, as this socket does."""
+async def test_a_silent_page_is_dropped(bridge: Bridge, monkeypatch: pytest.MonkeyPatch) -> None:
+    """A frozen page's browser still answers WebSocket pings, as this socket does."""
     monkeypatch.setattr(page_servers, "PAGE_PING_SECONDS", 0.1)
     monkeypatch.setattr(page_servers, "PAGE_SILENCE_SECONDS", 0.5)
     page, frozen = [await Page.publish(bridge, name) for name in ("Board", "Frozen")]
@@ -168,7 +166,9 @@ async def test_a_page_that_answers_nothing_has_gone(
         ({"uiUrl": "x" * 2000}, "bad_frame"),
     ],
 )
-async def test_what_is_refused(bridge: Bridge, fields: dict[str, Any], code: str) -> None:
+async def test_a_wrong_token_or_an_overlong_url_is_refused(
+    bridge: Bridge, fields: dict[str, Any], code: str
+) -> None:
     page = await Page.publish(bridge, "Board", **fields)
     assert (page.answer["type"], page.answer["code"]) == ("refused", code)
     await eventually(lambda: page.socket.close_code == 4403)
@@ -176,13 +176,13 @@ async def test_what_is_refused(bridge: Bridge, fields: dict[str, Any], code: str
 
 
 @pytest.mark.parametrize("name", ["", " ", 5, "x" * 64, "a\nb"])
-async def test_a_name_that_is_none_is_refused(bridge: Bridge, name: Any) -> None:
+async def test_an_invalid_name_is_refused(bridge: Bridge, name: Any) -> None:
     page = await Page.publish(bridge, name)
     assert page.answer["code"] == "bad_frame"
     await page.close()
 
 
-async def test_a_name_is_taken_and_room_ends(bridge: Bridge) -> None:
+async def test_names_are_unique_and_servers_are_limited(bridge: Bridge) -> None:
     pages = [await Page.publish(bridge, f"Board {n}") for n in range(PAGE_SERVERS)]
     taken = await Page.publish(bridge, "Board 0")
     assert taken.answer["code"] == "server_name_taken"
@@ -192,7 +192,7 @@ async def test_a_name_is_taken_and_room_ends(bridge: Bridge) -> None:
         await page.close()
 
 
-async def test_the_next_page_goes_on_with_the_state(
+async def test_the_next_page_takes_over_with_the_state(
     bridge: Bridge, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(page_servers, "PAGE_PING_SECONDS", 0.1)

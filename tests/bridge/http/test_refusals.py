@@ -1,7 +1,7 @@
-"""What a bridge answers itself, each status through real sockets, and that it serves on afterwards.
+"""Each error status that a bridge sends itself, over real sockets. It must keep serving afterwards.
 
-Times and sizes are shortened where the real ones would take minutes or gigabytes; the numbers of
-requests at once are the real ones.
+Limits are lowered where the real ones would take minutes or gigabytes. The limits on concurrent
+requests are the real ones.
 """
 
 from __future__ import annotations
@@ -23,20 +23,20 @@ from tests.bridge.conftest import Bridge, Tab, eventually
 SERVES_HTTP = True
 
 MANY_SECONDS = 60.0
-"""For a thousand requests on a machine that does other things: two seconds where it does not."""
+"""Time for a thousand requests on a busy machine. An idle one needs two seconds."""
 
 
 class Gate:
-    """An app whose answers wait until they may go."""
+    """An app that holds its answers until the gate opens."""
 
     def __init__(self) -> None:
         self.open = asyncio.Event()
         self.reads = True
-        """It reads the body of a request before it answers."""
+        """Whether it reads the request body before it answers."""
         self.seen: list[str] = []
         self.gone: list[str] = []
         self.waiting = 0
-        """So many are before it now."""
+        """How many requests are waiting now."""
 
     async def __call__(self, scope: Any, receive: Any, send: Any) -> None:
         if scope["type"] == "lifespan":
@@ -65,7 +65,7 @@ class Gate:
         await send({"type": "http.response.body", "body": b"ok"})
 
     async def _opened(self, receive: Callable[[], Awaitable[Any]]) -> bool:
-        """Wait for the gate; False if the client is gone before."""
+        """Wait for the gate to open. Return False if the client leaves first."""
         gone = asyncio.create_task(anext_disconnect(receive))
         opened = asyncio.create_task(self.open.wait())
         done, rest = await asyncio.wait({gone, opened}, return_when=asyncio.FIRST_COMPLETED)
@@ -78,7 +78,7 @@ LENGTH = (b"content-length", b"2")
 
 
 async def anext_disconnect(receive: Callable[[], Awaitable[Any]]) -> None:
-    """Wait for the client's going."""
+    """Wait until the client disconnects."""
     while (await receive())["type"] != "http.disconnect":
         pass
 
@@ -97,7 +97,7 @@ async def tab(bridge: Bridge, gate: Gate) -> Tab:
 
 
 class Answer:
-    """The answer on a plain socket, read as far as it is."""
+    """An HTTP response read from a plain socket."""
 
     def __init__(self, head: bytes, body: bytes) -> None:
         first, *lines = head.decode().split("\r\n")
@@ -114,7 +114,7 @@ class Asked:
         self.reader, self.writer = reader, writer
 
     async def answer(self) -> Answer:
-        """The next answer, which has a length."""
+        """Read the next response, using its Content-Length."""
         async with asyncio.timeout(20):
             head = await self.reader.readuntil(b"\r\n\r\n")
             found = Answer(head, b"")
@@ -122,7 +122,7 @@ class Asked:
         return Answer(head, body)
 
     async def ended(self) -> bytes:
-        """What still comes until the bridge closes the connection."""
+        """Read until the bridge closes the connection."""
         async with asyncio.timeout(20):
             with contextlib.suppress(ConnectionError):
                 return await self.reader.read()
@@ -134,7 +134,7 @@ type Ask = Callable[..., Awaitable[Asked]]
 
 @pytest.fixture
 async def ask(bridge: Bridge) -> AsyncIterator[Ask]:
-    """Sends something on a connection of its own."""
+    """A function that sends a request on a new connection."""
     opened: list[Asked] = []
 
     async def send(
@@ -158,7 +158,7 @@ async def ask(bridge: Bridge) -> AsyncIterator[Ask]:
 
 
 async def serves_on(ask: Ask, gate: Gate) -> None:
-    """The next request is answered as if nothing had been."""
+    """Check that the next request is answered normally."""
     gate.open.set()
     answer = await (await ask(path="/after")).answer()
     assert (answer.status, answer.body) == (200, "ok")
@@ -175,7 +175,7 @@ async def serves_on(ask: Ask, gate: Gate) -> None:
         ("Transfer-Encoding: chunked\r\n", b"3\r\nabc\r\n"),
     ],
 )
-async def test_408_a_body_that_does_not_go_on(
+async def test_408_a_body_that_stalls(
     tab: Tab, ask: Ask, gate: Gate, monkeypatch: pytest.MonkeyPatch, headers: str, body: bytes
 ) -> None:
     monkeypatch.setattr("ftweb.bridge.http.body.HTTP_STALL_SECONDS", 0.2)
@@ -184,17 +184,17 @@ async def test_408_a_body_that_does_not_go_on(
     assert (answer.status, answer.code) == (408, "upload_stalled")
     assert answer.headers["connection"] == "close"
     assert await asked.ended() == b""
-    await eventually(lambda: gate.gone)  # the app is told that nothing more comes
+    await eventually(lambda: gate.gone)  # the app sees the disconnect
     await serves_on(ask, gate)
 
 
-async def test_a_slow_body_that_goes_on_is_taken(
+async def test_a_slow_but_steady_body_is_accepted(
     bridge: Bridge, tab: Tab, ask: Ask, gate: Gate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("ftweb.bridge.http.body.HTTP_STALL_SECONDS", 1.0)
     gate.open.set()
     asked = await ask("POST", headers="Content-Length: 6\r\n")
-    for _ in range(6):  # as a whole longer than one piece may take
+    for _ in range(6):  # longer in total than the stall timeout
         await asyncio.sleep(0.25)
         asked.writer.write(b"x")
     assert (await asked.answer()).status == 200
@@ -203,8 +203,10 @@ async def test_a_slow_body_that_goes_on_is_taken(
 # --- 413 ----------------------------------------------------------------------------------------
 
 
-async def test_413_by_its_length_before_a_tab_hears_of_it(tab: Tab, ask: Ask, gate: Gate) -> None:
-    """2 GiB is what the real bound is, and none of it has to come."""
+async def test_413_by_content_length_before_the_tab_is_asked(
+    tab: Tab, ask: Ask, gate: Gate
+) -> None:
+    """This uses the real limit of 2 GiB, since the body need not be sent."""
     asked = await ask("POST", headers=f"Content-Length: {2 * 1024**3 + 1}\r\n", body=b"abc")
     answer = await asked.answer()
     assert (answer.status, answer.code) == (413, "too_large")
@@ -213,14 +215,14 @@ async def test_413_by_its_length_before_a_tab_hears_of_it(tab: Tab, ask: Ask, ga
     await serves_on(ask, gate)
 
 
-async def test_413_and_no_100_for_who_asks_first(tab: Tab, ask: Ask, gate: Gate) -> None:
+async def test_413_instead_of_100_continue(tab: Tab, ask: Ask, gate: Gate) -> None:
     headers = f"Content-Length: {3 * 1024**3}\r\nExpect: 100-continue\r\n"
     answer = await (await ask("PUT", headers=headers)).answer()
     assert answer.status == 413
     await serves_on(ask, gate)
 
 
-async def test_413_by_what_came(
+async def test_413_by_bytes_received(
     bridge: Bridge, tab: Tab, ask: Ask, gate: Gate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("ftweb.bridge.http.requests.HTTP_BODY_BYTES", 100_000)
@@ -255,7 +257,7 @@ async def test_429_and_503_for_too_many_at_once(
 
 
 async def all_wait(ask: Ask, gate: Gate, places: int, source: str = "127.0.0.1") -> None:
-    """Ask until so many wait. A host that loses the lead for a moment ends those that it has."""
+    """Send requests until this many wait. A host that briefly loses the lead drops its own."""
     async with asyncio.timeout(MANY_SECONDS):
         while gate.waiting < places:
             for _ in range(places - gate.waiting):
@@ -265,7 +267,7 @@ async def all_wait(ask: Ask, gate: Gate, places: int, source: str = "127.0.0.1")
 
 
 async def serves_on_after_all(ask: Ask, gate: Gate) -> None:
-    """Once they were answered there is room again."""
+    """Check that there is room again once the waiting requests are answered."""
     gate.open.set()
     async with asyncio.timeout(MANY_SECONDS):
         while (await (await ask(path="/after")).answer()).status != 200:  # noqa: ASYNC110
@@ -301,7 +303,7 @@ async def test_431_a_head_that_is_too_long(
 
 
 class Breaks:
-    """A tab's service that begins nothing and says of each request that it failed."""
+    """A tab's service that answers every request with a reset or with garbage."""
 
     def __init__(self, kind: str) -> None:
         self.kind = kind
@@ -351,7 +353,7 @@ async def test_502_a_tab_that_breaks_off(bridge: Bridge, ask: Ask) -> None:
 
 
 async def test_502_a_tab_that_breaks_the_protocol_each_time(bridge: Bridge, ask: Ask) -> None:
-    """Its socket is closed for that, and what may be repeated is, but not for ever."""
+    """Its socket is closed. Repeatable requests are retried, but not for ever."""
     _, breaks = await broken(bridge, "garbage")
     answer = await (await ask()).answer()
     assert (answer.status, answer.code) == (502, "host_failed")
@@ -361,10 +363,10 @@ async def test_502_a_tab_that_breaks_the_protocol_each_time(bridge: Bridge, ask:
 # --- 503 ----------------------------------------------------------------------------------------
 
 
-async def test_a_host_that_hands_over_is_told_of_its_requests(
+async def test_a_handover_cancels_the_old_hosts_requests(
     bridge: Bridge, tab: Tab, ask: Ask, gate: Gate
 ) -> None:
-    """They go to the next host. The app that had them is still there, and must not wait on."""
+    """They go to the next host. The old app is still running, and must stop waiting."""
     next_gate = Gate()
     next_gate.open.set()
     next_tab = await bridge.tab(ftweb.flyweb.publish("gate", next_gate))
@@ -399,7 +401,7 @@ async def test_503_when_no_tab_hosts(
 # --- 504 ----------------------------------------------------------------------------------------
 
 
-async def test_504_a_tab_that_does_not_begin(
+async def test_504_a_tab_that_does_not_start_its_response(
     bridge: Bridge, tab: Tab, ask: Ask, gate: Gate, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     for module in ("requests", "websockets"):

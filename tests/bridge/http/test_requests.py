@@ -82,7 +82,7 @@ async def test_a_route_is_answered_by_the_tab(served: tuple[Bridge, Tab]) -> Non
     assert (response.status_code, response.json()) == (200, {"hello": "tab"})
 
 
-async def test_upload_and_download_are_whole(served: tuple[Bridge, Tab]) -> None:
+async def test_uploads_and_downloads_arrive_intact(served: tuple[Bridge, Tab]) -> None:
     bridge, _ = served
     data = bytes(range(256)) * 8_000
     async with client(bridge) as http:
@@ -109,7 +109,7 @@ async def test_websockets_both_ways(served: tuple[Bridge, Tab]) -> None:
     assert (closed.value.rcvd.code, closed.value.rcvd.reason) == (4001, "as you wish")
 
 
-async def test_another_bridge_sends_requests_to_the_hosts(
+async def test_another_bridge_redirects_to_the_hosts_bridge(
     hosted: tuple[Bridge, Tab], pair: tuple[Bridge, Bridge]
 ) -> None:
     first, second = pair

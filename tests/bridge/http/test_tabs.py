@@ -1,4 +1,4 @@
-"""What a tab may have waiting at a bridge; through a real bridge: test_requests.py."""
+"""How much a bridge buffers for a tab. test_requests.py uses a real bridge."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def opened() -> tuple[Channel, Stream, Paper]:
     return channel, channel.open(asked, ended=True), paper
 
 
-async def test_a_body_in_tiny_pieces_waits_joined() -> None:
+async def test_tiny_pieces_of_a_body_are_merged_in_the_queue() -> None:
     channel, stream, _ = opened()
     body = bytes(range(256)) * 64
     for place in range(len(body)):
@@ -60,7 +60,7 @@ async def test_a_body_in_tiny_pieces_waits_joined() -> None:
 
 
 @pytest.mark.parametrize("kind", [Kind.HEAD, Kind.DATA, Kind.CLOSE])
-async def test_a_stream_on_which_too_much_waits_is_ended_alone(kind: Kind) -> None:
+async def test_an_overfull_stream_is_reset_and_others_continue(kind: Kind) -> None:
     channel, stream, paper = opened()
     other = channel.open(wire.decode_part(paper.written[0], wire.Open), ended=True)
     for _ in range(HTTP_STREAM_FRAMES + 10):
@@ -77,7 +77,7 @@ async def test_a_stream_on_which_too_much_waits_is_ended_alone(kind: Kind) -> No
     assert len(other.inbox) == 1
 
 
-async def test_more_than_was_granted_breaks_the_protocol() -> None:
+async def test_exceeding_the_credit_breaks_the_protocol() -> None:
     channel, stream, _ = opened()
     channel.received(wire.encode(Kind.DATA, stream.number, bytes(HTTP_WINDOW_MAX)))
     with pytest.raises(FrameError):

@@ -1,4 +1,4 @@
-"""WebSockets at a bridge whose host is behind another one: passed on, both ways, to the close."""
+"""A bridge proxies WebSockets to the host's bridge."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ SERVES_HTTP = True
 
 
 class Talks:
-    """An app that says what it sees, and notes how its clients went."""
+    """An app that echoes what it sees and records how its clients disconnected."""
 
     def __init__(self) -> None:
         self.ended: list[tuple[int, str]] = []
@@ -114,7 +114,7 @@ async def test_the_clients_close_reaches_the_app(
     assert talks.ended == [close]
 
 
-async def test_a_client_that_vanishes_is_gone_for_the_app(
+async def test_the_app_sees_a_vanished_client_disconnect(
     host: Tab, pair: tuple[Bridge, Bridge], talks: Talks
 ) -> None:
     socket: ClientConnection = await opened(pair[1])
@@ -132,7 +132,7 @@ async def test_a_client_that_breaks_a_rule_while_the_app_talks(
     behind: int,
     caplog: pytest.LogCaptureFixture,
 ) -> None:
-    """The bridge has closed it when the app's next message comes, and the app is told."""
+    """The socket is already closed when the app's next message arrives, and the app is told."""
     async with opened(pair[behind]) as socket:
         await socket.send("on and on")
         for _ in range(3):
@@ -158,7 +158,7 @@ async def test_the_apps_close_reaches_the_client(host: Tab, pair: tuple[Bridge, 
 
 
 @pytest.mark.parametrize("path, status, body", [("/no", 429, b'{"why":"full"}'), ("/x", 403, b"")])
-async def test_the_apps_no_reaches_the_client(
+async def test_the_apps_refusal_reaches_the_client(
     host: Tab, pair: tuple[Bridge, Bridge], path: str, status: int, body: bytes
 ) -> None:
     with pytest.raises(websockets.InvalidStatus) as refused:
@@ -166,7 +166,7 @@ async def test_the_apps_no_reaches_the_client(
     assert (refused.value.response.status_code, refused.value.response.body) == (status, body)
 
 
-async def test_it_is_passed_on_once(host: Tab, pair: tuple[Bridge, Bridge]) -> None:
+async def test_a_socket_is_proxied_only_once(host: Tab, pair: tuple[Bridge, Bridge]) -> None:
     with pytest.raises(websockets.InvalidStatus) as refused:
         await opened(pair[1], additional_headers={"Via": "1.1 ftweb"})
     assert refused.value.response.status_code == 503

@@ -23,7 +23,7 @@ def test_urls_are_shown_without_credentials() -> None:
     "given",
     ["secret", "http://secret@a", "nats://me:secret", "nats://secret/x@a", "nats://secret,x@a"],
 )
-def test_a_mistake_is_not_repeated_in_the_message(given: str) -> None:
+def test_the_error_does_not_echo_a_malformed_url(given: str) -> None:
     with pytest.raises(ValueError, match="Give nats://") as refused:
         parse(given)
     assert "secret" not in str(refused.value)

@@ -1,4 +1,4 @@
-"""Real bridges and real NATS servers that fail. ``test_bridges.py`` has what all links do."""
+"""Real bridges and real NATS servers that fail. ``test_bridges.py`` covers both kinds of link."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ async def test_a_vote_waits_while_all_servers_are_gone(
     assert (await vote).payload == {"count": 2}
 
 
-async def test_rooms_go_on_alone_and_meet_again(
+async def test_rooms_continue_alone_and_merge_again(
     config: BridgeConfig, servers: list[NatsServer]
 ) -> None:
     first = Bridge(dataclasses.replace(config, on_quorum_loss="continue"))

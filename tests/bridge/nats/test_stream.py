@@ -42,7 +42,7 @@ async def test_all_bytes_arrive_once_and_in_order(
     assert received == sent
 
 
-async def test_a_peer_that_never_answers_gets_one_window_and_is_given_up() -> None:
+async def test_a_peer_that_never_answers_gets_one_window_and_is_dropped() -> None:
     sent: list[int] = []
     ended = asyncio.Event()
     stream = Stream(lambda number, *_: sent.append(number), ended.set)

@@ -144,7 +144,7 @@ async def test_the_bundle_has_its_hash_in_its_address(app: Path, assets: Assets)
     assert answer.headers["content-type"] == "application/zip"
 
 
-async def test_unchanged_is_304_and_changed_is_not(assets: Assets) -> None:
+async def test_an_unchanged_page_gets_304(assets: Assets) -> None:
     first = await get(assets, "/")
     etag = first.headers["etag"]
     assert not etag.startswith("W/")
@@ -175,7 +175,7 @@ async def test_the_gz_file_beside_the_built_one_is_used(assets: Assets, runtime:
     assert packed.headers["content-type"] == "application/wasm"
 
 
-async def test_never_brotli_and_never_what_was_not_asked_for(assets: Assets) -> None:
+async def test_only_gzip_is_used_and_only_if_accepted(assets: Assets) -> None:
     for accepted in ("br", "br, zstd", "gzip;q=0", "identity", "deflate"):
         answer = await get(assets, "/", accept_encoding=accepted)
         assert "content-encoding" not in answer.headers, accepted

@@ -20,7 +20,7 @@ async def _try(bridge: Bridge, code: str | bytes, **headers: str) -> httpx.Respo
         return await client.post(f"{bridge.origin}/ftweb/join", content=code, headers=headers)
 
 
-def test_it_depends_on_the_token_alone() -> None:
+def test_the_code_depends_only_on_the_token() -> None:
     code = join_code(IDENTITY)
     assert len(code) == LENGTH
     assert set(code) <= set(ALPHABET)
@@ -28,7 +28,7 @@ def test_it_depends_on_the_token_alone() -> None:
     assert join_code(dataclasses.replace(IDENTITY, join_token="another-join-token")) != code
 
 
-async def test_it_is_exchanged_for_the_token_however_it_is_typed(bridge: Bridge) -> None:
+async def test_the_code_is_exchanged_for_the_token_however_it_is_typed(bridge: Bridge) -> None:
     assert bridge.started is not None
     code = bridge.started.join_code
     for typed in (code, code.lower(), f" {code[:3]} - {code[3:]} "):
@@ -37,7 +37,7 @@ async def test_it_is_exchanged_for_the_token_however_it_is_typed(bridge: Bridge)
         assert answer.headers["cache-control"] == "no-store"
 
 
-async def test_what_is_no_code_is_refused(bridge: Bridge) -> None:
+async def test_a_wrong_code_is_refused(bridge: Bridge) -> None:
     for typed in (b"", b"WRONG1", b"\xff\xfe", b"A" * 100_000):
         answer = await _try(bridge, typed)
         assert (answer.status_code, answer.json()["code"]) == (403, "wrong_code")
@@ -47,7 +47,7 @@ async def test_what_is_no_code_is_refused(bridge: Bridge) -> None:
 
 
 class Guessers:
-    """Type codes at any address, at any time."""
+    """Submits codes from any address, on a clock that the test sets."""
 
     def __init__(self) -> None:
         self.time = 0.0
@@ -60,7 +60,7 @@ class Guessers:
             return await client.post("/", content=code)
 
     async def wrong(self, address: str, times: int) -> list[int]:
-        """What so many wrong codes are answered with."""
+        """Submit wrong codes and return the statuses."""
         return [(await self.guess("WRONG1", address)).status_code for _ in range(times)]
 
 
@@ -68,7 +68,7 @@ RIGHT = join_code(IDENTITY)
 AT_ONCE = JOIN_CODE_FIRST + JOIN_CODE_GUESSES
 
 
-async def test_an_address_guesses_slowly() -> None:
+async def test_guesses_from_one_address_are_rate_limited() -> None:
     those = Guessers()
     assert await those.wrong("192.0.2.1", AT_ONCE + 1) == [403] * AT_ONCE + [429]
     refused = await those.guess(RIGHT)
@@ -79,7 +79,7 @@ async def test_an_address_guesses_slowly() -> None:
     assert await those.wrong("192.0.2.1", 2) == [403, 429]
 
 
-async def test_all_addresses_together_guess_slowly_and_shut_out_no_other() -> None:
+async def test_the_overall_limit_on_guesses_locks_out_no_new_address() -> None:
     those = Guessers()
     many = [f"198.51.100.{n}" for n in range(20)]
     answers = [await those.wrong(address, AT_ONCE) for address in many]
@@ -95,7 +95,7 @@ async def test_a_whole_school_behind_one_address_joins_at_once() -> None:
         assert (await those.guess(RIGHT)).status_code == 200
 
 
-async def test_addresses_beyond_those_remembered_have_no_first_guesses(
+async def test_untracked_addresses_get_no_free_guesses(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("ftweb.bridge.pages.join_code.BUCKETS_KEPT", 20)

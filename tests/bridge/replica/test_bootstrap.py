@@ -1,4 +1,4 @@
-"""Beginnings: the first epoch, and those after it."""
+"""How a bridge begins its first epoch and later ones."""
 
 from __future__ import annotations
 
@@ -116,7 +116,7 @@ def test_a_later_epoch_keeps_state_sessions_and_replies(
     assert reply.payload == "counted"
 
 
-def test_a_log_of_before_requests_were_signed_is_taken_up(
+def test_a_log_from_before_signed_requests_is_still_read(
     storage: SqliteStorage, tmp_path: Path
 ) -> None:
     begin_epoch(storage, GENESIS, data_dir=tmp_path)
@@ -136,7 +136,7 @@ def test_a_log_of_before_requests_were_signed_is_taken_up(
     Machine().restore(text)
 
 
-def test_the_app_may_have_changed_meanwhile(storage: SqliteStorage, tmp_path: Path) -> None:
+def test_a_changed_app_keeps_the_state(storage: SqliteStorage, tmp_path: Path) -> None:
     begin_epoch(storage, GENESIS, data_dir=tmp_path)
     work(storage, load(storage).epoch, 3)
     changed = replace(GENESIS, bundle="d" * 64, name="votes", initial_state={"other": True})
@@ -145,7 +145,7 @@ def test_the_app_may_have_changed_meanwhile(storage: SqliteStorage, tmp_path: Pa
     assert (machine.name, machine.bundle, machine.state) == ("votes", "d" * 64, {"count": 1})
 
 
-def test_many_restarts(storage: SqliteStorage, tmp_path: Path) -> None:
+def test_each_restart_begins_the_next_generation(storage: SqliteStorage, tmp_path: Path) -> None:
     for epoch in range(1, 6):
         begin_epoch(storage, GENESIS, data_dir=tmp_path)
         saved = load(storage)
@@ -153,7 +153,7 @@ def test_many_restarts(storage: SqliteStorage, tmp_path: Path) -> None:
         assert machine_of(saved).state == {"count": 0}
 
 
-def test_epochs_rise_also_when_the_replica_was_lost(tmp_path: Path) -> None:
+def test_epochs_increase_even_if_the_replica_was_lost(tmp_path: Path) -> None:
     for epoch in (1, 2, 3):
         with SqliteStorage(tmp_path / f"lost-{epoch}.sqlite3") as storage:
             begin_epoch(storage, GENESIS, data_dir=tmp_path)
@@ -161,7 +161,7 @@ def test_epochs_rise_also_when_the_replica_was_lost(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("content", ["", "nonsense", "-3", "9" * 400, "\xff"])
-def test_a_damaged_epoch_file_counts_as_none(
+def test_a_damaged_epoch_file_is_ignored(
     storage: SqliteStorage, tmp_path: Path, content: str
 ) -> None:
     begin_epoch(storage, GENESIS, data_dir=tmp_path)
@@ -170,7 +170,9 @@ def test_a_damaged_epoch_file_counts_as_none(
     assert generation_of(load(storage).epoch) == 2, "the replica knows its epoch by itself"
 
 
-def test_a_replica_that_was_emptied_begins_anew(storage: SqliteStorage, tmp_path: Path) -> None:
+def test_an_empty_replica_starts_from_the_initial_state(
+    storage: SqliteStorage, tmp_path: Path
+) -> None:
     storage.save(Saved(epoch=5))
     begin_epoch(storage, GENESIS, data_dir=tmp_path)
     saved = load(storage)

@@ -43,7 +43,7 @@ def edit(path: Path, statement: str, *arguments: object) -> None:
     db.close()
 
 
-def test_nothing_saved(path: Path) -> None:
+def test_a_new_database_loads_nothing(path: Path) -> None:
     with SqliteStorage(path) as storage:
         assert storage.load() is None
 
@@ -168,7 +168,7 @@ def fill(path: Path) -> None:
 
 
 def refuse(path: Path, complaint: str) -> None:
-    """Opening or loading must refuse, keep the file aside, and begin anew only when told to."""
+    """Check that loading fails, the file is set aside, and the next attempt starts empty."""
     with pytest.raises(StorageError, match=complaint) as caught, SqliteStorage(path) as storage:
         storage.load()
     assert caught.value.code == "storage_untrusted"
@@ -201,7 +201,7 @@ def test_a_changed_row_is_noticed(path: Path, statement: str, complaint: str) ->
     refuse(path, complaint)
 
 
-def test_two_rows_that_changed_places_are_noticed(path: Path) -> None:
+def test_swapped_rows_are_noticed(path: Path) -> None:
     fill(path)
     db = sqlite3.connect(path)
     rows = dict(db.execute("SELECT idx, value FROM log"))
@@ -230,12 +230,12 @@ def test_a_truncated_file_is_noticed(path: Path, kept: int) -> None:
     refuse(path, "failed its checks")
 
 
-def test_a_file_that_is_no_database_is_kept_aside(path: Path) -> None:
+def test_a_file_that_is_not_a_database_is_set_aside(path: Path) -> None:
     path.write_bytes(b"something else entirely, " * 100)
     refuse(path, "failed its checks")
 
 
-def test_a_database_of_somebody_else_is_left_alone(path: Path) -> None:
+def test_a_foreign_database_is_left_alone(path: Path) -> None:
     db = sqlite3.connect(path)
     db.execute("CREATE TABLE theirs (x)")
     db.commit()
@@ -302,7 +302,7 @@ except StorageError as error:
 
 
 def test_a_file_system_without_room(path: Path) -> None:
-    """The operating system itself refuses to write: what was acknowledged before is all there."""
+    """The operating system refuses a write. Everything acknowledged before it survives."""
     done = subprocess.run(
         [sys.executable, "-c", LIMITED, str(path)], capture_output=True, text=True, check=True
     )
@@ -314,7 +314,7 @@ def test_a_file_system_without_room(path: Path) -> None:
     assert len(saved.entries) == int(acknowledged) > 0
 
 
-def test_why_it_cannot_be_opened(tmp_path: Path) -> None:
+def test_a_failure_to_open_says_why(tmp_path: Path) -> None:
     with pytest.raises(StorageError, match=r"unable to open database file\. Make it readable"):
         SqliteStorage(tmp_path)
     full = sqlite3.OperationalError("database or disk is full")

@@ -1,4 +1,4 @@
-"""What is still to be replayed is kept as carefully as the replica."""
+"""Pending replays are stored as safely as the replica."""
 
 from __future__ import annotations
 
@@ -20,8 +20,8 @@ def saved(epoch: int) -> Saved:
     )
 
 
-def test_leaving_is_not_arriving(tmp_path: Path) -> None:
-    """Until the new replica has caught up, the old one stands on the disk."""
+def test_switching_epochs_is_atomic(tmp_path: Path) -> None:
+    """The old replica stays on disk until the new one has caught up."""
     path = tmp_path / "replica.sqlite3"
     with SqliteStorage(path) as durable:
         switching = Switching(durable)
@@ -49,7 +49,7 @@ def test_leaving_is_not_arriving(tmp_path: Path) -> None:
         assert durable.replays() == ["third"]
 
 
-def test_more_to_replay_follows_what_was_there(tmp_path: Path) -> None:
+def test_new_replays_are_appended(tmp_path: Path) -> None:
     path = tmp_path / "replica.sqlite3"
     with SqliteStorage(path) as durable:
         durable.save(Saved(epoch=5))
@@ -62,7 +62,7 @@ def test_more_to_replay_follows_what_was_there(tmp_path: Path) -> None:
         assert durable.replays() == ["second", "third"]
 
 
-def test_giving_up_goes_back(tmp_path: Path) -> None:
+def test_an_abandoned_switch_restores_the_old_epoch(tmp_path: Path) -> None:
     with SqliteStorage(tmp_path / "replica.sqlite3") as durable:
         switching = Switching(durable)
         switching.save(Saved(epoch=7))
@@ -101,7 +101,7 @@ def test_a_file_of_the_first_version_is_still_read(tmp_path: Path) -> None:
         assert (found.epoch, durable.replays()) == (3, [])
 
 
-def test_what_cannot_be_merged_is_kept_aside(tmp_path: Path) -> None:
+def test_a_replica_that_cannot_be_merged_is_set_aside(tmp_path: Path) -> None:
     path = tmp_path / "replica.sqlite3"
     with SqliteStorage(path) as durable:
         durable.save(Saved(epoch=3))

@@ -1,4 +1,4 @@
-"""What shares a write, and what shares a message."""
+"""Batching frames into writes and messages."""
 
 from __future__ import annotations
 

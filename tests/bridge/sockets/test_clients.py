@@ -44,7 +44,7 @@ async def raw(bridge: Bridge, **options: Any) -> AsyncIterator[ClientConnection]
 
 
 async def outcome(opened: ClientConnection) -> tuple[str | None, int]:
-    """The last error code that was said, and the close code."""
+    """Wait for the socket to close. Return the last error code and the close code."""
     said = None
     try:
         while True:
@@ -91,14 +91,14 @@ async def test_a_bad_hello(
 
 
 @pytest.mark.usefixtures("bystander")
-async def test_a_hello_of_the_future_need_not_look_like_ours(bridge: Bridge) -> None:
+async def test_a_newer_hello_of_any_shape_gets_version_mismatch(bridge: Bridge) -> None:
     async with raw(bridge) as opened:
         await opened.send(json.dumps({"type": "hello", "version": 7, "credentials": {"a": 1}}))
         assert await outcome(opened) == ("version_mismatch", 4409)
 
 
 @pytest.mark.usefixtures("bystander")
-async def test_nothing_is_heard_before_the_hello(bridge: Bridge) -> None:
+async def test_frames_before_the_hello_are_refused(bridge: Bridge) -> None:
     for frame in (
         frames.OpenSession(),
         frames.Ping(n=1),
@@ -225,7 +225,7 @@ async def test_a_frame_in_endless_empty_fragments(bridge: Bridge) -> None:
 async def test_too_many_fragments_and_a_close_at_once(
     bridge: Bridge, caplog: pytest.LogCaptureFixture
 ) -> None:
-    """The close has its answer when the fragments are counted: there is no second one to send."""
+    """The close is answered before the fragments are counted, so no second close may be sent."""
     async with raw(bridge) as opened:
         parts = [Frame(Opcode.TEXT, b"x", fin=False)]
         parts += [Frame(Opcode.CONT, b"", fin=False)] * 1100
@@ -311,12 +311,12 @@ async def test_too_many_sockets_in_all(bridge: Bridge, monkeypatch: pytest.Monke
 # --- too slow ---------------------------------------------------------------------------------
 
 
-async def test_a_standstill_of_our_own_is_nobodys_silence(
+async def test_a_pause_of_the_bridge_does_not_time_out_its_clients(
     bridge: Bridge, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(sockets_module, "SILENCE_SECONDS", 1.5)
     client = await bridge.join()
-    time.sleep(2.5)  # noqa: ASYNC251 - the process stands still
+    time.sleep(2.5)  # noqa: ASYNC251 - freezes the process
     for n in range(1, 4):
         await asyncio.sleep(0.5)
         client.link.send(frames.Ping(n=n))
@@ -324,7 +324,7 @@ async def test_a_standstill_of_our_own_is_nobodys_silence(
     assert client.closed is None
 
 
-async def test_a_silent_socket(bridge: Bridge, monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_silent_socket_is_closed(bridge: Bridge, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sockets_module, "SILENCE_SECONDS", 1.5)
     silent, talking = await bridge.join(), await bridge.join()
     n = 0
@@ -378,7 +378,7 @@ async def test_a_foreign_origin(bridge: Bridge, origin: str) -> None:
 
 
 @pytest.mark.parametrize("origin", ["http://127.0.0.1:{port}", "http://localhost:{port}"])
-async def test_its_own_origins(bridge: Bridge, origin: str) -> None:
+async def test_the_bridges_own_origins_are_accepted(bridge: Bridge, origin: str) -> None:
     async with raw(bridge, origin=origin.format(port=bridge.port)) as opened:
         await opened.send(await bridge.answer(opened))
         assert json.loads(await opened.recv())["type"] == "welcome"
@@ -391,7 +391,9 @@ async def test_each_attempt_may_have_a_path_of_its_own(bridge: Bridge) -> None:
 
 
 @pytest.mark.usefixtures("bystander")
-async def test_sockets_elsewhere(bridge: Bridge, caplog: pytest.LogCaptureFixture) -> None:
+async def test_sockets_at_other_paths_are_refused(
+    bridge: Bridge, caplog: pytest.LogCaptureFixture
+) -> None:
     for path in ("/", "/ftweb/socketx", "/ftweb/socket/x", "/FTWEB/socket", "/ftweb//socket"):
         with pytest.raises(InvalidStatus) as caught:
             async with connect(f"ws://127.0.0.1:{bridge.port}{path}"):

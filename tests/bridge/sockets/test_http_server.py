@@ -18,7 +18,7 @@ from ftweb.limits import CLOSE_SECONDS
 
 
 async def app(scope: Any, receive: Any, send: Any) -> None:
-    """Breaks off a response; says the same on a WebSocket until it is closed."""
+    """Aborts an HTTP response. On a WebSocket it echoes a message and closes."""
     if scope["type"] == "http":
         await send({"type": "http.response.start", "status": 200, "headers": []})
         await send({"type": "http.response.body", "body": b"begun", "more_body": True})
@@ -43,7 +43,7 @@ async def ask(port: int) -> None:
         assert opened.close_code == 4000
 
 
-async def test_this_uvicorn_gives_what_the_bridge_needs(caplog: pytest.LogCaptureFixture) -> None:
+async def test_this_uvicorn_has_what_the_bridge_needs(caplog: pytest.LogCaptureFixture) -> None:
     try:
         async with asyncio.timeout(5):
             with listen("127.0.0.1", 0) as listener:
@@ -59,7 +59,7 @@ async def test_this_uvicorn_gives_what_the_bridge_needs(caplog: pytest.LogCaptur
 
 
 @pytest.mark.parametrize("begun", [False, True])
-async def test_a_body_that_is_no_http_ends_the_connection(
+async def test_a_malformed_body_ends_the_connection(
     begun: bool, caplog: pytest.LogCaptureFixture
 ) -> None:
     """Before the response or within it: nothing is logged, since anybody may send that."""
@@ -85,7 +85,7 @@ async def test_a_body_that_is_no_http_ends_the_connection(
     assert not caplog.records
 
 
-async def test_a_download_that_nobody_takes_is_cut_off(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_a_download_that_nobody_reads_is_cut_off(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(http_server, "HTTP_STALL_SECONDS", 0.2)
     ended = asyncio.Event()
 
@@ -102,7 +102,7 @@ async def test_a_download_that_nobody_takes_is_cut_off(monkeypatch: pytest.Monke
             await ended.wait()
 
 
-async def test_the_rest_of_a_response_that_nobody_takes_is_dropped(
+async def test_the_rest_of_a_response_that_nobody_reads_is_dropped(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(http_server, "HTTP_STALL_SECONDS", 0.2)
@@ -123,7 +123,7 @@ async def test_the_rest_of_a_response_that_nobody_takes_is_dropped(
             await tasks_go(before)
 
 
-async def test_nothing_is_left_of_who_goes_within_a_handshake() -> None:
+async def test_an_abandoned_handshake_leaves_no_task_behind() -> None:
     """Uvicorn refuses everybody once it has too many tasks."""
     handshake = (
         b"GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
@@ -139,16 +139,16 @@ async def test_nothing_is_left_of_who_goes_within_a_handshake() -> None:
 
 
 async def tasks_come(before: int) -> None:
-    while len(asyncio.all_tasks()) <= before:  # noqa: ASYNC110 - they tell nobody
+    while len(asyncio.all_tasks()) <= before:  # noqa: ASYNC110 - no event to wait for
         await asyncio.sleep(0.005)
 
 
 async def tasks_go(before: int) -> None:
-    while len(asyncio.all_tasks()) > before:  # noqa: ASYNC110 - they tell nobody
+    while len(asyncio.all_tasks()) > before:  # noqa: ASYNC110 - no event to wait for
         await asyncio.sleep(0.005)
 
 
-async def test_a_socket_that_has_ended_is_not_cut_off_as_well(
+async def test_a_closed_socket_is_not_aborted_later(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     """The loop would log a traceback: asyncio's transports do not expect that."""
@@ -167,5 +167,5 @@ async def test_a_socket_that_has_ended_is_not_cut_off_as_well(
         ):
             assert len(await opened.recv()) == 5_000_000
             await opened.wait_closed()
-            await asyncio.sleep(CLOSE_SECONDS)  # when it would be cut off
+            await asyncio.sleep(CLOSE_SECONDS)  # until the abort would be due
     assert not caplog.records

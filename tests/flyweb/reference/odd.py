@@ -44,7 +44,7 @@ SHOWN = (
 
 
 def shown(scope: Any) -> dict[str, Any]:
-    """A scope as JSON, with all that does not depend on where the server is."""
+    """The portable fields of a scope, as JSON."""
     text: dict[str, Any] = {}
     for key in SHOWN:
         value = scope.get(key)
@@ -101,7 +101,7 @@ async def events(request: Request) -> Response:
 
 
 async def ticks(request: Request) -> Response:
-    """Events without an end; whoever comes back goes on after the last one seen."""
+    """Endless events. A client that reconnects resumes after the last one it saw."""
     last = int(request.headers.get("last-event-id", "0"))
 
     async def pieces() -> AsyncIterator[str]:
@@ -166,7 +166,7 @@ PATTERN = b"".join(hashlib.sha256(bytes([number])).digest() for number in range(
 
 
 async def large(request: Request) -> Response:
-    """A file of any size, from any byte. ``plain`` leaves out that ranges may be asked for."""
+    """A file of any size, from any offset. ``plain`` omits the Accept-Ranges header."""
     size = int(request.path_params["size"])
     start, end, status = 0, size, 200
     headers = {"etag": f'"{size}"'}
@@ -202,7 +202,7 @@ async def too_much(request: Request) -> Response:
 
 
 def answering(status: int, headers: list[tuple[bytes, bytes]], *bodies: bytes) -> Raw:
-    """An app that sends just that."""
+    """An app that sends exactly this response."""
 
     async def app(scope: Any, receive: Any, send: Any) -> None:
         await send({"type": "http.response.start", "status": status, "headers": headers})
@@ -281,9 +281,9 @@ async def fails(socket: WebSocket) -> None:
 
 
 class Part:
-    """An application's part in a WebSocket conversation, as the query string has it.
+    """The app's side of a WebSocket conversation, scripted by the query string.
 
-    It is a list of lines, each a verb and what belongs to it. ``log`` has what came back: messages,
+    The script is a list of lines, each a verb and its arguments. ``log`` records incoming messages,
     and whether ``send`` raised (ASGI promises an OSError when the client has gone).
     """
 
@@ -335,7 +335,7 @@ class Part:
             await self.text(f"server {number}")
 
     async def echo(self, times: int = 1_000_000) -> None:
-        """So many messages, or to the disconnect."""
+        """Echo this many messages, or until the disconnect."""
         for _ in range(times):
             message = await self.receive()
             if message["type"] == "websocket.disconnect":
@@ -353,7 +353,7 @@ class Part:
         await self.message({"type": "websocket.close", **told})
 
     async def deny(self, status: int, headers: list[list[str]], *bodies: str | None) -> None:
-        """A None among the bodies is where it breaks off."""
+        """Refuse with an HTTP response. A None among the bodies breaks it off."""
         start = {"status": status, "headers": encoded(headers)}
         await self.message({"type": "websocket.http.response.start", **start})
         for number, body in enumerate(bodies):
@@ -378,11 +378,11 @@ def encoded(headers: Any) -> list[tuple[bytes, bytes]]:
 
 
 parts: dict[str, asyncio.Future[list[list[Any]]]] = {}
-"""By path: what the part there was told, once it has ended."""
+"""Path → the log of the part played there, once it has ended."""
 
 
 async def part(scope: Any, receive: Any, send: Any) -> None:
-    """On a WebSocket it plays; a GET waits for the end of that, and gives its log."""
+    """Play a part on a WebSocket. A GET waits for the part to end and returns its log."""
     future = parts.setdefault(scope["path"], asyncio.get_running_loop().create_future())
     if scope["type"] == "http":
         log = json.dumps(await asyncio.shield(future))
