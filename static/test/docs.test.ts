@@ -1,4 +1,4 @@
-/** docs/javascript-api.md cannot drift: its tables name what there is. */
+/** The tables in docs/javascript-api.md must match the code. */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -31,7 +31,7 @@ test("every field of the status is documented, in order", () => {
   assert.deepEqual(table("| field |"), Object.keys(toStatus(NOTHING_KNOWN, "offline")));
 });
 
-test("every word of the state is documented", () => {
+test("every state is documented", () => {
   assert.deepEqual(table("| `state` | means |").sort(), [
     "connected",
     "no-bridge",

@@ -7,7 +7,7 @@ import type { FilesToPage, PageToFiles } from "../src/files/messages";
 import { FILE } from "./support/holder";
 import { page } from "./support/page";
 
-test("a files worker that could not be loaded is replaced, and the next one knows all", async (t) => {
+test("a files worker that fails to load is replaced and set up again", async (t) => {
   const { window, localStorage, workers } = page<PageToFiles, FilesToPage>();
   localStorage.setItem = () => assert.fail("There is no room.");
   t.mock.timers.enable({ apis: ["setTimeout", "setInterval"] });

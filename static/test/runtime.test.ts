@@ -16,7 +16,7 @@ import { until } from "./support/until";
 
 const [PAGE, NEXT] = ["0".repeat(32), "1".repeat(32)] as const;
 
-/** Stands for Python: comes up under a new id, runs a handler for each forward, hangs if asked. */
+/** Stands in for Python: starts with a new id, handles each forward, and hangs on request. */
 const NODE = `
 const { parentPort, threadId } = require("node:worker_threads");
 const say = (message) => parentPort.postMessage(JSON.stringify(message));
@@ -77,7 +77,7 @@ interface Running {
   readonly runtime: Runtime;
 }
 
-/** A running net worker, four times as impatient as in a browser. */
+/** A running net worker whose clock runs four times as fast. */
 async function running(
   t: TestContext,
   world: Partial<World> = {},
@@ -154,7 +154,7 @@ test("a request, its reply, and the status on the way", async (t) => {
   assert.equal(page.status?.clientId, "c1");
 });
 
-test("no bridge hears a secret of the presenter's page, whoever runs it", async (t) => {
+test("a presenter's page never sends its secrets to a bridge", async (t) => {
   const secrets = { deviceKey: "secret of the device", presenterToken: "secret of the presenter" };
   const { bridge, runtime } = await running(t, {}, { secrets, token: "" });
   const peer = await bridge.accept();
@@ -167,7 +167,7 @@ test("no bridge hears a secret of the presenter's page, whoever runs it", async 
   assert.ok(!JSON.stringify(heard).includes("secret"), JSON.stringify(heard));
 });
 
-test("a vote sent while the bridge restarts is handled once it is back, once", async (t) => {
+test("votes sent while the bridge restarts are delivered when it is back", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
   runtime.hear(request(1, "before"));
   await peer.expect("request");
@@ -212,7 +212,7 @@ test("another server at the same address: nothing of the old one is carried over
   assert.equal(page.of("welcome").at(-1)?.another, true);
 });
 
-test("where the presenter decides who may host, a node boots only once this device is in", async (t) => {
+test("with trusted hosting, a node boots only after its device is admitted", async (t) => {
   let spawned = 0;
   const spawnNode = (): NodeWorker => {
     spawned += 1;
@@ -334,7 +334,7 @@ test("a handler that hangs takes its worker with it, and a new node comes", asyn
   assert.equal(page.status?.error, null);
 });
 
-test("an end while the bridge was away is told when it is back", async (t) => {
+test("a node that ended while the bridge was down is reported later", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
   runtime.hear({ kind: "painted" });
   const up = await peer.expect("node_up");
@@ -353,7 +353,7 @@ test("an end while the bridge was away is told when it is back", async (t) => {
   assert.deepEqual([down["node_id"], down["reason"]], [up["node_id"], "stuck"]);
 });
 
-test("an error that is not fatal is no state to be in; a taken node id means a new node", async (t) => {
+test("a taken node id starts a new node and leaves no error in the status", async (t) => {
   const warned = t.mock.method(console, "warn", () => undefined);
   const { page, runtime, peer } = await joined(t);
   runtime.hear({ kind: "painted" });
@@ -367,7 +367,7 @@ test("an error that is not fatal is no state to be in; a taken node id means a n
   assert.equal(warned.mock.callCount(), 1);
 });
 
-test("the laptop gets another address: the presenter is told what phones open now", async (t) => {
+test("the presenter's join address follows the laptop's new address", async (t) => {
   const join_url = "http://192.0.2.7:8765/#join=T";
   const { page, peer } = await joined(t, {}, { presenter: true, join_url });
   const own = { node_id: WELCOME.bridge, clients: 1 };
@@ -407,7 +407,7 @@ test("leaving: the node goes down, goodbye, closed; coming back joins with the s
   await until(() => page.results === '1="ok"', "the reply");
 });
 
-/** A bridge that wants no pings but those that a probe sends. */
+/** Limits under which only a probe causes a ping. */
 const QUIET = { limits: { ...WELCOME.limits, ping_seconds: 1_000_000 } };
 
 test("a page that is shown again, or on another network, probes its link", async (t) => {
@@ -420,7 +420,7 @@ test("a page that is shown again, or on another network, probes its link", async
   await until(() => peer.pings === 3, "a ping for the network");
 });
 
-test("a hidden page that is idle has no timer but that of its next ping", async (t) => {
+test("an idle hidden page has only its ping timer", async (t) => {
   const clock = new ManualClock();
   const { runtime, peer } = await joined(t, { clock }, QUIET);
   peer.invites = false;
@@ -432,7 +432,7 @@ test("a hidden page that is idle has no timer but that of its next ping", async 
   assert.equal(clock.wait, QUIET.limits.ping_seconds * 1000 - 60_000);
 });
 
-test("a clock that leaps, as after a sleep, probes the link", async (t) => {
+test("a clock jump, as after a sleep, probes the link", async (t) => {
   const clock = fastClock(4);
   let slept = 0;
   const wall = (): number => clock.wall() + slept;
@@ -477,7 +477,7 @@ test("consensus frames are dropped while the socket is choked, requests are not"
   assert.equal(page.status?.pending, 1);
 });
 
-test("a token that is refused after a reconnect ends it, and every request that waits", async (t) => {
+test("a token refused after a reconnect ends the connection and its pending requests", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
   runtime.hear(request(1, "waiting"));
   await peer.expect("request");
@@ -534,7 +534,7 @@ test("a vote that a discarded page left unanswered is repeated by the next one, 
   await until(() => page.of("unanswered").at(-1)?.unanswered === "", "nothing is left");
 });
 
-test("what was withdrawn is not left to the next page", async (t) => {
+test("a withdrawn request is not left to the next page", async (t) => {
   const { page, runtime, peer } = await joined(t);
   const left = (): string => page.of("unanswered").at(-1)?.unanswered ?? "";
   peer.socket.terminate();
@@ -545,7 +545,7 @@ test("what was withdrawn is not left to the next page", async (t) => {
   assert.deepEqual([page.results, left()], ["1=withdrawn", ""]);
 });
 
-test("where the page before still lives, its requests are left to it", async (t) => {
+test("a previous page that is still alive keeps its requests", async (t) => {
   const left = [{ page: PAGE, guid: WELCOME.guid, session: 7, requests: [[1, "vote"]] }];
   const start = { page: NEXT, unanswered: JSON.stringify(left) };
   const { bridge, runtime } = await running(t, {}, start);

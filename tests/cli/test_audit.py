@@ -60,7 +60,7 @@ async def report_of(config: BridgeConfig) -> Report:
     return await audit(config.data_dir, load_app(config.app_dir), "")
 
 
-async def test_the_one_lie_of_two_lessons_is_named(
+async def test_a_single_false_entry_in_two_lessons_is_reported(
     config: BridgeConfig, app_dir: Path, ftweb: Any
 ) -> None:
     await lesson(config, hosted=APP.replace("+= amount", "+= amount + (amount == 7)"))
@@ -74,7 +74,7 @@ async def test_the_one_lie_of_two_lessons_is_named(
     assert "(type 'add'): its change is not" in wrong
 
 
-async def test_nothing_is_kept_unasked_and_the_report_says_what_is_missing(
+async def test_nothing_is_archived_by_default_and_the_report_names_the_gap(
     config: BridgeConfig, app_dir: Path, ftweb: Any
 ) -> None:
     await lesson(config, keep=False)

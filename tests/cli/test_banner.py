@@ -1,4 +1,4 @@
-"""What ``ftweb run`` says first."""
+"""The start-up banner of ``ftweb run``."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class Terminal(io.TextIOWrapper):
         return self.tty
 
 
-def test_json() -> None:
+def test_the_json_banner_is_one_line_with_every_field() -> None:
     line = banner.as_json(STARTED, data_dir="/data")
     assert "\n" not in line
     told: dict[str, Any] = json.loads(line)
@@ -56,7 +56,7 @@ def test_json() -> None:
     }
 
 
-def test_for_people(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_text_banner_has_addresses_hints_and_a_qr_code(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.delenv("NO_COLOR", raising=False)
     monkeypatch.setenv("TERM", "xterm")
     monkeypatch.setenv("COLUMNS", "80")
@@ -75,7 +75,7 @@ def test_for_people(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_other_networks_addresses_lead_to_the_same_page() -> None:
-    page = "ftweb/host#join=JOIN"  # of an app without pages
+    page = "ftweb/host#join=JOIN"  # for an app without pages
     started = dataclasses.replace(STARTED, join_url=STARTED.urls[0] + page)
     assert STARTED.urls[1] + page in banner.for_people(started, out=Terminal())
     alone = dataclasses.replace(STARTED, urls=STARTED.urls[:1])
@@ -95,7 +95,7 @@ def test_the_code_of_an_http_app_without_pages_leads_to_the_app(
     assert "Stand-by" not in banner.for_people(STARTED, serves_http=True, out=Terminal())
 
 
-def test_without_colours(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_no_color_turns_off_escape_codes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("NO_COLOR", "1")
     text = banner.for_people(STARTED, out=Terminal())
@@ -103,18 +103,18 @@ def test_without_colours(monkeypatch: pytest.MonkeyPatch) -> None:
     assert "▀" in text
 
 
-def test_on_a_terminal_that_cannot_draw_it() -> None:
+def test_an_ascii_terminal_gets_no_qr_code() -> None:
     assert "▀" not in banner.for_people(STARTED, out=Terminal("ascii"))
 
 
-def test_on_a_narrow_terminal(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_narrow_terminal_gets_no_qr_code(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "30")
     text = banner.for_people(STARTED, out=Terminal())
     assert "▀" not in text
     assert STARTED.join_url in text
 
 
-def test_a_server_that_no_phone_can_reach() -> None:
+def test_it_warns_when_no_phone_can_reach_the_server() -> None:
     alone = dataclasses.replace(
         STARTED, urls=("http://127.0.0.1:8765/",), join_url="http://127.0.0.1:8765/#join=JOIN"
     )

@@ -1,4 +1,4 @@
-"""``ftweb bridge``: joining, going on alone, and what it says when it cannot."""
+"""``ftweb bridge``: joining, continuing alone, and its error messages."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def until_in_epoch(info: dict[str, Any], epoch: int) -> None:
         time.sleep(0.05)
 
 
-def test_join_then_go_on_alone(ftweb: Ftweb, app: Path) -> None:
+def test_a_bridge_joins_and_later_continues_alone(ftweb: Ftweb, app: Path) -> None:
     listen = ("--host", "127.0.0.1", "--port", "0", "--no-mdns", "--json")
     run = ftweb.start("run", app, "--no-browser", *listen)
     first = ftweb.first_line(run)
@@ -51,7 +51,7 @@ def test_join_then_go_on_alone(ftweb: Ftweb, app: Path) -> None:
     assert alone["guid"] == first["guid"]
     assert health(alone)["quorum"]
     assert ftweb.stop(again)[0] == 0
-    # The address of a laptop that is not there any more does no harm either.
+    # It also starts when given the address of a laptop that is gone.
     again = ftweb.start("bridge", address, "--data", "second", *listen)
     alone = ftweb.first_line(again)
     assert alone["guid"] == first["guid"]
@@ -59,7 +59,7 @@ def test_join_then_go_on_alone(ftweb: Ftweb, app: Path) -> None:
     assert "Going on with what was saved" in ftweb.stop(again)[2]
 
 
-def test_what_it_says_when_it_cannot(ftweb: Ftweb, app: Path) -> None:
+def test_each_failure_to_join_is_explained_in_one_line(ftweb: Ftweb, app: Path) -> None:
     listen = ("--host", "127.0.0.1", "--port", "0", "--no-mdns")
     first = ftweb.first_line(ftweb.start("run", app, "--no-browser", "--json", *listen))
     origin = first["local_url"].replace("localhost", "127.0.0.1")

@@ -1,4 +1,4 @@
-"""``ftweb browse``: on a LAN of its own, and what it makes of what it hears."""
+"""``ftweb browse``: its output, and discovery on a LAN."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def lan() -> Iterator[Lan]:
 
 
 def browse(ftweb: Any, lan: Lan, *options: str) -> subprocess.CompletedProcess[str]:
-    """``ftweb browse`` on another host than the server's."""
+    """Run ``ftweb browse`` on a different host from the server."""
     return subprocess.run(
         lan.host("watcher").argv(*ftweb.command("browse", "--timeout", "2", *options)),
         capture_output=True,
@@ -92,7 +92,7 @@ def objects(done: subprocess.CompletedProcess[str]) -> list[dict[str, Any]]:
 
 
 @pytest.mark.lan
-def test_finding_a_server_until_it_says_goodbye(ftweb: Any, app: Path, lan: Lan) -> None:
+def test_a_server_is_listed_until_it_stops(ftweb: Any, app: Path, lan: Lan) -> None:
     laptop = lan.host("laptop")
     process = ftweb.start("run", app, "--json", prefix=tuple(laptop.argv()))
     told = ftweb.first_line(process)
@@ -129,7 +129,7 @@ def test_finding_a_server_until_it_says_goodbye(ftweb: Any, app: Path, lan: Lan)
 
 
 @pytest.mark.lan
-def test_finding_nobody_is_no_error(ftweb: Any, lan: Lan) -> None:
+def test_finding_no_server_is_not_an_error(ftweb: Any, lan: Lan) -> None:
     assert objects(browse(ftweb, lan, "--json")) == []
     people = browse(ftweb, lan)
     assert people.returncode == 0

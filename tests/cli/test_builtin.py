@@ -1,4 +1,4 @@
-"""Built-in apps, by their names and where no file is at hand."""
+"""Running built-in apps by name, from any directory."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def test_a_directory_of_that_name_wins(ftweb: Any) -> None:
     assert json.loads(ftweb("check", "voting", "--json").stdout)["simulation"]
 
 
-def test_an_unknown_name_is_told_what_there_is(ftweb: Any) -> None:
+def test_an_unknown_name_lists_the_built_in_apps(ftweb: Any) -> None:
     done = ftweb("run", "vote")
     assert (done.returncode, done.stdout) == (1, "")
     assert "no built-in app of that name" in done.stderr

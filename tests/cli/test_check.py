@@ -20,7 +20,7 @@ server.on_receive(lambda message: None)
 type MakeApp = Callable[[str], Path]
 
 
-def test_a_good_app(make_app: MakeApp) -> None:
+def test_a_valid_app_reports_its_name_state_and_options(make_app: MakeApp) -> None:
     facts = check_app(make_app(MAKE))
     assert facts.name == "vote"
     assert facts.state == {"n": [1]}
@@ -51,7 +51,7 @@ def test_nothing_is_written_next_to_the_app(make_app: MakeApp) -> None:
     assert sorted(folder.rglob("*")) == before
 
 
-def test_a_module_of_the_current_directory_does_not_stand_in(
+def test_the_current_directory_does_not_shadow_modules(
     make_app: MakeApp, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     (tmp_path / "json.py").write_text("raise SystemExit('not this one')\n", encoding="utf-8")
@@ -70,7 +70,7 @@ def test_a_module_of_the_current_directory_does_not_stand_in(
         ("raise SystemExit(4)\n", "SystemExit"),
     ],
 )
-def test_a_broken_app(make_app: MakeApp, source: str, said: str) -> None:
+def test_a_broken_app_is_reported_with_its_cause(make_app: MakeApp, source: str, said: str) -> None:
     with pytest.raises(AppLoadError, match=r"app\.py") as caught:
         check_app(make_app(source))
     assert caught.value.code == "app_broken"
@@ -83,13 +83,13 @@ def test_an_app_without_a_handler(make_app: MakeApp) -> None:
     assert caught.value.code == "no_handler"
 
 
-def test_an_import_that_never_ends(make_app: MakeApp) -> None:
+def test_an_endless_import_times_out(make_app: MakeApp) -> None:
     with pytest.raises(AppLoadError, match="not imported within") as caught:
         check_app(make_app("while True: pass\n"), timeout=1.5)
     assert caught.value.code == "app_broken"
 
 
-def test_no_app(tmp_path: Path) -> None:
+def test_a_missing_app_is_reported(tmp_path: Path) -> None:
     for missing, said in ((tmp_path, "no app.py"), (tmp_path / "x", "no such directory")):
         with pytest.raises(AppLoadError, match=said) as caught:
             check_app(missing)

@@ -1,4 +1,4 @@
-"""The commands' help, and what they say to those who misuse them."""
+"""The commands' help texts and usage errors."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def test_version(ftweb: Any) -> None:
     assert (done.returncode, done.stdout) == (0, f"ftweb {package.__version__}\n")
 
 
-def test_only_what_works_is_listed() -> None:
+def test_the_list_of_commands() -> None:
     wanted = ["audit", "bridge", "browse", "check", "dev", "new", "run", "simulate"]
     assert sorted(cli.commands) == wanted
 
@@ -51,7 +51,9 @@ def test_help(ftweb: Any, argument: str) -> None:
         ("browse", ["--timeout", "3.0", "--json", "epoch", "addresses"]),
     ],
 )  # fmt: skip
-def test_help_of_commands(ftweb: Any, command: str, words: list[str]) -> None:
+def test_command_help_lists_options_and_examples(
+    ftweb: Any, command: str, words: list[str]
+) -> None:
     done = ftweb(command, "--help")
     assert done.returncode == 0
     for word in words:
@@ -72,7 +74,7 @@ def test_help_of_commands(ftweb: Any, command: str, words: list[str]) -> None:
         (("--dance",), "--dance"),
     ],
 )
-def test_misuse_is_told_in_one_line(ftweb: Any, arguments: tuple[str, ...], said: str) -> None:
+def test_a_usage_error_takes_one_line(ftweb: Any, arguments: tuple[str, ...], said: str) -> None:
     done = ftweb(*arguments)
     assert done.returncode == 2
     assert done.stdout == ""
@@ -82,7 +84,7 @@ def test_misuse_is_told_in_one_line(ftweb: Any, arguments: tuple[str, ...], said
     assert "--help" in done.stderr
 
 
-def test_the_documentation_is_what_help_says() -> None:
+def test_the_documentation_matches_the_help() -> None:
     script = ROOT / "scripts" / "generate_cli_docs.py"
     check = subprocess.run(
         [sys.executable, script, "--check"], capture_output=True, text=True, check=False

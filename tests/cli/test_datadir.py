@@ -18,16 +18,18 @@ from ftweb.cli.datadir import default_data_dir, user_data_dir
         ("win32", {}, "AppData/Local"),
     ],
 )
-def test_below_the_home(platform: str, environment: dict[str, str], expected: str) -> None:
+def test_the_default_is_under_the_home_directory(
+    platform: str, environment: dict[str, str], expected: str
+) -> None:
     assert user_data_dir(environment, platform) == Path.home() / expected
 
 
-def test_elsewhere(tmp_path: Path) -> None:
+def test_the_environment_overrides_the_default(tmp_path: Path) -> None:
     assert user_data_dir({"XDG_DATA_HOME": str(tmp_path)}, "linux") == tmp_path
     assert user_data_dir({"LOCALAPPDATA": str(tmp_path)}, "win32") == tmp_path
 
 
-def test_one_for_each_app_and_name(tmp_path: Path) -> None:
+def test_each_app_and_name_has_its_own_directory(tmp_path: Path) -> None:
     one = default_data_dir(tmp_path / "a", "Physics 101: Vote!", base=tmp_path)
     assert one.parent == tmp_path / "ftweb"
     assert one.name.startswith("physics-101-vote-")

@@ -1,4 +1,4 @@
-"""What happens, as lines for people."""
+"""The status lines that a running bridge prints."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ def report(
     return {"host": host, "clients": clients, "epoch": 1, "term": term, **other}
 
 
-def test_the_life_of_a_host() -> None:
+def test_each_change_of_host_is_reported() -> None:
     narrator = Narrator(now=0.0)
     assert narrator.take(report(), 0.0) == []
     assert narrator.take(report("a" * 32), 1.0) == [
@@ -40,7 +40,7 @@ def test_the_last_tab_leaves() -> None:
     assert line == "The host is gone, and nobody else is here: the next page that opens hosts."
 
 
-def test_pages_without_a_host_are_told_once_until_there_is_one() -> None:
+def test_a_missing_host_is_reported_once_per_outage() -> None:
     narrator = Narrator(now=0.0)
     narrator.take(report(clients=2), 0.0)
     assert narrator.take(report(clients=2), BOOT_SECONDS - 1) == []
@@ -53,7 +53,7 @@ def test_pages_without_a_host_are_told_once_until_there_is_one() -> None:
     assert "No tab hosts" in narrator.take(report(clients=2), 302.0 + BOOT_SECONDS)[0]
 
 
-def test_head_counts_are_told_in_sums() -> None:
+def test_head_count_changes_are_batched() -> None:
     narrator = Narrator(now=0.0)
     narrator.take(report("h"), 0.0)
     assert narrator.take(report("h", clients=1), 0.0) == ["1 page or script is connected (+1)."]
@@ -67,7 +67,7 @@ def test_head_counts_are_told_in_sums() -> None:
     ]
 
 
-def test_troubles_are_told_once_and_at_once() -> None:
+def test_problems_are_reported_immediately_and_only_once() -> None:
     narrator = Narrator(now=0.0)
     narrator.take(report("a" * 32, quorum=True, storage="ok"), 0.0)
     (lost,) = narrator.take(report("a" * 32, quorum=False, storage="ok"), 0.1)

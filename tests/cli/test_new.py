@@ -35,7 +35,7 @@ def test_with_typescript_only_the_pages_differ(ftweb: Any) -> None:
         assert (plain / name).read_bytes() == (typed / name).read_bytes()
 
 
-def test_it_never_writes_over_anything(ftweb: Any) -> None:
+def test_it_never_overwrites_files(ftweb: Any) -> None:
     (ftweb.home / "mine").mkdir()
     (ftweb.home / "mine" / "thesis.txt").write_text("all of it")
     done = ftweb("new", "mine")
@@ -46,7 +46,7 @@ def test_it_never_writes_over_anything(ftweb: Any) -> None:
     assert ftweb("new", "empty").returncode == 0
 
 
-def test_any_built_in_app_can_be_the_beginning(ftweb: Any) -> None:
+def test_any_built_in_app_can_be_the_template(ftweb: Any) -> None:
     assert ftweb("new", "poll", "--template", "voting").returncode == 0
     assert json.loads(ftweb("check", "poll", "--json").stdout)["name"] == "poll"
     done = ftweb("new", "other", "--template", "nonsense")

@@ -1,4 +1,4 @@
-"""What an app asks for in requirements.txt. The registry is a folder that the test has filled."""
+"""Packages from an app's requirements.txt. A local folder serves as the registry."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def registry(tmp_path: Path) -> Registry:
 
 @pytest.fixture
 def asks(make_app: Callable[[str], Path]) -> Callable[..., Path]:
-    """Makes an app that imports these packages and asks for them."""
+    """Makes an app that imports and requires these packages."""
 
     def make(*names: str, source: str = "") -> Path:
         imports = "".join(f"import {name}\n" for name in names)
@@ -83,7 +83,7 @@ def asks(make_app: Callable[[str], Path]) -> Callable[..., Path]:
     return make
 
 
-def test_it_takes_what_tabs_need_and_keeps_it(
+def test_packages_for_tabs_are_installed_and_cached(
     ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
 ) -> None:
     needs = ("in_tabs; sys_platform == 'emscripten'", "elsewhere; sys_platform != 'emscripten'")
@@ -103,7 +103,7 @@ def test_it_takes_what_tabs_need_and_keeps_it(
     assert "'asked'. An app can import" in ftweb("check", app).stderr
 
 
-def test_what_has_no_wheel_is_built_without_a_compiler(
+def test_a_source_package_is_built_without_a_compiler(
     ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
 ) -> None:
     registry.source("optional_c")
@@ -114,7 +114,7 @@ def test_what_has_no_wheel_is_built_without_a_compiler(
     assert kept.read_text() == "COMPILER = 'false'"
 
 
-def test_what_needs_a_compiler_is_named(
+def test_a_package_with_compiled_code_is_refused_by_name(
     ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
 ) -> None:
     registry.source("all_c", tag="cp312-cp312-linux_x86_64")
@@ -124,10 +124,10 @@ def test_what_needs_a_compiler_is_named(
     assert done.stderr.endswith("(packages_failed)\n")
 
 
-def test_a_wheel_beside_the_app_is_taken(
+def test_a_wheel_beside_the_app_is_used(
     ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
 ) -> None:
-    """As pyodide-build leaves it there. This machine takes another one of the same version."""
+    """pyodide-build leaves it there. This machine uses another wheel of the same version."""
     registry.wheel("built", "FOR = 'tabs'", tag="cp314-cp314-pyemscripten_2026_0_wasm32")
     app = asks("built")
     registry.folder.rename(app / "wheels")

@@ -1,4 +1,4 @@
-"""QR codes in a terminal: what is drawn is the code, whatever the colours."""
+"""QR codes in a terminal, with and without colour."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def dark_modules(lines: list[str], *, drawn_is_dark: bool) -> list[list[bool]]:
 
 
 @pytest.mark.parametrize("colour", [True, False])
-def test_what_is_drawn_is_the_code(colour: bool) -> None:
+def test_the_drawing_matches_the_code(colour: bool) -> None:
     lines = qr_lines(URL, colour=colour)
     if colour:
         pattern = re.compile(r"\x1b\[38;5;16;48;5;231m([ ▀▄█]*)\x1b\[0m")
@@ -38,7 +38,7 @@ def test_what_is_drawn_is_the_code(colour: bool) -> None:
     assert not any(map(any, rows[len(wanted) :])), "what fills the last line is light"
 
 
-def test_one_that_does_not_fit_is_left_out() -> None:
+def test_a_code_that_does_not_fit_is_left_out() -> None:
     width = len(qr_lines(URL, colour=False)[0])
     assert qr_lines(URL, colour=False, width=width)
     assert qr_lines(URL, colour=True, width=width - 1) == []

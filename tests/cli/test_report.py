@@ -19,7 +19,7 @@ def check(*arguments: str | Path) -> Any:
     return CliRunner().invoke(cli, ["check", *map(str, arguments)])
 
 
-def test_it_tells_what_is_in_an_app(app: Path) -> None:
+def test_it_describes_the_app(app: Path) -> None:
     done = check(app)
     assert done.exit_code == 0
     assert f"classroom vote can be run: ftweb run {app}\n" in done.stdout
@@ -44,13 +44,13 @@ def test_it_tells_what_is_in_an_app(app: Path) -> None:
     }
 
 
-def test_the_command_it_tells_can_be_pasted(app: Path) -> None:
+def test_the_suggested_command_can_be_pasted(app: Path) -> None:
     folder = app.rename(app.with_name("Jörg's first app"))
     command = check(folder).stdout.splitlines()[0].partition("can be run: ")[2]
     assert shlex.split(command) == ["ftweb", "run", str(folder)]
 
 
-def test_it_names_what_pages_are_not_sent(app: Path) -> None:
+def test_it_lists_hidden_state(app: Path) -> None:
     assert "every page gets all of it" in check(app).stdout
     with (app / "app.py").open("a", encoding="utf-8") as source:
         source.write('KEY = "_key"\n\ndef own(state, device): return state["_of"][device]\n')
@@ -67,7 +67,7 @@ def test_an_app_without_a_page_is_noted(ftweb: Any, app: Path) -> None:
     assert said.startswith("Note: There is no pages/index.html")
 
 
-def test_what_cannot_be_run_is_an_error(make_app: Callable[..., Path], app: Path) -> None:
+def test_an_app_that_cannot_run_is_an_error(make_app: Callable[..., Path], app: Path) -> None:
     broken = check(make_app("x = = 1\n", "broken"))
     assert isinstance(broken.exception, AppLoadError)
     assert "app.py:1: SyntaxError" in broken.exception.message

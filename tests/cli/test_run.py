@@ -18,13 +18,13 @@ import pytest
 from ftweb.client import connect
 
 LOCAL = ("--host", "127.0.0.1", "--no-mdns")
-"""No traffic but on this machine."""
+"""Keeps all traffic on this machine."""
 
 
 # --- what is refused before anything starts -------------------------------------------------
 
 
-def test_no_app(ftweb: Any, tmp_path: Path) -> None:
+def test_a_missing_app_is_refused(ftweb: Any, tmp_path: Path) -> None:
     done = ftweb("run", tmp_path / "nothing", *LOCAL)
     assert done.returncode == 1
     assert done.stdout == ""
@@ -34,7 +34,7 @@ def test_no_app(ftweb: Any, tmp_path: Path) -> None:
     assert list(ftweb.home.iterdir()) == []
 
 
-def test_a_broken_app_is_told_with_file_and_line(
+def test_a_broken_app_is_reported_with_file_and_line(
     ftweb: Any, make_app: Callable[[str], Path]
 ) -> None:
     folder = make_app("import ftweb\n\nserver = ftweb.init_servr('vote')\n")
@@ -59,13 +59,13 @@ def test_a_port_in_use(ftweb: Any, app: Path) -> None:
     assert list(ftweb.home.iterdir()) == [], "nothing was begun"
 
 
-def test_an_address_that_is_not_ours(ftweb: Any, app: Path) -> None:
+def test_another_machines_address_is_refused(ftweb: Any, app: Path) -> None:
     done = ftweb("run", app, "--host", "203.0.113.9", "--no-mdns")
     assert done.returncode == 1
     assert done.stderr.endswith("(cannot_listen)\n")
 
 
-def test_a_name_that_cannot_be_one(ftweb: Any, app: Path) -> None:
+def test_an_overlong_name_is_refused(ftweb: Any, app: Path) -> None:
     done = ftweb("run", app, *LOCAL, "--name", "x" * 64)
     assert done.returncode == 2
     assert len(done.stderr.splitlines()) == 1
@@ -82,7 +82,9 @@ def test_tracebacks_only_on_request(ftweb: Any, tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
-def test_json_then_a_clean_end(ftweb: Any, app: Path, port: int, number: int) -> None:
+def test_it_prints_json_and_stops_cleanly_on_a_signal(
+    ftweb: Any, app: Path, port: int, number: int
+) -> None:
     process = ftweb.start("run", app, *LOCAL, "--port", str(port), "--json")
     told = ftweb.first_line(process)
     assert told["name"] == "classroom vote"
@@ -117,7 +119,7 @@ def test_the_same_command_is_the_same_server(ftweb: Any, app: Path, port: int) -
     assert stat.S_IMODE((Path(data) / "identity.json").stat().st_mode) == 0o600
 
 
-def test_a_saved_state_is_told_and_what_it_lacks(
+def test_it_reports_a_saved_state_and_its_missing_keys(
     ftweb: Any, make_app: Callable[..., Path], tmp_path: Path
 ) -> None:
     def run(state: str) -> str:
@@ -141,7 +143,7 @@ def test_a_saved_state_is_told_and_what_it_lacks(
     assert "That state lacks 'names' from the initial state" in run("{'ballots': {}, 'names': {}}")
 
 
-async def test_what_people_see(ftweb: Any, app: Path, port: int) -> None:
+async def test_it_prints_the_banner_and_reports_clients(ftweb: Any, app: Path, port: int) -> None:
     process = ftweb.start("run", app, *LOCAL, "--port", str(port))
     said = ""
     while "Ctrl-C" not in said:
@@ -187,7 +189,7 @@ def test_the_presenters_page_is_opened(
         os.close(reader)
 
 
-def test_a_port_of_the_systems_choice(ftweb: Any, app: Path) -> None:
+def test_port_zero_picks_a_free_port(ftweb: Any, app: Path) -> None:
     process = ftweb.start("run", app, *LOCAL, "--port", "0", "--json")
     told = ftweb.first_line(process)
     assert told["port"] > 0
@@ -205,7 +207,9 @@ def test_an_app_with_one_page_for_everybody(ftweb: Any, app: Path, port: int) ->
     assert ftweb.stop(process)[0] == 0
 
 
-def test_two_of_the_same(ftweb: Any, app: Path, port: int) -> None:
+def test_a_second_instance_is_refused_with_advice_that_works(
+    ftweb: Any, app: Path, port: int
+) -> None:
     first = ftweb.start("run", app, *LOCAL, "--port", str(port), "--json")
     ftweb.first_line(first)
     second = ftweb("run", app, *LOCAL, "--port", str(port))

@@ -1,4 +1,4 @@
-"""``ftweb simulate``: summary, JSON, replay, and what it says of a violation."""
+"""``ftweb simulate``: summary, JSON, replay, and reports of violations."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ def simulate(*arguments: str) -> Any:
     return CliRunner().invoke(cli, ["simulate", *arguments])
 
 
-def test_a_summary() -> None:
+def test_it_prints_a_summary() -> None:
     done = simulate("--schedules", "4", "--seed", "1")
     assert done.exit_code == 0, done.output
     assert "4 schedules (seeds 1 to 4)" in done.stdout
     assert "violations            0   (95 %: at most 0.75 of all schedules)" in done.stdout
 
 
-def test_json_is_one_object_and_says_the_same_with_several_jobs() -> None:
+def test_the_json_report_does_not_depend_on_the_number_of_jobs() -> None:
     reports = []
     for jobs in ("1", "2"):
         done = simulate("--schedules", "20", "--json", "--jobs", jobs)
@@ -51,7 +51,7 @@ def test_a_replay_is_the_same_every_time() -> None:
     assert told["transcript"]
 
 
-def test_a_violation_is_named_made_small_and_replayed(
+def test_a_violation_is_named_shrunk_and_replayed(
     monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
     monkeypatch.setattr("ftweb.simulation.schedule.shrink.BUDGET", 40)
@@ -68,7 +68,7 @@ def test_a_violation_is_named_made_small_and_replayed(
 
 
 @pytest.mark.parametrize("what", ["nonsense", "{}", "[1"])
-def test_what_cannot_be_replayed_is_misuse(what: str, tmp_path: Path) -> None:
+def test_a_bad_replay_file_is_a_usage_error(what: str, tmp_path: Path) -> None:
     path = tmp_path / "schedule.json"
     if what != "nonsense":
         path.write_text(what, encoding="utf-8")
@@ -88,7 +88,7 @@ def test_an_app_without_simulation_says_what_to_do(tmp_path: Path) -> None:
     assert "@requests" in str(done.exception)
 
 
-def test_an_app_that_acknowledged_nothing_is_no_success(tmp_path: Path) -> None:
+def test_a_run_that_acknowledges_nothing_fails(tmp_path: Path) -> None:
     (tmp_path / "app.py").write_text(
         "import ftweb\nserver = ftweb.init_server('a')\n"
         "@server.on_receive\ndef receive(message):\n    return message['x']\n",
@@ -116,7 +116,7 @@ def test_an_app_that_acknowledged_nothing_is_no_success(tmp_path: Path) -> None:
         "sessions_left_out_of_snapshots",
     ],
 )
-def test_with_a_bug_in_place_it_names_the_invariant(
+def test_a_planted_bug_names_the_broken_invariant(
     name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr("ftweb.simulation.schedule.shrink.BUDGET", 1)
@@ -126,8 +126,8 @@ def test_with_a_bug_in_place_it_names_the_invariant(
     assert json.loads(done.stdout)["violations"][0]["invariant"] in BUGS[name].caught_by
 
 
-def test_people_can_try_a_bug_over_the_command_line() -> None:
-    """With a process of its own, and its exit status."""
+def test_a_bug_can_be_planted_from_the_command_line() -> None:
+    """Runs in a separate process, to check the exit status."""
     done = subprocess.run(
         [
             *(sys.executable, "-m", "tests.simulation.planted", "applies_before_commit"),
@@ -143,7 +143,7 @@ def test_people_can_try_a_bug_over_the_command_line() -> None:
     assert found in BUGS["applies_before_commit"].caught_by
 
 
-def test_a_campus() -> None:
+def test_a_campus_acknowledges_every_vote() -> None:
     done = simulate("--campus", "5", "20", "--json")
     assert done.exit_code == 0, done.output
     assert json.loads(done.stdout)["votes_acknowledged"] == 20

@@ -22,14 +22,14 @@ type MakeApp = Callable[[str], Path]
 @pytest.mark.parametrize(
     "line,module",
     [
-        ("import click", "click"),  # a package of this machine, loaded already when it is asked
+        ("import click", "click"),  # installed here, and already imported
         ("import click.testing", "click.testing"),
         ("from click import echo", "click"),
         ("import no_such_module", "no_such_module"),
-        ("import sqlite3", "sqlite3"),  # the standard library's, left out of what tabs load
+        ("import sqlite3", "sqlite3"),  # in the standard library, but not shipped to tabs
         ("import http.server", "http.server"),
         ("from http import server", "http.server"),
-        ("import logging.config", "logging.config"),  # there, but it needs one that is left out
+        ("import logging.config", "logging.config"),  # shipped, but needs a module that is not
         ("import ftweb.client", "ftweb.client"),  # ftweb's own, for the laptop
     ],
 )
@@ -48,7 +48,7 @@ def test_what_tabs_do_not_have_cannot_be_imported(
         "import csv, json, math, random, asyncio, urllib.parse, xml.etree.ElementTree, ssl",
         "from concurrent.futures import ThreadPoolExecutor",
         "from os import path",
-        "import os.path, collections.abc",  # names that no file stands for
+        "import os.path, collections.abc",  # modules without a file
         "from collections.abc import Iterator",
         "import xml.parsers.expat.errors",
         "from http import HTTPStatus",
@@ -58,18 +58,18 @@ def test_what_tabs_do_not_have_cannot_be_imported(
         "from ftweb import Refusal, flyweb",
     ],
 )
-def test_what_tabs_have_can_be(make_app: MakeApp, line: str) -> None:
+def test_what_tabs_have_can_be_imported(make_app: MakeApp, line: str) -> None:
     assert check_app(make_app(f"{line}\n{SERVER}")).name == "vote"
 
 
-def test_an_app_can_do_without(make_app: MakeApp) -> None:
+def test_an_app_can_catch_the_import_error(make_app: MakeApp) -> None:
     careful = (
         "try:\n    import click\nexcept ImportError:\n    click = None\nassert click is None\n"
     )
     assert check_app(make_app(careful + SERVER)).name == "vote"
 
 
-def test_its_own_files_are_judged_and_can_be_imported(make_app: MakeApp) -> None:
+def test_the_apps_own_modules_are_importable_and_checked(make_app: MakeApp) -> None:
     folder = make_app(f"import helper, parts.one\nfrom parts import one\n{SERVER}")
     (folder / "parts").mkdir()
     (folder / "parts" / "one.py").write_text("", encoding="utf-8")
@@ -80,7 +80,7 @@ def test_its_own_files_are_judged_and_can_be_imported(make_app: MakeApp) -> None
         check_app(folder)
 
 
-def test_an_own_copy_stands_in_for_what_tabs_lack(make_app: MakeApp) -> None:
+def test_a_local_copy_replaces_a_module_that_tabs_lack(make_app: MakeApp) -> None:
     own = "import click\nfrom wsgiref.types import own\nassert click.own and own\n"
     folder = make_app(own + SERVER)
     (folder / "wsgiref").mkdir()
@@ -89,7 +89,7 @@ def test_an_own_copy_stands_in_for_what_tabs_lack(make_app: MakeApp) -> None:
     assert check_app(folder).name == "vote"
 
 
-def test_all_that_a_file_lacks_is_told_at_once(make_app: MakeApp) -> None:
+def test_all_missing_modules_of_a_file_are_reported_together(make_app: MakeApp) -> None:
     lines = (
         "import json, sqlite3\nfrom click import echo\ntry:\n    import rich\nfinally:\n    pass\n"
     )

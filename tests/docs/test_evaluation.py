@@ -16,7 +16,7 @@ def evaluation(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
     return importlib.import_module("evaluation")
 
 
-def test_the_tables_are_those_of_the_kept_runs(evaluation: ModuleType) -> None:
+def test_the_tables_match_the_saved_runs(evaluation: ModuleType) -> None:
     page = evaluation.PAGE.read_text("utf-8")
     assert evaluation.filled(page) == page, "run benchmarks/evaluation.py --draw"
 

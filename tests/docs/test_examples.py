@@ -78,7 +78,7 @@ def test_commands_are_understood(code: str) -> None:
         while words and re.match(r"[A-Z_]+=", words[0]):
             del words[0]
         if words[:1] == ["ftweb"]:
-            # Raises click.UsageError for what it does not know.
+            # Raises click.UsageError for unknown arguments.
             cli.commands[words[1]].make_context(words[1], words[2:])
         elif words[:1] == ["make"]:
             assert re.search(rf"^{words[1]}:", (ROOT / "Makefile").read_text(), re.MULTILINE)
@@ -96,7 +96,7 @@ def write(folder: Path, **files: str) -> Path:
 
 @pytest.fixture
 def guide_app(tmp_path: Path) -> Path:
-    """The app of the guide, with its HTTP route and its simulation."""
+    """The guide's app, with its HTTP route and its simulation."""
     python = blocks("docs/writing-apps.md", "python")
     (http,) = [code for code in python if "server.mount(" in code]
     (simulation,) = [c for c in blocks("docs/testing.md", "python") if "@invariant" in c]
@@ -104,7 +104,7 @@ def guide_app(tmp_path: Path) -> Path:
 
 
 async def hosted(app: Path, data: Path, use: Callable[[Bridge], Any]) -> None:
-    """Serve an app by a real bridge, and host it in a tab without a browser."""
+    """Serve an app from a real bridge, and host it in a tab without a browser."""
     facts = check_app(app)
     bridge = Bridge(
         BridgeConfig.create(
@@ -161,7 +161,7 @@ def test_the_guides_app_can_be_simulated(page: str, guide_app: Path) -> None:
     summary = run_many(range(3), app_dir=guide_app)
     assert [str(found.violation) for found in summary.violations] == []
     assert summary.votes > 50
-    assert set(summary.errors) <= {"session_expired"}, summary.examples  # by a fault
+    assert set(summary.errors) <= {"session_expired"}, summary.examples  # from faults
 
 
 def test_the_apps_invariant_finds_a_lost_ballot(guide_app: Path) -> None:
@@ -184,7 +184,7 @@ def test_the_readmes_app_and_script(tmp_path: Path) -> None:
 
     async def use(bridge: Bridge) -> None:
         assert bridge.started is not None
-        # By its address: looking a name up takes a network.
+        # Use the address: resolving the name needs a network.
         body = script.replace('"classroom-vote"', repr(bridge.origin))
         names = {"ftweb": ftweb, "TOKEN": bridge.started.join_token, "print": said.append}
         await eval(compiled(body), names)
@@ -211,8 +211,8 @@ def test_the_http_apps(tmp_path: Path) -> None:
     assert got == [{"place": 1}, ["Ada"]]
 
 
-def test_what_the_file_examples_call_exists() -> None:
-    """They are parts of scripts; what they do is tested with the files themselves."""
+def test_the_file_examples_call_functions_that_exist() -> None:
+    """They are only fragments. The file tests cover their behaviour."""
     handler, script = blocks("docs/files.md", "python")
     server = ftweb.init_server("files", state={"files": {}})
     exec(compiled(handler), {"server": server})

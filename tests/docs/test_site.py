@@ -32,7 +32,7 @@ def site() -> dict[str, str]:
 
 
 def links(page: str) -> Iterator[tuple[str, str]]:
-    """Name of the page and part of it that each link within the site leads to."""
+    """The target page and anchor of each internal link."""
     for link in re.findall(r'<a [^>]*href="([^"]+)"', page):
         target, part = urldefrag(unescape(link))
         if not re.match(r"\w+:", target):

@@ -7,7 +7,7 @@ import asyncio
 from tests.e2e.classroom import APPS, classroom
 
 
-async def test_a_liar_is_deposed_and_the_class_goes_on() -> None:
+async def test_a_liar_is_deposed_and_the_class_continues() -> None:
     async with classroom(APPS / "liar", phones=2) as made, asyncio.timeout(90):
         liar, (one, two) = made.presenter, made.phone_tabs
         await made.can_lose(1)

@@ -61,9 +61,7 @@ async def board(classroom: Classroom) -> AsyncIterator[Page]:
         await reader.stop()
 
 
-async def test_notes_and_who_looks_for_them_outlive_the_tab(
-    classroom: Classroom, board: Page
-) -> None:
+async def test_notes_and_search_survive_the_hosting_tab(classroom: Classroom, board: Page) -> None:
     await check_page(board, "board-empty")
     await board.keyboard.type("الامتحان يوم الخميس!\n")
     notes = ["الامتحان يوم الخميس!"]
@@ -72,7 +70,7 @@ async def test_notes_and_who_looks_for_them_outlive_the_tab(
     outsider = classroom.lan.host("outsider")
 
     async def pin(text: str) -> None:
-        """The open board shows it, and each earlier note once."""
+        """Post a note, and check that the open board shows every note once."""
         url = f"http://{address(classroom)}/notes"
         await asyncio.to_thread(outsider.run, "curl", "-fsS", "-d", f"text={text}", url)
         notes.insert(0, text)

@@ -1,4 +1,4 @@
-"""A laptop killed while it was cut off comes back to phones that had gone on without it."""
+"""A laptop is killed while cut off, and returns to phones that continued without it."""
 
 from __future__ import annotations
 
@@ -13,10 +13,12 @@ from tests.lan.browsers import PHONE, Device
 
 
 @pytest.mark.asyncio
-async def test_phones_of_an_epoch_that_does_not_stay_bring_along_what_they_acknowledged() -> None:
-    """Three phones go on from device to device. The laptop and two other phones are cut off from
-    them, and go on in an epoch of the laptop's. Its bridge is killed; the two go on. The bridge
-    meets the three first when it comes back, and is in their epoch when the two find it."""
+async def test_votes_acknowledged_in_a_losing_epoch_are_replayed() -> None:
+    """Three phones continue over data channels, cut off from the laptop and two other phones.
+
+    The laptop's side starts a new epoch. Its bridge is killed, and the two phones continue. The
+    restarted bridge meets the three first, so it is in their epoch when the two find it.
+    """
     async with classroom(APPS / "ledger", phones=3) as made:
         made.phones += [Device(made.lan.host(name), name, PHONE) for name in ("near1", "near2")]
         near = [await made.open(device) for device in made.phones[3:]]
@@ -54,7 +56,7 @@ async def test_phones_of_an_epoch_that_does_not_stay_bring_along_what_they_ackno
             for tab in everybody:
                 await tab.until("s.bridge && s.quorum && s.epoch === x", 60, before)
                 await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", 60, met)
-            for tab in near:  # its page is answered at once; what it had known comes a little later
+            for tab in near:  # new votes are answered at once; the replayed ones follow later
                 known = {
                     "client": (await tab.status())["clientId"],
                     "numbers": await tab.evaluate("votes.acknowledged.map(([number]) => number)"),

@@ -1,7 +1,7 @@
-"""The laptop is gone, its bridge and its hosting tab at once: phones go to another laptop's bridge.
+"""The laptop loses its bridge and hosting tab at once, and phones move to another bridge.
 
-They do it by themselves, in the background; nobody reloads a page, and every vote counts once.
-Figures are taken by benchmarks; the bounds here are generous: other work may share the machine.
+They move in the background: nobody reloads a page, and every vote counts once. The time bounds are
+generous because the machine may be busy. The benchmarks measure the real figures.
 """
 
 from __future__ import annotations
@@ -15,8 +15,8 @@ pytestmark = pytest.mark.asyncio
 
 
 async def _go_on(made: Classroom, phones: list[Tab], second: FurtherBridge, since: float) -> None:
-    """Every phone votes on at the second bridge, in the page that it has."""
-    made.bridge = second  # for whoever joins to read the ledger
+    """Wait until every phone is voting through the second bridge."""
+    made.bridge = second  # so that the ledger's reader joins there
     here = f"http://{second.host.address}:{second.port}"
     for tab in phones:
         await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=since)
@@ -37,7 +37,7 @@ async def test_the_first_laptop_is_killed() -> None:
 
 @pytest.mark.rare
 async def test_the_first_laptops_network_is_gone() -> None:
-    """Nothing is told to anybody: frames just vanish."""
+    """Nobody is notified: frames just vanish."""
     async with two_laptops(APPS / "ledger") as (made, second):
         phones = made.phone_tabs
         async with voting(made, phones, interval=100) as outcome:
@@ -52,7 +52,7 @@ async def test_the_first_laptops_network_is_gone() -> None:
 
 @pytest.mark.rare
 async def test_only_the_bridge_is_killed_and_the_tabs_that_it_served_stay() -> None:
-    """Also the laptop's own tab goes over; it keeps its replica, which needs no second boot."""
+    """The laptop's own tab moves too, and keeps its replica without rebooting."""
     async with two_laptops(APPS / "ledger") as (made, second):
         tabs = list(made.tabs.values())
         nodes = [(await tab.status())["nodeId"] for tab in tabs]

@@ -61,7 +61,7 @@ async def two_rooms(app: Path) -> AsyncIterator[Rooms]:
                 yield made
 
 
-async def test_the_minority_of_an_app_that_waits_refuses_plainly(tmp_path: Path) -> None:
+async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path: Path) -> None:
     async with two_rooms(_ledger(tmp_path, "wait")) as rooms:
         near, far = rooms.presenter, rooms.phone_tabs[0]
         epoch = (await near.status())["epoch"]

@@ -1,4 +1,4 @@
-"""The laptop is only cut off: it goes on, the phones go on among themselves, and they meet."""
+"""The laptop is cut off from the phones. Both sides continue, and later merge."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ async def made() -> AsyncIterator[Classroom]:
 
 
 EACH = 400
-"""Milliseconds between the votes of a page. Whoever is cut off keeps what it cannot send, at most
-64 requests: enough for the 25 s that a side may wait for its epoch here."""
+"""Milliseconds between a page's votes. A page that is cut off queues at most 64 requests, which
+covers the 25 s that a side may wait for its epoch."""
 
 
 async def _begin(made: Classroom) -> int:
-    """Channels stand, and every page is marked: a reload would lose the mark. Gives the epoch."""
+    """Wait for channels, and mark every page to detect reloads. Return the epoch."""
     await made.restore()
     await asyncio.gather(*(tab.until("s.channels === 3", 60) for tab in made.tabs.values()))
     for tab in made.tabs.values():
@@ -55,7 +55,7 @@ async def _together_again(made: Classroom, epoch: int) -> None:
         assert await tab.evaluate("globalThis.mark") == "the same page"
 
 
-async def test_a_laptop_whose_link_was_down_and_the_phones_become_one(made: Classroom) -> None:
+async def test_the_laptop_merges_with_the_phones_after_its_link_was_down(made: Classroom) -> None:
     """Votes on both sides: the presenter's at the bridge, the phones' over data channels."""
     before = await _begin(made)
     everybody = list(made.tabs.values())
@@ -74,8 +74,8 @@ async def test_a_laptop_whose_link_was_down_and_the_phones_become_one(made: Clas
     assert made.problems() == []
 
 
-async def test_a_laptop_that_was_asleep_and_the_phones_become_one(made: Classroom) -> None:
-    """Its bridge is stopped for a while; awake, it goes on alone or finds the phones at once."""
+async def test_the_laptop_merges_with_the_phones_after_sleeping(made: Classroom) -> None:
+    """Its bridge is suspended. It wakes up still cut off, and continues alone."""
     before = await _begin(made)
     process = made.bridge.process
     assert process is not None
@@ -92,8 +92,8 @@ async def test_a_laptop_that_was_asleep_and_the_phones_become_one(made: Classroo
     assert made.problems() == []
 
 
-async def test_a_bridge_restarted_out_of_reach_and_the_phones_become_one(made: Classroom) -> None:
-    """It listens in vain, begins an epoch of its own, and meets them afterwards."""
+async def test_a_bridge_restarted_out_of_reach_merges_with_the_phones(made: Classroom) -> None:
+    """It finds nobody, starts its own epoch, and meets the phones later."""
     before = await _begin(made)
     everybody = list(made.tabs.values())
     async with voting(made, everybody, interval=EACH) as outcome:
@@ -111,11 +111,14 @@ async def test_a_bridge_restarted_out_of_reach_and_the_phones_become_one(made: C
     assert made.problems() == []
 
 
-async def test_phones_that_lose_their_quorum_as_well_bring_along_what_they_acknowledged(
+async def test_phones_that_also_lose_their_quorum_replay_their_votes(
     made: Classroom,
 ) -> None:
-    """Cut off from the laptop three phones go on; two of them are killed, so nobody leads the third
-    one, and the laptop's epoch stays. What only the phones had acknowledged counts in it."""
+    """Three phones continue without the laptop, and then two of them are killed.
+
+    The third has no leader, so the laptop's epoch wins. Votes that only the phones acknowledged
+    must count in it.
+    """
     await _begin(made)
     last, *others = made.phone_tabs
     everybody = list(made.tabs.values())
@@ -133,7 +136,7 @@ async def test_phones_that_lose_their_quorum_as_well_bring_along_what_they_ackno
         for tab in (made.presenter, last):
             await tab.until("s.bridge && s.quorum && s.epoch === x", 60, own)
         await _acknowledged_since([made.presenter, last], time.time() * 1000)
-        # Its page is answered at once; its node holds on to its own epoch for ten seconds more.
+        # Its page is answered at once; its node keeps its epoch for another ten seconds.
         acknowledged = await last.evaluate("votes.acknowledged.map(([number]) => number)")
         await made.presenter.until(
             "x.numbers.every((number) => connection.state.counted[x.client]?.[number])",

@@ -182,10 +182,10 @@ async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
     await shared(two, path.name)
 
 
-async def test_neither_page_nor_curl_need_the_tab_that_shared_it(
+async def test_downloads_survive_the_tab_that_shared_the_file(
     made: Classroom, tmp_path: Path
 ) -> None:
-    """It hosts, too, and is killed while both are at it. Nobody touches them."""
+    """That tab also hosts. It is killed while a page and curl are downloading."""
     path = await asyncio.to_thread(content, tmp_path, "lecture.mp4", LARGE, 7)
     _, two = made.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
@@ -217,7 +217,7 @@ NAMES = {
     "same-1.txt": b"the same content",
     "same-2.txt": b"the same content",
 }
-"""Names that files may have on a disk, and content."""
+"""Awkward but legal file names, with their content."""
 
 CLEAN = {
     "..\\up.txt": ".._up.txt",
@@ -263,7 +263,9 @@ async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) 
 
 
 @pytest.mark.rare
-async def test_who_left_half_way_shares_it_again(made: Classroom, tmp_path: Path) -> None:
+async def test_a_sharer_who_left_halfway_can_resume_the_upload(
+    made: Classroom, tmp_path: Path
+) -> None:
     """Others wait meanwhile; only what is missing is sent, and there is one file in the list."""
     path = await asyncio.to_thread(content, tmp_path, "photo.raw", 8 << 20, 13)
     one, two = made.phone_tabs
@@ -290,7 +292,7 @@ async def test_who_left_half_way_shares_it_again(made: Classroom, tmp_path: Path
 
 
 @pytest.mark.rare
-async def test_curl_goes_on_after_the_bridge_was_killed(made: Classroom, tmp_path: Path) -> None:
+async def test_curl_resumes_after_the_bridge_is_killed(made: Classroom, tmp_path: Path) -> None:
     path = await asyncio.to_thread(content, tmp_path, "handout.zip", LARGE, 3)
     one, two = made.phone_tabs
     await share(one, path)
@@ -335,7 +337,9 @@ async def test_tabs_give_a_bridge_back_what_it_lost(made: Classroom, tmp_path: P
     await until(back, 60)
 
 
-async def test_a_replaced_file_begins_anew_and_says_so(made: Classroom, tmp_path: Path) -> None:
+async def test_replacing_a_file_restarts_its_download_with_a_notice(
+    made: Classroom, tmp_path: Path
+) -> None:
     (tmp_path / "new").mkdir()
     old = await asyncio.to_thread(content, tmp_path, "plan.bin", LARGE, 5)
     new = await asyncio.to_thread(content, tmp_path / "new", "plan.bin", 2_000_000, 6)
@@ -354,7 +358,7 @@ async def test_a_replaced_file_begins_anew_and_says_so(made: Classroom, tmp_path
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, new)
 
 
-async def test_a_new_version_that_cannot_be_kept_is_not_called_saved(
+async def test_a_new_version_that_cannot_be_stored_is_not_shown_as_saved(
     made: Classroom, tmp_path: Path
 ) -> None:
     (tmp_path / "new").mkdir()
@@ -377,4 +381,4 @@ async def test_a_new_version_that_cannot_be_kept_is_not_called_saved(
         await one.get("replace").click()
     await (await chooser.value).set_files(new)
     await two.page.locator(".state", has_text="No room.").wait_for()
-    await two.page.reload()  # with a worker that fetches and keeps
+    await two.page.reload()  # discards the patched worker

@@ -1,6 +1,6 @@
-"""Every file is kept by two browsers and the bridge, and the app does nothing for it.
+"""Every file is kept by two browsers and the bridge, without help from the app.
 
-The app of these tests only shares and downloads: it names no files to keep and asks for none.
+The test app only shares and downloads: it names no files to keep and asks for none.
 """
 
 from __future__ import annotations
@@ -20,13 +20,13 @@ SIZE = 5_000_000
 
 
 async def share(tab: Tab, path: Path) -> None:
-    """Choose a file, and wait until everybody's state names it."""
+    """Choose a file, and wait until the tab's state lists it."""
     await tab.get("choose").set_input_files(path)
     await tab.page.wait_for_function("() => globalThis.state?.files.length === 1", polling=50)
 
 
 async def kept_by(made: Classroom, file_id: str, wanted: int, timeout: float = 60) -> None:
-    """Wait until the bridge has all of it and so many browsers say that they have."""
+    """Wait until the bridge and ``wanted`` browsers have the whole file."""
 
     async def so() -> bool:
         status = await status_of(made, file_id)
@@ -36,12 +36,12 @@ async def kept_by(made: Classroom, file_id: str, wanted: int, timeout: float = 6
 
 
 async def holds(tab: Tab, path: Path) -> bool:
-    """Whether its browser has all of the file."""
+    """Whether the tab's browser has the whole file."""
     held = await tab.evaluate("held()")
     return await asyncio.to_thread(digest, path) in held
 
 
-async def test_the_sharer_and_the_bridge_s_disk_may_both_be_lost(tmp_path: Path) -> None:
+async def test_a_file_survives_losing_its_sharer_and_the_bridges_disk(tmp_path: Path) -> None:
     path = await asyncio.to_thread(content, tmp_path, "slides.pdf", SIZE, 31)
     async with classroom(APPS / "shelf", phones=2) as made:
         one, two = made.phone_tabs

@@ -14,8 +14,8 @@ from tests.e2e.files import FILES, digest, saved, saving_to, share, shared
 from tests.lan import memory
 
 
-async def test_what_a_page_shares_or_fetches_is_not_in_its_memory(tmp_path: Path) -> None:
-    """A file above the bound: docs/files.md states it for a tab, and the browser keeps no copy."""
+async def test_a_large_file_is_not_held_in_memory(tmp_path: Path) -> None:
+    """The file is larger than a tab's memory bound in docs/files.md."""
     size = 450_000_000
     path = await asyncio.to_thread(large_content, tmp_path, "lecture.mp4", size)
     async with classroom(FILES, phones=2) as made:
@@ -36,7 +36,7 @@ async def test_what_a_page_shares_or_fetches_is_not_in_its_memory(tmp_path: Path
 
 @contextlib.contextmanager
 def taking(tab: Tab) -> Iterator[dict[str, float]]:
-    """At the end: how many MB its browser's processes took at most above what they had."""
+    """Yield a dict that, after the block, has the browser's peak growth in MB by process type."""
     assert tab.device.process is not None
     grown = memory.growing(tab.device.process.pid)
     added: dict[str, float] = {}
@@ -45,7 +45,7 @@ def taking(tab: Tab) -> Iterator[dict[str, float]]:
 
 
 def large_content(folder: Path, name: str, size: int) -> Path:
-    """In pieces, or this process would need the memory."""
+    """Write the file in pieces, to save memory."""
     dice = random.Random(size)
     with (folder / name).open("wb") as file:
         for start in range(0, size, 1 << 20):

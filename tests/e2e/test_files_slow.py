@@ -9,8 +9,8 @@ from tests.e2e.classroom import classroom
 from tests.e2e.files import FILES, content, share, shared
 
 
-async def test_a_slow_upload_is_not_given_up(tmp_path: Path) -> None:
-    """At 2 Mbit/s each of four chunks takes 16 s: four times the time that nothing may move."""
+async def test_a_slow_upload_does_not_time_out(tmp_path: Path) -> None:
+    """At 2 Mbit/s each of four chunks takes 16 s, four times the stall timeout."""
     path = await asyncio.to_thread(content, tmp_path, "photo.raw", 4 << 20, 12)
     async with classroom(FILES, phones=2) as made:
         one, two = made.phone_tabs

@@ -41,7 +41,7 @@ async def class_with(
 
 
 async def mirrored(made: Classroom, bridge: Bridge) -> None:
-    """Wait until a bridge has all of the file."""
+    """Wait until a bridge has the whole file."""
     file_id = await file_id_of(made)
 
     async def complete() -> bool:
@@ -51,7 +51,7 @@ async def mirrored(made: Classroom, bridge: Bridge) -> None:
 
 
 async def lose(made: Classroom, laptop: Bridge) -> None:
-    """A laptop is gone: its bridge, and its tab, which shared the file and hosts."""
+    """Kill a laptop's bridge and its hosting tab."""
     await made.kill_browser(made.presenter)
     laptop.kill()
 
@@ -81,7 +81,7 @@ async def test_the_laptop_that_shared_it_dies_in_mid_download(tmp_path: Path) ->
 
 
 async def test_a_dead_laptop_that_returns_is_used_again(tmp_path: Path) -> None:
-    """It is the only one that is left for the second half."""
+    """It is the only source for the rest of the download."""
     path = await asyncio.to_thread(content, tmp_path, "lecture.mp4", LARGE, 9)
     async with class_with(path) as (made, first, second):
         _, two = made.phone_tabs
@@ -105,8 +105,8 @@ async def test_a_dead_laptop_that_returns_is_used_again(tmp_path: Path) -> None:
         assert made.problems() == []
 
 
-async def test_it_is_replaced_while_a_laptop_dies(tmp_path: Path) -> None:
-    """A download that is half-way begins anew at the other laptop, and the page says so."""
+async def test_a_file_is_replaced_while_a_laptop_dies(tmp_path: Path) -> None:
+    """A paused download restarts from the other laptop, and the page says so."""
     (tmp_path / "new").mkdir()
     old = await asyncio.to_thread(content, tmp_path, "plan.bin", LARGE, 10)
     new = await asyncio.to_thread(content, tmp_path / "new", "plan.bin", 2_000_000, 11)

@@ -1,4 +1,4 @@
-"""HTTP from another host of the LAN to Python in a real tab: the table, curl, a killed tab."""
+"""HTTP from another host to Python in a real tab: conformance cases, curl and killed tabs."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 REFERENCE = Path(__file__).parents[1] / "flyweb" / "reference"
 
 FILE_TIMES = frozenset({"etag", "last-modified"})
-"""Headers that tell when a file was unpacked, which was not at the same time."""
+"""Headers that depend on when a file was unpacked, so they differ between the servers."""
 
 
 def load_reference() -> Any:
@@ -44,7 +44,7 @@ ODD = load_reference()
 
 
 def content(size: int) -> bytes:
-    """What ``/large/SIZE`` is."""
+    """The expected body of ``/large/SIZE``."""
     pattern: bytes = ODD.PATTERN
     return (pattern * (size // len(pattern) + 1))[:size]
 
@@ -85,7 +85,7 @@ def outsider(classroom: Classroom) -> Host:
 
 
 async def curl(classroom: Classroom, *words: str | Path, timeout: float = 60) -> tuple[int, bytes]:
-    """Run curl there; gives its exit code and output. ``URL`` stands for the server."""
+    """Run curl as the outsider. Return its exit code and output. ``URL`` stands for the server."""
     host = classroom.bridge.host
     base = f"http://{host.address}:{classroom.bridge.port}"
     command = ["curl", "-sS", *(str(word).replace("URL", base) for word in words)]
@@ -95,7 +95,7 @@ async def curl(classroom: Classroom, *words: str | Path, timeout: float = 60) ->
 
 
 async def test_a_person_sends_a_form(classroom: Classroom) -> None:
-    """As a browser does it, with the headers that it makes of the page's own."""
+    """A real browser submits it, with the headers that it derives from the page."""
     phone = classroom.phones[0]
     page = await phone.open(f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/")
     async with page.expect_navigation():
@@ -113,11 +113,11 @@ async def test_a_person_sends_a_form(classroom: Classroom) -> None:
     said = await page.inner_text("body")
     assert said[::-1] == "note=Bring+a+calculator", said
     await page.close()
-    # The app has no icon, for which the browser asks by itself.
+    # The browser asks for an icon, and the app has none.
     phone.problems[:] = [one for one in phone.problems if "404 (Not Found)" not in one]
 
 
-async def test_the_whole_table_through_pyodide(classroom: Classroom, direct: int) -> None:
+async def test_every_http_case_matches_uvicorn(classroom: Classroom, direct: int) -> None:
     bridge = classroom.bridge
     other = outsider(classroom)
     gate = asyncio.Semaphore(4)
@@ -146,7 +146,9 @@ async def test_the_whole_table_through_pyodide(classroom: Classroom, direct: int
     assert not wrong, "\n".join(["", *wrong])
 
 
-async def test_every_conversation_through_pyodide(classroom: Classroom, direct: int) -> None:
+async def test_every_websocket_conversation_matches_uvicorn(
+    classroom: Classroom, direct: int
+) -> None:
     bridge = classroom.bridge
     other = outsider(classroom)
     gate = asyncio.Semaphore(8)
@@ -186,7 +188,7 @@ async def test_curl_uploads(classroom: Classroom, tmp_path: Path) -> None:
     assert hashlib.sha256(data).hexdigest().encode() in said
 
 
-async def test_an_aborted_transfer_leaves_the_tab_well(classroom: Classroom) -> None:
+async def test_the_tab_still_answers_after_an_aborted_transfer(classroom: Classroom) -> None:
     code, _ = await curl(
         classroom,
         "--max-time",
@@ -222,26 +224,24 @@ async def test_a_download_outlives_its_tab(classroom: Classroom, tmp_path: Path)
     assert path.read_bytes() == content(size)
 
 
-async def test_curl_goes_on_where_it_was_broken_off(classroom: Classroom, tmp_path: Path) -> None:
+async def test_curl_resumes_an_interrupted_download(classroom: Classroom, tmp_path: Path) -> None:
     size = 60_000_000
     path = tmp_path / "file"
     target = f"URL/large/{size}?plain"
     running = asyncio.create_task(curl(classroom, "--limit-rate", "20M", "-o", path, target))
     await kill_within(classroom, path, size)
-    assert (await running)[0] == 18  # a part of the file
+    assert (await running)[0] == 18  # partial transfer
     assert (await curl(classroom, "-C", "-", "-o", path, target))[0] == 0
     assert path.read_bytes() == content(size)
 
 
 def ids_of(stream: str) -> list[int]:
-    """The ids of the events that came whole."""
+    """The ids of the complete events."""
     whole = stream[: stream.rfind("\n\n")]
     return [int(line[4:]) for line in whole.splitlines() if line.startswith("id: ")]
 
 
-async def test_curl_goes_on_with_events_after_the_last_one(
-    classroom: Classroom, tmp_path: Path
-) -> None:
+async def test_curl_resumes_events_from_the_last_id(classroom: Classroom, tmp_path: Path) -> None:
     path = tmp_path / "events"
     listening = asyncio.create_task(curl(classroom, "-N", "-o", path, "URL/ticks"))
 
@@ -250,7 +250,7 @@ async def test_curl_goes_on_with_events_after_the_last_one(
 
     await until(ten)
     await classroom.kill_browser(await classroom.host_tab())
-    assert (await listening)[0] == 18  # it ended before its end
+    assert (await listening)[0] == 18  # partial transfer
     last = ids_of(path.read_text())[-1]
     wanted = ["-N", "-m", "2", "-H", f"Last-Event-ID: {last}", "URL/ticks"]
     code, said = await curl(classroom, *wanted)
@@ -258,7 +258,7 @@ async def test_curl_goes_on_with_events_after_the_last_one(
     assert ids_of(said.decode())[:5] == list(range(last + 1, last + 6))
 
 
-async def test_a_browser_goes_on_with_events_by_itself(classroom: Classroom) -> None:
+async def test_a_browser_resumes_events_automatically(classroom: Classroom) -> None:
     device = classroom.phones[0]
     page = await device.open(f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/")
     await page.evaluate(

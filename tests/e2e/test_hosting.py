@@ -7,7 +7,7 @@ from tests.lan.browsers import PHONE, Device
 
 
 async def phone(made: Classroom, name: str) -> Tab:
-    """One that has joined and offers to help."""
+    """Add a phone that offers to host."""
     device = Device(made.lan.host(name), name, PHONE)
     made.phones.append(device)
     tab = await made.open(device)
@@ -16,7 +16,7 @@ async def phone(made: Classroom, name: str) -> Tab:
     return tab
 
 
-async def test_a_phone_that_was_let_in_takes_over_and_no_other_ever_could() -> None:
+async def test_only_an_admitted_phone_can_take_over() -> None:
     async with classroom(APPS / "guarded", phones=0) as made:
         ada, bob = await phone(made, "phone1"), await phone(made, "phone2")
         assert await ada.get("helper-number").inner_text() == "1"

@@ -12,7 +12,7 @@ def has_python(tab: Tab) -> bool:
     return any("node-worker" in worker.url for worker in tab.page.workers)
 
 
-async def test_a_phone_votes_uninvited_also_without_a_bridge_and_fills_a_free_place(
+async def test_an_uninvited_phone_votes_even_without_a_bridge_and_fills_a_free_place(
     tmp_path: Path,
 ) -> None:
     async with classroom(with_standbys(APPS / "ledger", 3, tmp_path), phones=2) as made:

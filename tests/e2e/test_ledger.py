@@ -1,4 +1,4 @@
-"""The judge itself: a lost, a doubled and an invented vote are each found."""
+"""The ledger check itself: it must detect lost, doubled and invented votes."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def judge(counted: dict[str, int], *overtaken: int) -> Outcome:
     )
 
 
-def test_what_was_acknowledged_and_counted_once_is_fine() -> None:
+def test_votes_counted_exactly_once_pass() -> None:
     judge({"1": 1, "2": 1, "3": 1}).demand_exactly_once()
 
 
@@ -36,7 +36,7 @@ def test_what_was_acknowledged_and_counted_once_is_fine() -> None:
         pytest.param({"1": 1, "2": 1, "3": 1, "4": 1}, id="invented"),
     ],
 )
-def test_every_kind_of_wrong_is_found(counted: dict[str, int]) -> None:
+def test_every_kind_of_miscount_is_detected(counted: dict[str, int]) -> None:
     with pytest.raises(AssertionError):
         judge(counted).demand_exactly_once()
 
@@ -62,7 +62,7 @@ def test_a_vote_that_came_after_a_newer_one_is_found() -> None:
     "order, overtaken",
     [((1, 2, 3, 4), []), ((1, 3, 2, 4), [2]), ((4, 3, 2, 1), [2, 1]), ((1, 2, 4, 5), [])],
 )
-async def test_the_app_itself_notices_that_one_came_late(
+async def test_the_app_records_votes_that_arrive_out_of_order(
     order: tuple[int, ...], overtaken: list[int]
 ) -> None:
     rig = Rig(load_app(APPS / "ledger"))
@@ -72,7 +72,7 @@ async def test_the_app_itself_notices_that_one_came_late(
     assert rig.machine.state["overtaken"] == [["a", number] for number in overtaken]
 
 
-def test_the_time_of_a_takeover_is_that_of_the_new_host() -> None:
+def test_a_takeover_is_timed_by_the_new_hosts_first_reply() -> None:
     outcome = judge({"1": 1, "2": 1, "3": 1})
     assert outcome.firsts(above_term=3) == [90.0]
     assert outcome.firsts_sent_after(20.0) == [91.0]

@@ -1,4 +1,4 @@
-"""A handler that never returns, one that raises: what it does to its sender, and to nobody else."""
+"""A handler that hangs or raises affects its sender and nobody else."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ async def test_a_handler_that_raises_changes_nothing_and_its_sender_is_told(
     before = (await one.send({"type": "count"}))["count"]
     told = [await tab.send({"type": "raise"}) for tab in (one, classroom.presenter)]
     assert [reply["error"] for reply in told] == ["handler_failed"] * 2
-    # Only presenters are told more, since what is raised may quote what is hidden.
+    # Only presenters get details, since an exception may quote hidden state.
     assert ["receive" in reply["message"] for reply in told] == [False, True]
     assert (await two.send({"type": "count"}))["count"] == before + 1
 
@@ -52,7 +52,7 @@ async def test_a_handler_that_hangs_ends_one_worker_and_not_one_host_after_anoth
     async with asyncio.timeout(15):
         assert (await hanging)["error"] == "handler_timeout"
         assert (await meanwhile)["count"] == counted + 1
-    # The connection of its sender goes on too.
+    # The sender's connection still works.
     assert (await one.send({"type": "count"}))["count"] == counted + 2
 
     await classroom.settled()

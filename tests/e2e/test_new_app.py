@@ -1,5 +1,7 @@
-"""What ``ftweb new`` makes passes its own tests, in a real browser whose host is killed. The npm
-package works with Vite, and its adapters draw what the server says."""
+"""Apps made by ``ftweb new`` pass their own tests, in a real browser whose host is killed.
+
+The npm package works with Vite, and its adapters render the server's state.
+"""
 
 from __future__ import annotations
 
@@ -50,9 +52,9 @@ def build(app: Path) -> None:
 
 
 def passed(app: Path) -> str:
-    """Run an app's own tests, as its author does; gives what pytest said."""
+    """Run an app's own tests as its author would, and return pytest's output."""
     with sync_playwright() as playwright:
-        path = find_chromium(playwright)  # this machine may have another one than Playwright's
+        path = find_chromium(playwright)  # may differ from Playwright's own
     (app / "conftest.py").write_text(CONFTEST.format(path=path))
     with only_class():
         done = subprocess.run(
@@ -68,16 +70,16 @@ def passed(app: Path) -> str:
 
 @pytest.fixture
 def app(tmp_path: Path) -> Path:
-    """A new one."""
+    """An app fresh from ``ftweb new``."""
     subprocess.run([sys.executable, "-m", "ftweb", "new", tmp_path / "pace"], check=True)
     return tmp_path / "pace"
 
 
-def test_its_tests_are_green(app: Path) -> None:
+def test_a_new_app_passes_its_tests(app: Path) -> None:
     assert "2 passed" in passed(app)
 
 
-def test_so_are_those_of_the_template_in_typescript(tmp_path: Path) -> None:
+def test_a_new_typescript_app_passes_its_tests(tmp_path: Path) -> None:
     app = tmp_path / "mine"
     command = [sys.executable, "-m", "ftweb", "new", str(app), "--template", "typescript"]
     subprocess.run(command, check=True)
@@ -108,7 +110,7 @@ def test_the_queue_passes_its_tests(tmp_path: Path) -> None:
     assert "2 passed" in passed(app)
 
 
-def test_its_packages_are_those_that_are_tested() -> None:
+def test_the_template_uses_the_package_versions_that_we_test() -> None:
     mine = json.loads((ROOT / "ftweb" / "cli" / "typescript" / "web" / "package.json").read_text())
     ours = json.loads((ROOT / "package.json").read_text())["devDependencies"]
     wanted = {**mine["dependencies"], **mine["devDependencies"]}
@@ -119,7 +121,7 @@ def test_its_packages_are_those_that_are_tested() -> None:
 
 @contextmanager
 def vite(app: Path, bridge: int) -> Iterator[int]:
-    """Vite's own server in front of a bridge; gives its port."""
+    """Run Vite's dev server in front of a bridge, and yield its port."""
     command = ["node", str(ROOT / "node_modules/vite/bin/vite.js"), "--port", "0"]
     environment = {**os.environ, "BRIDGE": f"http://127.0.0.1:{bridge}", "NO_COLOR": "1"}
     with subprocess.Popen(

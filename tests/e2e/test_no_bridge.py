@@ -1,4 +1,4 @@
-"""Data channels among the tabs, and what they are for: going on with no bridge at all."""
+"""Data channels let the tabs continue with no bridge at all."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ async def test_every_tab_has_a_channel_to_every_member(made: Classroom) -> None:
 
 
 async def _lose_the_laptop(made: Classroom) -> float:
-    """Kill bridge and host tab once channels stand; gives the moment, ms since 1970."""
+    """Kill the bridge and hosting tab once channels are open. Return the time in ms since 1970."""
     await made.restore()
     await asyncio.gather(*(tab.until("s.channels === 3") for tab in made.tabs.values()))
     for tab in made.phone_tabs:
@@ -40,8 +40,8 @@ async def _lose_the_laptop(made: Classroom) -> float:
     return await made.kill_browser(made.presenter)
 
 
-async def test_the_laptop_dies_and_the_phones_go_on(made: Classroom) -> None:
-    """Host tab and bridge are killed; no second bridge: votes go on being counted."""
+async def test_the_laptop_dies_and_the_phones_continue(made: Classroom) -> None:
+    """The hosting tab and the only bridge are killed, and votes are still counted."""
     async with voting(made, made.phone_tabs, reader=made.phone_tabs[0]) as outcome:
         gone = await _lose_the_laptop(made)
         for tab in made.phone_tabs:
@@ -54,7 +54,7 @@ async def test_the_laptop_dies_and_the_phones_go_on(made: Classroom) -> None:
     outcome.demand_exactly_once()
 
 
-async def test_the_laptops_link_goes_down_and_the_phones_go_on(made: Classroom) -> None:
+async def test_the_laptops_link_goes_down_and_the_phones_continue(made: Classroom) -> None:
     """Nobody is told anything: no socket closes, frames just vanish. Then the link is back."""
     await made.restore()
     await asyncio.gather(*(tab.until("s.channels === 3") for tab in made.tabs.values()))
@@ -69,7 +69,7 @@ async def test_the_laptops_link_goes_down_and_the_phones_go_on(made: Classroom) 
             await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
         epoch = (await made.phone_tabs[0].status())["epoch"]
     outcome.demand_exactly_once()
-    # The figure is the benchmark's (2.5 s); other work may share the machine here.
+    # The benchmark measures the real figure (2.5 s). This bound allows for a busy machine.
     assert min(outcome.firsts_sent_after(gone)) - gone < 5000
     made.bridge.host.link_up()
     for tab in made.tabs.values():  # the laptop's, too: it was alone all the time
@@ -77,7 +77,7 @@ async def test_the_laptops_link_goes_down_and_the_phones_go_on(made: Classroom) 
 
 
 async def test_the_bridge_comes_back_and_nothing_is_lost(made: Classroom) -> None:
-    """The group goes on in the same epoch; a newcomer joins at the bridge and sees every vote."""
+    """The group continues in the same epoch; a newcomer joins at the bridge and sees every vote."""
     async with voting(made, made.phone_tabs) as outcome:
         gone = await _lose_the_laptop(made)
         for tab in made.phone_tabs:
@@ -106,7 +106,7 @@ async def test_the_bridge_comes_back_and_nothing_is_lost(made: Classroom) -> Non
         await until(announced)
     finally:
         avahi.close()
-    # What happened meanwhile is in its storage: it is asked alone, after everybody was killed.
+    # The bridge has saved what it missed: kill everybody, and ask it alone.
     counted = (await made.script())["state"]["counted"]
     for tab in made.phone_tabs:
         await made.kill_browser(tab)
@@ -114,7 +114,7 @@ async def test_the_bridge_comes_back_and_nothing_is_lost(made: Classroom) -> Non
     await made.bridge.start()
 
     async def alone() -> bool:
-        """It has listened for others that might have gone on, and has gone on without."""
+        """Whether it has stopped looking for the others and started a new epoch."""
         return generation_of((await made.bridge.healthz())["epoch"]) > generation_of(epoch)
 
     await until(alone)

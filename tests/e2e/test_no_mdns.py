@@ -1,7 +1,7 @@
-"""A network that passes no multicast on: pages hide their addresses, and nobody finds them by name.
+"""Data channels on a network that blocks multicast.
 
-Browsers write ``<uuid>.local`` where the address of a data channel's end should stand, which only
-mDNS resolves. The bridge fills the address in, so channels open all the same.
+Browsers hide their addresses behind ``<uuid>.local`` names, which only mDNS resolves. The bridge
+fills in the real address, so channels still open.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ DESCRIBE = """async remote => {
             mine.addEventListener("icegatheringstatechange", done, { once: true }));
     return mine.localDescription.toJSON();
 }"""
-"""The description of a peer connection of the test's own, with all its candidates."""
+"""Creates the test's own peer connection, and returns its description with all candidates."""
 
 FILL_IN = """async ([address, description]) => {
     for (const line of description.sdp.split("\\r\\n").filter(l => l.startsWith("a=candidate:"))) {
@@ -63,7 +63,7 @@ def _candidates(description: dict[str, Any]) -> list[str]:
 async def test_channels_open_where_no_name_can_be_resolved_and_carry_votes_without_a_bridge(
     made: Classroom,
 ) -> None:
-    """Two pages connected by the test, by the very names that they offer, tell of the network."""
+    """As a control, a hand-made connection that uses the offered names must stay closed."""
     one, other, _ = made.phone_tabs
     offer = await one.evaluate(DESCRIBE, None)
     answer = await other.evaluate(DESCRIBE, offer)
@@ -84,7 +84,7 @@ async def test_channels_open_where_no_name_can_be_resolved_and_carry_votes_witho
     outcome.demand_exactly_once()
 
     assert await one.evaluate("byHand.iceConnectionState") in ("new", "checking")
-    # Its names were all that it lacked.
+    # It opens once it has a real address.
     await one.evaluate(FILL_IN, [other.holder.host.address, answer])
     await one.until("byHand.iceConnectionState === 'connected'")
     assert made.problems() == []

@@ -1,7 +1,7 @@
 """One class, three engines: the laptop in Chromium, phones in Firefox and in WebKitGTK.
 
-The phones load their pages by LAN address and cast votes throughout; the ledger says at the end
-that each counted exactly once. They do not only go on when the host leaves: each hosts in its turn.
+The phones load their pages by LAN address and cast votes throughout; the ledger must count each
+exactly once. Each engine also takes a turn as host.
 """
 
 from __future__ import annotations
@@ -29,11 +29,11 @@ async def shared() -> AsyncIterator[Classroom]:
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """The class as it was in the beginning; afterwards no page may have complained."""
+    """Restore the class before the test, and check for page errors afterwards."""
     await shared.restore()
     yield shared
     for tab in shared.tabs.values():
-        await tab.evaluate("0")  # WebKit tells what went wrong only when it is asked something
+        await tab.evaluate("0")  # WebKit reports errors only when polled
     assert shared.problems() == []
 
 
@@ -42,7 +42,7 @@ def _phones(classroom: Classroom) -> list[Tab]:
 
 
 async def _some_more_votes(tabs: list[Tab], count: int = 5) -> None:
-    """Until each page has had that many more votes acknowledged."""
+    """Wait until each page has ``count`` more votes acknowledged."""
     for tab in tabs:
         had = await tab.evaluate("votes.acknowledged.length")
         await tab.until("votes.acknowledged.length >= x", argument=had + count)
@@ -62,8 +62,8 @@ async def test_every_engine_joins_and_stands_by(classroom: Classroom) -> None:
     assert "Chrome" not in webkit
 
 
-async def test_data_channels_where_there_are_any(classroom: Classroom) -> None:
-    """Each has one to each other that can; WebKitGTK cannot, and relays."""
+async def test_engines_with_webrtc_open_channels_to_each_other(classroom: Classroom) -> None:
+    """WebKitGTK has no WebRTC and uses the relay."""
     able = [
         tab
         for tab in classroom.tabs.values()
@@ -74,7 +74,7 @@ async def test_data_channels_where_there_are_any(classroom: Classroom) -> None:
         await tab.until("s.channels === x", argument=len(able) - 1 if tab in able else 0)
 
 
-async def test_each_engine_takes_over_in_its_turn(classroom: Classroom) -> None:
+async def test_each_engine_takes_over_in_turn(classroom: Classroom) -> None:
     phones = _phones(classroom)
     before = await classroom.presenter.status()
     async with voting(classroom, phones) as outcome:
@@ -113,7 +113,7 @@ async def test_reloading_a_page_keeps_the_device_and_its_votes(classroom: Classr
 
 
 async def _hand_over(classroom: Classroom, hosting: Tab) -> Tab:
-    """Hide a hosting page until another hosts, which is given."""
+    """Hide the hosting page until another tab hosts, and return that tab."""
     page = hosting.handle
     if not isinstance(page, FirefoxPage | WebKitPage):
         raise MissingError("It hides a page, which Playwright's own browsers cannot.")
@@ -125,16 +125,17 @@ async def _hand_over(classroom: Classroom, hosting: Tab) -> Tab:
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
 async def test_a_hosting_phone_is_hidden_and_reloaded(classroom: Classroom, engine: str) -> None:
-    """The hidden one hands over, so each engine comes to host here in one of the two runs or both.
+    """A hidden host hands over, which lets the test choose the engine that hosts.
 
-    A reloaded one's goodbye is heard or its socket closes, as its engine has it. The votes go on.
+    On a reload the page says goodbye or its socket closes, depending on the engine. Voting
+    continues either way.
     """
     reloaded = classroom.tabs[engine]
     (voter,) = (tab for tab in _phones(classroom) if tab is not reloaded)
     async with voting(classroom, [voter]) as outcome:
         await classroom.close_tab(classroom.presenter)
         host = await classroom.host_tab()
-        while True:  # at least once, and until the wanted one hosts
+        while True:  # at least once, and until the chosen engine hosts
             await classroom.can_lose(1)
             host = await _hand_over(classroom, host)
             if host is reloaded:
@@ -153,8 +154,8 @@ async def test_a_hosting_phone_is_hidden_and_reloaded(classroom: Classroom, engi
 
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
-async def test_going_elsewhere_and_back(classroom: Classroom, engine: str) -> None:
-    """From the back/forward cache (WebKit) or loaded anew (Firefox): the same device."""
+async def test_navigating_away_and_back_keeps_the_device(classroom: Classroom, engine: str) -> None:
+    """WebKit restores the page from the back/forward cache, and Firefox reloads it."""
     tab = classroom.tabs[engine]
     page = tab.handle
     before = await tab.status()
@@ -171,13 +172,13 @@ async def test_going_elsewhere_and_back(classroom: Classroom, engine: str) -> No
     assert await tab.send(vote) == {"accepted": True}
 
 
-# The last: two of three voters go at once in it, and who was killed cannot say where it was, so the
-# class stays provisional.
+# Keep this test last. It loses two of three voters at once, and the killed one never reports back,
+# so the class stays provisional.
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
 async def test_a_page_reloaded_during_a_takeover(classroom: Classroom, engine: str) -> None:
-    """What it was told before it went holds; it comes back to whoever hosts by then.
+    """Its acknowledged votes survive, and it rejoins under the new host.
 
-    With the host two of three voters go in one moment: mostly the group goes on in a new epoch.
+    Two of three voters are lost at once, so the group usually starts a new epoch.
     """
     reloaded = classroom.tabs[engine]
     before = await reloaded.status()

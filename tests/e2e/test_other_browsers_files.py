@@ -1,4 +1,4 @@
-"""Files shared by Firefox and WebKitGTK, by a drop; and one saved by Firefox."""
+"""Sharing files by drag and drop in Firefox and WebKitGTK, and saving one in Firefox."""
 
 from __future__ import annotations
 
@@ -40,14 +40,14 @@ async def made() -> AsyncIterator[Classroom]:
 
 
 async def _drop(tab: Tab, name: str, seed: int) -> str:
-    """Drop a file on a page, as with a mouse. Gives the SHA-256 of its content."""
+    """Drop a file on a page, as with a mouse. Return the SHA-256 of its content."""
     data = random.Random(seed).randbytes(SIZE)
     await tab.evaluate(DROP, [name, base64.b64encode(data).decode()])
     return hashlib.sha256(data).hexdigest()
 
 
 async def _says(tab: Tab, name: str, part: str, words: str) -> None:
-    """Wait until a part of the row of a file says something."""
+    """Wait until part of a file's row contains these words."""
     await tab.handle.wait_for_function(
         f"([x, part, words]) => {ROW}?.querySelector(part).textContent.includes(words)",
         arg=[name, part, words],
@@ -57,13 +57,15 @@ async def _says(tab: Tab, name: str, part: str, words: str) -> None:
 
 
 async def _get(tab: Tab, name: str) -> None:
-    """Download it, or save what the page has fetched already to keep it for others."""
+    """Download the file, or save the copy that the page already keeps for others."""
     key = await tab.evaluate(f"x => {ROW}.dataset.key", name)
     await tab.handle.click(f'[data-key="{key}"] [data-testid="get"]')
 
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
-async def test_what_it_shares_all_get(made: Classroom, tmp_path: Path, engine: str) -> None:
+async def test_a_dropped_file_reaches_another_browser(
+    made: Classroom, tmp_path: Path, engine: str
+) -> None:
     name = f"from {engine}.mp4"
     right = await _drop(made.tabs[engine], name, 1)
     (phone,) = made.phone_tabs

@@ -21,7 +21,7 @@ async def classroom() -> AsyncIterator[Classroom]:
     async with make_classroom(VOTING, phones=0, others=["firefox", "webkit"]) as made:
         yield made
         for tab in made.tabs.values():
-            await tab.evaluate("0")  # WebKit tells what went wrong only when it is asked something
+            await tab.evaluate("0")  # WebKit reports errors only when polled
         assert made.problems() == []
 
 
@@ -30,14 +30,14 @@ def option(option_id: str) -> str:
 
 
 async def shows(tab: Tab, test_id: str, words: str) -> None:
-    """That element is there, with these words in it."""
+    """Wait until the element contains these words."""
     script = """([id, words]) =>
         document.querySelector(`[data-testid="${id}"]`)?.textContent.includes(words)"""
     await tab.handle.wait_for_function(script, arg=[test_id, words], timeout=15_000, polling=25)
 
 
 async def fits(tab: Tab, picture: Path) -> None:
-    """Nothing scrolls sideways or sticks out; the picture is for whoever wants to look."""
+    """Check that nothing scrolls sideways or sticks out, and save a screenshot."""
     wide, width, out = await tab.evaluate(
         """async () => {
             const ending = one => Number.isFinite(one.effect.getComputedTiming().endTime);
@@ -88,7 +88,7 @@ async def test_voting_by_touch_across_a_takeover_and_a_reload(
     host = await classroom.host_tab()
     (other,) = (tab for tab in phones if tab is not host)
 
-    await host.handle.reload()  # now the host leaves, and comes back as somebody else
+    await host.handle.reload()  # the host leaves and returns as a new node
     await other.handle.click(option("2"))
     await shows(other, "my-vote", long)
     await shows(host, "my-vote", "Saturn")

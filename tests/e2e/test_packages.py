@@ -1,4 +1,4 @@
-"""Apps with a requirements.txt: FastAPI and Django in real tabs, also in those that come later."""
+"""Apps with a requirements.txt: FastAPI and Django in real tabs, including late joiners."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ pytestmark = pytest.mark.asyncio
 
 
 async def curl(made: Classroom, path: str, *options: str, at: Bridge | None = None) -> str:
-    """What another host gets from a path of the app."""
+    """Request a path of the app from another host."""
     bridge = at or made.bridge
     url = f"http://{bridge.host.address}:{bridge.port}{path}"
     command = ("curl", "-sS", "--retry", "5", url, *options)
@@ -23,7 +23,7 @@ async def curl(made: Classroom, path: str, *options: str, at: Bridge | None = No
 
 
 async def newcomer(made: Classroom, bridge: Bridge) -> Tab:
-    """Another phone, at this bridge, once it can take over."""
+    """Add a phone at this bridge, and wait until it can take over."""
     phone = Device(made.lan.host("newcomer"), "newcomer", PHONE)
     made.phones.append(phone)
     made.bridge = bridge

@@ -1,4 +1,4 @@
-"""The LAN falls into two halves, each with a laptop and a phone, and becomes one again."""
+"""The LAN splits into two halves, each with a laptop and a phone, and then heals."""
 
 from __future__ import annotations
 
@@ -16,9 +16,9 @@ pytestmark = pytest.mark.asyncio
 
 
 async def _fall_apart(made: Classroom, second: FurtherBridge) -> tuple[Tab, Tab]:
-    """Laptop and one phone here, the second laptop and the other phone there.
+    """Let both phones vote, then split the LAN so that each side has a laptop and a phone.
 
-    Gives the phones' tabs; each has voted before, and is where it will stay.
+    Return the phones' tabs once the far one has moved to the second bridge.
     """
     near, far = made.phone_tabs
     for tab, voter in ((near, "near"), (far, "far")):
@@ -65,7 +65,7 @@ async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> 
         assert made.problems() == []
 
 
-async def test_the_minority_of_an_app_that_waits_refuses_plainly(tmp_path: Path) -> None:
+async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path: Path) -> None:
     async with two_laptops(_ledger(tmp_path, "wait"), phones=2) as (made, second):
         epoch = (await made.presenter.status())["epoch"]
         near, far = await _fall_apart(made, second)

@@ -1,4 +1,4 @@
-"""A class that the network cuts in two, both parts going on; what its people see and are told."""
+"""What people see when the network splits a class and both parts continue."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from tests.e2e.screenshots import begin
 pytestmark = pytest.mark.asyncio
 
 
-async def test_a_provisional_vote_that_does_not_count_after_all_is_told() -> None:
-    """The part with most voters goes on as it was; the other one in an epoch of its own."""
+async def test_a_voter_is_told_when_a_provisional_vote_does_not_count() -> None:
+    """The majority keeps its epoch, and the minority starts a new one."""
     async with two_laptops() as (made, second):
         first = made.bridge
         stays, also_stays, away = made.phone_tabs
@@ -27,8 +27,8 @@ async def test_a_provisional_vote_that_does_not_count_after_all_is_told() -> Non
         for tab in (stays, also_stays):
             await tab.until("s.state === 'connected' && !s.provisional")
 
-        # One changes the vote in the part that is provisional; the presenter closes the
-        # question in the other part.
+        # A student changes a vote on the provisional side, while the presenter closes the poll on
+        # the other.
         await away.option("2").click()
         await away.page.get_by_text("Part of the class is cut off.").wait_for()
         await away.tally("2", 1).wait_for()

@@ -1,7 +1,7 @@
 """Life on phones: hidden, frozen, locked, left and returned to, duplicated, out of memory.
 
-What a system does to a page, done for real: other tabs in front, the browser's own lifecycle
-command, SIGSTOP for the whole browser (a locked phone), the back/forward cache, a crashed renderer.
+Each is done for real, with other tabs in front, the browser's own lifecycle command, SIGSTOP for
+the whole browser (a locked phone), the back/forward cache and a crashed renderer.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from tests.e2e.ledger import voting
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 RIGHT_AGAIN = 2.0
-"""Seconds within which a page that is looked at again must be right."""
+"""Seconds that a page may take to recover when it is shown again."""
 
 HOURS_MS = 6 * 3600 * 1000
 
@@ -36,14 +36,14 @@ async def shared() -> AsyncIterator[Classroom]:
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """The class as it was in the beginning; afterwards no page may have complained."""
+    """Restore the class before the test, and check for page errors afterwards."""
     await shared.restore()
     yield shared
     assert shared.problems() == []
 
 
 async def _phone_hosts(classroom: Classroom) -> Tab:
-    """The laptop's tab leaves; gives the phone that hosts then, and may be lost as well."""
+    """Close the laptop's tab. Return the phone that takes over, once it too can be lost."""
     await classroom.close_tab(classroom.presenter)
     phone = await classroom.host_tab()
     await classroom.can_lose(1)
@@ -52,7 +52,7 @@ async def _phone_hosts(classroom: Classroom) -> Tab:
 
 @contextlib.contextmanager
 def _locked(tab: Tab) -> Iterator[None]:
-    """The phone is locked: its browser stands still, and nobody is told."""
+    """Lock the phone: its browser stops, and nobody is notified."""
     pids = tab.device.host.pids()
     for pid in pids:
         os.kill(pid, signal.SIGSTOP)
@@ -65,7 +65,7 @@ def _locked(tab: Tab) -> Iterator[None]:
 
 
 async def _right_again(tab: Tab, since: float, counted: int) -> None:
-    """Connected, with a host, the present state, and able to vote, all in time."""
+    """Check that the page reconnects, catches up and can vote within the time limit."""
     await tab.until(
         "s.state === 'connected' && s.hostId && s.quorum && connection.state.counted.marker"
         " && connection.state.counted.marker[x] === 1",
@@ -77,7 +77,7 @@ async def _right_again(tab: Tab, since: float, counted: int) -> None:
 
 
 async def _mark(tab: Tab, number: int) -> None:
-    """Something that everybody must know of afterwards."""
+    """Cast a marker vote that everybody must see later."""
     sent = await tab.send({"type": "vote", "voter": "marker", "n": number})
     assert sent == {"accepted": True}
 
@@ -108,18 +108,17 @@ async def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Clas
         await hidden.until("!s.hosting && s.hostId")
         hidden_at = await hidden.page.evaluate("hiddenAt")
         new_host_at = await others[0].until("globalThis.newHostAt")
-        # The phone lives on, so nobody is elected; and the next host need not settle first, as it
-        # would have to if it were merely a better one.
-        # How long it takes is measured: benchmarks/takeover.py --mode hide.
+        # The phone hands over directly, without the settling time that a merely better host would
+        # need. benchmarks/takeover.py --mode hide measures how long it takes.
         assert new_host_at - hidden_at < Settings().settle
-        # Its own votes go on while it is hidden: its workers are not throttled.
+        # Its own votes continue while it is hidden: its workers are not throttled.
         had = await hidden.page.evaluate("votes.acknowledged.length")
         await hidden.until("votes.acknowledged.length > x", argument=had)
     for page in in_front.values():
         await page.close()
 
 
-async def test_a_frozen_phone_is_right_again_when_it_thaws(classroom: Classroom) -> None:
+async def test_a_frozen_phone_recovers_when_it_thaws(classroom: Classroom) -> None:
     frozen = await _phone_hosts(classroom)
     others = [tab for tab in classroom.phone_tabs if tab is not frozen]
     before = await frozen.status()
@@ -133,7 +132,7 @@ async def test_a_frozen_phone_is_right_again_when_it_thaws(classroom: Classroom)
     assert (await frozen.status())["clientId"] == before["clientId"]
 
 
-async def test_a_locked_phone_is_replaced_and_right_again_when_it_is_unlocked(
+async def test_a_locked_phone_is_replaced_and_recovers_when_unlocked(
     classroom: Classroom,
 ) -> None:
     locked = await _phone_hosts(classroom)
@@ -142,7 +141,7 @@ async def test_a_locked_phone_is_replaced_and_right_again_when_it_is_unlocked(
     with _locked(locked):
         assert await classroom.host_tab(besides=[locked]) in others
         await _mark(others[0], 2)
-        # The bridge has closed its socket: the longest a phone's socket can stay silent.
+        # Wait until the bridge times out the silent socket.
         await others[0].until("s.participants < x", argument=everybody)
         since = time.monotonic()
     await _right_again(locked, since, 2)
@@ -181,7 +180,7 @@ async def test_a_duplicated_tab_is_another_client_of_the_same_device(
     classroom: Classroom,
 ) -> None:
     phone = classroom.phone_tabs[0]
-    # Who has come or gone is told a moment later, so that a class that joins is no storm.
+    # Head counts are sent with a delay, so that a joining class causes no storm.
     await phone.until("s.participants === x", argument=len(classroom.devices))
     first = await phone.status()
     # As "duplicate tab" does, this copies sessionStorage.
@@ -197,7 +196,7 @@ async def test_a_duplicated_tab_is_another_client_of_the_same_device(
     assert second["clientId"] != first["clientId"]
     assert second["deviceId"] == first["deviceId"]
     assert second["participants"] == first["participants"], "one person"
-    # The copied mark of the living tab is no sign of a crash.
+    # The marker copied from the live tab must not count as a crash.
     assert await page.evaluate("localStorage.getItem('ftweb.crashes')") is None
 
     assert await phone.send({"type": "ballot", "choice": "A"}) == {"accepted": True}
@@ -213,7 +212,7 @@ async def test_a_duplicated_tab_is_another_client_of_the_same_device(
 
 
 async def test_two_tabs_of_one_device_host_for_one_another(classroom: Classroom) -> None:
-    """The address typed twice: one person, one ballot; who closes one goes on in the other."""
+    """The address is opened twice. The tabs share a ballot, and either can be closed."""
     first = await _phone_hosts(classroom)
     before = await first.status()
     second = Tab(first.device, await first.device.open(classroom.bridge.join_url))
@@ -240,7 +239,7 @@ async def test_a_phone_reloaded_during_a_takeover(classroom: Classroom) -> None:
     before = await reloaded.status()
     await classroom.can_lose(2)  # the laptop's tab and the reloaded one, at the same time
     async with voting(classroom, phones, interval=10) as outcome:
-        # What this page was told before it went, and what it still had under way.
+        # Record the page's acknowledged and pending votes before it reloads.
         await classroom.kill_browser(classroom.presenter)
         told = await reloaded.page.evaluate("votes.report()")
         await reloaded.page.reload(wait_until="domcontentloaded")
@@ -274,7 +273,7 @@ async def test_a_vote_that_did_not_get_out_is_sent_by_the_next_page(
     await phone.until("!sessionStorage.getItem('ftweb.unanswered')")
 
 
-async def test_a_phone_that_crashes_twice_votes_on_without_a_replica(
+async def test_a_phone_that_crashes_twice_keeps_voting_without_a_replica(
     classroom: Classroom,
 ) -> None:
     phone = classroom.phone_tabs[0]
@@ -290,7 +289,7 @@ async def test_a_phone_that_crashes_twice_votes_on_without_a_replica(
     assert status["ready"] is False
     assert status["nodeId"] is None
     assert await phone.send({"type": "vote", "n": 3}) == {"accepted": True}
-    # An hour later it is tried again.
+    # Once the crash record is gone, as after an hour, the tab tries again.
     await phone.page.evaluate("localStorage.removeItem('ftweb.crashes')")
     await phone.page.reload()
     await phone.until("s.ready")

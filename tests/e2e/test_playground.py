@@ -1,4 +1,4 @@
-"""``ftweb dev``: what is saved is taken up at once, with the state kept; devices side by side."""
+"""``ftweb dev``: live reload that keeps the state, with several devices side by side."""
 
 from __future__ import annotations
 
@@ -34,15 +34,15 @@ class Playground:
     url: str
 
     def device(self, name: str) -> FrameLocator:
-        """What its page shows."""
+        """The frame with this device's page."""
         return self.page.frame_locator(f'.device[data-name="{name}"] iframe')
 
     async def press(self, name: str, button: str) -> None:
-        """One of the buttons below a device."""
+        """Press one of the buttons below a device."""
         await self.page.locator(f'.device[data-name="{name}"] footer').get_by_text(button).click()
 
     async def host(self) -> str:
-        """Wait until one of them hosts, and all others can take over; gives its name."""
+        """Wait until one device hosts and all others can take over. Return the host's name."""
         able = self.page.locator('.device:is([data-state="hosts"], [data-state="ready"])')
         await expect(able).to_have_count(4, timeout=60_000)  # they boot at the same time
         name = await self.page.locator('.device[data-state="hosts"]').get_attribute("data-name")
@@ -79,7 +79,7 @@ async def playground(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[
                 await made.host()
                 yield made
                 assert errors == []
-                await made.press("phone1", "Cut off")  # that must not keep it from ending
+                await made.press("phone1", "Cut off")  # must not block the shutdown
         finally:
             process.terminate()
             assert await asyncio.to_thread(process.wait, 10) == 0
@@ -98,7 +98,7 @@ async def test_each_page_fills_its_place(playground: Playground) -> None:
         assert inner > outer / 2
 
 
-async def test_a_style_is_taken_up_without_a_reload(playground: Playground) -> None:
+async def test_a_style_is_applied_without_a_reload(playground: Playground) -> None:
     device = playground.device("phone1")
     await playground.save("tests/test_app.py", lambda text: text + "\n")  # disturbs no page
     await device.get_by_label("Your name").fill("half a na")
@@ -108,7 +108,7 @@ async def test_a_style_is_taken_up_without_a_reload(playground: Playground) -> N
     await expect(playground.page.locator(".log li", has_text="taken up")).to_have_count(1)
 
 
-async def test_a_new_version_goes_on_with_the_state(playground: Playground) -> None:
+async def test_a_new_version_keeps_the_state(playground: Playground) -> None:
     await raise_hand(playground, "phone1", "Ada")
     presenter = playground.device("presenter")
     await expect(presenter.locator("#hands li")).to_have_text(["Ada"], timeout=MS)
@@ -123,7 +123,7 @@ async def test_a_new_version_goes_on_with_the_state(playground: Playground) -> N
     await expect(presenter.locator("#called")).to_have_text("ADA, please!", timeout=MS)
 
 
-async def test_a_mistake_is_shown_and_the_last_version_goes_on(playground: Playground) -> None:
+async def test_an_error_is_shown_and_the_last_version_keeps_running(playground: Playground) -> None:
     await playground.save("app.py", lambda text: text + "oops\n")
     mistake = playground.page.get_by_role("alert").first
     await expect(mistake).to_contain_text(re.compile(r"app\.py:\d+: NameError"), timeout=MS)
@@ -158,7 +158,7 @@ async def test_the_host_is_killed_and_opened_again(playground: Playground) -> No
     await expect(hands).to_have_text(["Bob", "Cem"])
 
 
-async def test_everything_goes_on_from_an_earlier_state(playground: Playground) -> None:
+async def test_the_state_can_be_rewound(playground: Playground) -> None:
     page = playground.page
     slider = page.get_by_role("slider")
     await slider.focus()
@@ -169,7 +169,7 @@ async def test_everything_goes_on_from_an_earlier_state(playground: Playground) 
     await expect(hands).to_have_text(["Bob"], timeout=MS)
 
 
-async def test_scripts_name_their_sources(playground: Playground) -> None:
+async def test_scripts_have_source_maps(playground: Playground) -> None:
     async with httpx.AsyncClient() as client:
         script = await client.get(f"{playground.url.removesuffix('/dev')}/client.js")
         sources = await client.get(str(script.url.join(script.headers["sourcemap"])))

@@ -170,7 +170,7 @@ async def test_a_name_is_published_once(board: Board) -> None:
     assert again == "InvalidStateError"
 
 
-async def test_it_goes_with_its_page(board: Board) -> None:
+async def test_the_server_ends_with_its_page(board: Board) -> None:
     await board.publish()
     await board.page.goto("about:blank")
 
@@ -180,7 +180,7 @@ async def test_it_goes_with_its_page(board: Board) -> None:
     await until(gone)
 
 
-async def test_it_is_announced_until_its_page_goes(board: Board) -> None:
+async def test_the_server_is_announced_until_its_page_closes(board: Board) -> None:
     """Read back by Avahi on another host."""
     await board.publish()
     avahi = Avahi(board.lan.host("listener"))
@@ -208,10 +208,10 @@ async def test_it_is_announced_until_its_page_goes(board: Board) -> None:
 
 
 @pytest.mark.parametrize("how", ["killed", "frozen", "unplugged"])
-async def test_it_is_withdrawn_when_its_page_is_lost_without_a_word(
+async def test_the_server_is_withdrawn_when_its_page_is_lost_silently(
     setting: Setting, how: str
 ) -> None:
-    """A phone publishes it, and is gone: read back by Avahi on another host."""
+    """A phone publishes the server and disappears. Avahi watches from another host."""
     host = setting.lan.host(f"{how}-phone")
     device = Device(host, "phone", PHONE)
     avahi = Avahi(setting.lan.host("listener"))
@@ -241,7 +241,7 @@ async def test_it_is_withdrawn_when_its_page_is_lost_without_a_word(
             await device.stop()
 
 
-async def test_a_phones_page_goes_on_with_the_state(setting: Setting, board: Board) -> None:
+async def test_a_phones_page_takes_over_with_the_state(setting: Setting, board: Board) -> None:
     """With the code that the documentation shows."""
     text = (ROOT / "docs" / "flyweb.md").read_text("utf-8")
     shown = re.findall(r"^```js\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
@@ -313,7 +313,7 @@ async def test_firefox_on_another_host_uses_it(setting: Setting, board: Board) -
         await firefox.stop()
 
 
-async def test_closing_it_is_told(board: Board) -> None:
+async def test_the_page_is_notified_when_its_server_closes(board: Board) -> None:
     await board.publish()
     await board.page.evaluate("server.close()")
     await until(lambda: _is(board, "closed"))

@@ -49,7 +49,7 @@ async def ada_joins(ada: Tab, assistant: Tab) -> None:
 
 
 async def the_laptop_leaves_and_returns(made: Classroom, second: Bridge, colleague: Tab) -> Tab:
-    """It takes its bridge with it. Gives the student who joined meanwhile."""
+    """It takes its bridge with it. Return the student who joined meanwhile."""
     await made.settled()
     made.bridge.host.link_down()
     await colleague.until("s.hosting")
@@ -68,7 +68,7 @@ async def the_laptop_leaves_and_returns(made: Classroom, second: Bridge, colleag
 
 
 async def the_phone_leaves_and_returns(made: Classroom, ada: Tab, layla: Tab) -> Tab:
-    """The assistant moves to a phone, whose browser is killed. Gives its tab afterwards."""
+    """The assistant moves to a phone, whose browser is killed. Return its new tab."""
     await press(made.presenter.page, "Use your phone")
     await expect(made.presenter.page.locator("#key svg")).to_be_visible(timeout=WAIT)
     await check_page(made.presenter.page, "queue-assistant-key", PROJECTOR)
@@ -121,7 +121,7 @@ async def a_prankster_copies_a_seal(assistant: Tab, ada: Tab, layla: Tab) -> Non
 
 
 async def arrive(made: Classroom, name: str, url: str) -> Tab:
-    """A further device opens a page."""
+    """Another device opens a page."""
     device = Device(made.lan.host(name), name, PHONE)
     made.phones.append(device)
     await device.start(made.playwright)

@@ -1,4 +1,4 @@
-"""A quiz with a sealed key, of which no phone has a byte before the reveal, also while it hosts."""
+"""A quiz with a sealed key. No phone sees the key before the reveal, even while it hosts."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ async def test_no_phone_has_the_key_before_the_reveal() -> None:
         heard = [stack.enter_context(Traffic(phone.host)) for phone in made.phones]
 
         async def has(text: str) -> list[tuple[bool, bool]]:
-            """Of each phone: whether its browser holds a text, and whether it was sent there."""
+            """For each phone: whether the text is in its memory, and whether it was sent there."""
 
             def look() -> list[tuple[bool, bool]]:
                 pids = [phone.process.pid for phone in made.phones if phone.process]
@@ -76,7 +76,7 @@ async def test_no_phone_has_the_key_before_the_reveal() -> None:
         await made.bridge.start()
         await choose(two, 1, 0)
         assert await made.host_tab() in (one, two)
-        assert await has(key["sealed"]) == [(True, True)] * 2  # so it would be found
+        assert await has(key["sealed"]) == [(True, True)] * 2  # control: the search works
         assert await has(key["salt"]) == [(False, False)] * 2
 
         presenter = await made.open(made.laptop)
@@ -85,7 +85,7 @@ async def test_no_phone_has_the_key_before_the_reveal() -> None:
             await expect(tab.get("score")).to_have_text("1 of 2 correct")
             await expect(tab.get("checked")).to_have_attribute("data-honest", "yes")
             assert await tab.evaluate(LOADED, "digest.js")
-            assert not await tab.evaluate(LOADED, "sealing.js")  # who seals nothing needs it not
+            assert not await tab.evaluate(LOADED, "sealing.js")  # only needed for sealing
         assert await has(key["salt"]) == [(True, True)] * 2
         await check_page(one.page, "quiz-score")
         await check_page(presenter.page, "quiz-revealed", PROJECTOR)

@@ -1,4 +1,4 @@
-"""Most of the voters die in one moment, for good: the two things that an app can ask for."""
+"""A majority of voters dies at once, for good. Covers both settings of ``on_quorum_loss``."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.e2e.classroom import APPS, Classroom, classroom
 
 
 def _ledger(folder: Path, on_quorum_loss: str) -> Path:
-    """The ledger, with that wish."""
+    """A copy of the ledger app with this setting."""
     app = folder / on_quorum_loss
     shutil.copytree(APPS / "ledger", app)
     code = (app / "app.py").read_text(encoding="utf-8")
@@ -23,10 +23,10 @@ def _ledger(folder: Path, on_quorum_loss: str) -> Path:
 
 
 async def _lose_quorum(made: Classroom) -> asyncio.Task[object]:
-    """Kills three of five voters; gives the vote that the laptop casts then."""
+    """Kill three of five voters, and return the vote that the laptop then casts."""
     presenter = made.presenter
     assert await presenter.send({"type": "vote", "n": 1, "voter": "early"}) == {"accepted": True}
-    await made.can_lose(2)  # with only three voters so far, the phones would be no majority
+    await made.can_lose(2)  # wait for five voters, so that the phones are a majority
     for phone in made.phone_tabs:
         await made.kill_browser(phone)
     await presenter.until("s.state === 'no-quorum' && !s.quorum")
@@ -38,7 +38,7 @@ async def _lose_quorum(made: Classroom) -> asyncio.Task[object]:
 async def _check(made: Classroom, kept: asyncio.Task[object], epoch: int) -> None:
     async with asyncio.timeout(30):
         assert await kept == {"accepted": True}
-    # Three of five were killed without a word: they might as well go on somewhere else.
+    # Three of five vanished silently, so they might be continuing elsewhere.
     await made.presenter.until("s.hosting && s.quorum && s.state === 'provisional'")
     now = (await made.presenter.status())["epoch"]
     assert generation_of(now) == generation_of(epoch) + 1
@@ -48,7 +48,7 @@ async def _check(made: Classroom, kept: asyncio.Task[object], epoch: int) -> Non
     assert made.problems() == []
 
 
-async def test_an_app_that_wants_to_continue_goes_on_in_a_new_epoch(tmp_path: Path) -> None:
+async def test_continue_mode_starts_a_new_epoch(tmp_path: Path) -> None:
     async with classroom(_ledger(tmp_path, "continue")) as made:
         epoch = (await made.presenter.status())["epoch"]
         await _check(made, await _lose_quorum(made), epoch)
@@ -59,7 +59,7 @@ async def test_an_app_that_wants_to_continue_goes_on_in_a_new_epoch(tmp_path: Pa
         assert found, said
 
 
-async def test_an_app_that_waits_says_so_and_a_restarted_bridge_goes_on(tmp_path: Path) -> None:
+async def test_wait_mode_holds_votes_until_the_bridge_restarts(tmp_path: Path) -> None:
     async with classroom(_ledger(tmp_path, "wait")) as made:
         epoch = (await made.presenter.status())["epoch"]
         kept = await _lose_quorum(made)
@@ -68,8 +68,10 @@ async def test_an_app_that_waits_says_so_and_a_restarted_bridge_goes_on(tmp_path
         await _check(made, kept, epoch)
 
 
-async def test_everything_killed_comes_back_from_what_the_bridge_had_saved(tmp_path: Path) -> None:
-    """Bridge and all tabs in one moment, as by a power cut; then only the bridge and one tab."""
+async def test_the_class_recovers_from_the_bridges_disk_after_everything_is_killed(
+    tmp_path: Path,
+) -> None:
+    """The bridge and all tabs die at once, as in a power cut. The bridge and one tab return."""
     async with classroom(_ledger(tmp_path, "continue")) as made:
         epoch = (await made.presenter.status())["epoch"]
         for number, tab in enumerate(made.tabs.values()):

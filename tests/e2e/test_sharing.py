@@ -1,4 +1,4 @@
-"""Bridges share the pages of a class evenly; nobody at a page notices."""
+"""Bridges balance a class's pages evenly, and no user notices."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.e2e.rooms import Room, close
 pytestmark = pytest.mark.asyncio
 
 TABS = 9
-"""With the laptop's ten: five of them are members and stay, the others may go."""
+"""Ten with the laptop's tab. Five are members and stay; the others may move."""
 
 
 async def test_a_second_laptop_takes_over_half_of_the_class() -> None:
@@ -27,7 +27,7 @@ async def test_a_second_laptop_takes_over_half_of_the_class() -> None:
             for _ in range(TABS):
                 await room.open()
             nodes = [(await tab.status())["nodeId"] for tab in room.tabs]
-            # The last of them are no members, so some of these go.
+            # The last tabs are not members, so some of them move.
             async with voting(made, room.tabs[-5:], interval=100) as outcome:
                 await second.start()
                 one, other = (1 + TABS) // 2, (2 + TABS) // 2

@@ -1,4 +1,4 @@
-"""Ending ``ftweb run``: signals, what sockets and mDNS are told, and what is there next time."""
+"""Stopping ``ftweb run``: signals, closing sockets, the mDNS goodbye, and restarting."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ async def _join(host: Host, bridge: Bridge) -> ClientConnection:
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
-async def test_a_signal_ends_it_politely(
+async def test_a_signal_stops_it_cleanly(
     lan: Lan, bridge: Bridge, avahi: Avahi, number: signal.Signals
 ) -> None:
     name = bridge.info["name"]
@@ -98,7 +98,7 @@ async def test_a_second_start_on_the_same_data_is_the_same_server(lan: Lan, brid
         assert bridge.info[key] == first[key]
 
 
-async def test_a_port_in_use_is_said_before_anything_starts(lan: Lan, bridge: Bridge) -> None:
+async def test_a_port_in_use_is_reported_before_anything_starts(lan: Lan, bridge: Bridge) -> None:
     second = Bridge(bridge.host, VOTING, port=bridge.port)
     with pytest.raises(RuntimeError, match=str(bridge.port)):
         await second.start()
@@ -107,7 +107,7 @@ async def test_a_port_in_use_is_said_before_anything_starts(lan: Lan, bridge: Br
     assert "Traceback" not in second.log.read_text()
 
 
-async def test_a_broken_app_is_told_with_file_and_line(lan: Lan, tmp_path: Path) -> None:
+async def test_a_broken_app_is_reported_with_file_and_line(lan: Lan, tmp_path: Path) -> None:
     (tmp_path / "pages").mkdir()
     (tmp_path / "pages" / "index.html").write_text("<!doctype html><title>broken</title>")
     (tmp_path / "app.py").write_text("import ftweb\n\nserver = ftweb.init_serve('broken')\n")

@@ -1,8 +1,7 @@
-"""Hosts that are killed, closed, reloaded, frozen: phones go on, every vote counts once.
+"""Hosts that are killed, closed, reloaded, frozen: phones continue, every vote counts once.
 
-Three phones at an insecure origin cast votes throughout, each numbered by its page. The ledger
-is read at the end by somebody who was not there: what counts is what the group kept, not what one
-page remembers.
+Three phones at an insecure origin cast votes throughout, each numbered by its page. The ledger is
+read at the end by a newcomer: what counts is what the group kept, not what one page remembers.
 """
 
 from __future__ import annotations
@@ -32,14 +31,14 @@ async def shared() -> AsyncIterator[Classroom]:
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """The class as it was in the beginning; afterwards no page may have complained."""
+    """Restore the class before the test, and check for page errors afterwards."""
     await shared.restore()
     yield shared
     assert shared.problems() == []
 
 
 async def _some_more_votes(tabs: list[Tab], count: int = 5) -> None:
-    """Until each page has had that many more votes acknowledged."""
+    """Wait until each page has ``count`` more votes acknowledged."""
     for tab in tabs:
         had = await tab.page.evaluate("votes.acknowledged.length")
         await tab.until("votes.acknowledged.length >= x", argument=had + count)
@@ -151,7 +150,7 @@ async def test_failback_gives_the_lead_to_the_laptops_tab_without_losing_a_vote(
 
 
 @pytest.mark.rare
-async def test_votes_sent_in_the_very_moment_in_which_the_host_dies(classroom: Classroom) -> None:
+async def test_votes_sent_just_as_the_host_dies_count_once(classroom: Classroom) -> None:
     """A burst right before and right after the kill: some die with the host before their entry
     is replicated, some after it is committed but before the reply is out."""
     phones = classroom.phone_tabs
@@ -187,7 +186,7 @@ async def test_a_late_joiner_after_a_takeover_sees_everything_and_can_vote(
     assert counted[client_id] == {"1": 1}
 
 
-async def test_a_killed_bridge_is_said_plainly_and_comes_back_with_everything(
+async def test_a_killed_bridge_is_reported_and_comes_back_with_everything(
     classroom: Classroom,
 ) -> None:
     phones = classroom.phone_tabs
@@ -202,7 +201,7 @@ async def test_a_killed_bridge_is_said_plainly_and_comes_back_with_everything(
 
 
 @pytest.mark.rare
-async def test_a_hosting_phone_whose_network_goes_is_replaced_and_comes_back(
+async def test_a_hosting_phone_that_loses_its_network_is_replaced_and_comes_back(
     classroom: Classroom,
 ) -> None:
     phones = classroom.phone_tabs
@@ -223,14 +222,14 @@ async def test_a_hosting_phone_whose_network_goes_is_replaced_and_comes_back(
 
 @pytest.mark.rare
 async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
-    """Bridge and hosting tab stand still together, their clocks leap, and all goes on."""
+    """The bridge and hosting tab are suspended together, so their clocks jump on waking."""
     phones = classroom.phone_tabs
     async with voting(classroom, phones, interval=250) as outcome:
         pids = classroom.bridge.host.pids()
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
         try:
-            for tab in phones:  # they go on by themselves where their channels stand already
+            for tab in phones:  # they continue alone if their channels are already open
                 await tab.until("s.state === 'offline' || s.state === 'no-bridge'", 30)
         finally:
             for pid in pids:
@@ -248,7 +247,7 @@ async def test_a_hosting_phone_that_is_hidden_hands_over(classroom: Classroom) -
     async with voting(classroom, phones) as outcome:
         await classroom.kill_browser(classroom.presenter)
         hidden = await classroom.host_tab()
-        another = await hidden.device.context.new_page()  # opens before it, as on a phone
+        another = await hidden.device.context.new_page()  # opens in front, as on a phone
         assert await hidden.page.evaluate("document.visibilityState") == "hidden"
         host = await classroom.host_tab(besides=[hidden])
         assert await host.page.evaluate("document.visibilityState") == "visible"

@@ -1,7 +1,7 @@
-"""The voting app as a class uses it: by its pages, on three phones at an insecure origin.
+"""The voting app as a class uses it: through its pages, on three phones at an insecure origin.
 
-What the handlers refuse and count is tested without browsers in ``tests/examples``; here it is
-about what people see and do, and about ballots across takeovers.
+``tests/examples`` tests the handlers without browsers. These tests cover what people see and do,
+and ballots across takeovers.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ async def shared() -> AsyncIterator[Classroom]:
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """The class restored; afterwards no page may have complained."""
+    """Restore the class before the test, and check for page errors afterwards."""
     await shared.restore()
     yield shared
     assert shared.problems() == []
@@ -60,7 +60,7 @@ async def create(
 
 
 async def recorded(tab: Tab, words: str) -> None:
-    """The page says that this is what has been recorded."""
+    """Wait until the page shows these words as the recorded vote."""
     await expect(tab.get("my-vote")).to_contain_text(words)
 
 
@@ -116,7 +116,7 @@ async def test_rating(classroom: Classroom) -> None:
     await expect(classroom.presenter.tally("4", 1)).to_be_visible()
 
 
-async def test_short_answers_from_people_are_text_and_nothing_else(classroom: Classroom) -> None:
+async def test_hostile_short_answers_are_shown_as_text(classroom: Classroom) -> None:
     one, two, three = classroom.phone_tabs
     await create(classroom, f"Why? {HOSTILE}", kind="text")
     await one.get("text-answer").fill(HOSTILE)
@@ -175,7 +175,7 @@ async def test_csv_export(classroom: Classroom, tmp_path: Path) -> None:
     ]
 
 
-async def test_a_reload_keeps_the_ballot_and_a_second_tab_is_no_second_vote(
+async def test_a_reload_keeps_the_ballot_and_a_second_tab_cannot_vote_twice(
     classroom: Classroom,
 ) -> None:
     one = classroom.phone_tabs[0]
@@ -212,7 +212,7 @@ async def test_a_browser_that_crashed_is_still_the_same_voter(classroom: Classro
     await expect(classroom.presenter.tally("1", 1)).to_be_visible()
 
 
-async def test_votes_go_on_while_the_host_is_killed_and_a_late_joiner_counts_the_same(
+async def test_voting_survives_a_killed_host_and_a_late_joiner_sees_the_same_tally(
     classroom: Classroom,
 ) -> None:
     one, two, three = classroom.phone_tabs
@@ -271,7 +271,7 @@ async def test_the_presenter_sees_who_is_there_and_how_to_join(classroom: Classr
     await expect(presenter.get("participants")).to_have_text("3")  # without the teacher
     url = await presenter.get("join-url").text_content()
     assert url is not None
-    # The laptop's tab is at localhost, which would be a phone's own: it shows the LAN address.
+    # The laptop's tab is at localhost, which is useless to phones, so it shows the LAN address.
     assert url == f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/"
     await expect(presenter.get("shown-code")).to_have_text(classroom.bridge.info["join_code"])
     assert await presenter.get("join-qr").locator("svg").count() == 1
@@ -351,7 +351,7 @@ async def test_voting_by_keyboard_alone(classroom: Classroom) -> None:
     assert outline, "the focus cannot be seen"
     await one.page.keyboard.press("ArrowDown")
     assert await one.page.evaluate(inside) == "1"
-    await expect(one.get("my-vote")).to_have_count(0)  # passing by is no vote
+    await expect(one.get("my-vote")).to_have_count(0)  # moving the focus does not vote
     await one.page.keyboard.press("Space")
     await recorded(one, "Yes")
     await one.page.keyboard.press("3")

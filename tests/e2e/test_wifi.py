@@ -1,6 +1,6 @@
-"""On a busy Wi-Fi: votes count once and in order, whoever stands still, is killed, or goes.
+"""On busy Wi-Fi, votes count once and in order through stalls and kills.
 
-Every host is on it, the laptop too. Only the set-up goes by cable.
+Every host is on the Wi-Fi, including the laptop. Only the set-up is wired.
 """
 
 from __future__ import annotations
@@ -29,20 +29,20 @@ async def shared() -> AsyncIterator[Classroom]:
 
 @pytest_asyncio.fixture(loop_scope="module")
 async def made(shared: Classroom) -> AsyncIterator[Classroom]:
-    """The class as it was in the beginning; afterwards no page may have complained."""
+    """Restore the class before the test, and check for page errors afterwards."""
     await shared.restore()
     yield shared
     assert shared.problems() == []
 
 
 async def _served(tabs: list[Tab], cast_after: float) -> None:
-    """Each page has had a vote acknowledged that it cast after that moment (ms since 1970)."""
+    """Wait until each page has a vote acknowledged that it cast after this time (ms since 1970)."""
     for tab in tabs:
         await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=cast_after)
 
 
 @pytest.mark.parametrize("seconds", [0.3, 1.2, 2.0])
-async def test_phones_that_stand_still_one_after_the_other(made: Classroom, seconds: float) -> None:
+async def test_phones_stall_one_after_another(made: Classroom, seconds: float) -> None:
     async with voting(made, made.phone_tabs, interval=100) as outcome:
         for tab in made.phone_tabs:
             tab.device.host.stand_still(seconds)
@@ -50,7 +50,7 @@ async def test_phones_that_stand_still_one_after_the_other(made: Classroom, seco
     outcome.demand_in_order()
 
 
-async def test_the_host_is_killed_and_the_next_one_stands_still(made: Classroom) -> None:
+async def test_the_host_is_killed_and_the_next_one_stalls(made: Classroom) -> None:
     async with voting(made, made.phone_tabs, interval=100) as outcome:
         killed = await made.kill_browser(made.presenter)
         await _served(made.phone_tabs, killed)
@@ -60,7 +60,7 @@ async def test_the_host_is_killed_and_the_next_one_stands_still(made: Classroom)
     outcome.demand_in_order()
 
 
-async def test_the_laptop_dies_and_the_phones_go_on(made: Classroom) -> None:
+async def test_the_laptop_dies_and_the_phones_continue(made: Classroom) -> None:
     await asyncio.gather(*(tab.until("s.channels === 3") for tab in made.tabs.values()))
     async with voting(made, made.phone_tabs, interval=100, reader=made.phone_tabs[0]) as outcome:
         made.bridge.kill()

@@ -32,7 +32,7 @@ async def bridge(config: BridgeConfig) -> AsyncIterator[Bridge]:
     await running.stop()
 
 
-async def test_the_next_tab_has_the_notes_and_goes_on_with_events(bridge: Bridge) -> None:
+async def test_the_next_tab_has_the_notes_and_resumes_events(bridge: Bridge) -> None:
     first = await bridge.tab(load_app(BOARD))
     await first.hosts()
     second = await bridge.tab(load_app(BOARD))

@@ -62,7 +62,7 @@ def receipt(key: str, reached: str = "read") -> dict[str, Any]:
 
 
 def send(page: Page, request: dict[str, Any]) -> str:
-    """Gives the message's id."""
+    """Send a message and return its id."""
     page.send(request)
     return f"{page.device_id}:{request['nonce']}"
 
@@ -107,7 +107,7 @@ def test_names_in_other_scripts(room: Room) -> None:
 
 @pytest.mark.parametrize("later", [100, 101])
 @pytest.mark.parametrize("winner_is_replayed", [False, True])
-def test_the_earlier_name_wins_whichever_half_stays(
+def test_the_earlier_name_wins_whichever_half_survives(
     room: Room, later: int, winner_is_replayed: bool
 ) -> None:
     """The ids settle a tie, and nothing else."""
@@ -237,7 +237,7 @@ def test_deleting_gives_the_space_back(room: Room) -> None:
     assert (room.state["free"], bo.state["mine"], texts(bo)) == (free, {}, [])
 
 
-def test_more_than_a_state_can_hold_costs_only_the_heaviest_writer(room: Room) -> None:
+def test_a_full_state_drops_only_the_heaviest_writers_posts(room: Room) -> None:
     ada, eve, *_ = join(room, "Ada", "Eve", *(f"{'𠀀' * 21}{number}" for number in range(298)))
     assert refused(room.join("late"), claim("Late")) == "too_many_people"
     ada.send(post("first"))
@@ -267,7 +267,7 @@ def test_unread_messages_are_never_dropped(room: Room) -> None:
 
 
 def violations(app: Path, plans: Iterable[Plan]) -> Iterator[str]:
-    """Without the liar, whose requests stand in no history."""
+    """Run without the liar, whose requests are not in the history."""
     for plan in plans:
         result = run(replace(plan, liar=False, trusted=False), app=AuthorsApp(app))
         if result.violation:

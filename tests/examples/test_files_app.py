@@ -40,7 +40,7 @@ def about(kind: str, key: str) -> dict[str, Any]:
     return {"type": kind, "file": key, **more.get(kind, {})}
 
 
-def test_what_an_earlier_version_saved_is_taken_up(room: Room) -> None:
+def test_state_from_an_earlier_version_is_upgraded(room: Room) -> None:
     key = add(room)
     ada(room).send(about("complete", key))
     now = room.state["files"][key]
@@ -69,7 +69,7 @@ def test_two_halves_of_a_class_give_different_files_different_keys(room: Room) -
     assert add(room) != reply["file"]
 
 
-def test_each_report_shows_until_the_upload_is_complete(room: Room) -> None:
+def test_progress_shows_until_the_upload_is_complete(room: Room) -> None:
     key = add(room)
     ada(room).send(about("progress", key))
     before = room.state["files"][key]["upload"]
@@ -120,13 +120,13 @@ def test_who_may_change_a_file(room: Room, kind: str) -> None:
 
 
 @pytest.mark.parametrize("kind", ["replace", "restore"])
-def test_an_old_file_is_no_way_around_closed_sharing(room: Room, kind: str) -> None:
+def test_an_old_file_cannot_bypass_closed_sharing(room: Room, kind: str) -> None:
     key = add(room)
     teacher(room).send({"type": "set_sharing", "everybody": False})
     assert refused(ada(room), about(kind, key)) == "not_shared"
 
 
-def test_presenters_only(room: Room) -> None:
+def test_sharing_can_be_limited_to_presenters(room: Room) -> None:
     closed = {"type": "set_sharing", "everybody": False}
     assert refused(ada(room), closed) == "presenters_only"
     teacher(room).send(closed)
@@ -137,18 +137,18 @@ def test_presenters_only(room: Room) -> None:
 
 
 @pytest.mark.parametrize("manifest", [{}, {**SLIDES.to_dict(), "name": "a/b"}])
-def test_what_is_no_file(room: Room, manifest: Any) -> None:
+def test_an_invalid_manifest_is_refused(room: Room, manifest: Any) -> None:
     assert refused(ada(room), {"type": "add", "manifest": manifest}) == "bad_file"
 
 
 @pytest.mark.parametrize("kind", CHANGES)
 @pytest.mark.parametrize("key", ["f2", "", "__proto__"])
-def test_there_is_no_such_file(room: Room, kind: str, key: str) -> None:
+def test_an_unknown_file_is_refused(room: Room, kind: str, key: str) -> None:
     add(room)
     assert refused(ada(room), about(kind, key)) == "unknown_file_key"
 
 
-def test_as_many_of_the_largest_files_as_allowed(room: Room) -> None:
+def test_a_full_list_of_the_largest_files_fits_in_the_state(room: Room) -> None:
     largest = {
         **SLIDES.to_dict(),
         "name": "x" * 200,

@@ -91,18 +91,18 @@ def test_what_players_cannot_do(quiz: Room, message: Any, code: str) -> None:
         {"sealed": "0" * 10_001},
     ],
 )
-def test_what_is_no_quiz(quiz: Room, change: dict[str, Any]) -> None:
+def test_an_invalid_quiz_is_refused(quiz: Room, change: dict[str, Any]) -> None:
     assert refused(teacher(quiz), {**START, **change}) == "bad_message"
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.name)
-def test_nothing_inline_and_text_only_as_text(path: Any) -> None:
+def test_pages_have_no_inline_code_and_write_no_html(path: Any) -> None:
     text = path.read_text()
     assert not re.search(r"<style|\sstyle=|\son\w+=|javascript:|<script(?![^>]* src=)", text)
     assert not re.search(r"innerHTML|outerHTML|insertAdjacent|document\.write|eval\(", text)
 
 
-def test_the_readme_names_messages_refusals_and_handles() -> None:
+def test_the_readme_lists_messages_refusals_and_test_ids() -> None:
     readme = (QUIZ / "README.md").read_text()
     app = (QUIZ / "app.py").read_text()
     pages = "".join(path.read_text() for path in FILES)

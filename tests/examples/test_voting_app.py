@@ -77,7 +77,7 @@ def test_votes_replayed_after_a_split_find_their_own_poll(voting: Room) -> None:
     assert refused(teacher(voting), {**PLANETS, "tag": "abcdefgh"}) == "bad_message"
 
 
-def test_ids_count_on_and_are_not_used_again(voting: Room) -> None:
+def test_poll_ids_are_never_reused(voting: Room) -> None:
     assert [create(voting), create(voting)] == ["p1", "p2"]
     teacher(voting).send({"type": "delete_poll", "poll_id": "p2"})
     assert create(voting) == "p3"
@@ -141,7 +141,7 @@ def test_bad_options(voting: Room, kind: str, options: Any) -> None:
     assert refused(teacher(voting), message) == "bad_options"
 
 
-def test_limits_are_what_is_allowed(voting: Room) -> None:
+def test_a_poll_exactly_at_the_limits_is_accepted(voting: Room) -> None:
     options = [f"{number} ".ljust(120, "x") for number in range(20)]
     poll_id = create(voting, question="x" * 300, options=options)
     assert voting.state["polls"][poll_id]["options"] == options
@@ -230,7 +230,7 @@ def test_free_answers_that_differ_in_case_and_spacing_count_together(
     for number, answer in enumerate(answers):
         vote(voting, poll_id, answer, f"device {number}")
     counts = tally(voting, poll_id)
-    # By frequency; of spellings that are equally frequent the first in order of characters.
+    # Sorted by frequency. Among equally frequent spellings, the first in character order wins.
     assert list(counts.items()) == [("Paris", 4), ("Café", 2), ("New York", 2)]
 
 
@@ -267,7 +267,7 @@ def test_no_votes_between_close_and_reopen(voting: Room) -> None:
     assert refused_vote(voting, poll_id, "1") == "poll_closed"
     assert refused_vote(voting, poll_id, "nonsense") == "poll_closed"
     assert tally(voting, poll_id) == {"0": 1, "1": 0, "2": 0}
-    # Twice does no harm: a presenter with two screens may do so.
+    # Closing twice is harmless: a presenter may have two screens.
     assert closed == teacher(voting).send({"type": "close_poll", "poll_id": poll_id})
     teacher(voting).send({"type": "reopen_poll", "poll_id": poll_id})
     vote(voting, poll_id, "1")
@@ -291,7 +291,7 @@ def test_the_screen_follows_the_presenter(voting: Room) -> None:
     assert voting.state["current"] == second
 
 
-def test_deleting_takes_the_ballots_and_gives_no_other_question_away(voting: Room) -> None:
+def test_deleting_removes_the_ballots_and_reveals_no_other_question(voting: Room) -> None:
     first, second, prepared = create(voting), create(voting), create(voting, open=False)
     vote(voting, second, "0")
     assert teacher(voting).send({"type": "delete_poll", "poll_id": first}) == {"poll_id": first}
@@ -306,9 +306,9 @@ TYPES = re.findall(r'@server\.on\("(\w+)"', (EXAMPLES / "voting" / "app.py").rea
 
 
 @pytest.mark.parametrize("kind", sorted(set(TYPES) - {"vote", "tally", "set_name", "clock"}))
-def test_only_presenters(voting: Room, kind: str) -> None:
+def test_presenter_messages_are_refused_from_students(voting: Room, kind: str) -> None:
     poll_id = create(voting)
-    # Whatever else is wrong with the message, that is said first, and nothing more.
+    # This refusal comes first, whatever else is wrong with the message.
     for message in ({**PLANETS, "type": kind, "poll_id": poll_id}, {"type": kind, "poll_id": []}):
         assert refused(ada(voting), message) == "presenters_only"
 
@@ -317,7 +317,7 @@ def test_only_presenters(voting: Room, kind: str) -> None:
 
 
 @pytest.mark.parametrize("message", [None, "vote", {}, {"type": "votes"}, {"type": DEEP}])
-def test_what_is_no_message_of_this_app(voting: Room, message: Any) -> None:
+def test_an_unknown_message_is_refused(voting: Room, message: Any) -> None:
     assert refused(ada(voting), message) == "no_handler"
 
 
@@ -332,12 +332,12 @@ def test_what_is_no_message_of_this_app(voting: Room, message: Any) -> None:
         {"_of": {"x": "0"}},
     ],
 )
-def test_what_is_no_poll(voting: Room, change: Any) -> None:
+def test_a_malformed_poll_is_refused(voting: Room, change: Any) -> None:
     assert refused(teacher(voting), {**PLANETS, **change}) == "bad_message"
 
 
 @pytest.mark.parametrize("choice", [None, True, 2.5, {}, ["0", 1], [["0"]], DEEP])
-def test_what_is_no_choice(voting: Room, choice: Any) -> None:
+def test_a_malformed_choice_is_refused(voting: Room, choice: Any) -> None:
     assert refused_vote(voting, create(voting), choice) == "bad_message"
 
 
@@ -365,10 +365,10 @@ def test_ballots_are_seen_by_presenters_and_each_by_its_own_device(voting: Room)
         ("text", [], ["Paris", "paris", "Rome"]),
     ],
 )
-def test_what_an_earlier_version_saved_is_taken_up(
+def test_state_from_an_earlier_version_is_upgraded(
     voting: Room, kind: str, options: list[str], choices: list[Any]
 ) -> None:
-    """It had the ballots in the open, and no lessons."""
+    """That version had public ballots and no lessons."""
     poll_id = create(voting, kind=kind, options=options)
     for number, choice in enumerate(choices):
         vote(voting, poll_id, choice, f"device {number}")

@@ -71,7 +71,7 @@ def test_several_right_answers_are_all_needed(voting: Room, choice: str, points:
     poll_id = create(voting, kind="multiple", key=committed("101:salt"))
     vote(voting, poll_id, list(choice))
     do(voting, "reveal", poll_id=poll_id, key="101:salt")
-    name(voting, "ada")  # late, and still in time
+    name(voting, "ada")  # a name set after the reveal still scores
     assert scores(voting)["mine"]["points"] == points
 
 
@@ -82,7 +82,7 @@ def test_a_timer_rewards_speed_and_outlives_the_host(voting: Room) -> None:
     vote(voting, poll_id, "0", "ben")
     voting.wait(10)
     voting.change_host()
-    do(voting, "open_poll", poll_id=poll_id)  # from a second screen: the timer goes on
+    do(voting, "open_poll", poll_id=poll_id)  # a second screen must not reset the timer
     vote(voting, poll_id, "1", "ben")
     voting.wait(12)
     assert refused_vote(voting, poll_id, "0") == "poll_closed"

@@ -1,4 +1,4 @@
-"""The voting pages without a browser: counting and CSV by Node, and rules for every file."""
+"""The voting pages without a browser: counting and CSV under Node, and rules for every file."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.
 
 
 def run(tmp_path: Path, script: str, given: Any) -> Any:
-    """Run a module script beside the pages' own; ``given`` is what it gets."""
+    """Run a module script beside the pages' modules, with ``given`` as its input."""
     node = shutil.which("node")
     assert node is not None, "Node is needed, as for building the runtime"
     shutil.copytree(PAGES, tmp_path, dirs_exist_ok=True)
@@ -47,7 +47,7 @@ def run(tmp_path: Path, script: str, given: Any) -> Any:
 
 
 def poll(kind: str, options: list[str], choices: list[Any], **changes: Any) -> dict[str, Any]:
-    """As pages see it."""
+    """A poll as pages see it."""
     counts = Counter(f"={choice}" if kind == "text" else choice for choice in choices)
     return {
         "kind": kind,
@@ -92,7 +92,7 @@ def test_pages_count_as_the_server_does(voting: Room, tmp_path: Path) -> None:
     assert got == json.loads(json.dumps(expected))
 
 
-def test_what_was_recorded_is_said_in_words(tmp_path: Path) -> None:
+def test_a_recorded_vote_is_described_in_words(tmp_path: Path) -> None:
     planets = ["Mercury", "Venus", "Mars"]
     cases: list[tuple[dict[str, Any], Any, str]] = [
         (poll("single", planets, []), "1", "B · Venus"),
@@ -111,7 +111,7 @@ def test_what_was_recorded_is_said_in_words(tmp_path: Path) -> None:
     assert got == [case[2] for case in cases]
 
 
-def test_csv_opens_as_it_is_meant(tmp_path: Path) -> None:
+def test_the_csv_is_well_formed_and_escapes_formulas(tmp_path: Path) -> None:
     formulas = ['=HYPERLINK("http://x","y")', "+1", "-1", "@SUM(A1)", "\uff1d1+1", " =1"]
     harmless = ['say "hi", or; not', "plain", "1-2", "a=b"]
     state = {
@@ -166,7 +166,7 @@ READ = """
 """
 
 
-def test_a_lesson_is_read_as_people_write_and_save_it(tmp_path: Path) -> None:
+def test_a_lesson_file_may_use_loose_syntax_and_several_encodings(tmp_path: Path) -> None:
     text = """# Café
 
         ##Primes?
@@ -224,7 +224,7 @@ def test_the_voters_page_is_light(language: str) -> None:
         *(PAGES / "lib" / name for name in VOTER_MODULES),
     ]
     sizes = {path.name: len(gzip.compress(path.read_bytes(), 6)) for path in paths}
-    assert sum(sizes.values()) < 20_000, sizes  # a fifth of what a first load may be in all
+    assert sum(sizes.values()) < 20_000, sizes  # the app's share of the first load
     assert sum(path.stat().st_size for path in FILES) < BUNDLE_BYTES / 100
 
 
@@ -242,7 +242,7 @@ def test_the_voters_page_loads_what_is_measured() -> None:
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.name)
-def test_nothing_inline_nothing_from_elsewhere_and_text_only_as_text(path: Path) -> None:
+def test_pages_have_no_inline_code_or_external_urls_and_write_no_html(path: Path) -> None:
     text = path.read_text()
     elsewhere = re.findall(
         r"(?:https?:)?//[\w.-]+\.\w+", text.replace("http://www.w3.org/2000/svg", "")
@@ -257,7 +257,7 @@ def test_nothing_inline_nothing_from_elsewhere_and_text_only_as_text(path: Path)
         assert not re.search(forbidden, text)
 
 
-def test_what_scripts_hold_on_to_is_documented() -> None:
+def test_test_ids_are_documented() -> None:
     used = set()
     for path in FILES:
         used |= set(re.findall(r'data-testid"?[=:]\s?"([\w-]+)"', path.read_text()))
@@ -265,8 +265,8 @@ def test_what_scripts_hold_on_to_is_documented() -> None:
     assert sorted(one for one in used if f"`{one}`" not in readme) == []
 
 
-def test_types() -> None:
-    """The pages' JSDoc types hold, against the runtime's own."""
+def test_the_pages_pass_the_type_check() -> None:
+    """Their JSDoc types are checked against the runtime's."""
     root = PAGES.parents[2]
     done = subprocess.run(
         ["node_modules/.bin/tsc", "-p", "examples/tsconfig.json"],

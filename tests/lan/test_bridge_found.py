@@ -1,4 +1,4 @@
-"""A further bridge without an address: it finds the first by name, joins it and mirrors the app."""
+"""A second bridge without an address: it finds the first by name, joins it and mirrors the app."""
 
 from __future__ import annotations
 
@@ -39,11 +39,11 @@ async def main():
 
 asyncio.run(main())
 """
-"""What a client is told of the bridges: the addresses of each, its own first."""
+"""Prints each bridge's addresses as a client sees them, its own bridge first."""
 
 
 class FoundBridge(FurtherBridge):
-    """``ftweb bridge`` by somebody who knows the token and no address."""
+    """``ftweb bridge`` with a token but no address."""
 
     def command(self) -> list[str | Path]:
         return ["bridge", "--token", str(self.first.info["presenter_token"])]

@@ -57,7 +57,7 @@ async def test_a_frozen_tab_falls_silent_and_a_thawed_one_speaks_again(
     page = await laptop.open("http://localhost:8080/#ice")
     await probe.hears("ice beat")
     await laptop.set_lifecycle(page, "frozen")
-    # Evaluating would thaw nothing but wait for ever: that it does not answer is the proof.
+    # Evaluating does not thaw the page, so a timeout proves that it is frozen.
     with pytest.raises(TimeoutError):
         async with asyncio.timeout(1.0):
             await page.evaluate("new Promise(done => setTimeout(done, 10))")
@@ -77,7 +77,7 @@ async def test_page_errors_are_recorded(devices: tuple[Device, Device], probe: P
     await page.evaluate("setTimeout(() => { throw new Error('planted'); }); console.error('also')")
     async with asyncio.timeout(5):
         while len(laptop.problems) < 2:
-            await page.evaluate("0")  # a round trip; Playwright tells of errors as they come
+            await page.evaluate("0")  # a round trip lets Playwright deliver the errors
     assert any("planted" in problem for problem in laptop.problems)
     assert any("also" in problem for problem in laptop.problems)
     laptop.problems.clear()

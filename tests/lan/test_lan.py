@@ -28,7 +28,7 @@ while True:
 
 @contextlib.contextmanager
 def _running(host: Host, *command: str, says: str) -> Iterator[None]:
-    """A process on a host that has said that it is up; killed at the end."""
+    """Run a process on a host during the block, once it has printed ``says``."""
     with host.popen(*command, stdout=subprocess.PIPE) as process:
         assert process.stdout is not None
         assert process.stdout.readline() == f"{says}\n"
@@ -57,7 +57,7 @@ def test_hosts_reach_each_other_and_the_machine_itself_sees_nothing(lan: Lan) ->
         assert socket.if_nameindex() == before  # no cable ends in the machine's own network
 
 
-def test_unplugging_cuts_an_open_connection_silently_and_plugging_heals_it(lan: Lan) -> None:
+def test_unplugging_silently_drops_traffic_and_plugging_restores_it(lan: Lan) -> None:
     with _serving(lan, "laptop"):
         phone = lan.host("phone1")
         assert _ask(lan, "phone1", "laptop")
@@ -86,7 +86,7 @@ def test_there_is_no_way_out_of_the_lan(lan: Lan) -> None:
     assert sorted(names) == ["eth0", "lo"]
 
 
-def test_closing_ends_every_process_and_namespace_of_it_and_no_other() -> None:
+def test_closing_removes_its_own_processes_and_namespaces_only() -> None:
     other = Lan()
     bystander = other.host("bystander").popen("sleep", "300")
     with Lan() as lan:

@@ -1,4 +1,4 @@
-"""The server's name after its laptop's death, as an mDNS implementation not ours sees it."""
+"""The server's name after its laptop dies, as seen by an independent mDNS implementation."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from tests.lan.lan import Host, Lan
 
 NAME = "ledger.local"
 SECONDS = 3.0
-"""What people wait for a page before they try something else."""
+"""How long people wait for a page before they try something else."""
 
 ANSWER_SECONDS = 0.7
 """Responders answer within 120 ms, or half a second where several may."""
@@ -40,9 +40,9 @@ async def bridges(lan: Lan) -> AsyncIterator[tuple[Bridge, FurtherBridge]]:
 
 
 def answering(host: Host) -> set[str]:
-    """Who answers when a host asks for the name's address: responders themselves, no cache.
+    """The addresses that answer a query for the name, bypassing all caches.
 
-    A question from another port than mDNS's own is answered to that port (RFC 6762, section 6.7).
+    A query from a port other than 5353 gets unicast replies (RFC 6762, section 6.7).
     """
     labels = b"".join(bytes([len(label)]) + label.encode() for label in NAME.split("."))
     query = struct.pack("!6H", 1, 0, 1, 0, 0, 0) + labels + struct.pack("!B2H", 0, 1, 1)
@@ -89,7 +89,7 @@ async def test_the_name_goes_to_the_surviving_bridge(
             ("ledger", second.host.address)
         ]
         assert services[0].txt_record["guid"] == first.info["guid"]
-        # The first comes back: the second goes on publishing, and both are one group again.
+        # The first comes back: the second keeps publishing, and both are one group again.
         await first.start()
         await second.takes_part()
         assert await asyncio.to_thread(avahi.resolve, NAME) == second.host.address
@@ -101,7 +101,7 @@ async def test_the_name_goes_to_the_surviving_bridge(
 
 
 @pytest.mark.lan
-async def test_a_name_held_twice_after_a_partition(
+async def test_only_one_bridge_keeps_the_name_after_a_partition(
     lan: Lan, bridges: tuple[Bridge, FurtherBridge]
 ) -> None:
     first, second = bridges
@@ -129,7 +129,7 @@ async def test_a_name_held_twice_after_a_partition(
 async def test_a_name_held_twice_by_bridges_that_cannot_link_goes_to_the_higher_epoch(
     lan: Lan, bridges: tuple[Bridge, FurtherBridge]
 ) -> None:
-    """What one sends the other vanishes, as between guests of many an access point; mDNS comes."""
+    """The bridges hear each other's mDNS but nothing else, as on many guest networks."""
     first, second = bridges
     phone = lan.host("phone3")
     avahi = Avahi(phone)

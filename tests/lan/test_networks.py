@@ -20,7 +20,7 @@ print(default_route_address(), *shown_addresses("0.0.0.0"))
 
 @pytest.mark.parametrize("mode", ["tun", "tap"])
 def test_with_a_vpn_up_phones_are_sent_to_the_lan(lan: Lan, mode: str) -> None:
-    """Real tunnel devices, whose names say nothing, have the default route."""
+    """The default route uses a real tunnel device whose name gives nothing away."""
     lan.demand_hosts()
     laptop = lan.host(f"laptop-{mode}")
     # The LAN's own network holds the address that the default route is looked up with.
@@ -33,7 +33,7 @@ def test_with_a_vpn_up_phones_are_sent_to_the_lan(lan: Lan, mode: str) -> None:
     assert laptop.run(sys.executable, "-c", SHOWN).split() == ["10.8.0.6", "192.168.1.5"]
 
 
-async def test_another_wifi_is_a_line_in_the_terminal_and_no_traceback(lan: Lan) -> None:
+async def test_a_change_of_wifi_is_logged_without_a_traceback(lan: Lan) -> None:
     lan.demand_hosts()
     laptop = lan.host("mover")
     bridge = Bridge(laptop, VOTING)
@@ -52,7 +52,7 @@ async def test_another_wifi_is_a_line_in_the_terminal_and_no_traceback(lan: Lan)
         laptop.run("ip", "route", "add", "224.0.0.0/4", "dev", "eth0")
         await until(moved)
     finally:
-        await bridge.stop()  # the goodbye, too, goes to where there is no network any more
+        await bridge.stop()  # the goodbye also goes to the vanished network
     said = bridge.log.read_text()
     assert "have changed: 198.51.100.9" in said
     assert "Traceback" not in said

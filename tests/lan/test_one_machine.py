@@ -1,4 +1,4 @@
-"""The browser tests run for whom network namespaces are forbidden."""
+"""The browser tests run even without permission to create network namespaces."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ BROWSERS = "tests/e2e/test_asgi.py"
 
 
 def run(*command: str) -> str:
-    """Run tests by a command; gives what pytest says last."""
+    """Run some tests under a wrapper command, and return pytest's summary line."""
     done = subprocess.run(
         [
             *command,
@@ -59,6 +59,6 @@ def test_a_user_namespace_gives_the_whole_lan() -> None:
     assert "skipped" not in run(*NO_RIGHTS)
 
 
-def test_without_one_this_machine_is_laptop_and_phones() -> None:
+def test_without_namespaces_one_machine_plays_laptop_and_phones() -> None:
     box = ("unshare", "--map-root-user", "--net", "--mount", "sh", "-c", CONTAINER, "sh")
     assert "2 passed, 2 skipped" in run(*box, *NO_RIGHTS)

@@ -31,16 +31,16 @@ async def phone(lan: Lan, request: pytest.FixtureRequest) -> AsyncIterator[Other
 
 @pytest.fixture
 def url(lan: Lan, probe: Probe) -> str:
-    """By the laptop's address, as phones load it."""
+    """The page at the laptop's LAN address, as phones load it."""
     return f"http://{lan.host('laptop').address}:8080/"
 
 
 async def _noted(phone: Other, page: object, count: int) -> list[str]:
-    """The problems, once there are so many; forgotten with the asking."""
+    """Wait for ``count`` problems, then return and clear them."""
     assert hasattr(page, "evaluate")
     async with asyncio.timeout(5):
         while len(phone.problems) < count:
-            await page.evaluate("0")  # WebKit tells with its answers, Firefox as they come
+            await page.evaluate("0")  # WebKit reports errors only when polled
     found = list(phone.problems)
     phone.problems.clear()
     return found
@@ -58,7 +58,9 @@ async def test_pages_are_phone_sized_insecure_origins(
     assert page.is_closed()
 
 
-async def test_values_functions_promises_and_errors(phone: Other, url: str) -> None:
+async def test_evaluate_handles_values_functions_promises_and_errors(
+    phone: Other, url: str
+) -> None:
     page = await phone.open(url)
     assert await page.evaluate("({ a: [1, null], b: undefined })") == {"a": [1, None]}
     assert await page.evaluate("undefined") is None
@@ -77,7 +79,7 @@ async def test_values_functions_promises_and_errors(phone: Other, url: str) -> N
 _WAIT = {"timeout": 5000, "polling": 10}
 
 
-async def test_a_click_waits_until_it_can_be_done(phone: Other, url: str) -> None:
+async def test_a_click_waits_until_the_button_is_enabled(phone: Other, url: str) -> None:
     page = await phone.open(url)
     await page.evaluate("setTimeout(() => document.querySelector('button').disabled = false, 300)")
     await page.click("button")
@@ -85,7 +87,7 @@ async def test_a_click_waits_until_it_can_be_done(phone: Other, url: str) -> Non
     await page.close()
 
 
-async def test_a_closed_tab_says_bye_and_a_reloaded_one_is_heard_to_go(
+async def test_a_closed_tab_says_bye_and_a_reload_closes_the_socket(
     phone: Other, probe: Probe, url: str
 ) -> None:
     page = await phone.open(f"{url}#{phone.name}-leaver")
@@ -110,7 +112,7 @@ async def test_two_tabs_are_told_apart_and_share_what_is_stored(phone: Other, ur
     await two.close()
 
 
-async def test_going_elsewhere_and_back(phone: Other, probe: Probe, url: str) -> None:
+async def test_navigating_away_and_back(phone: Other, probe: Probe, url: str) -> None:
     page = await phone.open(f"{url}#{phone.name}-traveller")
     await probe.hears(f"{phone.name}-traveller beat")
     await page.goto("about:blank")
@@ -144,9 +146,7 @@ async def test_page_errors_are_recorded(phone: Other, url: str) -> None:
     await page.close()
 
 
-async def test_workers_in_workers_run_and_firefox_tells_of_their_errors(
-    phone: Other, url: str
-) -> None:
+async def test_nested_workers_run_and_firefox_reports_their_errors(phone: Other, url: str) -> None:
     page = await phone.open(url)
     heard = await page.evaluate(
         """() => new Promise(resolve => {
@@ -181,7 +181,7 @@ async def test_a_killed_browser_closes_its_sockets_and_can_come_back(
 @pytest.mark.parametrize(
     "find, package", [(find_firefox, "firefox"), (find_webkit, "webkit2gtk-driver xvfb")]
 )
-async def test_without_them_the_error_says_what_to_install(
+async def test_a_missing_browser_error_says_what_to_install(
     monkeypatch: pytest.MonkeyPatch, find: object, package: str
 ) -> None:
     assert callable(find)

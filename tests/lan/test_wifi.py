@@ -1,7 +1,7 @@
-"""The Wi-Fi itself: frames come late, in order, some never; a standstill ends; it can change.
+"""The emulated Wi-Fi: delay, order, loss, stalls, and changes while it runs.
 
-How late they come is exact on a clock of its own. Through real sockets a lower bound is certain,
-whatever else the machine does.
+Exact delays are tested on a virtual clock. Real sockets test only lower bounds, which hold under
+any load.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ PORT = 7008
 
 
 def _arrivals(way: Way, sent: list[float]) -> list[tuple[int, float]]:
-    """Which frame came when; each is sent at its moment."""
+    """Send a frame at each given time, and return (number, arrival time) pairs."""
     came: list[tuple[int, float]] = []
 
     def receive(until: float) -> None:
@@ -37,7 +37,7 @@ def _arrivals(way: Way, sent: list[float]) -> list[tuple[int, float]]:
     return came
 
 
-def test_frames_are_late_by_the_delay_at_the_median_and_by_the_jitter_at_most() -> None:
+def test_latency_centres_on_the_delay_and_stays_within_the_jitter() -> None:
     way = Way()
     way.change(0.040, 0.030, 0, "a seed")
     came = _arrivals(way, [float(second) for second in range(1000)])
@@ -81,14 +81,14 @@ class Talk:
             self.sockets[sender].sendto(b"%d" % number, (target.address, PORT))
 
     def heard(self, receiver: Host, last: int) -> list[int]:
-        """All that came, up to that number."""
+        """Receive numbers until ``last`` arrives."""
         numbers = [int(self.sockets[receiver].recv(100))]
         while numbers[-1] != last:
             numbers.append(int(self.sockets[receiver].recv(100)))
         return numbers
 
     def ping(self) -> float:
-        """Seconds there and back."""
+        """The round-trip time in seconds."""
         started = time.monotonic()
         self.send(self.phone, 0)
         self.heard(self.laptop, 0)
@@ -105,7 +105,7 @@ def talk(lan: Lan) -> Iterator[Talk]:
         each.close()
 
 
-def test_the_delay_is_there_each_way_and_can_change(talk: Talk) -> None:
+def test_the_delay_applies_both_ways_and_can_change(talk: Talk) -> None:
     for delay in (0.05, 0.02):
         talk.phone.wifi(delay=delay)
         assert min(talk.ping() for _ in range(5)) >= 2 * delay
@@ -119,7 +119,7 @@ def test_real_datagrams_stay_in_order_both_ways(talk: Talk) -> None:
         assert talk.heard(receiver, 100) == numbers
 
 
-def test_some_real_datagrams_are_lost_until_it_is_better(talk: Talk) -> None:
+def test_real_datagrams_are_lost_until_loss_is_turned_off(talk: Talk) -> None:
     talk.phone.wifi(loss=0.5, seed=7)
     talk.send(talk.phone, *range(1, 101))
     talk.phone.wifi()
@@ -129,7 +129,7 @@ def test_some_real_datagrams_are_lost_until_it_is_better(talk: Talk) -> None:
     assert 1 < len(heard) < 101
 
 
-def test_a_standstill_holds_both_ways_up_and_ends_in_order(talk: Talk) -> None:
+def test_a_stall_delays_both_directions_and_keeps_the_order(talk: Talk) -> None:
     began = time.monotonic()
     talk.phone.stand_still(0.4)
     numbers = list(range(1, 51))
@@ -141,7 +141,7 @@ def test_a_standstill_holds_both_ways_up_and_ends_in_order(talk: Talk) -> None:
 
 
 def test_a_connection_survives_the_change_from_cable_to_wifi_and_pulled_cables(lan: Lan) -> None:
-    """Many segments in one frame and checksums left to the hardware pass as they are."""
+    """Frames that use segmentation or checksum offload pass unchanged."""
     laptop, mover = lan.host("laptop"), lan.host("mover")
     text = b"0123456789" * 4000
     with contextlib.ExitStack() as stack:

@@ -1,4 +1,4 @@
-"""``scripts/find_python`` on machines of all kinds, made of stub interpreters."""
+"""``scripts/find_python`` against various sets of stub interpreters."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ type Find = Callable[..., subprocess.CompletedProcess[str]]
 
 @pytest.fixture
 def find(tmp_path: Path) -> Find:
-    """Runs the script where only the given programs (path below the machine: text) exist."""
+    """Runs the script where only the given programs (relative path: text) exist."""
     for tool in ("sh", "ls", "sort"):
         source = shutil.which(tool)
         assert source is not None
@@ -62,26 +62,26 @@ def find(tmp_path: Path) -> Find:
         ),
     ],
 )
-def test_found(find: Find, programs: dict[str, str]) -> None:
+def test_a_suitable_python_is_found(find: Find, programs: dict[str, str]) -> None:
     found = find(programs)
     assert (found.returncode, found.stdout.strip()) == (0, sys.executable)
     assert found.stderr == ""
 
 
-def test_pyenv_root(find: Find, tmp_path: Path) -> None:
+def test_pyenv_root_is_searched(find: Find, tmp_path: Path) -> None:
     programs = {"elsewhere/versions/3.12.1/bin/python": GOOD}
     assert find(programs).returncode == 1
     assert find(programs, PYENV_ROOT=str(tmp_path / "elsewhere")).returncode == 0
 
 
-def test_chosen_by_hand(find: Find, tmp_path: Path) -> None:
+def test_an_unsuitable_ftweb_python_is_an_error(find: Find, tmp_path: Path) -> None:
     programs = {"bin/python3": GOOD, "mine": OLD}
     found = find(programs, FTWEB_PYTHON=str(tmp_path / "mine"))
     assert found.returncode == 1
     assert "FTWEB_PYTHON" in found.stderr
 
 
-def test_all_are_one_of_each_minor_version(find: Find, tmp_path: Path) -> None:
+def test_all_lists_one_python_per_minor_version(find: Find, tmp_path: Path) -> None:
     def version(number: str) -> str:
         lines = (f'*%d.%d*) echo "{number}" ;;', '*executable*) echo "$0" ;;')
         return "\n".join(["#!/bin/sh", 'case "$2" in', *lines, "esac", ""])
@@ -110,7 +110,9 @@ def test_all_are_one_of_each_minor_version(find: Find, tmp_path: Path) -> None:
         ({"bin/python3": NO_VENV}, "python3-venv"),
     ],
 )
-def test_missing_says_so_in_one_line(find: Find, programs: dict[str, str], missing: str) -> None:
+def test_a_missing_python_is_reported_in_one_line(
+    find: Find, programs: dict[str, str], missing: str
+) -> None:
     found = find(programs)
     assert (found.returncode, found.stdout) == (1, "")
     assert missing in found.stderr

@@ -15,7 +15,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 
 
 def pins(name: str) -> dict[str, str]:
-    """Versions by package of one file in ``requirements/``."""
+    """The pinned versions in a file of ``requirements/``, by package."""
     lines = (ROOT / "requirements" / name).read_text().splitlines()
     found = [line.split()[0].split("==") for line in lines if line and not line.startswith("#")]
     return {package.lower().replace("_", "-"): version for package, version in found}
@@ -73,7 +73,7 @@ def test_one_version_everywhere() -> None:
 
 
 def test_npm_lock_file_has_the_binaries_of_every_platform() -> None:
-    """Else ``npm ci`` refuses it, on this platform too."""
+    """Otherwise ``npm ci`` refuses it, even on this platform."""
     packages = json.loads((ROOT / "package-lock.json").read_text())["packages"]
     optional = {
         name for package in packages.values() for name in package.get("optionalDependencies", {})

@@ -53,7 +53,7 @@ def test_second_run_has_nothing_to_do() -> None:
     assert {path: path.stat().st_mtime_ns for path in DIST.rglob("*")} == before
 
 
-def test_lock_names_the_wheels_beside_it_by_content() -> None:
+def test_the_lock_file_has_the_hash_of_each_wheel() -> None:
     folder = DIST / "pyodide"
     lock = json.loads((folder / "ftweb-lock.json").read_text())
     for package in lock["packages"].values():
@@ -61,7 +61,7 @@ def test_lock_names_the_wheels_beside_it_by_content() -> None:
         assert hashlib.sha256(wheel.read_bytes()).hexdigest() == package["sha256"]
     extras = {"anyio", "idna", "starlette", "typing-extensions"}
     assert set(lock["packages"]) == {"ftweb", "more-stdlib", "msgspec", *extras}
-    # Loaded for apps that import them, and for no other: nothing that all tabs load needs them.
+    # The extras load on demand, so the core packages must not depend on them.
     needed = {need for name in ("ftweb", "msgspec") for need in lock["packages"][name]["depends"]}
     assert needed.isdisjoint(extras)
     assert "://" not in json.dumps(lock)
@@ -87,7 +87,7 @@ def test_tabs_wheel_has_no_bridge() -> None:
     assert tops & {"bridge", "cli", "client", "simulation", "_dist"} == set()
 
 
-def test_compressed_files_are_what_they_stand_for() -> None:
+def test_compressed_files_match_their_originals() -> None:
     packed = list(DIST.rglob("*.gz"))
     assert {"pyodide.asm.wasm.gz", "client.js.gz"} <= {path.name for path in packed}
     for path in packed:
@@ -112,5 +112,5 @@ def test_licences_cover_what_browsers_load() -> None:
     for name in (*npm, "@noble/ciphers", "cpython", *(wheels - {"more_stdlib"})):
         assert f"\n##### {name} " in text
     assert "SIL OPEN FONT LICENSE" in text
-    # A font may have other terms than its package: read them before adding one.
+    # A font's licence may differ from its package's: read it before adding one.
     assert [path.stem for path in DIST.glob("*.woff2")] == ["stix-two-math-latin-400-normal"]

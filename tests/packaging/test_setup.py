@@ -12,7 +12,7 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 
 
 def node(version: int) -> str:
-    """A Node that says its version and answers whether that is too old."""
+    """A stub Node that prints its version and answers the minimum-version check."""
     return (
         f'#!/bin/sh\n[ "$1" = --version ] && echo v{version}.19.1 && exit\n'
         f'wanted=${{2##*< }}\n[ {version} -ge "${{wanted%% *}}" ]\n'
@@ -59,7 +59,9 @@ def setup(tree: Path, goal: str, programs: dict[str, str]) -> subprocess.Complet
         ("app", {"node": node(18)}, "npm is missing"),
     ],
 )
-def test_without_a_fitting_node(tree: Path, goal: str, programs: dict[str, str], said: str) -> None:
+def test_a_missing_or_old_node_is_reported_in_one_line(
+    tree: Path, goal: str, programs: dict[str, str], said: str
+) -> None:
     done = setup(tree, goal, programs)
     assert (done.returncode, done.stdout) == (1, ""), done.stderr
     assert said in done.stderr

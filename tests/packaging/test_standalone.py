@@ -1,4 +1,4 @@
-"""The file of ``make standalone``, alone in a directory, with no Python on the path."""
+"""The program from ``make standalone``, alone in a directory, with no Python on the path."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ pytestmark = [pytest.mark.packaging, pytest.mark.lan]
 
 
 class Desktop:
-    """A teacher's laptop. Its only program is a browser command that writes down what it got."""
+    """A teacher's laptop. Its only program is a browser command that records its arguments."""
 
     def __init__(self, program: Path, host: Host, home: Path) -> None:
         self.program, self.host, self.home = program, host, home
@@ -100,7 +100,7 @@ async def test_a_double_click_starts_the_vote(desktop: Desktop) -> None:
 
     os.killpg(first.pid, signal.SIGHUP)  # its window is closed
     assert first.wait(SECONDS) == 0
-    stranger = Bridge(desktop.host, VOTING)  # of the same name: it must not be given the token
+    stranger = Bridge(desktop.host, VOTING)  # same name, but it must not get the token
     await stranger.start()
     again = desktop.double_click()
     assert await desktop.given_to("xdg-open") == url.replace(":8765", ":8766"), "the same vote"

@@ -1,4 +1,4 @@
-"""``scripts/system_tools`` on machines of all kinds, made of stub programs."""
+"""``scripts/system_tools`` against various sets of stub programs."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ INSTALLED = ("chromium", "firefox-esr", "WebKitWebDriver", "Xvfb")
 
 @pytest.fixture
 def apt(tmp_path: Path) -> str:
-    """An apt-get that logs what it is told, and "installs" every browser."""
+    """An apt-get that logs its arguments and "installs" every browser."""
     true = shutil.which("true")
     assert true is not None
     (tmp_path / "true").symlink_to(true)
@@ -58,7 +58,7 @@ def apt(tmp_path: Path) -> str:
 
 @pytest.fixture
 def playwright(tmp_path: Path) -> str:
-    """A playwright that logs what it is told, and whose download works."""
+    """A playwright that logs its arguments, and whose download works."""
     return f'#!/bin/sh\necho "$@" >>{tmp_path / "playwright.log"}\n'
 
 
@@ -78,7 +78,7 @@ def test_nothing_is_done_when_the_browsers_are_here(
         (USER_ID, "install chromium firefox webkit"),
     ],
 )
-def test_playwrights_own_come_first(
+def test_playwrights_browsers_are_tried_first(
     run: Run, apt: str, playwright: str, tmp_path: Path, who: str, wanted: str
 ) -> None:
     done = run({"apt-get": apt, "playwright": playwright, "id": who}, "browsers")
@@ -97,7 +97,7 @@ def test_playwrights_own_come_first(
         ),
     ],
 )
-def test_else_the_systems_are_installed(
+def test_system_packages_are_the_fallback(
     run: Run, apt: str, tmp_path: Path, who: dict[str, str]
 ) -> None:
     done = run({"apt-get": apt, "playwright": REFUSING, **who}, "browsers")
@@ -107,7 +107,7 @@ def test_else_the_systems_are_installed(
         for line in (tmp_path / "apt.log").read_text().splitlines()
         if line.startswith("install")
     ]
-    # The first brings all of them here.
+    # The stub's first install provides all browsers.
     assert installed == ["chromium"]
 
 
@@ -122,7 +122,9 @@ def test_else_the_systems_are_installed(
         pytest.param({"apt-get": REFUSING, "id": ROOT_ID}, "could not install", id="no network"),
     ],
 )
-def test_else_it_says_how_in_a_line_for_each(run: Run, programs: dict[str, str], hint: str) -> None:
+def test_each_browser_that_cannot_be_installed_gets_a_hint(
+    run: Run, programs: dict[str, str], hint: str
+) -> None:
     done = run(programs, "browsers")
     assert done.returncode == 1
     chromium, firefox, webkit = done.stderr.splitlines()
@@ -133,5 +135,5 @@ def test_else_it_says_how_in_a_line_for_each(run: Run, programs: dict[str, str],
     assert "WebKitGTK" in webkit
 
 
-def test_usage(run: Run) -> None:
+def test_an_unknown_argument_is_a_usage_error(run: Run) -> None:
     assert run({}, "opera").returncode == 2

@@ -33,7 +33,7 @@ pytestmark = pytest.mark.packaging
 
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """The wheel, built from the source archive as pip does it: so these tests cover both."""
+    """The wheel, built from the source archive as pip would, so these tests cover both."""
     folder = tmp_path_factory.mktemp("wheel")
     build = [sys.executable, "-m", "hatchling", "build", "-d", str(folder), "-t"]
     subprocess.run([*build, "sdist"], check=True, cwd=ROOT, timeout=3 * SECONDS)
@@ -49,7 +49,7 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def installed(
     wheel: Path, tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest
 ) -> Path:
-    """Scripts folder of a new environment of each Python, with the wheel and nothing else."""
+    """For each Python, the scripts folder of a new environment with only the wheel installed."""
     wheelhouse = ROOT / "build" / "wheelhouse"
     if not wheelhouse.is_dir():
         pytest.fail("build/wheelhouse is missing; run 'make setup'.")
@@ -103,8 +103,7 @@ def test_help_works_without_node(installed: Path, tmp_path: Path) -> None:
 def running(
     installed: Path, tmp_path: Path, request: pytest.FixtureRequest
 ) -> Iterator[dict[str, object]]:
-    """What ``ftweb run --json`` of the installed wheel says first for a built-in app, with no file
-    at hand; it must end cleanly."""
+    """Run a built-in app from the installed wheel and yield its banner. It must exit cleanly."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         port = probe.getsockname()[1]

@@ -48,7 +48,7 @@ def test_messages_that_queued_up_share_one_run(worker: Worker) -> None:
     assert (worker.ran, worker.wakes) == (list("abcd"), [0])
 
 
-def test_a_timer_that_is_put_off_again_and_again_sets_one_alarm(worker: Worker) -> None:
+def test_a_repeatedly_postponed_timer_sets_one_alarm(worker: Worker) -> None:
     timer = worker.call_later(1, worker.ran.append, "first")
     for _ in range(100):
         timer.cancel()

@@ -15,7 +15,7 @@ def make(voters: str, learners: str = "", successors: str = "") -> Configuration
     )
 
 
-def test_survives_the_log() -> None:
+def test_a_configuration_survives_serialisation() -> None:
     configuration = make("abc", "de", "cad")
     assert configurations.from_data(configurations.to_data(configuration)) == configuration
 
@@ -28,7 +28,7 @@ def test_contradictions_are_named(configuration: Configuration) -> None:
     assert configurations.problem(configuration)
 
 
-def test_a_sound_one_has_no_problem() -> None:
+def test_a_valid_configuration_has_no_problem() -> None:
     assert configurations.problem(make("abc", "d", "da")) is None
 
 
@@ -47,11 +47,11 @@ def test_one_voter_at_a_time(old: str, new: str, *, allowed: bool) -> None:
     assert configurations.may_follow(make(old), make(new, "xyz")) is allowed
 
 
-def test_one_from_an_older_log_has_no_first_host() -> None:
+def test_a_configuration_from_an_older_log_has_no_first_host() -> None:
     older = {"voters": ["a"], "learners": [], "successors": ["a"]}
     assert configurations.from_data(older).first_host == ""
 
 
-def test_a_first_host_that_is_no_id_is_refused() -> None:
+def test_an_invalid_first_host_is_refused() -> None:
     with pytest.raises(FrameError):
         configurations.from_data({"voters": ["a"], "first_host": "x" * 65})

@@ -92,7 +92,7 @@ class Single:
         return self.sent()
 
     def campaign(self) -> list[Message]:
-        """Through the pre-vote to the votes."""
+        """Win the pre-vote, and return the real vote requests."""
         for ask in self.tick_when_due():
             assert isinstance(ask, RequestVote)
             self.node.step(answer(ask, granted=True), self.now)
@@ -196,7 +196,7 @@ class TestTerms:
         one = single()
         one.lead()
         if isinstance(message, RequestVote):
-            one.now += 5000.0  # it is no leader any more after so long: no lease protects it
+            one.now += 5000.0  # by now it has stepped down and holds no lease
         one.step(message)
         assert one.node.role is not Role.LEADER
         assert one.node.term == 5
@@ -225,7 +225,7 @@ class TestTerms:
 class TestElections:
     """3.4"""
 
-    def test_votes_once_per_term_also_after_a_restart(self, single: Callable[..., Single]) -> None:
+    def test_votes_once_per_term_even_after_a_restart(self, single: Callable[..., Single]) -> None:
         one = single(term=4, vote=B)
         (refused,) = one.step(ask_vote(C, 4, (9, 4)))
         (again,) = one.step(ask_vote(B, 4, (9, 4)))
@@ -295,7 +295,7 @@ class TestElectionRestriction:
         ],
     )
     @pytest.mark.parametrize("pre_vote", [False, True])
-    def test_only_logs_as_up_to_date_get_a_vote(
+    def test_only_an_up_to_date_log_gets_a_vote(
         self,
         single: Callable[..., Single],
         last: tuple[int, int],
@@ -348,7 +348,7 @@ class TestReplication:
     ) -> None:
         one = single(noop(2, 2), command(3, 2), term=2)
         one.step(append(B, 2, (1, 1), noop(2, 2), commit=3))
-        assert one.node.commit_index == 2  # entry 3 may be another than the leader's
+        assert one.node.commit_index == 2  # entry 3 may differ from the leader's
 
     @pytest.mark.parametrize("name", list("abcdef"))
     def test_figure_3_6(self, make_cluster: type[Cluster], name: str) -> None:
@@ -422,7 +422,7 @@ class TestCommitment:
         assert one.node.commit_index == 10
 
     def test_appends_an_empty_entry_when_it_leads(self, single: Callable[..., Single]) -> None:
-        """6.4: or what was there before would stay uncommitted until somebody proposes."""
+        """6.4: otherwise earlier entries would stay uncommitted until the next proposal."""
         one = single()
         message = one.lead()[0]
         assert isinstance(message, AppendEntries)
@@ -437,7 +437,7 @@ class TestCommitment:
         one.acknowledge(D)
         told = {m.to: m for m in one.acknowledge(B) if isinstance(m, AppendEntries)}
         assert told[B].commit_index == told[D].commit_index == 2
-        assert not told[B].reply  # one message less
+        assert not told[B].reply  # saves a message
 
 
 class TestPersistence:
@@ -502,7 +502,7 @@ class TestTransfer:
         assert one.now - began == QUIET.election_timeout
         assert one.node.transfer_leadership(C, one.now)
 
-    def test_not_to_strangers_or_itself_and_not_by_followers(
+    def test_only_a_leader_transfers_and_only_to_another_member(
         self, single: Callable[..., Single]
     ) -> None:
         one = single()
@@ -511,7 +511,7 @@ class TestTransfer:
         assert not one.node.transfer_leadership(A, one.now)
         assert not one.node.transfer_leadership(E, one.now)
 
-    def test_the_target_campaigns_at_once_past_all_leases(
+    def test_the_target_campaigns_at_once_despite_leases(
         self, single: Callable[..., Single]
     ) -> None:
         one = single()
@@ -536,7 +536,7 @@ class TestTransfer:
         assert one.step(TimeoutNow(sender=B, to=A, term=4)) == []
         assert one.node.role is Role.FOLLOWER
 
-    def test_proposals_meanwhile_are_not_dropped(self, make_cluster: type[Cluster]) -> None:
+    def test_proposals_during_a_transfer_are_not_dropped(self, make_cluster: type[Cluster]) -> None:
         cluster = make_cluster(QUIET).start(["a", "b", "c"])
         cluster.advance_until(lambda: cluster.leader() is not None)
         leader = cluster.leader()
@@ -553,7 +553,7 @@ class TestTransfer:
 class TestConfigurations:
     """4.1"""
 
-    def test_none_before_an_entry_of_the_own_term_is_committed(
+    def test_no_change_before_an_entry_of_the_current_term_is_committed(
         self, single: Callable[..., Single]
     ) -> None:
         """The bug of 2015: two leaders could each commit a change that the other lacked."""
@@ -566,7 +566,7 @@ class TestConfigurations:
         assert one.node.commit_index == 2
         assert one.node.change_configuration(new, one.now)
 
-    def test_none_while_another_is_pending(self, single: Callable[..., Single]) -> None:
+    def test_no_change_while_another_is_pending(self, single: Callable[..., Single]) -> None:
         one = single()
         one.lead()
         one.acknowledge(B)
@@ -575,7 +575,7 @@ class TestConfigurations:
         assert not one.node.change_configuration(back, one.now)
         one.sent()
         one.acknowledge(B)
-        assert not one.node.change_configuration(back, one.now)  # two of four are no majority
+        assert not one.node.change_configuration(back, one.now)  # two of four is not a majority
         one.acknowledge(C)
         assert one.node.change_configuration(back, one.now)
 
@@ -609,7 +609,7 @@ class TestConfigurations:
         one.acknowledge(D)
         assert one.node.change_configuration(Configuration(voters=(A, D)), one.now)
         one.sent()
-        assert one.node.commit_index == 2  # A alone is no majority of two
+        assert one.node.commit_index == 2  # A alone is not a majority of two
         one.acknowledge(D)
         assert one.node.commit_index == 3
 
@@ -625,8 +625,8 @@ class TestMembership:
         one.acknowledge(E)
         assert one.node.commit_index == 0
 
-    def test_whoever_is_asked_votes(self, first_entry: Callable[..., Entry]) -> None:
-        """4.2.1: a server may be needed for the majority before it knows of having a vote."""
+    def test_a_learner_votes_when_asked(self, first_entry: Callable[..., Entry]) -> None:
+        """4.2.1: a server may be needed for the majority before it knows that it is a voter."""
         entries = [first_entry([B], [A])]
         learner = Node(node_id=A, settings=QUIET, jitter=lambda: 0.0, now=NOW, entries=entries)
         assert learner.role is Role.LEARNER
@@ -668,7 +668,7 @@ class TestMembership:
         assert one.tick_when_due() == []
         assert one.node.next_deadline() == float("inf")
 
-    def test_a_leader_made_a_learner_leads_on(self, single: Callable[..., Single]) -> None:
+    def test_a_leader_demoted_to_learner_keeps_leading(self, single: Callable[..., Single]) -> None:
         """Departure A."""
         one = single()
         one.lead()
@@ -691,7 +691,7 @@ class TestLeases:
     """4.2.3 and 9.6"""
 
     @pytest.mark.parametrize("pre_vote", [False, True])
-    def test_whoever_hears_a_leader_leaves_votes_unanswered(
+    def test_a_node_that_hears_a_leader_ignores_vote_requests(
         self, single: Callable[..., Single], *, pre_vote: bool
     ) -> None:
         one = single()
@@ -704,7 +704,7 @@ class TestLeases:
         assert isinstance(reply, RequestVoteResponse)
         assert reply.granted
 
-    def test_a_leader_with_a_quorum_leaves_them_unanswered_too(
+    def test_a_leader_with_a_quorum_ignores_vote_requests(
         self, single: Callable[..., Single]
     ) -> None:
         one = single()
@@ -720,7 +720,7 @@ class TestLeases:
         assert ready.hard_state is None
         assert one.node.term == 1
 
-    def test_a_refused_pre_vote_leaves_the_term(self, single: Callable[..., Single]) -> None:
+    def test_a_refused_pre_vote_keeps_the_term(self, single: Callable[..., Single]) -> None:
         one = single()
         for ask in one.tick_when_due():
             assert isinstance(ask, RequestVote)
@@ -729,10 +729,8 @@ class TestLeases:
         assert one.node.term == 1
         assert one.node.role is Role.FOLLOWER
 
-    def test_a_refusal_with_a_higher_term_is_learned_from(
-        self, single: Callable[..., Single]
-    ) -> None:
-        """Or a node with the only complete log would ask for an old term for ever."""
+    def test_a_higher_term_in_a_refusal_is_adopted(self, single: Callable[..., Single]) -> None:
+        """Otherwise a node with the only complete log would ask for an old term for ever."""
         one = single()
         ask = one.tick_when_due()[0]
         assert isinstance(ask, RequestVote)
@@ -765,7 +763,7 @@ class TestLeases:
             deadlines.append(0.0 if node.role is Role.CANDIDATE else node.next_deadline() - NOW)
         assert deadlines == [0.0, 150.0, 300.0, 300.0]  # D, lost, is not waited for
 
-    def test_a_message_under_way_when_the_leader_was_lost_does_not_bring_it_back(
+    def test_a_message_in_flight_does_not_revive_a_lost_leader(
         self, single: Callable[..., Single]
     ) -> None:
         one = single()
@@ -773,9 +771,9 @@ class TestLeases:
         one.node.lost(B, one.now)
         one.sent()
         one.step(append(B, 2, (1, 1), noop(2, 2), sent_at=650.0))
-        assert one.node.last_index == 2  # it counts all the same
+        assert one.node.last_index == 2  # the entry is still appended
         assert one.role() is Role.CANDIDATE
-        one.step(append(B, 2, (2, 2), sent_at=900.0))  # but it goes on: the hint was wrong
+        one.step(append(B, 2, (2, 2), sent_at=900.0))  # a later message: the hint was wrong
         assert one.role() is Role.FOLLOWER
         assert one.node.leader_id == B
 
@@ -833,7 +831,7 @@ class TestCheckQuorum:
         assert one.node.role is Role.FOLLOWER
 
     @pytest.mark.parametrize("first", ["propose", "step", "tick", "peers", "transfer"])
-    def test_after_a_leap_of_the_clock_it_knows_before_it_acts(
+    def test_after_a_clock_jump_a_leader_steps_down_before_acting(
         self, single: Callable[..., Single], first: str
     ) -> None:
         one = single()
@@ -860,7 +858,7 @@ class TestCheckQuorum:
         assert not one.node.quorum_active
         assert one.node.commit_index < index
 
-    def test_one_way_link(self, make_cluster: type[Cluster]) -> None:
+    def test_a_leader_that_cannot_hear_is_replaced(self, make_cluster: type[Cluster]) -> None:
         """Pre-votes without CheckQuorum once stopped a provider for hours: a leader that can
         send but not hear kept the others from electing one that could do both."""
         cluster = make_cluster(QUIET).start(["a", "b", "c"])
@@ -912,12 +910,12 @@ class TestSnapshots:
         assert getattr(reply, "offset", None) == 0
         assert one.node.last_index == 1
 
-    def test_never_over_what_is_committed(self, single: Callable[..., Single]) -> None:
+    def test_committed_entries_are_never_overwritten(self, single: Callable[..., Single]) -> None:
         one = single()
         entries = [noop(2, 2), *(command(index, 2) for index in range(3, 13))]
         one.step(append(B, 2, (1, 1), *entries, commit=12))
         (reply,) = one.step(self.chunk(one, 0, "snapshot"))
-        assert getattr(reply, "offset", None) == 8  # all of it: nothing is wanted
+        assert getattr(reply, "offset", None) == 8  # acknowledges the whole snapshot
         assert (one.node.last_index, one.node.commit_index) == (12, 12)
 
     def test_a_log_that_holds_its_last_entry_stays(self, single: Callable[..., Single]) -> None:

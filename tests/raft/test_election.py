@@ -48,7 +48,7 @@ def test_jitter_is_less_than_a_stagger(make: Callable[..., tuple[State, Election
     assert first.deadline < second.deadline
 
 
-def test_the_lost_and_the_leader_are_not_waited_for(
+def test_lost_nodes_and_the_leader_are_not_waited_for(
     make: Callable[..., tuple[State, Election]],
 ) -> None:
     gone: set[NodeId] = set()
@@ -67,7 +67,7 @@ def test_the_only_voter_waits_for_nobody_when_it_starts(
     assert election.deadline == state.now
 
 
-def test_who_may_not_campaign_only_forgets_the_leader(
+def test_a_node_that_may_not_campaign_only_forgets_the_leader(
     make: Callable[..., tuple[State, Election]],
 ) -> None:
     state, election = make("b", "b")
@@ -80,7 +80,7 @@ def test_who_may_not_campaign_only_forgets_the_leader(
 
 
 @pytest.mark.parametrize("pre_vote, again", [(False, {B, D}), (True, {B, C, D})])
-def test_asks_again_who_has_not_answered_and_of_pre_votes_all(
+def test_retries_ask_silent_voters_and_pre_vote_retries_ask_all(
     make: Callable[..., tuple[State, Election]], pre_vote: bool, again: set[NodeId]
 ) -> None:
     state, election = make()
@@ -132,14 +132,14 @@ def test_gives_way_to_a_better_candidate_for_an_election_timeout_at_most(
 def test_gives_way_to_nobody_else(
     make: Callable[..., tuple[State, Election]], ask: RequestVote
 ) -> None:
-    """Not to who is later in succession, has less, is behind, or is no member."""
+    """Not to a later successor, a shorter log, an older term or a non-member."""
     _, election = make()
     election.start(pre_vote=True)
     election.answer(ask)
     assert election.campaign is not None
 
 
-def test_gives_no_way_in_the_middle_of_an_election(
+def test_does_not_give_way_during_an_election(
     make: Callable[..., tuple[State, Election]],
 ) -> None:
     _, election = make()

@@ -76,7 +76,7 @@ def test_it_does_not_host_while_it_is_hidden(room: Cluster) -> None:
     assert host(room) == "first"
 
 
-def test_a_student_who_names_his_own_device_gains_nothing(room: Cluster) -> None:
+def test_a_student_who_claims_to_be_the_first_host_gains_nothing(room: Cluster) -> None:
     node = room.node("s0")
     forged = msgspec.structs.replace(node.configuration, first_host="s0")
     assert node.change_configuration(forged, room.now)

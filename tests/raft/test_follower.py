@@ -1,4 +1,4 @@
-"""Single answers are in test_dissertation.py; here: any stream a network can make of a leader's."""
+"""Any reordering of a leader's messages. Single replies are tested in test_dissertation.py."""
 
 from __future__ import annotations
 
@@ -98,7 +98,7 @@ def test_a_commit_notice_is_answered_only_if_refused() -> None:
     assert (refusal.success, refusal.conflict_index) == (False, 2)
 
 
-def test_old_answers_and_requests_to_campaign_need_no_answer() -> None:
+def test_a_stale_request_to_campaign_gets_no_answer() -> None:
     own = state()
     Follower(own).refuse_old_term(TimeoutNow(sender=B, to=A, term=0))
     assert own.outbox == []

@@ -1,4 +1,4 @@
-"""The core has no I/O, clock, randomness or loop: habit 1 of sans-I/O."""
+"""The core is sans-I/O: it has no I/O, clock, randomness or event loop."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ def test_imports_only_msgspec_and_the_standard_library_and_none_of_its_io() -> N
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_no_module_imports_a_clock_or_chance(path: Path) -> None:
-    """``time`` is loaded by any interpreter, so the sources are looked at as well."""
+def test_no_module_imports_a_clock_or_randomness(path: Path) -> None:
+    """Every interpreter loads ``time``, so the sources are checked too."""
     imported = set()
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"))):
         if isinstance(node, ast.Import):
@@ -54,7 +54,7 @@ def test_no_module_imports_a_clock_or_chance(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_modules_have_one_concept_and_a_test_file(path: Path) -> None:
+def test_every_module_is_short_and_has_a_test_file(path: Path) -> None:
     assert len(path.read_text(encoding="utf-8").splitlines()) <= 450
     name = "test_isolation.py" if path.stem == "__init__" else f"test_{path.stem}.py"
     assert (Path(__file__).parent / name).exists(), f"{path.name} has no {name}"

@@ -60,7 +60,7 @@ def test_the_first_successor_leads_without_time_passing(classroom: Cluster) -> N
     assert classroom.now == began
 
 
-def test_a_lost_member_keeps_its_place_for_the_grace(classroom: Cluster) -> None:
+def test_a_lost_member_keeps_its_place_for_the_grace_period(classroom: Cluster) -> None:
     classroom.crash("q")
     classroom.lost("q")
     classroom.advance(SETTINGS.lost_grace - SETTINGS.heartbeat)
@@ -70,7 +70,7 @@ def test_a_lost_member_keeps_its_place_for_the_grace(classroom: Cluster) -> None
     assert len(voters(classroom)) == 3
 
 
-def test_a_member_that_comes_back_within_it_stays(classroom: Cluster) -> None:
+def test_a_member_that_returns_within_the_grace_period_stays(classroom: Cluster) -> None:
     classroom.lost("q")
     classroom.advance(300.0)
     classroom.directory()
@@ -137,7 +137,7 @@ def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Cluster) -
     assert "p" not in voters(classroom)
 
 
-def test_writes_go_on_while_phones_come_and_go(classroom: Cluster) -> None:
+def test_writes_continue_while_phones_come_and_go(classroom: Cluster) -> None:
     sent = 0
     for number in range(8):
         classroom.crash(["p", "q", "r", "s0", "s1", "s2", "s3", "s4"][number])
@@ -162,8 +162,8 @@ def test_upkeep_rests_when_all_is_well(classroom: Cluster) -> None:
     assert classroom.node("t").last_index == last
 
 
-def test_only_what_answers_the_roll_call_is_staked_on(classroom: Cluster) -> None:
-    """q dies unnoticed. Hiding p would make four voters of five: not while q does not answer."""
+def test_a_change_relies_only_on_voters_that_answer_the_roll_call(classroom: Cluster) -> None:
+    """q dies unnoticed. Hidden p must keep its vote for as long as silent q is a voter."""
     classroom.advance(1010.0)  # between two heartbeats
     classroom.crash("q")
     classroom.info("q", "q")  # still listed: nobody has noticed
@@ -179,7 +179,7 @@ def test_only_what_answers_the_roll_call_is_staked_on(classroom: Cluster) -> Non
 def test_the_dead_are_replaced_however_slow_and_busy_the_network_is(
     classroom: Cluster, milliseconds: float
 ) -> None:
-    """Every way takes so long, and requests never pause."""
+    """Every message takes this long, and requests never pause."""
     classroom.policy = lambda message: (milliseconds,)
     classroom.advance(5000.0)
     classroom.crash("p")

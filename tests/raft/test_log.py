@@ -29,7 +29,7 @@ def snapshot(index: int, term: int, *voters: str) -> Snapshot:
     return build(last_index=index, last_term=term, configuration=configuration, data="")
 
 
-def test_empty() -> None:
+def test_an_empty_log_has_no_terms_or_voters() -> None:
     log = Log()
     assert (log.last_index, log.last_term, log.saved_index) == (0, 0, 0)
     assert log.matches(0, 0)

@@ -1,4 +1,4 @@
-"""Who is heard. That honest groups lose nothing by it is shown by test_random.py."""
+"""Whose messages a node accepts. test_random.py shows that honest groups are unaffected."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def ask(sender: NodeId, term: int) -> RequestVote:
     )
 
 
-def test_an_unknown_leader_is_believed_only_by_who_hears_none(
+def test_an_unknown_leader_is_accepted_only_when_no_leader_is_heard(
     first_entry: Callable[..., Entry],
 ) -> None:
     one = node(first_entry([A, B]))
@@ -58,7 +58,7 @@ def test_an_unknown_leader_is_believed_only_by_who_hears_none(
     assert (one.term, one.leader_id) == (2, STRANGER)
 
 
-def test_the_only_voter_has_missed_nothing(first_entry: Callable[..., Entry]) -> None:
+def test_a_sole_voter_ignores_strangers(first_entry: Callable[..., Entry]) -> None:
     one = node(first_entry([A], [B]))
     one.step(beat(STRANGER, 2), 5000.0)
     one.step(ask(STRANGER, 2), 50_000.0)

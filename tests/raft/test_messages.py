@@ -19,7 +19,7 @@ def test_all_kinds_are_in_the_union() -> None:
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=lambda kind: kind.__name__)
-def test_every_message_says_from_whom_to_whom_and_of_which_term(kind: type) -> None:
+def test_every_message_has_a_sender_a_recipient_and_a_term(kind: type) -> None:
     fields = [field.name for field in msgspec.structs.fields(kind)]
     assert fields[:3] == ["sender", "to", "term"]
     assert issubclass(kind, Record)

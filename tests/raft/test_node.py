@@ -1,4 +1,4 @@
-"""The interface: what drivers call, and what they are told when they call it wrongly."""
+"""The interface that drivers call, and its errors on misuse."""
 
 from __future__ import annotations
 
@@ -104,7 +104,7 @@ def test_time_never_goes_back(first_entry: Callable[..., Entry]) -> None:
 
 
 class TestCompaction:
-    def test_gives_the_snapshot_to_be_saved(self, make_cluster: type[Cluster]) -> None:
+    def test_returns_the_snapshot_to_save(self, make_cluster: type[Cluster]) -> None:
         cluster = make_cluster(Settings(upkeep=False, trailing_entries=2)).start(["a"])
         cluster.advance(10.0)
         for number in range(6):
@@ -117,7 +117,7 @@ class TestCompaction:
         assert is_intact(snapshot)
         assert node.compact(7, "older") is snapshot
 
-    def test_of_what_is_not_applied_is_refused(self) -> None:
+    def test_unapplied_entries_cannot_be_compacted(self) -> None:
         with pytest.raises(ValueError, match="not applied yet"):
             observer().compact(1, "state")
 
@@ -140,7 +140,7 @@ class TestCompaction:
 
 
 class TestRestart:
-    def test_the_same_node_from_what_it_saved(self, make_cluster: type[Cluster]) -> None:
+    def test_a_node_resumes_from_its_saved_state(self, make_cluster: type[Cluster]) -> None:
         cluster = make_cluster(Settings(upkeep=False, trailing_entries=0)).start(["a", "b", "c"])
         cluster.advance_until(lambda: cluster.leader() is not None)
         for number in range(30):
@@ -160,7 +160,9 @@ class TestRestart:
 
 
 class TestHints:
-    def test_about_itself_or_strangers_change_nothing(self, make_cluster: type[Cluster]) -> None:
+    def test_hints_about_itself_or_strangers_change_nothing(
+        self, make_cluster: type[Cluster]
+    ) -> None:
         cluster = make_cluster(QUIET).start(["a", "b", "c"])
         cluster.advance_until(lambda: cluster.leader() is not None)
         before = [(m.node.role, m.node.term, m.node.leader_id) for m in cluster.live()]
@@ -183,7 +185,7 @@ class TestHints:
         assert cluster.node("c").role is Role.LEADER
         assert cluster.now == began
 
-    def test_the_directory_may_be_told_to_anybody(self) -> None:
+    def test_an_observer_accepts_a_directory(self) -> None:
         node = observer()
         node.peers([], 1.0)
         info = PeerInfo.__struct_fields__

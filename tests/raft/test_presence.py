@@ -62,21 +62,21 @@ def test_without_a_directory_only_the_lost_are_dead() -> None:
     assert dead(presence, SETTINGS.lost_grace) == {A}
 
 
-def test_who_is_missing_in_the_directory_is_dead_after_the_grace() -> None:
+def test_a_node_missing_from_the_directory_is_dead_after_the_grace_period() -> None:
     presence = Presence(SETTINGS)
     presence.update([info(A), info(B)], 0.0)
     assert dead(presence, 100.0) == set()
     assert dead(presence, 100.0 + SETTINGS.lost_grace) == {C}
 
 
-def test_who_comes_back_is_not() -> None:
+def test_a_node_that_comes_back_is_not_dead() -> None:
     presence = Presence(SETTINGS)
     presence.lost(A, 0.0)
     presence.update([info(A, since=50.0), info(B), info(C)], 100.0)
     assert dead(presence, 5000.0) == set()
 
 
-def test_a_message_proves_life_unless_it_was_under_way() -> None:
+def test_a_message_proves_life_unless_it_was_already_in_flight() -> None:
     presence = Presence(SETTINGS)
     for node in (A, B):
         presence.lost(node, 0.0)
@@ -85,7 +85,7 @@ def test_a_message_proves_life_unless_it_was_under_way() -> None:
     assert dead(presence, SETTINGS.lost_grace) == {A}
 
 
-def test_a_second_hint_does_not_prolong_the_grace() -> None:
+def test_a_second_hint_does_not_extend_the_grace_period() -> None:
     presence = Presence(SETTINGS)
     presence.lost(A, 0.0)
     presence.lost(A, 500.0)
@@ -105,7 +105,7 @@ def test_the_silent_are_shunned_until_they_show_life() -> None:
     assert set(presence.shunned) == set()
 
 
-def test_settles_from_when_it_came_into_its_class() -> None:
+def test_settling_time_restarts_when_the_rank_changes() -> None:
     presence = Presence(SETTINGS)
     assert presence.settled_for(A, 50.0) == 0.0
     presence.update([info(A)], 100.0)
@@ -125,7 +125,7 @@ def test_hints_are_bounded() -> None:
     assert NodeId(str(10 * REMEMBERED_LOSSES - 1)) in presence.lost_at
 
 
-def test_a_hint_leaves_the_directory_that_others_hold() -> None:
+def test_a_hint_does_not_mutate_a_directory_already_handed_out() -> None:
     presence = Presence(SETTINGS)
     presence.update([info(A), info(B)], 0.0)
     held = presence.infos
@@ -134,7 +134,7 @@ def test_a_hint_leaves_the_directory_that_others_hold() -> None:
     assert set(presence.infos) == {B}
 
 
-def test_a_hint_that_a_message_belies_is_forgotten_at_once() -> None:
+def test_a_hint_contradicted_by_a_message_is_forgotten_at_once() -> None:
     presence = Presence(SETTINGS)
     presence.update([info(A), info(B)], 0.0)
     presence.lost(A, 10.0)

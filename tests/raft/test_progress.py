@@ -57,7 +57,7 @@ def test_silence_stops_running_ahead() -> None:
     assert (progress.mode, progress.next_index) == (Mode.PROBE, 6)
 
 
-def test_snapshot_until_it_reaches_the_log() -> None:
+def test_stays_in_snapshot_mode_until_the_peer_reaches_the_log() -> None:
     progress = replicating(5)
     configuration = Configuration(voters=())
     snapshot = build(last_index=20, last_term=1, configuration=configuration, data="text")
@@ -73,7 +73,7 @@ def test_snapshot_until_it_reaches_the_log() -> None:
 def test_round_trips_are_smoothed() -> None:
     progress = Progress(next_index=1, now=0.0)
     progress.heard(10.0, 30.0)
-    assert (progress.rtt, progress.rtt_variation) == (2.5, 5.0)  # one says little
+    assert (progress.rtt, progress.rtt_variation) == (2.5, 5.0)  # one sample has little weight
     for sent_at in range(100, 2000, 10):
         progress.heard(float(sent_at), sent_at + 40.0)
     assert progress.rtt == pytest.approx(40.0, abs=1.0)

@@ -31,7 +31,7 @@ def test_reached_compares_numbers() -> None:
 
 
 @given(st.integers(1, 5), st.dictionaries(st.sampled_from([*VOTERS, NodeId("x")]), st.booleans()))
-def test_tally(count: int, votes: dict[NodeId, bool]) -> None:
+def test_a_tally_is_won_lost_or_pending(count: int, votes: dict[NodeId, bool]) -> None:
     voters = VOTERS[:count]
     granted = sum(votes.get(voter) is True for voter in voters)
     refused = sum(votes.get(voter) is False for voter in voters)
@@ -47,6 +47,6 @@ def test_nobody_wins_without_voters() -> None:
     assert tally([], {NodeId("a"): True}) is not Outcome.WON
 
 
-def test_holds() -> None:
+def test_only_voters_count_towards_a_quorum() -> None:
     assert holds(VOTERS[:3], set(VOTERS[:2]))
     assert not holds(VOTERS[:4], set(VOTERS[:2]) | {NodeId("x"), NodeId("y")})

@@ -4,10 +4,10 @@ Each seed makes a class: a bridge first, then tabs and phones that come, go, fre
 and show; a network that loses, repeats, delays and reorders; partitions, one-way cuts, wrong and
 missing lost-hints, directories that come late, restarts from storage, snapshots, hand-overs,
 proposals all the while. The cluster checks safety at each step (see conftest); at the end all is
-healed and the group must be well again within ten election timeouts.
+healed and the group must recover within ten election timeouts.
 
 Crashes keep a majority of voters alive and reachable in every configuration that a live member
-holds: what happens beyond that is not this module's subject.
+holds: what happens beyond that is tested elsewhere.
 
 ``FTWEB_SEEDS=1000-1999`` runs those instead. A failure prints its seed; the schedule is a
 function of it alone.
@@ -257,7 +257,7 @@ class Chaos:
             self.directory_due = self.cluster.now + self.random.choice([0.0, 5.0, 50.0, 500.0])
 
     def tell_directory(self) -> None:
-        """To the leaders, as bridges do; sometimes others know it too."""
+        """Send the directory to leaders, as bridges do, and sometimes to others."""
         self.directory_due = None
         infos = list(self.cluster.infos.values())
         for member in self.cluster.live():
@@ -269,8 +269,10 @@ class Chaos:
     # --- the end --------------------------------------------------------------------------
 
     def recover(self) -> bool:
-        """All is healed: within ten election timeouts the group must be well. Returns False if
-        it cannot be, because a quorum is gone."""
+        """Heal all faults. The group must recover within ten election timeouts.
+
+        Return False if it cannot because the quorum is gone.
+        """
         cluster = self.cluster
         cluster.cut.clear()
         self.loss = self.repeat = 0.0
@@ -315,8 +317,11 @@ class Chaos:
         return True
 
     def quorum_lives(self) -> bool:
-        """A voter that crashes unnoticed in the round trip in which the voters change leaves a
-        quorum dead, against the schedule's intent (departure B of the package)."""
+        """Whether a quorum survives.
+
+        A voter that crashes unnoticed during a membership change can destroy it, although the
+        schedule tries to avoid that (departure B in ``ftweb.raft``).
+        """
         members = self.cluster.live()
         longest = max(
             (member for member in members if member.entries),

@@ -16,12 +16,12 @@ if TYPE_CHECKING:
 QUIET = Settings(upkeep=False)
 
 
-def test_the_fields_stand_in_the_order_of_the_work() -> None:
+def test_the_fields_are_in_processing_order() -> None:
     names = [field.name for field in msgspec.structs.fields(Ready)]
     assert names == ["hard_state", "snapshot", "entries", "messages", "committed", "changed"]
 
 
-def test_a_drain_swaps_and_returns(make_cluster: type[Cluster]) -> None:
+def test_each_drain_returns_only_new_work(make_cluster: type[Cluster]) -> None:
     node = make_cluster(QUIET).start(["a"]).node("a")
     node.tick(1000.0)
     first = node.ready()
@@ -65,7 +65,7 @@ def test_changed_says_when_the_view_differs(make_cluster: type[Cluster]) -> None
     cluster.advance(1000.0)
     assert not any(ready.changed for member in cluster.live() for ready in member.readies)
     leader.node.transfer_leadership(next(m.id for m in cluster.live() if m is not leader), 9e9)
-    assert leader.node.role is Role.FOLLOWER  # the leap of the clock made it one
+    assert leader.node.role is Role.FOLLOWER  # the clock jump made it step down
     ready = leader.node.ready()
     assert ready is not None
     assert ready.changed

@@ -23,7 +23,7 @@ A, B, C, D = (NodeId(name) for name in "abcd")
 
 
 class Leader:
-    """A leading A; the test plays the others."""
+    """Node A as leader. The test plays the others."""
 
     def __init__(self, first_entry: Callable[..., Entry], settings: Settings) -> None:
         self.state = State(
@@ -133,7 +133,7 @@ def test_tabs_learn_of_a_commit_with_the_next_message(lead: Callable[..., Leader
     assert told == {B: 3, C: 3, D: 3}
 
 
-def test_the_commit_index_is_told_once(lead: Callable[..., Leader]) -> None:
+def test_the_commit_index_is_sent_once(lead: Callable[..., Leader]) -> None:
     leader = lead()
     leader.propose(1)
     leader.flush()
@@ -190,7 +190,7 @@ def test_the_election_timeout_fits_the_quorum_and_slow_peers_get_their_own(
 def test_one_slow_round_trip_does_not_stretch_the_election_timeout(
     lead: Callable[..., Leader],
 ) -> None:
-    """A laptop slept during the first one. That of a slow link grows within a few heartbeats."""
+    """A laptop slept during the first one. A link that stays slow does stretch the timeout."""
     leader = lead()
     leader.state.now += 150.0
     for node in (B, C):
@@ -216,7 +216,7 @@ def test_nobody_may_acknowledge_what_was_never_sent(lead: Callable[..., Leader])
         lead().answer(B, 99)
 
 
-def test_answers_of_strangers_are_ignored(lead: Callable[..., Leader]) -> None:
+def test_answers_from_strangers_are_ignored(lead: Callable[..., Leader]) -> None:
     lead().answer(NodeId("stranger"), 2)
 
 

@@ -8,7 +8,7 @@ from ftweb import limits
 from ftweb.raft.settings import Settings
 
 
-def test_the_defaults_leave_room_between_the_times() -> None:
+def test_the_defaults_are_consistent() -> None:
     settings = Settings()
     assert settings.election_timeout >= 10 * settings.heartbeat
     assert settings.lost_grace < settings.election_timeout < settings.silence

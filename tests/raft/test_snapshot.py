@@ -36,7 +36,7 @@ def test_arrives_as_it_was_sent(data: str, size: int) -> None:
 
 
 @given(st.lists(st.integers(0, 5), max_size=60), st.randoms(use_true_random=False))
-def test_repetition_and_disorder_do_no_harm(order: list[int], random: object) -> None:
+def test_duplicated_and_reordered_chunks_do_no_harm(order: list[int], random: object) -> None:
     snapshot = make("0123456789abcdefghijkl")
     pieces = []
     for offset in range(0, 24, 4):
@@ -50,7 +50,7 @@ def test_repetition_and_disorder_do_no_harm(order: list[int], random: object) ->
 
 
 @pytest.mark.parametrize("changed", [{"data": "4x67"}, {"checksum": "0" * 64}], ids=str)
-def test_damage_starts_it_anew(changed: dict[str, str]) -> None:
+def test_a_damaged_chunk_restarts_the_transfer(changed: dict[str, str]) -> None:
     sending, assembly = Sending(make("01234567")), Assembly()
     first = chunk(sending)
     sending.answered(4)
@@ -71,10 +71,10 @@ def test_two_snapshots_are_never_mixed() -> None:
     assert assembly.add(chunk(old)) == (4, None)
     assert assembly.add(chunk(new)) == (4, None)
     old.answered(4)
-    assert assembly.add(chunk(old)) == (0, None)  # begins the old one anew
+    assert assembly.add(chunk(old)) == (0, None)  # restarts the old one
 
 
-def test_more_than_announced_is_not_taken() -> None:
+def test_more_data_than_announced_is_refused() -> None:
     sending, assembly = Sending(make("01234567")), Assembly()
     assert assembly.add(msgspec.structs.replace(chunk(sending), data="0" * 9)) == (0, None)
 

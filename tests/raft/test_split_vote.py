@@ -1,7 +1,7 @@
-"""Elections in which all that are left are needed, and notice the loss one after the other.
+"""Elections that need every survivor, when the survivors notice the loss at different times.
 
-Laptop and host leave a class of five voters. The three others lose their channels to the host at
-times of their own, up to half a second apart when a link goes down without a word.
+The bridge and the host leave a class of five voters. When a link fails silently, the other three
+lose their channels to the host up to half a second apart.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ class Left:
 
 @pytest.mark.parametrize("delay", [2.0, 12.0])
 @pytest.mark.parametrize("order", ["pqr", "prq", "qpr", "qrp", "rpq", "rqp"])
-def test_it_is_over_three_round_trips_after_the_last_has_noticed(
+def test_the_election_ends_three_round_trips_after_the_last_node_notices(
     make_cluster: type[Cluster], order: str, delay: float
 ) -> None:
     slow = {}
@@ -67,7 +67,7 @@ def test_it_is_over_three_round_trips_after_the_last_has_noticed(
 
 
 def test_the_longest_log_goes_first(make_cluster: type[Cluster]) -> None:
-    """The last in succession has an entry more: the others' votes would be in vain."""
+    """The last successor has one more entry, so the others cannot win."""
     left = Left(make_cluster, 2.0, "bridge", "h")
     index = left.cluster.node("r").last_index + 1
     term = left.cluster.node("r").term
@@ -84,7 +84,7 @@ def test_the_longest_log_goes_first(make_cluster: type[Cluster]) -> None:
     assert leader.id == "r"
 
 
-def test_the_best_that_hears_nobody_is_not_waited_for_long(make_cluster: type[Cluster]) -> None:
+def test_a_deaf_first_successor_does_not_block_the_election(make_cluster: type[Cluster]) -> None:
     left = Left(make_cluster, 2.0, "h")
     left.cluster.cut = {(other, "p") for other in ("q", "r", "bridge")}
     for node in ("p", "q", "r", "bridge"):
@@ -95,7 +95,7 @@ def test_the_best_that_hears_nobody_is_not_waited_for_long(make_cluster: type[Cl
     assert leader.id != "p"
 
 
-def test_who_seeks_votes_in_vain_for_long_still_gives_way(make_cluster: type[Cluster]) -> None:
+def test_a_long_unsuccessful_candidate_still_gives_way(make_cluster: type[Cluster]) -> None:
     """Two of five wait for a third: when it is back, they do not take each other's votes."""
     slow = {}
     for delay, wait in itertools.product((2.0, 12.0), range(1_000, 9_000, 160)):

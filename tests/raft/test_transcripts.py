@@ -1,8 +1,8 @@
 """Scenarios as transcripts: ``transcripts/*.txt`` hold commands and what they print, literally.
 
 A line ``> command …`` is run; the lines after it, up to a blank line, are what it must print.
-``FTWEB_REWRITE=1 pytest tests/raft/test_transcripts.py`` writes the files anew: read the
-difference before committing it.
+``FTWEB_REWRITE=1 pytest tests/raft/test_transcripts.py`` rewrites the files: read the diff before
+committing it.
 
 Commands (``NODE`` is a name, lists are separated by commas)::
 
@@ -210,7 +210,7 @@ def split(value: str) -> list[str]:
     return [word for word in value.split(",") if word]
 
 
-def test_there_are_enough() -> None:
+def test_the_transcripts_are_found() -> None:
     assert len(TRANSCRIPTS) >= 15
 
 

@@ -72,7 +72,7 @@ def test_only_a_strictly_better_class_takes_the_lead(
 @pytest.mark.parametrize(
     "leader, waits", [(PHONE, True), (LOCAL_HIDDEN, True), (PHONE_HIDDEN, False), (BRIDGE, False)]
 )
-def test_settling_is_not_waited_for_when_the_leader_cannot_go_on(
+def test_a_leader_that_cannot_continue_skips_the_settling_time(
     leader: dict[str, Any], *, waits: bool
 ) -> None:
     found = choose(info("leader", **leader), info("other", **LOCAL), settled=0.0)
@@ -85,7 +85,7 @@ def test_a_leader_that_has_to_go_hands_over_to_anybody_at_once(other: dict[str, 
     assert choose(leader, info("other", **other), settled=0.0) == "other"
 
 
-def test_the_best_class_then_the_longest_up() -> None:
+def test_the_best_class_wins_then_the_longest_uptime() -> None:
     infos = [
         info("leader", **BRIDGE),
         info("phone", since=1.0),
@@ -95,7 +95,7 @@ def test_the_best_class_then_the_longest_up() -> None:
     assert choose(*infos) == "older"
 
 
-def test_who_is_not_ready_or_behind_or_no_member_is_passed_over() -> None:
+def test_unready_lagging_and_non_member_nodes_are_passed_over() -> None:
     infos = [
         info("leader", **BRIDGE),
         info("booting", ready=False, **LOCAL),
@@ -106,7 +106,7 @@ def test_who_is_not_ready_or_behind_or_no_member_is_passed_over() -> None:
     assert choose(*infos, caught_up=lambda node: node != "behind") == "phone"
 
 
-def test_a_target_that_did_not_take_it_is_left_alone_for_a_while() -> None:
+def test_a_failed_target_is_not_retried_for_a_while() -> None:
     infos = [info("leader"), info("other", **LOCAL)]
     other = NodeId("other")
     assert choose(*infos, tried={other: NOW - SETTINGS.transfer_retry + 1}) is None

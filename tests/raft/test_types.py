@@ -13,13 +13,13 @@ VALUES = [
 
 
 @pytest.mark.parametrize("kind", VALUES, ids=lambda kind: kind.__name__)
-def test_frozen_and_by_name(kind: type[Record]) -> None:
+def test_records_are_frozen_and_keyword_only(kind: type[Record]) -> None:
     assert kind.__struct_config__.frozen
     with pytest.raises(TypeError):
         kind("by position")
 
 
-def test_all_values_are_looked_at() -> None:
+def test_the_record_types_are_found() -> None:
     assert {Configuration, Entry} < set(VALUES)
 
 

@@ -100,13 +100,13 @@ def voters(peers: str, start: str = "", **options: Any) -> set[str]:
         ("b@L! t@L* p p2@p", "b t p"),  # never two tabs of a device
         ("b@L! p p2@p", "b"),  # the phone would hold a majority
         ("b@L! t@L* c@M! u@M* p", "b t c u p"),  # two laptops, two voters each
-        ("b@L! t@L* c@M! p q r", "t c p q r"),  # its laptop lost, one more may be missing
+        ("b@L! t@L* c@M! p q r", "t c p q r"),  # survives the laptop and one more
         ("b@L! t@L* c@M! p q", "b t c p q"),  # no fifth device
         ("b@L! c@M! p q r s", "p b c q r"),
         ("b@L! t@L* c@M! u@M*", "b t u"),
         ("t@L* p q", "t p q"),  # no bridge left
         ("t@L* p", "t"),
-        ("b@L! t@L*~ p~ q", "b t q"),  # a hidden phone is no voter while there are others
+        ("b@L! t@L*~ p~ q", "b t q"),  # hidden phones vote only as a last resort
         ("b@L! t@L* p~ q~ r~", "b"),
         ("p~ q~ r~", "p q r"),  # there is nobody else
         ("b@L! t@L* p?", "b"),  # not ready: not yet a member
@@ -136,12 +136,12 @@ def test_distinct_devices_are_members_before_further_tabs_of_one() -> None:
     assert "v" not in final.members
 
 
-def test_successors_by_class_then_longest_up_bridges_last() -> None:
+def test_successors_are_ordered_by_class_then_uptime_with_bridges_last() -> None:
     final, _ = run(situation("b@L! p q~ r t@L*~ u@L*", "b"))
     assert final.successors == ("u", "t", "p", "r", "q", "b")
 
 
-def test_a_member_that_is_behind_is_no_successor_and_no_voter_yet() -> None:
+def test_a_new_member_is_neither_successor_nor_voter_yet() -> None:
     new = next_configuration(situation("b@L! t@L* p q", "b", "t", leader="t", behind=""))
     assert new is not None
     assert set(new.learners) == {"t", "p", "q"}
@@ -178,7 +178,7 @@ class TestOrder:
         start = situation("b@L! t@L* p q r", "b t p x y", leader="t", dead="x y")
         alive = frozenset(map(NodeId, ("b", "t")))
         new = next_configuration(msgspec.structs.replace(start, alive=alive))
-        assert new is not None  # learners may come all the same
+        assert new is not None  # learners may still be added
         assert new.voters == start.configuration.voters
 
     def test_down_to_the_bridge_alone(self) -> None:
@@ -219,7 +219,7 @@ class TestOrder:
         final, _ = run(situation("b@L! t@L* p", "b", "t", leader="t", shunned="p"))
         assert "p" not in final.members
 
-    def test_nothing_to_do_is_nothing(self) -> None:
+    def test_a_settled_configuration_is_left_alone(self) -> None:
         final, _ = run(situation("b@L! t@L* p q r", "b"))
         start = situation("b@L! t@L* p q r", "b t p q r", leader="t")
         assert next_configuration(msgspec.structs.replace(start, configuration=final)) is None
@@ -247,7 +247,7 @@ def names(count: int) -> Iterable[str]:
 
 @settings(max_examples=300, deadline=None)
 @given(PEERS, st.data())
-def test_always_converges_to_an_odd_living_spread_set(
+def test_always_converges_to_an_odd_set_of_live_voters_across_devices(
     shape: list[tuple[str, str]], data: st.DataObject
 ) -> None:
     peers = " ".join(

@@ -1,4 +1,4 @@
-"""What is still to be run again."""
+"""The backlog of requests waiting to be replayed."""
 
 from __future__ import annotations
 
@@ -19,10 +19,10 @@ def saved(*items: Replayable) -> list[str]:
     return [msgspec.json.encode(item).decode() for item in items]
 
 
-def test_it_goes_in_order_and_knows_what_is_left() -> None:
+def test_it_keeps_the_order_and_tracks_what_is_left() -> None:
     one, two, three = asked("ada", 1), asked("bob", 1), asked("ada", 2)
     backlog = Backlog(saved(one))
-    backlog.add([two, three, one])  # twice, as the journal of another epoch may have it
+    backlog.add([two, three, one])  # a duplicate, as from another epoch's journal
     assert list(backlog) == [one, two, three, one]
     assert backlog.weight == sum(item.weight for item in backlog)
     assert backlog.remove(2) == [one, two]
@@ -33,11 +33,11 @@ def test_it_goes_in_order_and_knows_what_is_left() -> None:
     assert (len(backlog), backlog.weight, backlog.has_some_of("ada")) == (0, 0, False)
 
 
-def test_a_forged_request_does_not_stand_for_the_real_one() -> None:
+def test_a_forged_request_does_not_match_the_real_one() -> None:
     assert asked("ada", 1) not in Backlog(saved(asked("ada", 1, "forged")))
 
 
-def test_it_says_how_much_an_earlier_version_has_saved_in_vain(
+def test_it_warns_about_unsigned_requests_saved_by_an_earlier_version(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     with caplog.at_level(logging.WARNING):

@@ -1,4 +1,4 @@
-"""Whose word about an epoch that it has left is known, wanted, and told to whom."""
+"""Reports from nodes that have left an epoch: which are kept, wanted and passed on."""
 
 from __future__ import annotations
 
@@ -16,30 +16,30 @@ def left(node: str, epoch: int, index: int = 5) -> Left:
 
 @pytest.fixture
 def leavers() -> Leavers:
-    """At a bridge whose epoch wants to hear of epoch 7."""
+    """The leavers at a bridge that wants reports about epoch 7."""
     return Leavers(wants=lambda one: one.epoch == 7, elsewhere=lambda: [left("c", 7)])
 
 
 def test_each_epoch_that_a_node_has_left_counts(leavers: Leavers) -> None:
-    """A bridge may have crashed that was told of one of them alone."""
+    """The only bridge that heard about one of them may have crashed."""
     assert not leavers.note("a", [left("a", 6)])
     assert leavers.note("a", [left("a", 6), left("a", 7), left("a", 9)])
     assert leavers.told() == [left("a", 7)]
     assert leavers.wanted() == [left("a", 7), left("c", 7)]
 
 
-def test_a_word_about_somebody_else_counts_for_nothing(leavers: Leavers) -> None:
+def test_a_report_about_another_node_is_ignored(leavers: Leavers) -> None:
     assert not leavers.note("a", [left("b", 7)])
     assert leavers.told() == []
 
 
-def test_the_latest_word_counts(leavers: Leavers) -> None:
+def test_the_latest_report_wins(leavers: Leavers) -> None:
     leavers.note("a", [left("a", 7, index=5)])
     leavers.note("a", [left("a", 7, index=6)])
     assert leavers.told() == [left("a", 7, index=6)]
 
 
-def test_only_so_many_are_kept(leavers: Leavers) -> None:
+def test_the_number_of_reports_is_bounded(leavers: Leavers) -> None:
     for number in range(LEAVERS + 3):
         leavers.note(f"n{number}", [left(f"n{number}", 7)])
     told = leavers.told()
@@ -47,7 +47,7 @@ def test_only_so_many_are_kept(leavers: Leavers) -> None:
     assert told[0].node == "n3"
 
 
-def test_nodes_that_this_bridge_was_before_have_left_too(leavers: Leavers) -> None:
+def test_the_bridges_own_former_nodes_count_as_leavers(leavers: Leavers) -> None:
     leavers.ended(["old"], Rest(epoch=7, term=3, index=8, voters=["old", "a", "b"]))
     (word,) = leavers.told()
     assert (word.node, word.term, word.index) == ("old", 3, 8)

@@ -1,4 +1,4 @@
-"""When a bridge goes on without the voters that have gone."""
+"""When a bridge continues without its missing voters."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import pytest
 from ftweb.rejoin.quorum_loss import Continuing
 
 
-async def test_a_quorum_that_stays_away_is_given_up_once() -> None:
+async def test_a_lasting_quorum_loss_starts_one_new_epoch() -> None:
     begun = asyncio.Event()
     times = 0
 
@@ -27,7 +27,7 @@ async def test_a_quorum_that_stays_away_is_given_up_once() -> None:
     assert times == 1
 
 
-async def test_a_quorum_that_comes_back_in_time_is_waited_for() -> None:
+async def test_a_quorum_that_returns_in_time_starts_no_epoch() -> None:
     loop = asyncio.get_running_loop()
     begun: list[float] = []
     continuing = Continuing(loop=loop, begin=lambda: begun.append(loop.time()), seconds=0.05)
@@ -45,8 +45,8 @@ async def test_a_quorum_that_comes_back_in_time_is_waited_for() -> None:
     assert begun == []
 
 
-async def test_a_standstill_is_not_taken_for_the_others_absence() -> None:
-    """Everybody's word is still to be read after it."""
+async def test_a_local_stall_is_not_mistaken_for_a_lost_quorum() -> None:
+    """After a stall, the others' messages are still waiting to be read."""
     loop = asyncio.get_running_loop()
     begun: list[float] = []
     continuing = Continuing(

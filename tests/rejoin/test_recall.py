@@ -1,4 +1,4 @@
-"""Who is asked for what was acknowledged without this bridge."""
+"""Which nodes a bridge asks for the requests that were acknowledged without it."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def answer(*serials: int, last: bool = True, whole: bool = True) -> frames.Recal
 
 
 class Bridge:
-    """What the relay has around it."""
+    """The parts of a relay that ``Recalling`` needs."""
 
     def __init__(self) -> None:
         self.registry = Registry()
@@ -45,7 +45,7 @@ class Bridge:
         self.recalling = Recalling(forks=lambda: self.forks, take=self.take)
 
     def take(self, connection: recall.Connection, items: Sequence[Replayable]) -> bool:
-        self.recalling.note(connection, [left("phone", index=42)])  # as whenever there is news
+        self.recalling.note(connection, [left("phone", index=42)])  # as on every update
         self.taken += [item.serial for item in items if self.saves]
         return self.saves
 
@@ -58,7 +58,7 @@ def bridge() -> Bridge:
     return Bridge()
 
 
-def test_a_log_that_went_further_is_asked_for(bridge: Bridge) -> None:
+def test_a_node_with_a_longer_log_is_asked(bridge: Bridge) -> None:
     phone, told = bridge.tab("phone")
     bridge.recalling.note(phone, [left("phone", index=42)])
     assert told.frames == [frames.Recall(epoch=7, term=3, index=40)]
@@ -83,14 +83,14 @@ def test_a_later_term_counts_more_than_a_higher_index(bridge: Bridge) -> None:
         left("somebody else", index=90),
     ],
 )
-def test_who_has_nothing_more_is_not_asked(bridge: Bridge, word: frames.Left) -> None:
+def test_a_node_with_nothing_new_is_not_asked(bridge: Bridge, word: frames.Left) -> None:
     phone, told = bridge.tab("phone")
     bridge.recalling.note(phone, [])
     bridge.recalling.note(phone, [word])
     assert told.frames == []
 
 
-def test_who_was_in_a_branch_that_this_bridge_never_saw_is_asked_for_all_of_it(
+def test_a_node_from_an_unknown_branch_is_asked_for_all_of_it(
     bridge: Bridge,
 ) -> None:
     phone, told = bridge.tab("phone")
@@ -98,7 +98,7 @@ def test_who_was_in_a_branch_that_this_bridge_never_saw_is_asked_for_all_of_it(
     assert told.frames == [frames.Recall(epoch=9, term=0, index=0)], "of the last one only"
 
 
-def test_it_is_asked_once_and_again_when_it_comes_back(bridge: Bridge) -> None:
+def test_a_node_is_asked_once_per_connection(bridge: Bridge) -> None:
     phone, told = bridge.tab("phone")
     for _ in range(3):
         bridge.recalling.note(phone, [left("phone", index=42)])
@@ -108,7 +108,7 @@ def test_it_is_asked_once_and_again_when_it_comes_back(bridge: Bridge) -> None:
     assert len(told.frames) == 1
 
 
-def test_what_was_brought_along_is_not_asked_for_again(bridge: Bridge) -> None:
+def test_recalled_entries_are_not_requested_again(bridge: Bridge) -> None:
     one, _ = bridge.tab("one")
     other, told = bridge.tab("other")
     bridge.recalling.note(one, [left("one", index=42)])
@@ -120,7 +120,7 @@ def test_what_was_brought_along_is_not_asked_for_again(bridge: Bridge) -> None:
 
 
 @pytest.mark.parametrize("case", ["with a gap", "not saved"])
-def test_others_are_asked_as_well_if_it_did_not_do(bridge: Bridge, case: str) -> None:
+def test_others_are_asked_after_an_incomplete_or_unsaved_answer(bridge: Bridge, case: str) -> None:
     one, _ = bridge.tab("one")
     other, told = bridge.tab("other")
     bridge.saves = case != "not saved"
@@ -131,7 +131,7 @@ def test_others_are_asked_as_well_if_it_did_not_do(bridge: Bridge, case: str) ->
 
 
 def test_an_answer_that_nobody_waits_for_is_dropped(bridge: Bridge) -> None:
-    """As one to what was asked over the socket before."""
+    """For example, an answer to a request on the previous socket."""
     phone, _ = bridge.tab("phone")
     bridge.recalling.recalled(phone, answer(1))
     bridge.recalling.note(phone, [left("phone", index=42)])
@@ -152,8 +152,8 @@ def test_what_a_node_hands_in_when_it_ends_is_taken_unasked(bridge: Bridge) -> N
     assert bridge.taken == [1, 2]
 
 
-def test_it_does_not_keep_others_from_being_heard(bridge: Bridge) -> None:
-    """It may be anybody's word for any epoch; what comes twice is run once."""
+def test_a_hand_in_does_not_keep_others_from_being_heard(bridge: Bridge) -> None:
+    """Anybody can claim any epoch. A request that arrives twice runs once."""
     one, _ = bridge.tab("one")
     other, told = bridge.tab("other")
     bridge.recalling.recalled(one, handed(left("one", epoch=9, index=2**40), last=True))
@@ -163,7 +163,7 @@ def test_it_does_not_keep_others_from_being_heard(bridge: Bridge) -> None:
     assert bridge.taken == [1]
 
 
-def test_what_an_answer_has_brought_along_is_not_taken_again(bridge: Bridge) -> None:
+def test_recalled_entries_are_not_taken_twice(bridge: Bridge) -> None:
     one, _ = bridge.tab("one")
     other, _ = bridge.tab("other")
     bridge.recalling.note(one, [left("one", index=42)])
@@ -174,7 +174,7 @@ def test_what_an_answer_has_brought_along_is_not_taken_again(bridge: Bridge) -> 
     assert bridge.taken == [1, 2]
 
 
-def test_nobody_is_asked_before_it_is_known_what_is_missing(bridge: Bridge) -> None:
+def test_nobody_is_asked_until_the_forks_are_known(bridge: Bridge) -> None:
     """The bridge has just joined another epoch, or it is a relay in a tab."""
     phone, told = bridge.tab("phone")
     bridge.forks = None
@@ -187,14 +187,14 @@ def test_nobody_is_asked_before_it_is_known_what_is_missing(bridge: Bridge) -> N
     assert told.frames == [frames.Recall(epoch=7, term=3, index=40)]
 
 
-def test_it_may_come_over_the_socket_after(bridge: Bridge) -> None:
+def test_a_hand_in_may_arrive_over_a_later_socket(bridge: Bridge) -> None:
     """There was no bridge when the node ended."""
     phone, _ = bridge.tab("another node by now")
     bridge.recalling.recalled(phone, handed(left("phone", epoch=9, index=7), 1))
     assert bridge.taken == [1]
 
 
-def test_what_is_handed_in_is_of_one_epoch(bridge: Bridge) -> None:
+def test_a_hand_in_with_mismatched_epochs_is_dropped(bridge: Bridge) -> None:
     phone, _ = bridge.tab("phone")
     bridge.recalling.recalled(phone, handed(left("phone", epoch=8, index=7), 1))
     assert bridge.taken == []
@@ -211,7 +211,7 @@ def test_what_is_handed_in_is_of_one_epoch(bridge: Bridge) -> None:
         [request(1) | {"session": 10**30}],
     ],
 )
-def test_what_is_no_request_is_refused(bridge: Bridge, items: list[Any]) -> None:
+def test_a_malformed_request_is_refused(bridge: Bridge, items: list[Any]) -> None:
     phone, _ = bridge.tab("phone")
     bridge.recalling.note(phone, [left("phone", index=42)])
     with pytest.raises(FrameError):
@@ -220,8 +220,8 @@ def test_what_is_no_request_is_refused(bridge: Bridge, items: list[Any]) -> None
 
 
 @pytest.mark.parametrize("field", ["request", "reply", "error"])
-def test_a_piece_is_no_larger_than_honest_nodes_make_it(bridge: Bridge, field: str) -> None:
-    """Or the bridge would do nothing else for as long as it takes to check the proofs in it."""
+def test_an_oversized_piece_is_refused(bridge: Bridge, field: str) -> None:
+    """Otherwise checking its proofs would block the bridge."""
     phone, _ = bridge.tab("phone")
     bridge.recalling.note(phone, [left("phone", index=42)])
     text = "x" * RECALL_CHARS

@@ -1,4 +1,4 @@
-"""A bridge that comes back listens first; with real tabs: tests/e2e/test_no_bridge.py."""
+"""A restarted bridge listens first. tests/e2e/test_no_bridge.py covers this with real tabs."""
 
 from __future__ import annotations
 
@@ -42,14 +42,14 @@ def saved(*voters: tuple[NodeId, ...]) -> Saved:
         ([(BRIDGE, TAB, PHONE), (BRIDGE, TAB), (BRIDGE,), (BRIDGE,)], False),
     ],
 )
-def test_only_a_group_that_had_other_voters_can_have_gone_on(
+def test_only_a_group_with_other_voters_can_have_continued(
     history: list[tuple[NodeId, ...]], expected: bool
 ) -> None:
     assert may_live_on(saved(*history)) is expected
     assert not may_live_on(None)
 
 
-def test_the_log_is_kept_for_a_node_that_has_voted_for_nobody(tmp_path: Path) -> None:
+def test_a_restart_keeps_the_log_and_clears_the_vote(tmp_path: Path) -> None:
     with SqliteStorage(tmp_path / "replica.sqlite") as storage:
         before = saved((BRIDGE,), (BRIDGE, TAB))
         storage.save(before)
@@ -69,7 +69,7 @@ async def test_without_a_host_a_new_epoch_begins() -> None:
     assert not returning.listening
 
 
-async def test_a_host_that_is_heard_of_ends_the_listening() -> None:
+async def test_hearing_of_a_host_ends_the_listening() -> None:
     begun: list[bool] = []
     loop = asyncio.get_running_loop()
     returning = Returning(loop=loop, begin=lambda: begun.append(True), seconds=0.01)
@@ -79,7 +79,7 @@ async def test_a_host_that_is_heard_of_ends_the_listening() -> None:
     assert begun == []
 
 
-async def test_a_bridge_that_finds_nobody_goes_on_from_what_it_had(
+async def test_a_bridge_that_finds_nobody_continues_from_its_saved_state(
     hosted: tuple[Bridge, Tab], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     bridge, tab = hosted

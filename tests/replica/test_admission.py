@@ -1,6 +1,6 @@
-"""What an honest leader sends is let in, and whatever is let in can be applied.
+"""What an honest leader sends is admitted, and whatever is admitted can be applied.
 
-What a bridge does with the rest is in tests/attacks.
+tests/attacks covers what a bridge does with the rest.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ def command(index: int, data: Any) -> Entry:
     return Entry(index=index, term=1, kind=EntryKind.COMMAND, data=data)
 
 
-def test_the_deepest_values_that_an_app_may_use_are_let_in() -> None:
+def test_the_deepest_values_that_an_app_may_use_are_admitted() -> None:
     deep = nested(JSON_DEPTH)
     request = commands.request(
         client_id="ada",
@@ -80,7 +80,7 @@ def snapshot_of(data: str, last_index: int) -> Snapshot:
     return build(last_index=last_index, last_term=1, configuration=VOTERS, data=data)
 
 
-def test_a_snapshot_is_let_in_unless_it_leaps() -> None:
+def test_a_snapshot_is_admitted_unless_it_jumps_too_far_ahead() -> None:
     machine = Machine()
     machine.apply(1, GENESIS)
     snapshot = snapshot_of(machine.snapshot(), ENTRIES + 2)
@@ -112,9 +112,7 @@ FORKS: Any = [{"epoch": epoch, "term": 1, "index": 1, "base": 2} for epoch in (5
         *("falling epochs", "own epoch", "since", "helper"),
     ],
 )
-def test_a_snapshot_from_which_no_replica_could_go_on_is_refused(
-    place: tuple[Any, ...], value: Any
-) -> None:
+def test_an_unusable_snapshot_is_refused(place: tuple[Any, ...], value: Any) -> None:
     machine = Machine()
     machine.apply(1, GENESIS)
     machine.apply(2, commands.open_session(client_id="ada", at=1))
@@ -161,7 +159,7 @@ COMMANDS = st.one_of(
             "client_id": NAMES,
             **dict.fromkeys(("at", "session", "serial", "acknowledged"), COUNTS),
             "change": st.lists(OPERATIONS, max_size=3),
-            "adopt": st.booleans(),  # or few of them would have a session
+            "adopt": st.booleans(),  # otherwise few would have a session
         },
         optional={
             "request": ASKED,
@@ -176,7 +174,7 @@ COMMANDS = st.one_of(
 
 @settings(max_examples=300)
 @given(st.lists(COMMANDS, max_size=8), st.booleans())
-def test_whatever_is_let_in_can_be_applied_and_handed_on(asked: Any, forked: bool) -> None:
+def test_admitted_entries_can_be_applied_and_snapshotted(asked: Any, forked: bool) -> None:
     machine = Machine(sessions=Sessions(most=2, chars=60), lineage=Lineage(most=3))
     state = {"text": "abc", "list": [1, "x"]}
     genesis = commands.genesis(guid="g", name="n", bundle="b", state=state, at=1, bridge="bo")

@@ -1,7 +1,7 @@
 """The driver: several replicas in one process, joined by a relay that passes frames on.
 
-The relay is the least that a bridge is: it delivers ``raft`` frames by address, tells of nodes
-that come and go, and forwards requests to the leader that the bridge's replica knows.
+The relay is a minimal bridge: it delivers ``raft`` frames by address, announces nodes that come and
+go, and forwards requests to the leader that the bridge's replica knows.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ CLOCK = Clock(
 
 
 def make_server() -> Server:
-    """An app that counts, with a slow way and a failing way."""
+    """A counter app with one slow and one failing request."""
     server = ftweb.init_server("counter", state={"count": 0})
 
     @server.on_receive
@@ -81,7 +81,7 @@ class FirstStorage(MemoryStorage):
 
 @dataclass(eq=False)
 class Member:
-    """One driver with what it has told."""
+    """One driver and the events that it has reported."""
 
     node_id: NodeId
     device_id: str
@@ -172,7 +172,7 @@ class Cluster:
             member.replica.receive(directory)
 
     def kill(self, member: Member) -> None:
-        """The node is gone, and the relay says so."""
+        """Stop a node and announce its loss."""
         assert member.task is not None
         member.task.cancel()
         del self.members[member.node_id]
@@ -181,7 +181,7 @@ class Cluster:
         self.tell_directory()
 
     def host(self) -> Member | None:
-        """Who runs the handlers, as far as it knows itself; the highest term counts."""
+        """The member with the highest term among those that believe they host."""
         hosts = [m for m in self.members.values() if m.replica.status.hosting]
         return max(hosts, key=lambda m: m.replica.status.term, default=None)
 
@@ -196,7 +196,7 @@ class Cluster:
         await self.until(lambda: self.host() is member)
 
     def dead_are_replaced(self) -> bool:
-        """All voters that the host counts on are alive, and they are an odd number."""
+        """Whether the host's voters are all alive and odd in number."""
         host = self.host()
         voters = host.replica.status.voters if host else ()
         return len(voters) % 2 == 1 and set(voters) <= self.members.keys()

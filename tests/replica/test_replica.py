@@ -1,4 +1,4 @@
-"""What a replica says when it leaves an epoch; all else is tested with its driver."""
+"""What a replica reports on leaving an epoch. test_driver.py covers the rest."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ CLOCK = Clock(monotonic=lambda: 1000.0, wall=lambda: 0.0, jitter=random.Random(1
 
 
 class Paper(Listener):
-    """Takes what the replica sends and tells."""
+    """Records the replica's frames and events."""
 
     def __init__(self) -> None:
         self.sent: list[frames.Frame] = []
@@ -44,7 +44,7 @@ def paper() -> Paper:
 
 @pytest.fixture
 def replica(paper: Paper) -> Replica:
-    """In epoch 1, with nothing."""
+    """An empty replica in epoch 1."""
     made = Replica(
         node_id=NodeId("n"),
         storage=MemoryStorage(),
@@ -60,7 +60,7 @@ def enter(replica: Replica, epoch: int) -> None:
     replica.turn()
 
 
-def test_it_tells_of_the_last_epochs_that_it_has_left(replica: Replica) -> None:
+def test_it_reports_the_last_epochs_that_it_left(replica: Replica) -> None:
     assert replica.left == []
     for epoch in range(2, LEFT_EPOCHS + 4):
         enter(replica, epoch)
@@ -68,14 +68,14 @@ def test_it_tells_of_the_last_epochs_that_it_has_left(replica: Replica) -> None:
     assert left == [("n", epoch) for epoch in range(3, LEFT_EPOCHS + 3)]
 
 
-def test_it_never_goes_back(replica: Replica) -> None:
+def test_it_never_returns_to_an_older_epoch(replica: Replica) -> None:
     enter(replica, 3)
     enter(replica, 2)
     assert replica.epoch == 3
     assert [one.epoch for one in replica.left] == [1]
 
 
-def test_of_the_epoch_before_it_answers_of_others_not(replica: Replica, paper: Paper) -> None:
+def test_it_answers_recalls_only_for_the_previous_epoch(replica: Replica, paper: Paper) -> None:
     enter(replica, 3)
     replica.receive(frames.Recall(epoch=2, term=0, index=0))
     replica.receive(frames.Recall(epoch=1, term=0, index=0))
@@ -84,7 +84,7 @@ def test_of_the_epoch_before_it_answers_of_others_not(replica: Replica, paper: P
     assert (answer.epoch, answer.items, answer.last, answer.left) == (1, [], True, None)
 
 
-def test_after_its_end_it_takes_no_part(replica: Replica, paper: Paper) -> None:
+def test_an_ended_replica_ignores_new_epochs(replica: Replica, paper: Paper) -> None:
     assert list(replica.end()) == [], "it had nothing"
     told = paper.restorations
     enter(replica, 2)

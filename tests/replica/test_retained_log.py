@@ -53,8 +53,8 @@ def test_it_answers_with_what_the_bridge_does_not_have() -> None:
     assert piece.items[0]["reply"] == 3
 
 
-def test_entries_of_a_later_term_are_others_though_their_indexes_are_not_beyond() -> None:
-    """The bridge's own last entries were never accepted, and replaced."""
+def test_entries_of_a_later_term_are_sent_even_at_lower_indexes() -> None:
+    """The bridge's own last entries were never committed, and have been overwritten."""
     memory = RetainedLog()
     memory.left(7, [vote(1), vote(2), noop(3, term=4), vote(4, term=4)])
     (piece,) = memory.answer(asked(term=3, index=6))
@@ -71,7 +71,7 @@ def test_what_was_compacted_is_remembered() -> None:
     assert piece.whole
 
 
-def test_a_gap_is_told() -> None:
+def test_a_gap_is_reported() -> None:
     """A snapshot took the place of entries."""
     memory = RetainedLog()
     memory.compacted([vote(1), vote(2)])
@@ -81,7 +81,7 @@ def test_a_gap_is_told() -> None:
     assert not piece.whole
 
 
-def test_only_the_epoch_before_is_remembered() -> None:
+def test_only_the_previous_epoch_is_remembered() -> None:
     memory = RetainedLog()
     memory.left(7, [vote(1)])
     assert list(memory.answer(asked(epoch=8))) == []
@@ -112,7 +112,7 @@ def test_retained_entries_take_little_memory() -> None:
     assert serials(list(memory.answer(asked(index=0)))) == list(range(1, 5001))
 
 
-def test_much_comes_in_pieces_that_fit_into_frames() -> None:
+def test_a_large_answer_is_split_to_fit_into_frames() -> None:
     memory = RetainedLog()
     memory.left(7, [vote(index, request="x" * 30_000) for index in range(1, 9)])
     pieces = list(memory.answer(asked(index=1)))
@@ -125,7 +125,7 @@ POSITION = frames.Left(node="n", epoch=7, term=3, index=9)
 
 
 def lineage(*serials: int) -> Lineage:
-    """Of a provisional epoch with these in its journal."""
+    """The lineage of a provisional epoch with these serials in its journal."""
     made = Lineage()
     made.load({"forks": [], "bridges": [], "unheard": ["b"], "since": 5, "journal": []})
     for serial in serials:
@@ -135,7 +135,7 @@ def lineage(*serials: int) -> Lineage:
     return made
 
 
-def test_of_a_whole_branch_the_journal_comes_first_then_what_is_not_applied() -> None:
+def test_a_whole_branch_is_its_journal_and_then_its_unapplied_entries() -> None:
     memory = RetainedLog()
     entries = [noop(7, term=3), vote(8), vote(9)]
     memory.left(7, entries, branch(lineage(3, 4, 8), entries[2:]))
@@ -146,7 +146,7 @@ def test_of_a_whole_branch_the_journal_comes_first_then_what_is_not_applied() ->
     assert serials(list(memory.answer(asked(term=3, index=8)))) == [9], "of an ancestor"
 
 
-def test_who_ends_hands_it_in_and_says_where() -> None:
+def test_a_hand_in_carries_its_position_in_the_first_piece() -> None:
     pieces = list(hand_in(POSITION, branch(lineage(*range(3, 1_900)), [])))
     assert [piece.left for piece in pieces] == [POSITION] + [None] * (len(pieces) - 1)
     assert len(pieces) > 1
@@ -154,7 +154,7 @@ def test_who_ends_hands_it_in_and_says_where() -> None:
     assert [piece.whole for piece in pieces][-1]
 
 
-def test_who_has_nothing_hands_nothing_in() -> None:
+def test_an_empty_branch_hands_in_nothing() -> None:
     assert list(hand_in(POSITION, branch(Lineage(), [noop(7, term=3)]))) == []
 
 

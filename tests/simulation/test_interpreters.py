@@ -1,5 +1,7 @@
-"""A schedule is the same one under CPython and under Pyodide: nothing depends on the interpreter,
-its version, its word size or its floats."""
+"""A schedule runs identically under CPython and Pyodide.
+
+Nothing depends on the interpreter's version, word size or floats.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Schedules that once showed a violation, kept as they were made smaller."""
+"""Shrunk schedules that once showed a violation."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def plan_in(path: Path) -> Plan:
 
 
 @pytest.mark.parametrize("path", KEPT, ids=lambda path: path.stem)
-def test_it_shows_nothing_any_more(path: Path) -> None:
+def test_the_violation_is_fixed(path: Path) -> None:
     assert run(plan_in(path)).violation is None
 
 
@@ -59,11 +59,11 @@ UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "entries_of_a_later_term_taken_for_the_bridges_own": terms_do_not_count,
     "tabs_of_a_killed_bridge_handed_in_nothing": nothing_is_handed_in,
 }
-"""What mended it, taken back."""
+"""For each schedule, a patch that undoes its fix."""
 
 
 @pytest.mark.parametrize("name", UNDONE)
-def test_without_its_mend_it_shows_again(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_violation_returns_without_its_fix(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     (path,) = [path for path in KEPT if path.stem == name]
     UNDONE[name](monkeypatch)
     violation = run(plan_in(path)).violation
@@ -75,8 +75,11 @@ def test_without_its_mend_it_shows_again(name: str, monkeypatch: pytest.MonkeyPa
 def test_a_leader_that_stays_deaf_after_the_laptop_slept(
     monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:
-    """It had seen one round trip, during which the laptop slept. When the first one counted as the
-    estimate, the election timeout was six times as long from then on, with nobody to correct it."""
+    """The leader had measured one round trip, during which the laptop slept.
+
+    When the first sample was taken as the estimate, the election timeout grew sixfold and nothing
+    ever corrected it.
+    """
     plan = replace(draw_plan(3721), seed=seed)
     assert run(plan).violation is None
 

@@ -1,4 +1,4 @@
-"""Clients, bridges and data of 0.1 work, or are refused plainly (docs/versions.md).
+"""Clients, bridges and data from 0.1 work, or get a clear refusal (docs/versions.md).
 
 ``record.py`` made the material with the old code: ``0.1-early`` at commit 0ce230b, the last with
 protocol 1, and ``0.1-late`` at 69efdb5. The tokens in it were made for these recordings.
@@ -60,7 +60,7 @@ async def upgraded(
 
 @contextlib.asynccontextmanager
 async def replaying(*texts: str) -> AsyncIterator[str]:
-    """The origin of a server that says this on every socket."""
+    """Run a server that sends these texts on every socket, and yield its origin."""
 
     async def talk(socket: ServerConnection) -> None:
         for text in texts:
@@ -119,7 +119,7 @@ async def test_a_script_at_an_early_bridge_says_what_to_do(said: list[str]) -> N
 
 
 @pytest.mark.parametrize("old", [LATE])
-async def test_a_late_client_goes_on_with_its_session(
+async def test_a_late_client_resumes_its_session(
     upgraded: Bridge, old: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     wire, said = WIRE[old], WIRE[old]["frames"]

@@ -84,7 +84,7 @@ test("a signal ends the wait", async () => {
   assert.equal(said.length, 2);
 });
 
-test("whoever shows the address to join is called when it changes, and only then", async () => {
+test("status watchers are called only when the join address changes", async () => {
   const { connection, hear } = await joined();
   const shown: string[] = [];
   connection.onStatus(() => shown.push(connection.joinUrl));
@@ -94,7 +94,7 @@ test("whoever shows the address to join is called when it changes, and only then
   assert.deepEqual(shown, ["", join_url]);
 });
 
-test("phones cannot open the address: the laptop's next one is shown, and the first again", async () => {
+test("nextJoinUrl cycles through the laptop's addresses", async () => {
   const { connection, hear } = await joined();
   assert.deepEqual(connection.joinUrls, [], "only presenters have them");
   assert.equal(connection.presenterUrl, "");
@@ -126,7 +126,7 @@ test("replies reach their own promise, in any order", async () => {
   assert.deepEqual(await Promise.all(replies), ["one", "two"]);
 });
 
-test("an error rejects with its code and sentence", async () => {
+test("an error rejects with its code and message", async () => {
   const { connection, hear } = await joined();
   const reply = connection.send(1);
   const error = { code: "poll_closed", message: "This poll is closed." };
@@ -139,14 +139,14 @@ test("an error rejects with its code and sentence", async () => {
   });
 });
 
-test("a payload that cannot travel is refused at once and never sent", async () => {
+test("an invalid payload is refused at once and never sent", async () => {
   const { connection, said } = await joined();
   await assert.rejects(connection.send("x".repeat(70_000)), { code: "too_large" });
   await assert.rejects(connection.send(1n), { code: "bad_reply" });
   assert.deepEqual(said, []);
 });
 
-test("state watchers get what is there, then each change, frozen", async () => {
+test("state watchers get the current state, then each change, frozen", async () => {
   const { connection, hear } = await joined();
   const seen: Json[] = [];
   connection.onState((value) => seen.push(value));
@@ -195,7 +195,7 @@ test("messages and status reach all subscribers until they unsubscribe", async (
   assert.deepEqual(counts, [3, 4]);
 });
 
-test("a watcher that throws keeps nobody else from being told", async (t) => {
+test("a watcher that throws does not block the others", async (t) => {
   const { connection, hear } = await joined();
   const late: (() => void)[] = [];
   t.mock.method(globalThis, "setTimeout", (run: () => void) => late.push(run));
@@ -246,7 +246,7 @@ test("connecting twice makes two connections, and closing one leaves the other a
   assert.equal(said.at(-1)?.kind, "close", "the page leaves with the last one");
 });
 
-test("a page seals to whom the bridge named, or to a device", async () => {
+test("a page seals to the presenters' key, or to a device", async () => {
   const { connection, hear } = await joined();
   await assert.rejects(connection.open(await connection.seal("secret")), { code: "bad_seal" });
   const to = { deviceId: SEALER_ID, key: await connection.sealingKey() };

@@ -81,7 +81,7 @@ test("the second is tried after a jittered moment, those after it at once", () =
   assert.deepEqual(told, ["failed"]);
 });
 
-test("silence everywhere fails in the end", () => {
+test("the round fails if no target answers", () => {
   const { clock, dialer, sockets, told, targets } = played("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + DIAL_MS - 1);
@@ -92,7 +92,7 @@ test("silence everywhere fails in the end", () => {
   assert.equal(sockets.size, 2);
 });
 
-test("what is still connecting then is kept: no second socket to the same target", () => {
+test("a socket that is still connecting is reused in the next round", () => {
   const { clock, dialer, opened, told, targets } = played("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + DIAL_MS);
@@ -102,7 +102,7 @@ test("what is still connecting then is kept: no second socket to the same target
   assert.deepEqual(opened, ["a", "b"]);
 });
 
-test("it is taken when it opens late, also between two rounds", () => {
+test("a socket that opens late is taken, even between rounds", () => {
   const { clock, dialer, sockets, told, targets } = played("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + DIAL_MS + 1000);
@@ -112,7 +112,7 @@ test("it is taken when it opens late, also between two rounds", () => {
   assert.equal(clock.wait, undefined);
 });
 
-test("a kept one that fails lets the next round open another", () => {
+test("a kept socket that fails is replaced in the next round", () => {
   const { clock, dialer, opened, sockets, told, targets } = played("a");
   dialer.dial(targets);
   clock.pass(DIAL_MS);
@@ -124,7 +124,7 @@ test("a kept one that fails lets the next round open another", () => {
   assert.deepEqual(told, ["failed", "failed"]);
 });
 
-test("one that connects for very long is replaced", () => {
+test("a socket that takes too long to connect is replaced", () => {
   const { clock, dialer, opened, sockets, told, targets } = played("a");
   dialer.dial(targets);
   const first = sockets.get("a");
@@ -138,7 +138,7 @@ test("one that connects for very long is replaced", () => {
   assert.deepEqual(opened, ["a", "a"]);
 });
 
-test("after a sleep only sockets of this moment are trusted", () => {
+test("after a sleep only recent sockets are kept", () => {
   const { clock, dialer, opened, sockets, targets } = played("a", "b");
   dialer.dial(targets);
   const first = sockets.get("a");
@@ -154,7 +154,7 @@ test("after a sleep only sockets of this moment are trusted", () => {
   assert.deepEqual(opened, ["a", "b", "a"]);
 });
 
-test("a target that the browser refuses is one that failed", () => {
+test("a target that the browser refuses counts as failed", () => {
   const { clock, dialer, sockets, told, targets } = played("refused by the browser", "b");
   dialer.dial(targets);
   clock.pass(SPREAD_MS);

@@ -42,7 +42,7 @@ test("the device key is kept, and replaced if it was tampered with", () => {
   assert.match(deviceKey(store), /^[0-9a-f]{32}$/);
 });
 
-test("without storage there are keys and tokens all the same", () => {
+test("keys and tokens work without storage", () => {
   for (const store of forbidden) assert.match(deviceKey(store), /^[0-9a-f]{32}$/);
   assert.equal(findTokens(place("#join=abc", forbidden), {}).join, "abc");
   assert.equal(findTokens(place("", forbidden), {}).join, undefined);
@@ -92,7 +92,7 @@ test("a refused token is forgotten everywhere, others are not", () => {
   assert.deepEqual(findTokens(place("", stores), {}), { join: undefined, presenter: undefined });
 });
 
-test("tokens with signs of their own survive the address", () => {
+test("tokens with punctuation survive the address", () => {
   const token = "a-b_c.d~e";
   assert.equal(findTokens(place(`#join=${token}`, []), {}).join, token);
 });

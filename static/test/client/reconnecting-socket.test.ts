@@ -69,7 +69,7 @@ class Log implements ReconnectingEvents {
   }
 }
 
-/** A bridge, and a socket to it that is five times as impatient as in a browser. */
+/** A bridge, and a socket to it whose clock runs five times as fast. */
 async function kept(
   t: TestContext,
 ): Promise<{ bridge: Bridge; reconnecting: ReconnectingSocket; log: Log }> {
@@ -101,7 +101,7 @@ test("hello, welcome, then frames both ways", async (t) => {
   assert.deepEqual(await peer.next(), { type: "open_session" });
 });
 
-test("pings go on, and tell the round trip", async (t) => {
+test("pings repeat and report the round-trip time", async (t) => {
   const { bridge } = await kept(t);
   const peer = await bridge.accept();
   const rtts: unknown[] = [];
@@ -168,7 +168,7 @@ test("a bridge that restarts is found again", async (t) => {
   await until(() => reconnecting.connected, "the new bridge");
 });
 
-test("an error that is not fatal is told, and nothing ends", async (t) => {
+test("a non-fatal error is reported and keeps the connection", async (t) => {
   const { bridge, reconnecting, log } = await kept(t);
   const peer = await bridge.accept();
   await peer.welcome();
@@ -259,7 +259,7 @@ test("retries: the first at once but spread, then longer, never beyond the cap",
   assert.ok(waits.every(([least]) => least === 50));
 });
 
-test("a socket that lasted makes the next retry a first one; one that did not, does not", () => {
+test("only a socket that lasted resets the backoff", () => {
   const all = played();
   const { clock, last } = all;
   clock.chance = 0.999;
@@ -275,7 +275,7 @@ test("a socket that lasted makes the next retry a first one; one that did not, d
   assert.ok(failing(all) < 250);
 });
 
-test("a bridge with too much to do is given time", () => {
+test("a busy bridge is given more time", () => {
   const all = played();
   all.last().welcome();
   all.last().say({ type: "error", code: "rate_limited", message: "?" });
@@ -296,7 +296,7 @@ for (const code of ["bad_token", "version_mismatch"]) {
   });
 }
 
-test("a constructor that throws is an attempt that failed", () => {
+test("a constructor that throws counts as a failed attempt", () => {
   const clock = new ManualClock();
   let attempts = 0;
   const reconnecting = new ReconnectingSocket(
@@ -312,7 +312,7 @@ test("a constructor that throws is an attempt that failed", () => {
   assert.ok(attempts > 5);
 });
 
-test("the silence after a ping ends the socket exactly when its time is over", () => {
+test("an unanswered ping closes the socket exactly at its deadline", () => {
   const { clock, log, last } = played();
   last().welcome();
   last().say(STATUS);
@@ -378,7 +378,7 @@ test("a pong counts for its own ping only", () => {
   assert.deepEqual(last().sent.at(-1), { type: "ping", n: 3, rtt: 30 });
 });
 
-test("starting twice is starting once", () => {
+test("starting twice opens one socket", () => {
   const { reconnecting, sockets } = played();
   reconnecting.start();
   assert.equal(sockets.length, 1);
@@ -391,7 +391,7 @@ test("a second welcome changes nothing", () => {
   assert.deepEqual(log.lines, ["welcomed"]);
 });
 
-test("a socket that is silent after a probe is replaced soon, also by its own bridge", () => {
+test("a socket that ignores a probe is soon replaced, even at the same bridge", () => {
   const { clock, reconnecting, log, sockets, last } = played();
   last().welcome();
   last().say(STATUS);
@@ -433,7 +433,7 @@ test("a socket that opens between two rounds is taken", () => {
   assert.equal(sockets.length, 1, "the retry is off");
 });
 
-test("what a given-up socket still says is not heard", () => {
+test("events from an abandoned socket are ignored", () => {
   const { clock, log, sockets, last } = played();
   last().welcome();
   last().say(STATUS);
@@ -498,7 +498,7 @@ test("a lost bridge is tried once more, at once, then the other one", () => {
   assert.deepEqual(at.get("b")?.sent[0], HELLO);
 });
 
-test("what is expected and does not come: a ping, then another bridge, all within a second", () => {
+test("an overdue frame triggers a ping, then a move to another bridge", () => {
   const { clock, reconnecting, log, at } = between();
   const first = at.get("a");
   reconnecting.expect(true);
@@ -512,7 +512,7 @@ test("what is expected and does not come: a ping, then another bridge, all withi
   assert.ok(first.closed);
 });
 
-test("a phone that roams keeps its bridge, if only tabs are elsewhere", () => {
+test("a roaming phone keeps its bridge if the only alternatives are tabs", () => {
   const { clock, reconnecting, log, rounds, at } = between(false);
   reconnecting.expect(true);
   clock.pass(QUIET_MS + ROAM_MS - 1);
@@ -535,7 +535,7 @@ test("a stall does not shorten the time allowed for roaming", () => {
   assert.deepEqual(rounds, ["start"]);
 });
 
-test("if no other bridge answers, the page looks further once it has not roamed", () => {
+test("if no other bridge answers, the search widens after the roaming time", () => {
   const { clock, reconnecting, rounds } = between();
   reconnecting.expect(true);
   clock.pass(QUIET_MS + SUSPECT_MS);
@@ -554,7 +554,7 @@ test("heartbeats need no pings", () => {
   assert.equal(at.get("a")?.pings, 1);
 });
 
-test("with nothing expected a quiet bridge is pinged as rarely as ever", () => {
+test("a quiet bridge gets no extra pings while nothing is expected", () => {
   const { clock, at } = between();
   clock.pass(PING_MS - 1);
   assert.equal(at.get("a")?.pings, 1);

@@ -1,4 +1,4 @@
-/** Sealed values, as Python has them (tests/vectors/sealed.json). */
+/** Sealed values match Python's (tests/vectors/sealed.json). */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -28,7 +28,7 @@ const refusal =
   (error: unknown): boolean =>
     error instanceof RequestError && error.code === code;
 
-test("what either language sealed opens, for presenters only if it is for them", async () => {
+test("values sealed in either language open only for their recipients", async () => {
   assert.equal(voter.key, vectors.keys.device);
   assert.deepEqual(new Set(vectors.sealed.map(({ by }) => by)), new Set(["python", "typescript"]));
   for (const { to, sealed, value } of vectors.sealed) {
@@ -38,7 +38,7 @@ test("what either language sealed opens, for presenters only if it is for them",
   }
 });
 
-test("what does not open says so", async () => {
+test("a value that does not open rejects with bad_seal", async () => {
   for (const sealed of vectors.bad) {
     await assert.rejects(presenter.open(sealed), refusal("bad_seal"), sealed);
   }

@@ -1,4 +1,4 @@
-/** What only pages need of a session; its rules are in transcripts.test.ts. */
+/** The session features that only pages need. transcripts.test.ts covers the shared rules. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -55,7 +55,7 @@ function opened(): Session {
   return session;
 }
 
-test("what was to go out over a socket that is gone does not go out over the next one", () => {
+test("frames queued for a lost socket are dropped", () => {
   const session = opened();
   session.request(1, "a", LIMIT, 0);
   session.disconnected();
@@ -94,7 +94,7 @@ test("a request that was not sent can be withdrawn, and leaves no gap", () => {
   );
 });
 
-test("a request that was sent is repeated when nobody waits for it any more", () => {
+test("a sent request is still repeated after it is aborted", () => {
   const session = opened();
   session.request(1, "a", LIMIT, 0);
   session.abort(1);
@@ -104,7 +104,7 @@ test("a request that was sent is repeated when nobody waits for it any more", ()
   assert.equal(sent(session), "7:1/0");
 });
 
-test("firm replies are not kept, and of provisional ones not all", () => {
+test("only the latest provisional replies are kept", () => {
   const session = opened();
   const last = PROVISIONAL_KEPT + 2;
   for (let serial = 1; serial <= last; serial += 1) {

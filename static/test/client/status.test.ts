@@ -66,14 +66,14 @@ test("before the first welcome: offline, and connecting", () => {
   assert.equal(status.ready, false);
 });
 
-test("a bridge that goes to another epoch has another id, and is still one", () => {
+test("a bridge whose id changes with the epoch is listed once", () => {
   const { keeper, last } = connected();
   const bridges = ["b2", "c1"].map((node_id) => ({ node_id, urls: [], clients: 1 }));
   keeper.learn({ status: { ...HOSTED, bridges } });
   assert.deepEqual(last().bridges, ["b2", "c1"]);
 });
 
-test("part of the group cannot be heard: said, while all else is well", () => {
+test("a split group is shown as provisional", () => {
   const { keeper, told, last } = connected();
   keeper.learn({ status: { ...HOSTED, epoch: 2, provisional: true } });
   assert.equal(last().state, "provisional");
@@ -83,7 +83,7 @@ test("part of the group cannot be heard: said, while all else is well", () => {
   assert.deepEqual(words(told), ["offline", "connected", "provisional", "connected"]);
 });
 
-test("joining a group that is well goes straight to connected", () => {
+test("joining a healthy group goes straight to connected", () => {
   const { told, last } = connected();
   assert.deepEqual(words(told), ["offline", "connected"]);
   const { text: _, ...rest } = last();
@@ -127,7 +127,7 @@ test("a quick hand-over is not shown as a state, though its facts are", () => {
   assert.deepEqual(words(told), ["offline", "connected"]);
 });
 
-test("a slower one is, and ends at once", () => {
+test("a slow hand-over is shown until there is a host", () => {
   const { clock, keeper, told } = connected();
   keeper.learn({ status: HOSTLESS });
   clock.pass(TAKING_OVER_MS);
@@ -135,7 +135,7 @@ test("a slower one is, and ends at once", () => {
   assert.deepEqual(words(told), ["offline", "connected", "taking-over", "connected"]);
 });
 
-test("no quorum is said after its time, until there is a host again", () => {
+test("a lost quorum is shown after a delay, until it returns", () => {
   const { clock, keeper, told, last } = connected();
   keeper.learn({ status: SPLIT });
   clock.pass(NO_QUORUM_MS - 1);
@@ -154,7 +154,7 @@ test("no quorum is said after its time, until there is a host again", () => {
   ]);
 });
 
-test("a split from before the link broke is not counted on", () => {
+test("reconnecting restarts the no-quorum delay", () => {
   const { clock, keeper, last } = connected();
   keeper.learn({ status: SPLIT });
   keeper.learn({ connected: false, heard: false });
@@ -198,7 +198,7 @@ test("back to a bridge without a host: never a moment of connected", () => {
   assert.deepEqual(words(told), ["offline", "connected", "offline", "taking-over"]);
 });
 
-test("a status that is the same is told once", () => {
+test("an unchanged status is not reported again", () => {
   const { keeper, told } = connected();
   const before = told.length;
   keeper.learn({ status: { ...HOSTED, successors: [...HOSTED.successors] } });
@@ -215,7 +215,7 @@ test("before the first host it is not called a take-over", () => {
   assert.match(last().text, /Getting ready/);
 });
 
-test("an end for good says why, and nothing follows", () => {
+test("a fatal error is shown, and nothing follows", () => {
   const { clock, keeper, last, told } = connected();
   const error = { code: "bad_token", message: "The join token is wrong." };
   keeper.learn({ error, ended: true, connected: false, heard: false });
@@ -226,7 +226,7 @@ test("an end for good says why, and nothing follows", () => {
   assert.equal(told.length, before);
 });
 
-test("the sentence tells who hosts, and what to expect", () => {
+test("the text says who hosts and what to expect", () => {
   const { clock, keeper, last } = connected();
   assert.equal(last().text, "Connected.");
   const node = { kind: "status", role: "leader", epoch: 1, term: 3, leaderId: "n1" } as const;

@@ -1,4 +1,4 @@
-/** Where a page tries, and in which order. */
+/** Which addresses a page dials, and in what order. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -81,12 +81,12 @@ test("what an earlier load knew is tried after home", () => {
   assert.deepEqual(new Set(names("start")), new Set([HOME, A.urls[0], B.urls[0]]));
 });
 
-test("the bridge that was lost first, then the others; not under its second name", () => {
+test("the lost bridge is tried first, and under one name only", () => {
   const { names, home } = atHome(A, B);
   assert.deepEqual(names("lost", home), [HOME, B.urls[0]]);
 });
 
-test("a bridge with a new id is still the one where it was reached", () => {
+test("a bridge with a new id is recognised by its address", () => {
   const { bridges, names, home } = atHome(A, B);
   bridges.learn([{ ...A, node_id: "a2" }, B], HOME);
   assert.deepEqual(names("lost", home), [HOME, B.urls[0]]);
@@ -98,7 +98,7 @@ test("a bridge that sends us away, or is silent, is tried last", () => {
   assert.deepEqual(names("silent", home), [B.urls[0], HOME]);
 });
 
-test("elsewhere, home is still known", () => {
+test("home is remembered at another bridge", () => {
   const { bridges, home, names } = atHome(A, B);
   const there = bridges.round("move", home)[0];
   assert.ok(there);
@@ -116,13 +116,13 @@ test("a page that is sent away takes the bridge with the fewest clients", () => 
 });
 
 test("pages that must move even out the bridges' load", () => {
-  // A's 4 are to be shared by B with 2 and C with 6: all 4 must go to B.
+  // A has 4 clients, B has 2 and C has 6, so all of A's must go to B.
   const { clock, names, home } = atHome(A, B, C);
   for (const chance of [0, 0.3, 0.6, 0.999]) {
     clock.chance = chance;
     assert.equal(names("lost", home)[1], B.urls[0]);
   }
-  // With 8 to share and 5 and 5 there, half of them each.
+  // A has 8 clients and the others 5 each, so each gets half.
   const even = atHome({ ...A, clients: 8 }, { ...B, clients: 5 }, { ...C, clients: 5 });
   const chosen = [0, 0.25, 0.49, 0.51, 0.75, 0.999].map((chance) => {
     even.clock.chance = chance;
@@ -131,7 +131,7 @@ test("pages that must move even out the bridges' load", () => {
   assert.deepEqual(chosen, [true, true, true, false, false, false]);
 });
 
-test("a bridge's further addresses have their turn in later rounds", () => {
+test("a bridge's other addresses are tried in later rounds", () => {
   const { names, home } = atHome(C);
   const tried = new Set(
     [names("lost", home)[1], names("again", home), names("again", home)].flat(),
@@ -139,7 +139,7 @@ test("a bridge's further addresses have their turn in later rounds", () => {
   assert.ok(C.urls.every((url) => tried.has(url)));
 });
 
-test("after a failed round another one begins it", () => {
+test("after a failed round, the next starts with another target", () => {
   const { names, home } = atHome(A, B);
   const firsts = new Set(Array.from({ length: 4 }, () => names("again", home)[0]));
   assert.deepEqual(firsts, new Set([HOME, B.urls[0]]));
@@ -156,7 +156,7 @@ test("a URL that is not an origin is ignored", () => {
   assert.deepEqual(names("start"), [HOME]);
 });
 
-test("other ways come after all bridges, but before them when one of them was lost", () => {
+test("tabs are tried after all bridges, unless a tab was just lost", () => {
   const { bridges, names, home } = atHome(A, B);
   const way: Target = {
     name: "tab n7",

@@ -157,7 +157,7 @@ for (const { name, steps } of vectors.transcripts) {
   });
 }
 
-test("both languages keep and repeat alike", () => {
+test("both languages use the same limits", () => {
   assert.equal(PROVISIONAL_KEPT, vectors.constants.provisional_kept);
   assert.equal(REPEAT_MS, vectors.constants.repeat_seconds * 1000);
 });

@@ -51,12 +51,12 @@ interface Loaded {
   readonly sockets: Answering[];
   /** Origins that refuse every socket. */
   readonly gone: Set<string>;
-  /** The latest socket of the page before, and of this one. */
+  /** The latest socket of the previous page, and of this one. */
   readonly old: () => Answering;
   readonly own: () => Answering;
 }
 
-/** A page is loaded whose predecessor left a vote. */
+/** Load a page whose predecessor left an unanswered vote. */
 function loaded(): Loaded {
   const clock = new ManualClock();
   const sockets: Answering[] = [];
@@ -98,7 +98,7 @@ function loaded(): Loaded {
   return { clock, runtime, sockets, gone, old: last(OLD), own: last(OWN) };
 }
 
-test("a newer vote waits for the older one, also when the host goes away meanwhile", () => {
+test("a newer vote waits for the older one, even across a change of host", () => {
   const { clock, runtime, old, own } = loaded();
   own().say(STATUS);
   runtime.hear({ kind: "request", id: 1, payload: "newer" });
@@ -133,7 +133,7 @@ test("a newer vote does not wait for ever for one that does not get through", ()
   assert.ok(own().has("open_session"));
 });
 
-test("the older vote follows to a bridge that the page has heard of since", () => {
+test("the older vote moves to a newly discovered bridge", () => {
   const { clock, sockets, gone, old, own } = loaded();
   const bridges = [HOME, OTHER].map((url, index) => ({
     node_id: `b${index + 1}`,
@@ -170,7 +170,7 @@ test("a page that comes back repeats what another one left in its tab meanwhile"
   assert.equal(open.length, 1, "its own are not repeated twice");
 });
 
-test("a page that is shown again finds out at once that the older vote's socket is dead, too", () => {
+test("a page that is shown again also probes the older vote's socket", () => {
   const { clock, runtime, old } = loaded();
   const dead = old();
   dead.say({ ...STATUS, host: null });

@@ -62,7 +62,7 @@ test("closing leaves nothing behind, however often it is connected again", async
   await until(() => workers.every(({ terminated }) => terminated), "the end of the workers");
 });
 
-test("closed before the first paint, it bears no mark of a replica", async (t) => {
+test("closing before the first paint leaves no replica marker", async (t) => {
   const { connect } = await client(t);
   const connecting = connect();
   workers[0]?.say(joined);
@@ -72,7 +72,7 @@ test("closed before the first paint, it bears no mark of a replica", async (t) =
   assert.equal(sessionStorage.held.has("ftweb.replica"), false);
 });
 
-test("the last words of a closed connection are not the next one's", async (t) => {
+test("late messages from a closed connection do not affect the next one", async (t) => {
   const { connect } = await client(t);
   const connecting = connect();
   workers[0]?.say(joined);
@@ -103,7 +103,7 @@ test("a refused page does not try again when it comes back from the cache", asyn
   (await again).close();
 });
 
-test("votes of the page before outlast a worker that did not load, and not a close", async (t) => {
+test("the previous page's votes survive a failed worker, but not a close", async (t) => {
   const { connect } = await client(t);
   const left = "[left]";
   sessionStorage.setItem("ftweb.unanswered", left);
@@ -118,7 +118,7 @@ test("votes of the page before outlast a worker that did not load, and not a clo
   assert.equal(sessionStorage.getItem("ftweb.unanswered"), null);
 });
 
-test("where the browser keeps nothing, the device's key lasts as long as the page", async (t) => {
+test("without storage, the device key lasts as long as the page", async (t) => {
   const { connect } = await client(t);
   const keys: string[] = [];
   for (const round of [0, 1]) {
@@ -133,7 +133,7 @@ test("where the browser keeps nothing, the device's key lasts as long as the pag
   assert.equal(keys[0], keys[1]);
 });
 
-test("a script that did not come is asked for at another address", async (t) => {
+test("a script that failed to load is retried at a new URL", async (t) => {
   const { qrSvg } = await client(t);
   const addresses: string[] = [];
   for (let attempt = 0; attempt < 3; attempt += 1) {

@@ -53,7 +53,7 @@ test("a change is shown at once, and until the state has it", async () => {
   assert.deepEqual(drawn.at(-1), { choice: "C", voters: 2 });
 });
 
-test("it is taken back if the server says no, or has changed nothing", async () => {
+test("a change is undone if the server refuses it or changes nothing", async () => {
   mock.timers.enable({ apis: ["setTimeout"] });
   const { drawn, during } = setUp();
   await assert.rejects(during(Promise.reject(new Error("closed")), toB), /closed/);

@@ -1,4 +1,4 @@
-/** What an app's types say of a connection. `npm run check` is the test: nothing here runs. */
+/** Type tests for a connection. `npm run check` checks them; nothing here runs. */
 
 import { connect, type Json } from "../../src/entry/client";
 import { createHelpers } from "../../src/entry/helpers";

@@ -99,7 +99,7 @@ async function told({ copies, first }: Made): Promise<Record<string, unknown>> {
   return first.reports.at(-1) ?? assert.fail();
 }
 
-test("one bridge is told, the first by its address, which browser has room for how much", async () => {
+test("a tab reports its free space to the bridge with the lowest address", async () => {
   const made = await make();
   const { tab, ...rest } = await told(made);
   assert.match(String(tab), /^[0-9a-f]{32}$/);
@@ -109,7 +109,7 @@ test("one bridge is told, the first by its address, which browser has room for h
   await end(made);
 });
 
-test("another one is told when the first is silent, or does not know of it", async () => {
+test("the report goes to the next bridge if the first is down or answers 404", async () => {
   const made = await make();
   made.first.answer = undefined;
   await told(made);
@@ -121,7 +121,7 @@ test("another one is told when the first is silent, or does not know of it", asy
   await end(made);
 });
 
-test("a tab without a token tells nothing", async () => {
+test("a tab without a token sends no report", async () => {
   const made = await make();
   Object.assign(made.all.world, { token: () => "" });
   made.copies.soon();
@@ -130,7 +130,7 @@ test("a tab without a token tells nothing", async () => {
   await end(made);
 });
 
-test("what it is asked to copy is fetched once, and told when it is there", async () => {
+test("a requested copy is fetched once, then reported", async () => {
   const made = await make();
   made.first.answer = { ...NOTHING, copy: made.id };
   await told(made);
@@ -167,7 +167,7 @@ test("a tab without room says so", async () => {
   await end(off);
 });
 
-test("copies have a bound of their own, and stay below that of all files", async () => {
+test("copies have their own limit, within the limit for all files", async () => {
   const made = await make();
   await made.shelf.use("copy", large(1000), new Set(), true);
   await made.shelf.use("own", large(5000), new Set());
@@ -191,7 +191,7 @@ test("a file above the bound is not fetched, whoever asks", async () => {
   await end(made);
 });
 
-test("another file than was asked for is not kept", async () => {
+test("a file that does not match the requested id is not kept", async () => {
   const made = await make();
   made.first.answer = { ...NOTHING, copy: "d".repeat(64) };
   await told(made);
@@ -201,7 +201,7 @@ test("another file than was asked for is not kept", async () => {
   await end(made);
 });
 
-test("a browser that could not save it forgets it, and says that it has no room", async () => {
+test("a copy that cannot be saved is dropped, and the tab reports no room", async () => {
   const made = await make();
   made.shelf.fails = true;
   made.first.answer = { ...NOTHING, copy: made.id };
@@ -216,7 +216,7 @@ test("a browser that could not save it forgets it, and says that it has no room"
   await end(made);
 });
 
-test("a copy that fails is not begun again at once", async () => {
+test("a failed copy is not retried at once", async () => {
   let begun = 0;
   const made = await make({
     fetch: () => {
@@ -249,7 +249,7 @@ test("a download takes over a copy in progress", async () => {
   await end(made);
 });
 
-test("what the page fetches itself is not fetched beside it", async () => {
+test("a file that the page is fetching is not also copied", async () => {
   const made = await make();
   made.means.inUse.add(made.id);
   made.first.answer = { ...NOTHING, copy: made.id };
@@ -259,7 +259,7 @@ test("what the page fetches itself is not fetched beside it", async () => {
   await end(made);
 });
 
-test("a copy that nobody names any more is forgotten after a while, a download is not", async () => {
+test("an unreferenced copy expires, but a download does not", async () => {
   const made = await make();
   const before = Date.now() - FILES_UNNAMED_SECONDS * 1000 - 1;
   const put = (id: string, copy: boolean, usedAt: number): void =>
@@ -276,7 +276,7 @@ test("a copy that nobody names any more is forgotten after a while, a download i
   await end(made);
 });
 
-test("what the bridge lacks is given, if it is here", async () => {
+test("a file that the bridge lacks is uploaded if the tab has it", async () => {
   const made = await make({ sources: new Map([["c".repeat(64), { manifest: FILE }]]) });
   made.first.answer = { ...NOTHING, give: ["c".repeat(64), "d".repeat(64)] };
   await told(made);
@@ -285,7 +285,7 @@ test("what the bridge lacks is given, if it is here", async () => {
   await end(made);
 });
 
-test("copies make room first, then what was used longest ago", () => {
+test("copies are evicted first, then the least recently used", () => {
   const half = large(FILES_KEPT_IN_TAB_BYTES / 2);
   const kept = (id: string, usedAt: number, copy = false): Kept => ({
     id,
@@ -317,7 +317,7 @@ function keeping({ all, means }: Made, bridges: readonly Holder[], clock?: Clock
   );
 }
 
-test("a list that changes all the time does not put it off", async () => {
+test("a constantly changing list does not postpone the upload", async () => {
   const made = await make();
   const clock = new ManualClock();
   const keeper = keeping(made, [made.first], clock);
@@ -330,7 +330,7 @@ test("a list that changes all the time does not put it off", async () => {
   await end(made);
 });
 
-test("a bridge is given what it lacks, once at a time", async () => {
+test("concurrent offers upload each missing chunk once", async () => {
   const made = await make();
   const keeper = keeping(made, [made.first]);
   await Promise.all([keeper.offer(FILE), keeper.offer(FILE)]);
@@ -345,7 +345,7 @@ test("a bridge is given what it lacks, once at a time", async () => {
   await end(made);
 });
 
-test("what is being shared already is not offered beside it", async () => {
+test("a file that is being shared is not also offered", async () => {
   const made = await make();
   const keeper = keeping(made, [made.first]);
   keeper.giving.add(made.id);

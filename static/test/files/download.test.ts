@@ -10,7 +10,7 @@ import { until } from "../support/until";
 const get = ({ world, store, job, holders }: Rig): Promise<void> =>
   fetchFile(world, store, job, ID, FILE, holders);
 
-test("a file comes from both", async () => {
+test("a download uses both holders", async () => {
   const all = await rig();
   await get(all);
   assert.ok((await all.store.content()).equals(CONTENT));
@@ -19,7 +19,7 @@ test("a file comes from both", async () => {
   await all.end();
 });
 
-test("on from the next byte when one breaks off", async () => {
+test("an interrupted chunk resumes from the next byte", async () => {
   const all = await rig();
   const [breaking, other] = all.bridges;
   breaking.breaksAfter = 1000;
@@ -29,7 +29,7 @@ test("on from the next byte when one breaks off", async () => {
   await all.end();
 });
 
-test("all die, and one comes back", async () => {
+test("a download survives all holders dying if one returns", async () => {
   const all = await rig();
   for (const bridge of all.bridges) bridge.breaksAfter = 20_000;
   const done = get(all);
@@ -45,7 +45,7 @@ test("all die, and one comes back", async () => {
   await all.end();
 });
 
-test("a pause keeps every byte, and is nobody's fault", async () => {
+test("a pause keeps every byte and does not penalise the holder", async () => {
   const all = await rig();
   const [first, second] = all.bridges;
   await second.stop();
@@ -76,7 +76,7 @@ test("a pause keeps every byte, and is nobody's fault", async () => {
   await all.end();
 });
 
-test("what is here is not asked for", async () => {
+test("stored chunks are not requested", async () => {
   const all = await rig();
   for (const index of [0, 1, 2, 3, 4, 5, 6, 7, 8]) {
     all.store.chunks.set(FILE.chunks[index] ?? "", new Blob([new Uint8Array(cut(index))]));
@@ -89,7 +89,7 @@ test("what is here is not asked for", async () => {
   await all.end();
 });
 
-test("a cancelled one ends", async () => {
+test("a cancelled download rejects", async () => {
   const all = await rig();
   for (const bridge of all.bridges) bridge.breaksAfter = 0;
   const done = get(all);

@@ -29,7 +29,7 @@ test("hashes are SHA-256", async () => {
   assert.equal(sha.of(""), hex(""));
 });
 
-test("ids are those that Python gives", () => {
+test("ids match Python's", () => {
   const known = vectors("manifests.json") as { manifest: unknown; id: string }[];
   assert.ok(known.length >= 4);
   for (const { manifest, id } of known) {
@@ -68,7 +68,7 @@ test("names and types are sanitised", () => {
   assert.equal(chunkBytesFor(limits.FILE_BYTES), limits.FILE_CHUNK_BYTES_MOST);
 });
 
-test("bounds are those of ftweb/limits.py", () => {
+test("limits match ftweb/limits.py", () => {
   const text = readFileSync(join(FTWEB_ROOT, "ftweb", "limits.py"), "utf8");
   const known = new Map<string, number>();
   for (const [, name = "", sum = ""] of text.matchAll(/^(FILES?_\w+): Final = (.+)$/gm)) {
@@ -155,7 +155,7 @@ test("the next byte comes from another holder", () => {
   assert.equal(transfer.received, CHUNK);
 });
 
-test("a pause is nobody's fault", () => {
+test("a pause does not penalise the holder", () => {
   const holders = new Holders(["a"]);
   const transfer = new Transfer(FILE, holders, hex);
   const first = begin(transfer);
@@ -197,7 +197,7 @@ test("a wrong chunk is fetched again, from one holder only", () => {
   assert.equal(transfer.take(fifth, new Uint8Array(CHUNK + 1), 1), "wrong", "too much");
 });
 
-test("any faults that end leave the right file", () => {
+test("the file is intact after any temporary faults", () => {
   for (let seed = 1; seed <= 200; seed++) {
     let state = seed;
     const chance = (): number => {

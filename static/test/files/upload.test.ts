@@ -29,7 +29,7 @@ test("a file is described as Python would", async () => {
   await all.end();
 });
 
-test("only what is missing is given", async () => {
+test("only missing chunks are uploaded", async () => {
   const all = await rig();
   const [first] = all.bridges;
   first.given.set(2, cut(2));
@@ -42,7 +42,7 @@ test("only what is missing is given", async () => {
   assert.equal(await missingAt(all.job, first.origin, ID), undefined);
 });
 
-test("when one dies, another one gets it", async () => {
+test("an upload moves to another bridge when one dies", async () => {
   const all = await rig();
   const [first, second] = all.bridges;
   await first.stop();
@@ -53,7 +53,7 @@ test("when one dies, another one gets it", async () => {
   await all.end();
 });
 
-test("when all are full, that is said", async () => {
+test("an upload rejects when all bridges are full", async () => {
   const all = await rig();
   for (const bridge of all.bridges) {
     bridge.refuses = 507;
@@ -67,7 +67,7 @@ test("when all are full, that is said", async () => {
   await all.end();
 });
 
-test("what is slow and moves is not given up", async () => {
+test("a slow upload that makes progress does not time out", async () => {
   const all = await rig(700, 2); // 2.8 s for each chunk; patience lasts for 2 s
   const [first, second] = all.bridges;
   all.holders.update([first.origin]);
@@ -79,7 +79,7 @@ test("what is slow and moves is not given up", async () => {
   await all.end();
 });
 
-test("after a stall it goes on with the next missing chunk, more patiently", async () => {
+test("after a stall only the stalled chunk is sent again", async () => {
   const all = await rig(0, 2);
   const [first, second] = all.bridges;
   all.holders.update([first.origin]);
@@ -93,7 +93,7 @@ test("after a stall it goes on with the next missing chunk, more patiently", asy
   await all.end();
 });
 
-test("where everything stalls, fewer go at once, and more again when they get through", async () => {
+test("concurrency drops while uploads stall, and then recovers", async () => {
   const all = await rig(10, 2);
   const [first] = all.bridges;
   all.holders.update([first.origin]);

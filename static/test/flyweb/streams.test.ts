@@ -27,7 +27,7 @@ function data(stream: number, size: number, flags = 0): ArrayBuffer {
   return wire.encode(wire.DATA, stream, new Uint8Array(size), flags).buffer;
 }
 
-test("bodies that wait for their ends are bounded, one by one and all together", async () => {
+test("buffered bodies are limited, individually and in total", async () => {
   const heads = new Map<number, number[]>();
   let asked = 0;
   const streams = new Streams(
@@ -72,7 +72,7 @@ test("bodies that wait for their ends are bounded, one by one and all together",
   assert.deepEqual([heads.get(5), heads.get(6)], [[200], [200]], "what was taken counts no more");
 });
 
-test("a handler may answer later, once, and nobody minds if the client has not waited", async () => {
+test("a handler may answer late, but only once, even if the client has left", async () => {
   const events = new Map<string, FlyWebFetchEvent>();
   const answered: [number, number][] = [];
   const streams = new Streams({

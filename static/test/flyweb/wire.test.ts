@@ -1,4 +1,4 @@
-/** Frames of HTTP, byte for byte as Python has them (tests/vectors/http-frames.json). */
+/** HTTP frames match Python's byte for byte (tests/vectors/http-frames.json). */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -33,7 +33,7 @@ function only(data: string): wire.Frame {
   return frames[0] as wire.Frame;
 }
 
-test("a request is read as the bridge told it", () => {
+test("a request from the bridge is decoded", () => {
   const frame = only(vectors.open);
   assert.deepEqual([frame.kind, frame.flags, frame.stream], [wire.OPEN, wire.END, 7]);
   assert.deepEqual(wire.readOpen(frame), {
@@ -79,7 +79,7 @@ test("several frames in one message; one that is cut off is refused", () => {
   assert.throws(() => wire.readOpen(only(vectors.close)));
 });
 
-test("msgpack of all that is used", () => {
+test("msgpack round-trips every type in use", () => {
   const value = [
     null,
     true,

@@ -1,4 +1,4 @@
-/** What the kit says of a connection, to people. */
+/** The kit's descriptions of a connection's state. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -20,7 +20,7 @@ function status(state: Condition, more: Partial<FtwebStatus> = {}): FtwebStatus 
   return { ...toStatus(NOTHING_KNOWN, state), hostSeen: true, hostId: "n1", ...more };
 }
 
-test("every state has words of its own, or the app's", () => {
+test("every state has its own text, which the app can override", () => {
   assert.equal(new Set(STATES.map((state) => stateInWords(status(state)))).size, STATES.length);
   const own = { "taking-over": "Your vote is kept" };
   assert.equal(stateInWords(status("taking-over"), own), "Your vote is kept");
@@ -36,7 +36,7 @@ test("before the first host nobody takes over, whatever the term", () => {
   assert.equal(stateInWords(first, { "taking-over": "Switching host" }), "Getting ready…");
 });
 
-test("a refusal is told instead of the state, a device without a replica is not", () => {
+test("a refusal replaces the state's text, but a failed replica does not", () => {
   const refused = { code: "bad_token", message: "The join token is wrong." };
   assert.match(stateInWords(status("offline", { error: refused })), /scan the QR code/);
   const error = { code: "node_failed", message: "No memory." };

@@ -25,7 +25,7 @@ import {
 } from "../../src/timing";
 import { ManualClock } from "../support/clock";
 
-/** One end of a channel, as a port; the other end is told a millisecond later. */
+/** One end of a channel, as a port. Messages take a millisecond. */
 class End {
   onmessage: ((event: { data: unknown }) => void) | null = null;
   other: End | undefined;
@@ -59,7 +59,7 @@ class Tab {
   readonly ends = new Map<string, End>();
   /** Its browser has been killed. */
   dead = false;
-  /** Its peer connections come to nothing. */
+  /** Its peer connections never open. */
   deaf = false;
   calls = 0;
   /** Sent over its channels. */
@@ -217,7 +217,7 @@ test("without a relay nothing can be signaled, so nobody calls", () => {
   assert.deepEqual(x.open, ["a"]);
 });
 
-test("a browser that cannot keeps to the relay and does not answer calls", () => {
+test("a browser without WebRTC does not answer calls", () => {
   const room = new Room(["node-a"]);
   room.add("a", false);
   const x = room.add("x");
@@ -226,7 +226,7 @@ test("a browser that cannot keeps to the relay and does not answer calls", () =>
   assert.ok(x.calls >= 1 && x.calls <= 3, `${x.calls} calls`);
 });
 
-test("a call that comes to nothing is repeated, less and less often", () => {
+test("a failed call is retried with backoff", () => {
   const room = new Room(["node-a"]);
   const a = room.add("a");
   a.deaf = true;
@@ -260,7 +260,7 @@ test("no more channels are taken than a tab can carry", () => {
   assert.equal(a.open.length, CHANNELS_ACCEPTED);
 });
 
-test("consensus goes to the node it names, in our own epoch, from nobody else", () => {
+test("consensus frames need the right sender, recipient and epoch", () => {
   const { room, a, b, c } = members();
   assert.ok(a.peers.sendRaft(raft("node-a", "node-b")));
   room.pass(10);
@@ -291,7 +291,7 @@ test("the last duplicate key in an envelope wins, as in Python", () => {
   assert.ok(isOfAnotherEpoch(`${honest},"epoch":9}`, 1));
 });
 
-test("nobody speaks for a node of which the relay has said that it is elsewhere", () => {
+test("a tab cannot claim a node that the relay has placed elsewhere", () => {
   const { room, a, b, c } = members();
   c.learn({ nodeId: "node-a" });
   room.pass(10);
@@ -306,7 +306,7 @@ test("nobody speaks for a node of which the relay has said that it is elsewhere"
   assert.ok(!b.lost.includes("node-a"), "it is still there");
 });
 
-test("where the presenter decides who may host, nobody else is believed to have a node", () => {
+test("with trusted hosting, only admitted devices may claim a node", () => {
   const room = new Room(["node-a"]);
   const [a, x] = [room.add("a"), room.add("x")];
   const helper = { device_id: "d-x", number: 1, trusted: false };
@@ -324,7 +324,7 @@ test("where the presenter decides who may host, nobody else is believed to have 
   assert.deepEqual([a.peers.host?.hosts, a.got.length], [[1, 10], 1]);
 });
 
-test("calls of one client do not use up the places of all", () => {
+test("one client's calls cannot take every channel", () => {
   const room = new Room(["node-a"]);
   const a = room.add("a");
   room.pass(10);
@@ -395,7 +395,7 @@ test("a killed tab is lost within a second and a half", () => {
   assert.deepEqual(a.open, ["b"]);
 });
 
-test("after a probe silence is told at once, an answer is not", () => {
+test("a probe quickly reports only the silent tabs", () => {
   const { room, a, c } = members();
   c.dead = true;
   a.peers.probe();
@@ -415,7 +415,7 @@ test("a host that ends a moment after its bridge is noticed as fast", () => {
   assert.deepEqual(a.lost, ["node-b"]);
 });
 
-test("doubt ends", () => {
+test("fast probing of the host stops after a while", () => {
   const { room, a, b } = members();
   b.learn({ hosts: [1, 4] });
   a.peers.probe();
@@ -432,7 +432,7 @@ test("a tab alone does nothing at all", () => {
   assert.equal(room.clock.wait, undefined, "no timer runs");
 });
 
-test("channels that stand by say nothing while a bridge is there, and are quick without", () => {
+test("channels are silent while there is a bridge, and detect losses quickly without one", () => {
   const room = new Room(["node-a", "node-b", "node-c"]);
   for (const name of ["a", "b", "c", "x"]) room.add(name).learn({ bridge: true });
   const x = room.tabs.at(-1);
@@ -499,7 +499,7 @@ test("a tab that says goodbye is gone at once", () => {
   assert.deepEqual(a.open, ["b"]);
 });
 
-test("a tab that stood still itself does not blame the others", () => {
+test("a tab that has stalled does not blame the others", () => {
   const { room, a } = members();
   room.clock.stall(10 * BEAT_MS);
   room.pass(BEAT_MS);
@@ -507,7 +507,7 @@ test("a tab that stood still itself does not blame the others", () => {
   assert.deepEqual(a.open, ["b", "c"]);
 });
 
-test("who hosts is told at once; the latest counts", () => {
+test("a new host is announced at once, and the latest term wins", () => {
   const { room, a, b, c } = members();
   b.learn({ hosts: [1, 4] });
   c.learn({ hosts: [1, 5] });
@@ -551,7 +551,7 @@ test("a node that is replaced is lost, its tab is not", () => {
   assert.ok(a.open.includes("b"));
 });
 
-void test("of two calls that crossed one channel stays, the same at both ends", () => {
+void test("when two calls cross, both ends keep the same channel", () => {
   const room = new Room(["node-a", "node-b"]);
   const a = room.add("a");
   const b = room.add("b");

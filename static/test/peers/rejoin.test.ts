@@ -1,4 +1,4 @@
-/** Which history a tab holds on to, as Python has it (tests/vectors/apart.json). */
+/** Which history a tab keeps. Python shares the vectors (tests/vectors/apart.json). */
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -47,7 +47,7 @@ function follow(steps: readonly Step[]): void {
 
 for (const { name, steps } of vectors.transcripts) test(name, () => follow(steps));
 
-test("both languages wait alike", () => {
+test("both languages use the same timeouts", () => {
   assert.equal(HOLD_MS, vectors.constants.hold_seconds * 1000);
   assert.equal(MEET_MS, vectors.constants.meet_seconds * 1000);
 });

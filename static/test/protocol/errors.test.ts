@@ -1,4 +1,4 @@
-/** Every code that the runtime gives is documented, and Python knows it. */
+/** Every error code in the runtime is also defined in Python. */
 
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
@@ -8,7 +8,7 @@ import { ConnectError, FrameError, RequestError } from "../../src/protocol/error
 
 declare const FTWEB_ROOT: string;
 
-test("the codes in the source are among those of ftweb/errors.py", () => {
+test("every code in the source is in ftweb/errors.py", () => {
   const python = readFileSync(`${FTWEB_ROOT}/ftweb/errors.py`, "utf8");
   const known = new Set(Array.from(python.matchAll(/^ {4}"([a-z_]+)": "/gm), ([, code]) => code));
   assert.ok(known.size > 20);

@@ -61,7 +61,7 @@ for (const vector of vectors) {
   }
 }
 
-test("defaults of fields left out", () => {
+test("omitted fields get their defaults", () => {
   assert.deepEqual(decode('{"type":"reply","serial":2}'), {
     type: "reply",
     serial: 2,
@@ -77,7 +77,7 @@ test("defaults of fields left out", () => {
   });
 });
 
-test("a node's frame is found wherever its type stands", () => {
+test("a node's frame is recognised in any key order", () => {
   const text = '{"node_id":"n1","type":"lost"}';
   assert.deepEqual(decode(text), { type: "for_node", text });
 });

@@ -20,7 +20,7 @@ test("JSON values pass as they are", () => {
   for (const value of values) assert.deepEqual(toPayload(value, LIMITS), value);
 });
 
-test("what is not quite JSON becomes it as JSON.stringify has it", () => {
+test("other values are converted as by JSON.stringify", () => {
   assert.equal(toPayload(undefined, LIMITS), null);
   assert.equal(toPayload(NaN, LIMITS), null);
   assert.deepEqual(toPayload({ a: undefined, b: new Date(0) }, LIMITS), {
@@ -28,7 +28,7 @@ test("what is not quite JSON becomes it as JSON.stringify has it", () => {
   });
 });
 
-test("whole numbers that browsers round are refused, as bridges do", () => {
+test("unsafe integers are refused, as they are by bridges", () => {
   refused({ n: 2 ** 53 }, "bad_reply");
   refused([-1e20], "bad_reply");
   assert.equal(toPayload(2 ** 53 - 1, LIMITS), 2 ** 53 - 1);
@@ -41,7 +41,7 @@ test("the payload is a copy: later changes do not travel", () => {
   assert.deepEqual(payload, { a: [1] });
 });
 
-test("what is no JSON is refused", () => {
+test("values with no JSON form are refused", () => {
   const circle: unknown[] = [];
   circle.push(circle);
   refused(circle, "bad_reply");
@@ -68,7 +68,7 @@ test("keys, counted in characters as the bridge does", () => {
   refused({ abcdef: 1 }, "too_deep");
 });
 
-test("half a character cannot be written in UTF-8", () => {
+test("lone surrogates are refused", () => {
   refused("\ud800", "bad_reply");
   refused({ "\udc00": 1 }, "bad_reply");
   refused(["a\ud83d"], "bad_reply");

@@ -113,7 +113,7 @@ export class Peer {
     return frame;
   }
 
-  /** Frames that have come and were not read. */
+  /** Frames received but not yet read. */
   get unread(): readonly Frame[] {
     return this.queue;
   }

@@ -185,7 +185,7 @@ function puts(slowness: number): Put {
     const answered = new Promise<IncomingMessage>((resolve, reject) => {
       request.on("response", resolve).on("error", reject);
     });
-    answered.catch(() => undefined); // heard below, or not at all if it is stopped before
+    answered.catch(() => undefined); // awaited below, unless aborted first
     const step = Math.ceil(data.length / 4) || 1;
     for (let at = 0; at < data.length; at += step) {
       if (slowness > 0) await new Promise((resolve) => setTimeout(resolve, slowness));

@@ -1,4 +1,4 @@
-/** Waits for a state instead of sleeping; for long, since other work may share the machine. */
+/** Wait for a state. The timeout is long because the machine may be busy. */
 export async function until(
   holds: () => boolean,
   what = "a state",

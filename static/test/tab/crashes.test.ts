@@ -49,13 +49,13 @@ test("one crash is forgiven, two are not, an hour later all is forgotten", async
   assert.equal(await tab.load().judge(), true);
 });
 
-test("a page without a replica bears no mark: whatever ends it is not the replica", async () => {
+test("a page without a replica sets no crash marker", async () => {
   const tab = new Tab(new Memory());
   for (let count = 0; count < 3; count += 1) await tab.crash();
   assert.equal(tab.session.held.size, 0);
 });
 
-test("a phone that may host and was not let in bears no mark, and one that was removed", async () => {
+test("the crash marker is set only while a replica runs", async () => {
   const tab = new Tab(new Memory());
   for (let count = 0; count < 5; count += 1) {
     const page = tab.load();
@@ -68,7 +68,7 @@ test("a phone that may host and was not let in bears no mark, and one that was r
   }
 });
 
-test("leaving properly, or ending while hidden, is no crash", async () => {
+test("leaving properly, or ending while hidden, is not a crash", async () => {
   const tab = new Tab(new Memory());
   for (let count = 0; count < 5; count += 1) {
     const page = tab.load();
@@ -79,7 +79,7 @@ test("leaving properly, or ending while hidden, is no crash", async () => {
   }
 });
 
-test("another tab of the device is told, too", async () => {
+test("crashes count for the device's other tabs too", async () => {
   const tab = new Tab(new Memory());
   await tab.crash();
   await tab.crash();
@@ -88,7 +88,7 @@ test("another tab of the device is told, too", async () => {
   assert.equal(await other.load().judge(), false);
 });
 
-test("a duplicated tab has a copy of the mark, and nothing has crashed", async () => {
+test("a marker copied to a duplicated tab is not a crash", async () => {
   const tab = new Tab(new Memory());
   for (let count = 0; count < 5; count += 1) {
     const page = tab.load();
@@ -107,7 +107,7 @@ test("a replica that cannot be kept running is not tried again by the next page"
   assert.equal(await tab.load().judge(), false);
 });
 
-test("no storage, or nonsense in it: each page tries", async () => {
+test("with missing or corrupt storage, every page tries", async () => {
   const without = new Tab(forgiving(() => assert.fail("It is switched off.")));
   for (let count = 0; count < 3; count += 1) assert.equal(await without.crash(), true);
   const nonsense = new Memory();

@@ -28,7 +28,7 @@ test("a page that waits tells its bridge when it is hidden", () => {
   assert.deepEqual(sent, [FIRST, { ...FIRST, visible: false }]);
 });
 
-test("at another bridge it lets those that stand by arrive first", () => {
+test("at a new bridge a page lets existing standbys arrive first", () => {
   const { clock, sent, invitation } = volunteered();
   invitation.connect("b2", true);
   invitation.show(true);

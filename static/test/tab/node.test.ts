@@ -1,4 +1,4 @@
-/** The node worker's life, and what the bridge is told of it. */
+/** The node worker's lifecycle, and what the bridge is told about it. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -214,7 +214,7 @@ test("frames pass both ways, once it is up", () => {
   assert.equal(sent.at(-1), '{"type":"raft"}');
 });
 
-test("hiding and showing is told to both, once", () => {
+test("the bridge and the worker each hear of a visibility change once", () => {
   const { keeper, sent, last } = up();
   keeper.show(false);
   keeper.show(false);
@@ -229,7 +229,7 @@ test("hiding and showing is told to both, once", () => {
   ]);
 });
 
-test("a handler that hangs ends the worker; the bridge learns of which request", () => {
+test("a handler that hangs ends the worker, and its request is reported", () => {
   const { clock, sent, workers, last, nodeId } = up();
   last().say(BEGIN);
   clock.pass(1000);
@@ -242,7 +242,7 @@ test("a handler that hangs ends the worker; the bridge learns of which request",
   assert.deepEqual(sent.at(-1), { type: "node_up", node_id: "n2", visible: true });
 });
 
-test("every status says that this device may host: that hurries no restart", () => {
+test("a repeated permission to host does not skip the restart delay", () => {
   const { clock, keeper, workers, last } = up();
   last().say(BEGIN);
   clock.pass(1000);
@@ -262,7 +262,7 @@ test("a worker that hangs outside of any handler is found, too", () => {
   assert.equal(workers.length, 2);
 });
 
-test("handlers that end in time do nothing of that", () => {
+test("handlers that finish in time cause no restart", () => {
   const { clock, sent, workers, last } = up();
   for (let round = 0; round < 3; round++) {
     last().say(BEGIN);
@@ -274,7 +274,7 @@ test("handlers that end in time do nothing of that", () => {
   assert.equal(workers.length, 1);
 });
 
-test("an end without a socket is told on the next one, before anything else", () => {
+test("a node that ends while offline is reported first on the next socket", () => {
   const { clock, keeper, sent, last, workers } = up();
   last().say(BEGIN);
   keeper.disconnect();
@@ -287,7 +287,7 @@ test("an end without a socket is told on the next one, before anything else", ()
   assert.equal(workers.length, 2);
 });
 
-test("handlers that hang one after the other: longer waits, but never given up", () => {
+test("repeated hangs back off, but restarts never stop", () => {
   const { clock, workers, last } = up();
   const waits: number[] = [];
   for (let round = 0; round < 10; round++) {
@@ -338,7 +338,7 @@ test("a device that cannot hold a replica is reported once", () => {
   assert.equal(gaveUps(), 1);
 });
 
-test("what cannot be loaded on bad Wi-Fi is tried again, and bars nobody", () => {
+test("a failed download is retried and does not bar the device", () => {
   const { clock, keeper, workers, last, gaveUps } = kept();
   keeper.connect(WELCOME);
   keeper.allow();
@@ -353,7 +353,7 @@ test("what cannot be loaded on bad Wi-Fi is tried again, and bars nobody", () =>
   assert.equal(gaveUps(), 0);
 });
 
-test("what cannot be loaded since the page's own bridge is gone is not held against it", () => {
+test("load failures do not count while the page's own bridge is gone", () => {
   const { clock, keeper, workers, last, failures, gaveUps } = kept();
   keeper.connect(WELCOME, "http://192.0.2.8:8765");
   keeper.allow();
@@ -366,7 +366,7 @@ test("what cannot be loaded since the page's own bridge is gone is not held agai
   assert.equal(gaveUps(), 0);
 });
 
-test("a crash now and then is not held against it", () => {
+test("occasional crashes do not bar the device", () => {
   const { clock, workers, last } = up();
   for (let round = 0; round < 3 * CRASHES; round++) {
     last().onerror?.({ message: "?" });
@@ -376,7 +376,7 @@ test("a crash now and then is not held against it", () => {
   assert.equal(workers.length, 3 * CRASHES + 1);
 });
 
-test("failing to load without a bridge is not held against it", () => {
+test("load failures do not count while offline", () => {
   const { keeper, workers, last } = kept();
   keeper.allow();
   for (let round = 0; round < 2 * CRASHES; round++) {
@@ -387,7 +387,7 @@ test("failing to load without a bridge is not held against it", () => {
   assert.equal(workers.length, 2 * CRASHES);
 });
 
-test("a browser without workers inside workers: told once, and the page goes on", () => {
+test("a browser without nested workers is reported once and not retried", () => {
   const failures: Failure[] = [];
   let attempts = 0;
   const keeper = new NodeKeeper(
@@ -417,7 +417,7 @@ test("a browser without workers inside workers: told once, and the page goes on"
   assert.equal(failures.length, 1);
 });
 
-test("another app or another server needs another worker, the same ones do not", () => {
+test("the worker restarts only for a different app or server", () => {
   const { keeper, workers, last } = up();
   keeper.disconnect();
   keeper.connect(WELCOME);
@@ -459,7 +459,7 @@ test("a node id that is taken is given up for another", () => {
   assert.equal(workers.length, 2);
 });
 
-test("what the worker says is checked", (t) => {
+test("invalid messages from the worker are ignored", (t) => {
   const warned = t.mock.method(console, "warn", () => undefined);
   const { last, sent, nodeId } = up();
   for (const data of [undefined, 7, "{", "[]", '{"kind":"up"}', '{"kind":"up","nodeId":7}']) {
@@ -479,7 +479,7 @@ test("an ended worker is not heard any more", () => {
   assert.equal(workers[0]?.onmessage, null);
 });
 
-test("its epoch is over: another node at once, and no crash", () => {
+test("when its epoch ends, the node is replaced without counting a crash", () => {
   const { keeper, workers, sent, last, failures } = up();
   for (let count = 0; count < CRASHES; count += 1) {
     const before = last();
@@ -503,7 +503,7 @@ const PIECE = '{"type":"recalled","epoch":2,"items":[],"last":true}';
 const FIRST = PIECE.replace("true", "false");
 const RAFT = '{"type":"raft"}';
 
-test("what only it knows is handed in as a whole before it ends", () => {
+test("a node's hand-in is sent whole before it goes down", () => {
   const { keeper, sent, last } = up();
   const before = last();
   keeper.renew();
@@ -516,7 +516,7 @@ test("what only it knows is handed in as a whole before it ends", () => {
   assert.deepEqual(sent, [RAFT, FIRST, PIECE, down]);
 });
 
-test("a socket may have been dead when it was handed in, so the next one has it too", () => {
+test("a recent hand-in is repeated on the next socket, in case the last was dead", () => {
   const { clock, keeper, sent, last } = up();
   keeper.renew();
   last().say({ kind: "frame", text: PIECE });
@@ -544,7 +544,7 @@ test("an answer that a bridge has asked for goes over one socket, or not at all"
   assert.deepEqual(sent.slice(-2), [FIRST, PIECE]);
 });
 
-test("an end that a tab has heard of is told to the next bridge as well", () => {
+test("a node_down sent to a tab is repeated to the next bridge", () => {
   const { keeper, sent, last } = up();
   keeper.connect(WELCOME, "tab somebody");
   sent.length = 0;
@@ -555,7 +555,7 @@ test("an end that a tab has heard of is told to the next bridge as well", () => 
   assert.deepEqual(sent[0], down);
 });
 
-test("without a bridge it is kept for the next one of that server", () => {
+test("without a bridge, a hand-in waits for the same server's next bridge", () => {
   for (const guid of ["another", WELCOME.guid]) {
     const { keeper, sent, last } = up();
     keeper.disconnect();
@@ -578,7 +578,7 @@ test("a node that does not answer is not waited for", () => {
   assert.notEqual(last(), before);
 });
 
-test("how far its log goes is known when it ends, and the epoch that it left when it follows another", () => {
+test("a node reports the epochs it left, and its log position when it ends", () => {
   const { keeper, sent, last } = up();
   const left = { node: "n1", epoch: 1, term: 2, index: 30, voters: ["n1"] };
   const status: NodeToNet = {
@@ -603,7 +603,7 @@ test("how far its log goes is known when it ends, and the epoch that it left whe
   ]);
 });
 
-test("a leader tells of its history", () => {
+test("a leader reports its history", () => {
   const { sent, last } = up();
   const history = { epoch: 3, lineage: [] };
   const status = { kind: "status", role: "leader", epoch: 3, term: 4, history } as const;

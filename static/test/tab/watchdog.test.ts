@@ -1,4 +1,4 @@
-/** Ends what hangs, and nothing else. */
+/** The watchdog and the pulse detect hangs, without false alarms. */
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
@@ -29,7 +29,7 @@ test("a handler that never ends is found, and its request named", () => {
   assert.equal(stuck.length, 1);
 });
 
-test("a handler that ends in time is not", () => {
+test("a handler that ends in time is not reported", () => {
   const { clock, dog, stuck } = watchdog();
   dog.begin(REQUEST, SLICE);
   clock.pass(SLICE - 1);
@@ -50,7 +50,7 @@ test("each handler has a slice of its own", () => {
   assert.deepEqual(stuck, [OTHER]);
 });
 
-test("a watchdog that stood still itself gives one more slice", () => {
+test("a watchdog that has stalled allows one more slice", () => {
   const { clock, dog, stuck } = watchdog();
   dog.begin(REQUEST, SLICE);
   clock.stall(60_000);
@@ -60,7 +60,7 @@ test("a watchdog that stood still itself gives one more slice", () => {
   assert.deepEqual(stuck, []);
 });
 
-test("and after that slice it does end what hangs", () => {
+test("a handler that outlasts the extra slice is reported", () => {
   const { clock, dog, stuck } = watchdog();
   dog.begin(REQUEST, SLICE);
   clock.stall(60_000);
@@ -90,7 +90,7 @@ test("a worker that answers is asked again and again", () => {
   assert.deepEqual(log, ["asked", "asked", "asked"]);
 });
 
-test("one that does not is dead, once", () => {
+test("a silent worker is reported dead once", () => {
   const { clock, log } = pulse();
   clock.pass(PULSE_MS + PULSE_LIMIT_MS);
   assert.deepEqual(log, ["asked", "dead"]);
@@ -107,7 +107,7 @@ test("a pulse that has stalled asks again", () => {
   assert.deepEqual(log, ["asked", "asked", "dead"]);
 });
 
-test("an ended one is not asked", () => {
+test("an ended worker is not pinged", () => {
   const { clock, heart, log } = pulse();
   heart.end();
   clock.pass(10 * PULSE_LIMIT_MS);

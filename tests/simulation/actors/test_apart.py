@@ -1,4 +1,4 @@
-"""Which history a tab holds on to, as TypeScript has it (``tests/vectors/apart.json``)."""
+"""Which history a tab keeps. TypeScript shares the vectors (``tests/vectors/apart.json``)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the liar says, and that nobody else suffers from it."""
+"""The liar sends every kind of client frame, and harms nobody else."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ftweb.simulation.schedule.run import run
 
 
 @pytest.mark.parametrize("trusted", [False, True])
-def test_a_class_with_a_liar_in_it_votes_on(
+def test_a_class_with_a_liar_keeps_voting(
     monkeypatch: pytest.MonkeyPatch, *, trusted: bool
 ) -> None:
     said: Counter[object] = Counter()

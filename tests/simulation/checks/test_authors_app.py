@@ -101,18 +101,18 @@ def test_an_invariant_is_checked_after_every_change(make_app: Callable[..., Path
     assert summary.votes < 20
 
 
-def test_an_app_may_send_the_same_words_again(make_app: Callable[..., Path]) -> None:
+def test_an_app_may_repeat_a_broadcast(make_app: Callable[..., Path]) -> None:
     chatty = GOOD.replace("return len(", 'server.broadcast("voted")\n            return len(')
     summary = run_many(range(5), app_dir=make_app(chatty))
     assert [str(found.violation) for found in summary.violations] == []
 
 
-def test_somebody_has_to_say_what_is_asked(make_app: Callable[..., Path]) -> None:
+def test_a_simulation_needs_a_requests_function(make_app: Callable[..., Path]) -> None:
     with pytest.raises(AppLoadError, match="@requests"):
         AuthorsApp(make_app(GOOD, SIMULATION.replace("@requests", "")))
 
 
-def test_errors_in_the_simulation_are_told(make_app: Callable[..., Path]) -> None:
+def test_errors_in_the_simulation_are_reported(make_app: Callable[..., Path]) -> None:
     with pytest.raises(AppLoadError, match=r"simulation\.py: ZeroDivisionError"):
         AuthorsApp(make_app(GOOD, "import ftweb.simulation\n1 / 0"))
 
@@ -131,7 +131,7 @@ def test_a_mistake_in_the_simulation_names_function_file_and_line(
     assert "ask: it raised AttributeError: 'Person' object has no" in str(found.violation)
 
 
-def test_what_requests_were_answered_with_is_told(make_app: Callable[..., Path]) -> None:
+def test_error_replies_are_counted_with_an_example(make_app: Callable[..., Path]) -> None:
     choosy = GOOD.replace(
         "with server.change()",
         'if message["choice"] == "no": raise KeyError("no")\n        with server.change()',
@@ -148,7 +148,7 @@ def test_what_requests_were_answered_with_is_told(make_app: Callable[..., Path])
 VOTING = Path(__file__).parents[3] / "examples" / "voting"
 
 
-def test_the_example_holds_what_it_says() -> None:
+def test_the_voting_apps_invariants_hold() -> None:
     summary = run_many(range(1, 16), app_dir=VOTING)
     assert [str(found.violation) for found in summary.violations] == []
     assert summary.votes >= 15 * 30

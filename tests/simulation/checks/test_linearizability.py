@@ -89,7 +89,7 @@ def test_not_linearizable(name: str) -> None:
 
 
 def brute_force(operations: list[Operation]) -> bool:
-    """Every order, and every choice of the unanswered: what the definition says."""
+    """Apply the definition: try every order and every subset of the unanswered operations."""
     answered = [one for one in operations if one.returned < math.inf]
     unanswered = [one for one in operations if one.returned == math.inf]
     for count in range(len(unanswered) + 1):

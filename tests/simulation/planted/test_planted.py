@@ -1,4 +1,4 @@
-"""The simulator finds what it is there to find: each planted bug, within so many schedules."""
+"""The simulator catches each planted bug within that bug's budget of schedules."""
 
 from __future__ import annotations
 
@@ -42,12 +42,12 @@ def test_planted_bug_is_caught(
 
 @pytest.mark.parametrize("name", [name for name, bug in BUGS.items() if bug.aim is not None])
 def test_without_the_bug_the_same_schedules_show_nothing(name: str) -> None:
-    """What is caught is the bug, not the aim."""
+    """A control: the aimed schedule alone must not cause a violation."""
     aim = BUGS[name].aim
     assert aim is not None
     for seed in range(3):
         assert run(aim(draw_plan(seed))).violation is None
 
 
-def test_there_are_enough() -> None:
+def test_at_least_thirty_bugs_are_planted() -> None:
     assert len(BUGS) >= 30

@@ -1,10 +1,9 @@
 """Bugs that break no promise, so that no schedule can show them: scripted tests catch these.
 
 * *A message of a lower term left unanswered*: in etcd such a node was stuck for ever. Here upkeep
-  drops who does not answer, and asks it for a sign of life with messages that it does not answer
-  either: one replica less, and nobody is told anything wrong.
-* *Hand-over to one that is not caught up*: its log is behind, so the voters refuse it, and the old
-  leader goes on after one election timeout.
+  drops the silent node, which ignores later probes too. That costs a replica but breaks nothing.
+* *Hand-over to a node that is not caught up*: its log is behind, so the voters refuse it, and the
+  old leader continues after one election timeout.
 * *Two hand-overs at once*: two candidates in one term, of which one can win.
 """
 

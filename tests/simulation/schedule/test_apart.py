@@ -1,7 +1,7 @@
-"""Parts of a class that go on apart and meet again: every vote acknowledged in any counts once.
+"""A class splits and merges again. Every vote acknowledged in any part counts once.
 
-Either several bridges lose sight of one another, or tabs go on from device to device without their
-only one. Bugs planted there are in ``tests/simulation/planted/apart.py``.
+Either several bridges lose contact, or tabs continue over data channels without their only bridge.
+The planted bugs for this are in ``tests/simulation/planted/apart.py``.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def _quiet() -> Iterator[None]:
 
 
 def run_chunk(draw: Draw, first: int) -> Counter[str]:
-    """Run some schedules; gives what happened how often."""
+    """Run a chunk of schedules and return their event counts."""
     counted: Counter[str] = Counter()
     for seed in range(first, first + CHUNK):
         result = run(draw(seed))
@@ -37,14 +37,14 @@ def run_chunk(draw: Draw, first: int) -> Counter[str]:
     return counted
 
 
-def test_bridges_that_were_apart_say_something() -> None:
+def test_split_schedules_cover_the_expected_events() -> None:
     counted = run_chunk(draw_apart, 0)
     for kind in ("bridges apart", "epochs begun", "epochs entered", "nodes replaced", "move"):
         assert counted[kind] >= CHUNK, kind
     assert counted["bridge killed"] + counted["bridge crashes in the middle"] >= CHUNK // 5
 
 
-def test_a_bridge_that_was_cut_off_says_something() -> None:
+def test_cut_off_schedules_cover_the_expected_events() -> None:
     counted = run_chunk(draw_cut_off, 0)
     kinds = "bridge cut off", "tab stands in", "epochs begun", "bridge of another epoch met"
     for kind in kinds:
@@ -57,12 +57,12 @@ def test_bridges_that_were_apart_lose_nothing(first: int) -> None:
 
 
 @pytest.mark.parametrize("first", range(CHUNK, 100, CHUNK))
-def test_tabs_that_went_on_without_their_bridge_lose_nothing(first: int) -> None:
+def test_tabs_that_continued_without_their_bridge_lose_nothing(first: int) -> None:
     run_chunk(draw_cut_off, first)
 
 
 @pytest.mark.parametrize("draw", [draw_apart, draw_cut_off])
-def test_a_seed_is_one_story(draw: Draw) -> None:
+def test_a_seed_always_gives_the_same_trace(draw: Draw) -> None:
     assert run(draw(3)).digest == run(draw(3)).digest
 
 

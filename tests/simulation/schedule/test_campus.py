@@ -54,7 +54,7 @@ def test_reports_and_pings_grow_with_bridges_not_links(monkeypatch: pytest.Monke
     campus.world.run(campus.world.now + 5_000)
     kinds = Counter(map(type, heard))
     assert kinds[frames.LinkState] == BRIDGES - 1
-    assert 0 < kinds[frames.Ping] <= 5 * 8 * BRIDGES  # on all links they would be 68 a second
+    assert 0 < kinds[frames.Ping] <= 5 * 8 * BRIDGES  # pinging every link would take 68 a second
     counts = {page.session.status.participants for page in campus.pages if page.session.status}
     assert counts == {len(campus.pages)}
 

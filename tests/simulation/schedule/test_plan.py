@@ -31,7 +31,7 @@ def test_every_kind_of_fault_is_drawn_and_known() -> None:
     assert min(drawn[kind] for kind in KINDS) >= 40
 
 
-def test_schedules_apart_have_kinds_of_their_own() -> None:
+def test_split_schedules_have_their_own_kinds_of_fault() -> None:
     plans = [draw(seed) for draw in (draw_apart, draw_cut_off) for seed in range(20)]
     assert {fault.kind for plan in plans for fault in plan.faults} >= {*APART}
     assert all(plan.apart for plan in plans)

@@ -22,7 +22,7 @@ def test_no_schedule_shows_a_violation() -> None:
     summary = run_many(range(FIRST, FIRST + SCHEDULES), jobs=os.cpu_count() or 1)
     print(json.dumps(summary.to_json()))
     assert [str(found.violation) for found in summary.violations] == []
-    # Else the above would say little:
+    # The schedules must be eventful, or the check above proves little.
     assert summary.with_votes >= 0.95 * SCHEDULES
     assert summary.with_five_nodes >= 0.99 * SCHEDULES
     assert summary.with_host_change >= 0.5 * SCHEDULES
@@ -33,7 +33,7 @@ def test_no_schedule_shows_a_violation() -> None:
 
 
 def test_a_seed_gives_the_same_trace_in_another_process() -> None:
-    """Also if strings hash to something else there."""
+    """Even with a different hash seed."""
     seeds = range(1, 13)
     here = [(result.digest, result.counts) for result, _ in run_seeds(seeds)]
     again = [(result.digest, result.counts) for result, _ in run_seeds(seeds)]
@@ -68,7 +68,7 @@ def test_a_quiet_class_answers_everything() -> None:
     assert result.counts == {}
 
 
-def test_an_exception_of_the_code_is_a_violation(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_exception_in_the_code_is_a_violation(monkeypatch: pytest.MonkeyPatch) -> None:
     from ftweb.raft.node import Node
 
     def step(self: Node, message: object, now: float) -> None:

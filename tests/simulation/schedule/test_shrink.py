@@ -29,12 +29,12 @@ def test_the_smallest_plan_still_shows_the_violation(monkeypatch: pytest.MonkeyP
     assert smaller.requests < plan.requests
 
 
-def test_a_plan_is_kept_as_text() -> None:
+def test_a_plan_survives_a_round_trip_through_json() -> None:
     plan = draw_plan(11)
     assert from_json(to_json(plan)) == plan
 
 
 @pytest.mark.parametrize("text", ["", "[]", "{}", '{"faults": [{"when": 1}]}'])
-def test_other_text_is_refused(text: str) -> None:
+def test_a_malformed_plan_is_refused(text: str) -> None:
     with pytest.raises((ValueError, TypeError, KeyError)):
         from_json(text)

@@ -1,4 +1,4 @@
-"""A torn write is none at all, and damage is noticed: the bridge's real storage, in real files."""
+"""The bridge's real storage on real files: torn writes roll back, and damage is detected."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ def saving(disk: KeptInSqlite | Kept, index: int) -> Callable[[], None]:
 
 
 @pytest.mark.parametrize("seed", range(25))
-def test_of_a_torn_save_nothing_is_there(disk: KeptInSqlite, seed: int) -> None:
+def test_a_torn_save_leaves_no_trace(disk: KeptInSqlite, seed: int) -> None:
     draw = random.Random(seed).random
     torn = 0
     for index in range(1, 20, 2):
@@ -49,14 +49,14 @@ def test_of_a_torn_save_nothing_is_there(disk: KeptInSqlite, seed: int) -> None:
         else:
             assert disk.load() != before
             continue
-        saving(disk, index)()  # the bridge is started again, and saves as ever
+        saving(disk, index)()  # the restarted bridge saves as usual
         after = disk.load()
         assert after is not None
         assert after.entries[-1] == vote(index + 1)
     assert torn > 5
 
 
-def test_a_write_ahead_log_that_began_anew_may_be_torn_too(disk: KeptInSqlite) -> None:
+def test_a_restarted_write_ahead_log_can_be_torn_too(disk: KeptInSqlite) -> None:
     saving(disk, 1)()
     disk._db.execute("PRAGMA wal_checkpoint(RESTART)")
     before = disk.load()

@@ -1,4 +1,4 @@
-"""Time, chance, and processes that die, freeze and sleep."""
+"""Time, randomness, and processes that die, freeze and sleep."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def test_events_happen_in_order_and_move_the_time() -> None:
     assert world.now == 10.0
 
 
-def test_a_run_ends_when_it_is_enough() -> None:
+def test_a_run_stops_once_its_condition_holds() -> None:
     world = World(1)
     seen: list[int] = []
     for number in range(5):
@@ -35,7 +35,7 @@ def test_a_cancelled_timer_does_nothing() -> None:
     assert seen == []
 
 
-def test_what_never_ends_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_endless_run_is_detected(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(worlds, "MOST_EVENTS", 100)
     world = World(1)
 
@@ -52,7 +52,7 @@ def process(world: World) -> tuple[Process, list[str]]:
     return Process(world, "it", lambda: seen.append("crashed")), seen
 
 
-def test_a_frozen_process_does_it_all_when_it_thaws() -> None:
+def test_a_frozen_process_catches_up_when_it_thaws() -> None:
     world = World(1)
     one, seen = process(world)
     one.call_later(0.001, seen.append, "timer")
@@ -84,7 +84,7 @@ def test_a_dead_process_does_nothing_more() -> None:
     assert seen == []
 
 
-def test_a_process_crashes_at_the_point_and_time_it_was_told() -> None:
+def test_a_process_crashes_at_the_chosen_point() -> None:
     world = World(1)
     one, seen = process(world)
     one.doom("save", 2)
@@ -99,7 +99,7 @@ def test_a_process_crashes_at_the_point_and_time_it_was_told() -> None:
     assert world.counts["crash at save"] == 2
 
 
-def test_the_digest_is_of_what_and_when() -> None:
+def test_the_digest_covers_events_and_their_times() -> None:
     def digest(at: float, what: str) -> str:
         world = World(1)
         world.run(at)
