@@ -60,7 +60,7 @@ class Server:
         self.running = False
 
     def kill(self) -> None:
-        """SIGKILL for the bridge and the browser. Does not wait for their end."""
+        """Send SIGKILL to the bridge and the browser, without waiting for them to exit."""
         if self.running and self.bridge.process is not None:
             os.kill(self.bridge.process.pid, signal.SIGKILL)
         if self.browser is not None:
@@ -69,7 +69,7 @@ class Server:
 
 
 class Chat:
-    """The servers, the clients, and the ids of all posts in the order of their sending."""
+    """The servers, the clients, and the ids of all posts in the order they were sent."""
 
     def __init__(self, lan: Lan, playwright: Playwright) -> None:
         self.lan = lan
@@ -87,7 +87,7 @@ class Chat:
         return [server for server in self.servers if server.running]
 
     def add(self, parent: Server | None, *, may_host: bool = True) -> Server:
-        """A further laptop, not started yet. It is given only its parent's address."""
+        """Add a laptop without starting it. It knows only its parent's address."""
         host = self.lan.host(f"server{len(self.servers) + 1}")
         app = ROOT / "examples" / "chat"
         bridge = FurtherBridge(host, parent.bridge) if parent else Bridge(host, app)
@@ -95,7 +95,7 @@ class Chat:
         return self.servers[-1]
 
     async def start(self, *servers: Server) -> None:
-        """Start those of them that do not run, on the data that they have."""
+        """Start any that are not running, with their saved data."""
 
         async def start(server: Server) -> None:
             if server.bridge.process is not None:
@@ -157,7 +157,7 @@ class Chat:
             await self._exits.pop(client).aclose()
 
     async def post(self, client: ftweb.Connection, since: float | None = None) -> float:
-        """Say something. Gives the milliseconds until it was acknowledged."""
+        """Post a message and return the milliseconds until it is acknowledged."""
         since = since or time.perf_counter()
         nonce = str(len(self._sent))
         self._sent.append(key := f"{client.device_id}:{nonce}")
@@ -171,7 +171,7 @@ class Chat:
         return await asyncio.gather(*(self.post(client, since) for client in self.clients))
 
     async def suffer(self, *faults: Callable[[], object]) -> list[float]:
-        """Cause faults while posts are under way. Gives each client's wait for its next post."""
+        """Cause faults while posts are in flight. Return each client's wait for its next post."""
         under_way = [asyncio.create_task(self.post(client)) for client in self.clients[::4]]
         await asyncio.wait(under_way, return_when=asyncio.FIRST_COMPLETED)
         since = time.perf_counter()
@@ -184,7 +184,7 @@ class Chat:
     async def agreed(self) -> None:
         """Wait until every client has every acknowledged post, and all have the same log.
 
-        Checks that no post was doubled or invented, and that each sender's are in their order.
+        Checks that no post was doubled or invented, and that each sender's are in order.
         """
 
         async def same() -> bool:
@@ -209,7 +209,7 @@ async def register(client: ftweb.Connection, name: str) -> None:
 
 @contextlib.asynccontextmanager
 async def absentee(chat: Chat, host: Host) -> AsyncIterator[None]:
-    """Somebody is sent private messages while away, and must get them after the block."""
+    """Send private messages to an absent user, who must receive them after the block."""
     key, sender = secrets.token_hex(16), chat.clients[0]
     away = await chat.join(host, chat.running[-1], key)
     await chat.leave(away)
@@ -231,7 +231,7 @@ async def absentee(chat: Chat, host: Host) -> AsyncIterator[None]:
 
 
 def run(name: str, play: Callable[[Chat, Experiment], Awaitable[None]]) -> None:
-    """Play an experiment on a new LAN, and print its result."""
+    """Run an experiment on a new LAN, and print its result."""
     Device.reports_network = False
     experiment = Experiment(name)
 

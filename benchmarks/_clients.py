@@ -1,8 +1,8 @@
-"""Many clients in one process, each casting one vote at a moment of its own within a second.
+"""Many clients in one process, each casting one vote at a random moment within a second.
 
-Run by ``load.py`` on a host of the LAN. Reads one JSON object from its command line, prints one:
+Run by ``load.py`` on a host of the LAN. Reads one JSON object from its command line and prints one:
 ``{"latencies": […], "failed": {code: n}, "connected_seconds": …, "spread_seconds": …}``. With
-``gate``, a path, it makes a file there when all are connected, and votes once that is removed.
+``gate``, a path, it creates a file there when all are connected, and votes once that is removed.
 
 With ``kind`` ``"ftweb"`` each is an ``ftweb.connect`` client. With ``"echo"`` each is a bare
 WebSocket that sends a text of the same size and waits for its echo: the baseline.
@@ -33,14 +33,14 @@ async def ftweb_clients(
     moments = [chooser.random() for _ in range(count)]
     latencies: list[float] = []
     failed: Counter[str] = Counter()
-    # Connecting all at once is another experiment; a class comes in over a while.
+    # A class joins gradually. Connecting all at once is a different experiment.
     entrance = asyncio.Semaphore(20)
 
     async def client(number: int) -> None:
         async with contextlib.AsyncExitStack() as stack:
             async with entrance:
                 connection = await stack.enter_async_context(ftweb.connect(url))
-            # As a phone does: connected, told who hosts, before the vote.
+            # Like a phone, wait for a host before voting.
             await connection.wait_for_status(lambda status: status.host_id is not None, 30)
             ready.release()
             await opened.wait()
@@ -77,7 +77,7 @@ async def ftweb_clients(
 
 
 def pass_through(gate: Path) -> None:
-    """Say that we are there, wait until we are let through."""
+    """Create the gate file and wait until it is removed."""
     gate.touch()
     while gate.exists():
         time.sleep(0.005)

@@ -1,7 +1,7 @@
-"""Clients that each keep a number of votes under way, for ``throughput.py``.
+"""Clients that each keep a number of votes in flight, for ``throughput.py``.
 
-They share the processor with what they measure, so they do little: votes are signed beforehand,
-and changes of the state are received but not applied. In a class each phone does that by itself.
+They share the processor with what they measure, so they do little: votes are signed beforehand, and
+state changes are received but not applied. In a class each phone does that by itself.
 
 Reads one JSON object from its command line, and prints the seconds that all votes took and the
 milliseconds of each. Without a join token the server is the plain one.

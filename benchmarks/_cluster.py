@@ -34,7 +34,7 @@ from tests.lan.lan import Lan
 DEFAULT_TIMEOUT = int(Settings().election_timeout)
 
 REST_SECONDS = 1.0
-"""A browser goes on compiling for a moment after Python has started."""
+"""A browser keeps compiling for a moment after Python has started."""
 
 FTWEB_WITH_APP = """
 import runpy, sys, ftweb.app
@@ -57,13 +57,13 @@ class Setup:
     timeout: int = DEFAULT_TIMEOUT
     adaptive: bool = True
     apart: bool = False
-    """Each tab has its own browser and host, so that a Wi-Fi can lie between them."""
+    """Each tab has its own browser and host, so that Wi-Fi can be emulated between them."""
     channels: str = ""
     """Further options of ``createDataChannel``, in JavaScript."""
 
     @property
     def patience(self) -> float:
-        """Seconds after which a scene has failed."""
+        """A scene's time limit in seconds."""
         return 45 + 1.5 * self.tabs
 
 
@@ -139,11 +139,11 @@ class Cluster:
         return min(len(self.tabs), Settings().max_tabs) + 1  # and the bridge
 
     async def ask(self, expression: str) -> list[Any]:
-        """Its value in each tab."""
+        """Evaluate the expression in every tab."""
         return await asyncio.gather(*(tab.evaluate(expression) for tab in self.tabs))
 
     async def expect(self, moment: str) -> None:
-        """Have each tab watch for a moment. :meth:`reached` gives the last of them."""
+        """Have each tab watch for a moment. :meth:`reached` returns the latest."""
         await self.ask(f"void (globalThis.expected = {moment})")
 
     async def reached(self) -> float:
@@ -245,7 +245,7 @@ type Plan = list[tuple[Setup, list[Scene]]]
 
 
 async def play(setup: Setup, scenes: list[Scene], found: Measurements) -> list[str]:
-    """Run scenes in one cluster, or in a second one after a failure. Gives the problems."""
+    """Run scenes in one cluster, or in a second one after a failure. Return the problems."""
     problems: list[str] = []
     waiting, started = deque(scenes), time.monotonic()
     for _ in range(2):
@@ -268,7 +268,7 @@ async def play(setup: Setup, scenes: list[Scene], found: Measurements) -> list[s
 
 
 def run(benchmark: str, plan: Plan) -> None:
-    """Play a plan, print the result and end."""
+    """Run a plan, print the result and exit."""
     Device.reports_network = False
     where, found, problems = machine(), Measurements(), []
     for setup, scenes in plan:

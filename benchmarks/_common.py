@@ -1,11 +1,11 @@
-"""What the benchmarks share: statistics, the class on a LAN, one JSON object as the result.
+"""Shared by all benchmarks: statistics, progress messages and the JSON result.
 
 Rules for every benchmark:
 
 1. It builds its own LAN and uses the product as a user does (``ftweb run``, real Chromium).
 2. It prints one JSON object on stdout and nothing else there; progress goes to stderr.
-3. It measures a baseline in the same run, on the same machine under the same load, and gives the
-   ratio: absolute times of a shared two-core container mean little to somebody else.
+3. It measures a baseline in the same run, on the same machine under the same load, and reports the
+   ratio: absolute times mean little on another machine.
 4. It checks what it timed: a fast answer that lost a vote is reported as an error (exit 1).
 """
 
@@ -27,7 +27,7 @@ if str(ROOT) not in sys.path:  # so that `python benchmarks/x.py` finds tests.la
 
 
 def summary(values: Sequence[float]) -> dict[str, float | int]:
-    """The figures of a list of milliseconds."""
+    """Summary statistics for times in milliseconds."""
     ordered = sorted(values)
     return {
         "n": len(ordered),
@@ -46,7 +46,7 @@ def percentile(values: Sequence[float], percent: float) -> float:
 
 
 def machine() -> dict[str, Any]:
-    """Where this ran."""
+    """Describe this machine."""
     chromium = subprocess.run(
         ["chromium", "--version"], capture_output=True, text=True, check=False
     ).stdout.strip()
@@ -62,7 +62,7 @@ def machine() -> dict[str, Any]:
 
 def has_namespaces() -> bool:
     """Without them all hosts are one (``tests/lan/one_machine.py``), and figures mean less."""
-    from tests.lan.lan import MissingError, check_possible  # found by the path above
+    from tests.lan.lan import MissingError, check_possible  # needs sys.path as set above
 
     try:
         check_possible()
@@ -72,17 +72,17 @@ def has_namespaces() -> bool:
 
 
 def say(text: str) -> None:
-    """Progress, for whoever waits."""
+    """Report progress."""
     print(text, file=sys.stderr, flush=True)
 
 
 def count(tabs: int) -> None:
-    """Progress of opening tabs, now and then."""
+    """Report progress at every tenth tab."""
     if tabs % 10 == 0:
         say(f"{tabs} tabs")
 
 
 def finish(result: dict[str, Any], *, ok: bool) -> None:
-    """Print the result and end."""
+    """Print the result and exit."""
     print(json.dumps({**result, "ok": ok}, indent=2))
     sys.exit(0 if ok else 1)

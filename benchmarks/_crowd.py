@@ -1,9 +1,10 @@
-"""Many Python clients at one bridge, who tell when they are back after its end.
+"""Many Python clients that report when they have reconnected after losing their bridge.
 
-Run by ``reconnect.py`` on a host: URL and number on the command line. Says three lines of JSON:
-how long a vote of each took (ms) while all was well; for each, when (ms since 1970) it was first
-told of a host by another bridge than its first; by client id, the numbers of the votes of each that
-were acknowledged, the one that was cast then included.
+``reconnect.py`` runs this with a URL and a client count. It prints three lines of JSON:
+
+1. How long each client's vote took before the loss (ms).
+2. When each client first heard of a host from another bridge (ms since 1970).
+3. The numbers of the acknowledged votes, by client id.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ import ftweb
 from ftweb.errors import FtwebError
 
 ENTER_AT_ONCE = 20
-"""A class comes in over a while; to come in all at once is what is measured later."""
+"""A class joins gradually. Only the reconnect happens all at once."""
 
 BACK_SECONDS = 60
 
@@ -29,8 +30,6 @@ def say(value: Any) -> None:
 
 
 class Voter:
-    """One client."""
-
     def __init__(self, client: ftweb.Connection) -> None:
         self.client = client
         self.first_bridge = client.status.bridge
@@ -44,7 +43,7 @@ class Voter:
             self.back.set_result(time.time() * 1000)
 
     async def vote(self, number: int) -> float:
-        """Milliseconds until it was acknowledged."""
+        """Vote and return the milliseconds it took."""
         started = time.perf_counter()
         with contextlib.suppress(FtwebError):
             await self.client.send({"type": "vote", "n": number}, timeout=30)

@@ -1,4 +1,4 @@
-"""The shape in which the papers' experiments report, so that one program can draw them all.
+"""The result format of the papers' experiments, so that one program can draw them all.
 
 An experiment declares its ``FIGURES``, collects raw values in :class:`Measurements`, and prints
 them under the key ``"figures"``. ``evaluation.py`` turns them into plots and tables.

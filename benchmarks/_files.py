@@ -1,4 +1,4 @@
-"""What the benchmarks of files share: a bridge on loopback, uploads, content."""
+"""Shared by the file benchmarks: a bridge on loopback, uploads and test content."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ class Bridge:
             self.process.wait(20)
 
     def count_memory(self) -> float:
-        """What it has now, in MB; its peak is counted from here."""
+        """Reset the peak and return the current memory use in MB."""
         assert self.process is not None
         return memory.begin(self.process.pid)["browser"]
 
@@ -99,7 +99,7 @@ def right(path: Path, manifest: Manifest) -> bool:
 
 
 def write_random(path: Path, size: int) -> None:
-    """The same content each time; in pieces, since one of 900 MB is too large for ``random``."""
+    """Write repeatable content, in pieces because ``random`` cannot produce 900 MB at once."""
     dice = random.Random(size)
     with path.open("wb") as file:
         for start in range(0, size, 1 << 20):
@@ -113,7 +113,7 @@ def pieces(path: Path) -> Iterator[bytes]:
 
 
 def make(folder: Path, size: int) -> tuple[Path, Manifest]:
-    """A file of so many bytes, and its description."""
+    """Create a file of this size and return it with its manifest."""
     path = folder / f"{size}.bin"
     write_random(path, size)
     kind = "application/octet-stream"

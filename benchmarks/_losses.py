@@ -1,16 +1,15 @@
-"""What the benchmarks of a host's loss share: takeover, bridge_lost, no_bridge.
+"""Shared by the benchmarks that lose a host: takeover, bridge_lost, no_bridge and reconnect.
 
-Phones cast a numbered vote every 100 ms (``--interval``), and something is lost. All times are in
-milliseconds since then, on the clock that all processes of this machine share. Rules:
+Phones cast a numbered vote every 100 ms (``--interval``), and then a fault strikes. All times are
+milliseconds since the fault, on the clock that all processes on this machine share. Rules:
 
-1. A run counts only with its ledger: each acknowledged vote exactly once, and nothing else. One
-   that fails is kept with its error, the next begins with a class made anew, and the result is
-   not ok.
-2. A series may be taken in slices: ``--append FILE`` keeps the raw values of each run in FILE as
-   soon as it is done, and the result is about all runs that are there.
-3. ``--timeline`` says on stderr what each phone's status was, and when it changed.
+1. A run counts only if its ledger holds each acknowledged vote exactly once, and nothing else. A
+   failed run is kept with its error and fails the result. The next run starts a new class.
+2. A series can be split: ``--append FILE`` saves each run's raw values in FILE as soon as the run
+   ends, and the result covers all runs in the file.
+3. ``--timeline`` prints each phone's status changes on stderr.
 
-Baseline: the median time to acknowledge a vote in the same runs while nothing went wrong.
+Baseline: the median time to acknowledge a vote in the same runs, before the fault.
 """
 
 from __future__ import annotations
@@ -34,7 +33,7 @@ from tests.e2e.ledger import Outcome, voting
 BAD = ("lost", "doubled", "invented", "unanswered")
 
 RUN_SECONDS = 180.0
-"""A run that takes longer than that has failed."""
+"""A run that takes longer than this has failed."""
 
 WATCH = """() => {
     const watching = globalThis.seen !== undefined;
@@ -46,7 +45,7 @@ WATCH = """() => {
         seen.push([now, {state, bridge, hostId, hosting, term, quorum, channels}]);
     });
 }"""
-"""Has a page record what its status was when."""
+"""Makes a page record its status changes with their times."""
 
 FORGET = "Object.assign(votes, {next: 1, acknowledged: [], refused: []})"
 
@@ -56,7 +55,7 @@ type Run = dict[str, Any]
 type Scene = Callable[
     [argparse.Namespace], contextlib.AbstractAsyncContextManager[Callable[[], Awaitable[Run]]]
 ]
-"""Of the command's options: a class in which runs can be made, one after the other."""
+"""Takes the command's options, sets up a class, and yields a function that does one run."""
 
 
 async def votes_while(
@@ -66,10 +65,10 @@ async def votes_while(
     interval: int,
     reader: Tab | None = None,
 ) -> tuple[Outcome, float]:
-    """Phones vote, ``lose`` strikes and says when, each of them gets a later vote through.
+    """Call ``lose`` while phones vote, and wait until each gets a later vote through.
 
     Returns:
-        what became of the votes, and when it struck (ms since 1970).
+        what became of the votes, and the time that ``lose`` returned (ms since 1970).
     """
     phones = made.phone_tabs
     for tab in phones:
@@ -86,13 +85,13 @@ async def votes_while(
 
 
 async def kill_laptop(made: Classroom) -> float:
-    """SIGKILL for everything that runs on the laptop, as by a power cut; gives when (ms)."""
+    """Kill everything on the laptop, like a power cut. Return the time in ms."""
     pids = await asyncio.to_thread(made.bridge.host.pids)
     gone = time.time() * 1000
     for pid in pids:
         with contextlib.suppress(ProcessLookupError):
             os.kill(pid, signal.SIGKILL)
-    await made.kill_browser(made.presenter)  # it is, but the class has to know
+    await made.kill_browser(made.presenter)  # already dead, but the class has to know
     return gone
 
 
@@ -126,7 +125,7 @@ async def timeline(phones: Sequence[Tab], gone: float) -> list[str]:
 
 
 def result_of(runs: Sequence[Run]) -> dict[str, Any]:
-    """The figures of all runs; the ratio is that of the first time."""
+    """Summarise all runs. The ratio compares the first entry of ``times`` with the baseline."""
     done = [run for run in runs if "error" not in run]
     result: dict[str, Any] = {"runs": len(done)}
     if done:
@@ -144,7 +143,7 @@ def result_of(runs: Sequence[Run]) -> dict[str, Any]:
 
 
 async def series(scene: Scene, options: argparse.Namespace, keep: Callable[[Run], None]) -> None:
-    """So many runs, in one class while all goes well."""
+    """Do all runs, reusing the class until one fails."""
     done, runs = 0, options.runs
     while done < runs:
         try:
@@ -171,11 +170,11 @@ def main(
     modes: Sequence[str],
     **numbers: int,
 ) -> None:
-    """The command: options, runs, one JSON object.
+    """Parse the options, do the runs and print the result.
 
     Args:
-        modes: of ``--mode``, the default first.
-        numbers: further options, with their defaults.
+        modes: the choices for ``--mode``, the default first.
+        numbers: extra integer options, with their defaults.
     """
     parser = argparse.ArgumentParser(
         description=description, formatter_class=argparse.RawTextHelpFormatter
@@ -185,7 +184,7 @@ def main(
     for name, default in numbers.items():
         parser.add_argument(f"--{name}", type=int, default=default, help=f"default: {default}")
     parser.add_argument("--append", type=Path, metavar="FILE", help="keep all runs in FILE")
-    parser.add_argument("--timeline", action="store_true", help="say what each page showed when")
+    parser.add_argument("--timeline", action="store_true", help="print each page's status changes")
     options = parser.parse_args()
     before = machine()
     kept: list[Run] = []

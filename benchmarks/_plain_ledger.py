@@ -1,6 +1,6 @@
 """The baseline of ``traffic.py``: the ledger app on plain Starlette with WebSockets.
 
-It serves the ledger's own page, with a small client in the place of ftweb's. It saves each vote in
+It serves the ledger's own page, with a small client in place of ftweb's. It saves each vote in
 SQLite, answers it, and broadcasts the change. It has no signatures, sessions or replicas.
 Arguments: port, folder of the pages, database file.
 """

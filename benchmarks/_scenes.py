@@ -1,4 +1,4 @@
-"""Runs the scenes of an experiment so that one that fails does not take the others along."""
+"""Runs an experiment's scenes so that one failure does not stop the rest."""
 
 from __future__ import annotations
 
@@ -33,6 +33,6 @@ class Experiment:
         say(f"{name} took {time.perf_counter() - begin:.0f} s")
 
     def finish(self) -> None:
-        """Print the result and end."""
+        """Print the result and exit."""
         result = {**self._about, "figures": self.figures, "problems": self.problems}
         finish(result, ok=not self.problems)

@@ -27,8 +27,6 @@ class _Session(ClientSession):
 
 
 class Voter:
-    """See the module."""
-
     def __init__(self, token: str) -> None:
         self._prover = Prover(device_key=secrets.token_hex(16))
         self._session = _Session(prover=self._prover, token=token)
@@ -59,7 +57,7 @@ class Voter:
             self._socket.transport.abort()
 
     async def ping(self) -> None:
-        """Ping, and repeat what is unanswered, until cancelled."""
+        """Ping and resend unanswered requests until cancelled."""
         while True:
             await asyncio.sleep(PING_SECONDS)
             self._session.tick(time.monotonic())

@@ -2,10 +2,10 @@
 
 - ``start_s``: a new environment, ``pip install`` of the wheel (its packages come from the disk),
   ``ftweb new``, ``ftweb dev``, until three phones show the app and one of them hosts. The baseline
-  is the part that is pip's.
-- ``style_ms``, ``page_ms``, ``app_ms``: a file is saved → three phones show it: a style; a script,
-  for which their pages load anew; ``app.py``, whose new handler has answered each. The baseline is
-  one reload of a page. Each save starts with all replicas up.
+  is pip's share.
+- ``style_ms``, ``page_ms``, ``app_ms``: from saving a style sheet, a script or ``app.py`` until
+  three phones show the change. A script reloads the pages. For ``app.py``, the new handler must
+  answer each phone. The baseline is one reload of a page. Each save starts with all replicas up.
 - ``restart_ms``: pages show a saved script → their replicas are up again. No request is answered
   until the first one is.
 """
@@ -61,7 +61,7 @@ SEEN = {
 
 
 def install(folder: Path) -> tuple[Path, float]:
-    """A new environment with the wheel: its Python, and the seconds that it took."""
+    """Install the wheel in a new environment. Return its Python and the seconds taken."""
     build = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", str(folder)]
     subprocess.run(build, check=True, cwd=ROOT, capture_output=True)
     (wheel,) = folder.glob("*.whl")
@@ -97,7 +97,7 @@ def save(room: Classroom, path: Path, text: str, seen: str, wanted: int) -> floa
     while left:
         if time.monotonic() - began > PATIENCE:
             raise TimeoutError(f"{path.name} was not taken up on {len(left)} devices.")
-        with suppress(Error):  # the page is being loaded anew
+        with suppress(Error):  # the page is reloading
             if left[0].evaluate(seen) == wanted:
                 del left[0]
     return (time.monotonic() - began) * 1000
@@ -112,7 +112,6 @@ def settle(room: Classroom) -> float:
 
 
 def main() -> None:
-    """Measure and print."""
     parser = argparse.ArgumentParser(description=(__doc__ or "").partition("\n")[0])
     parser.add_argument("--runs", type=int, default=9)
     runs: int = parser.parse_args().runs

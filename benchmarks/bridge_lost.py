@@ -1,13 +1,12 @@
-"""The whole laptop is lost: bridge and hosting tab in one moment, another laptop's bridge is there.
+"""Bridge lost: the laptop fails with its bridge and hosting tab, and a second bridge remains.
 
-Three phones, all at the first laptop's bridge, cast a numbered vote every 100 ms. In each run a new
-class begins; then bridge and browser get SIGKILL (``--mode kill``), or the laptop's link goes down:
-the laptop has no carrier, the others are told nothing, frames just vanish (``--mode down``). The
-time is taken until each phone has had a vote acknowledged that it cast after that. It has then
-found the other bridge, there is a new host, and both are in it. The ledger is read by a newcomer at
-the second bridge.
+Three phones, all connected to the first laptop, cast a numbered vote every 100 ms. Each run starts
+a new class. Then the bridge and browser get SIGKILL (``--mode kill``), or the laptop's link goes
+down and frames silently vanish (``--mode down``). The clock runs until each phone has an
+acknowledgement for a vote cast after the fault. That includes finding the other bridge and electing
+a host. A newcomer then reads the ledger at the second bridge.
 
-How slices and timelines are had, and the baseline: see ``_losses.py``.
+``_losses.py`` explains ``--append``, ``--timeline`` and the baseline.
 """
 
 from __future__ import annotations
@@ -27,7 +26,7 @@ from tests.e2e.classroom import APPS, two_laptops
 async def one_run(mode: str, interval: int) -> Run:
     """One loss, and what it did to the votes."""
     async with two_laptops(APPS / "ledger") as (made, second):
-        await asyncio.sleep(2)  # browsers that have just booted are not at rest
+        await asyncio.sleep(2)  # let the new browsers settle
         phones = made.phone_tabs
 
         async def lose() -> float:
@@ -53,7 +52,7 @@ async def one_run(mode: str, interval: int) -> Run:
 
 @contextlib.asynccontextmanager
 async def scene(options: argparse.Namespace) -> AsyncIterator[Callable[[], Awaitable[Run]]]:
-    """A laptop that is gone is gone: each run makes its own class."""
+    """The laptop never returns, so each run starts a new class."""
     yield lambda: one_run(options.mode, options.interval)
 
 

@@ -85,7 +85,7 @@ class Experiment:
 
     @contextlib.asynccontextmanager
     async def scene(self, name: str, seconds: float = 45) -> AsyncIterator[None]:
-        """Bound a part of the experiment, and note its failure."""
+        """Run part of the experiment with a time limit, and record any failure."""
         started = time.monotonic()
         try:
             async with asyncio.timeout(seconds):
@@ -260,7 +260,7 @@ def main() -> None:
     )
     parser.add_argument("--bridges", type=int, default=20)
     parser.add_argument("--clients", type=int, default=3_000)
-    parser.add_argument("--sample", type=int, default=1_000, help="votes of the later scenes")
+    parser.add_argument("--sample", type=int, default=1_000, help="votes per later scene")
     parser.add_argument("--kills", type=int, default=5)
     experiment, before = Experiment(parser.parse_args()), machine()
     make_room()

@@ -1,14 +1,13 @@
 """Chaos: faults in random order for a while, then the ledger must be exact.
 
-A class on the namespace LAN whose three phones cast numbered votes all the time. Each round begins
-with everybody back, then one or two faults strike, mostly the host: browsers killed, paused or
-cut off, tabs closed, reloaded or frozen, the bridge killed, paused or stopped. Sometimes the
-second strikes while the first is still being dealt with. After each round the phones must get votes
-through again, and a newcomer reads the ledger: each acknowledged vote once, none doubled, none
-that nobody cast.
+Three phones cast numbered votes all the time. Each round begins with everybody back, then one or
+two faults strike, mostly the host: browsers killed, paused or cut off, tabs closed, reloaded or
+frozen, the bridge killed, paused or stopped. Sometimes the second strikes while the first is still
+being dealt with. After each round the phones must get votes through again, and a newcomer reads the
+ledger: each acknowledged vote once, none doubled, none that nobody cast.
 
-``--seed`` chooses the faults; what a seed does still depends on timing, so a failure need not come
-again, but its faults are in the output.
+``--seed`` chooses the faults; their effect still depends on timing, so a failure may not recur. The
+output lists its faults.
 
 Baseline: the time to acknowledge a vote while all is well, against the longest wait of a round.
 """
@@ -30,7 +29,7 @@ from tests.e2e.classroom import APPS, Classroom, Tab, classroom
 from tests.e2e.ledger import voting
 
 SETTLED_SECONDS = 1.5
-"""After everybody is back, until the first fault: by then there are five voters."""
+"""The pause before a round's first fault, long enough to have five voters again."""
 
 OF_TABS = ("kill", "close", "reload", "freeze", "unplug", "pause browser")
 OF_BRIDGES = ("kill bridge", "stop bridge", "pause bridge")
@@ -125,7 +124,7 @@ async def one_round(made: Classroom, chooser: random.Random) -> dict[str, Any]:
             had = await tab.page.evaluate("votes.acknowledged.length")
             await tab.until("votes.acknowledged.length >= x", 60, had + 3)
     votes = [vote for report in outcome.reports for vote in report.acknowledged]
-    for phone in phones:  # a reloaded page is still open, but is opened anew for the next round
+    for phone in phones:  # close reloaded pages too: the next round opens new ones
         if phone.device.name in here.silenced and phone.device.running:
             await phone.page.close()
     return {

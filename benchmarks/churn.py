@@ -40,7 +40,7 @@ def megabytes(process: psutil.Process) -> float:
 
 
 def memory(made: Classroom) -> dict[str, float]:
-    """What the bridge and the two tabs hold now, in MB."""
+    """The current memory use of the bridge and the two tabs, in MB."""
     assert made.bridge.process is not None
     found = {"bridge": megabytes(psutil.Process(made.bridge.process.pid))}
     for name, device in (("hosting tab", made.laptop), ("standby tab", made.phones[0])):

@@ -88,7 +88,7 @@ def origin(server: Bridge) -> str:
 
 
 async def by_get(servers: Sequence[Bridge], file: Manifest, target: Path, moved: Progress) -> None:
-    """As the paper's client: one unchecked stream, continued by the next server if it breaks."""
+    """Like the paper's client: one unchecked stream, resumed from the next server if it breaks."""
     with target.open("wb") as out:
         for server in servers:
             path = f"/{file.name}" if isinstance(server, Plain) else f"/ftweb/files/{file.id}"
@@ -111,7 +111,7 @@ async def by_chunks(
 
 
 class Counted(Holders):
-    """ftweb's choice of the holder, with a count of the chunks that each one gave."""
+    """ftweb's choice of holder, counting the chunks that each one served."""
 
     def __init__(self, servers: Sequence[Bridge]) -> None:
         super().__init__(map(origin, servers))
@@ -144,13 +144,13 @@ class Downloads:
         self._files: dict[int, Manifest] = {}
 
     async def revive(self) -> None:
-        """Start the servers that do not run."""
+        """Start any servers that are not running."""
         servers = (*self.bridges, *self.plain)
         dead = [one for one in servers if one.process is None or one.process.poll() is not None]
         await asyncio.gather(*(server.start() for server in dead))
 
     async def share(self, size: int, bridges: int = 3) -> Manifest:
-        """A file that the plain servers and so many bridges have."""
+        """Put a file on the plain servers and on this many bridges."""
         await self.revive()
         if size not in self._files:
             path, file = await asyncio.to_thread(make, self.folder, size)
@@ -167,7 +167,7 @@ class Downloads:
     ) -> float:
         """Milliseconds for one download.
 
-        The servers are killed in their order, once these shares of the file are here. When none is
+        The servers are killed in order, once these fractions of the file have arrived. When none is
         left, the first is started again.
         """
         target = self.folder / "got"
@@ -192,7 +192,7 @@ class Downloads:
             await client(servers, file, target, moved)
             took = (time.perf_counter() - begin) * 1000
         for server in servers[len(kills) == len(servers) : len(kills)]:
-            await server.stop(signal.SIGKILL)  # waits for its end
+            await server.stop(signal.SIGKILL)  # waits for it to exit
         assert not doomed, "the download ended before the kill"
         assert right(target, file), "the file is damaged"
         target.unlink()
@@ -291,7 +291,7 @@ def main() -> None:
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
     parser.add_argument("--part", action="append", choices=parts, help="only this (repeatable)")
-    parser.add_argument("--runs", type=int, default=3, help="small files get a multiple of it")
+    parser.add_argument("--runs", type=int, default=3, help="smaller files get more runs")
     options = parser.parse_args()
     experiment = Experiment("downloads")
     with Lan() as lan, Path("/proc/self/ns/net").open("rb") as home:
@@ -299,7 +299,7 @@ def main() -> None:
         try:
             asyncio.run(play(lan, experiment, options.part or parts, options.runs))
         finally:
-            os.setns(home.fileno(), os.CLONE_NEWNET)  # a LAN that closes ends all that is on it
+            os.setns(home.fileno(), os.CLONE_NEWNET)  # closing a LAN kills everything on it
     experiment.finish()
 
 

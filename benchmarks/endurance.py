@@ -1,9 +1,9 @@
 """Endurance: a thousand takeovers in one class, with every vote accounted for.
 
-Four phones vote all the time. Whichever hosts is lost, in a way drawn by chance. A takeover counts
-once another tab hosts and has had a new vote acknowledged. The lost phone comes
-back while the next host is already being lost. After every 25 takeovers a newcomer reads the
-ledger: each acknowledged vote must be there once, including those of pages that are gone.
+Four phones vote all the time. The current host is lost in a randomly chosen way. A takeover counts
+once another tab hosts and has had a new vote acknowledged. The lost phone comes back while the next
+host is already being lost. After every 25 takeovers a newcomer reads the ledger: each acknowledged
+vote must be there once, including those of pages that are gone.
 """
 
 from __future__ import annotations

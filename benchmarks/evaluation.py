@@ -53,7 +53,7 @@ def keep(part: str, result: dict[str, Any], data: Path = DATA) -> None:
 
 
 def run(part: str) -> bool:
-    """Run a part. Its result is kept only if all that it checked was right."""
+    """Run a part, and keep its result only if all its checks passed."""
     say(f"# {part}")
     began = time.monotonic()
     command = [sys.executable, str(ROOT / "benchmarks" / f"{part}.py")]
@@ -110,7 +110,7 @@ def block(part: str, key: str) -> str:
 
 
 def filled(page: str) -> str:
-    """The page with every figure as the kept runs have it."""
+    """The page with every figure filled in from the saved runs."""
     return PLACE.sub(lambda place: place[1] + block(place[2], place[3]) + place[4], page)
 
 

@@ -1,15 +1,13 @@
 """Files: how much memory they take. ``downloads.py`` measures their speed.
 
-``--part bridge``: what a bridge needs for files of ``--mb`` each, taken and then sent four times at
-once.
+``--part bridge``: a bridge receives a file of each ``--mb`` size, then sends it four times at once.
 
-``--part tab``: what a browser needs for the same: a file is shared by ``examples/files`` in one
-Chromium, fetched and saved in another, whose only bridge is killed at a third and comes back.
+``--part tab``: one Chromium shares the file with ``examples/files``, and another fetches and saves
+it. The only bridge is killed a third of the way through and restarted.
 
-Memory is the highest resident size of a process (VmHWM) above what it had before. It must be below
-the stated bound for each size, and that of the largest file above that of the smallest by a quarter
-of the bound at most. Every download's SHA-256 is compared. Without ``--part`` all are run; with it
-each takes less than four minutes.
+Memory is the rise in a process's peak resident size (VmHWM). It must stay within the bound for
+every size, and the largest file may need at most a quarter of the bound more than the smallest.
+Every download's SHA-256 is checked. Both parts run by default; each takes under four minutes.
 """
 
 from __future__ import annotations
@@ -35,12 +33,12 @@ BRIDGE_BOUND_MB = 160
 """What files may add to a bridge's memory, whatever their size: 256 downloads and 32 uploads at
 half a MiB each, and slack."""
 TAB_BOUND_MB = 300
-"""What sharing or fetching a file may add to a tab's: FILE_STREAMS chunks of 4 MiB, their copies on
-the way to the disk, and what the collector lets lie while it comes at hundreds of MB a second."""
+"""The memory that sharing or fetching may add to a tab: FILE_STREAMS chunks of 4 MiB, their copies
+on the way to disk, and garbage not yet collected at hundreds of MB a second."""
 
 
 async def bridge_memory(bridge: Bridge, folder: Path, mb: int) -> tuple[dict[str, Any], bool]:
-    """One file is taken, and then sent four times at once."""
+    """Upload one file, then download it four times at once."""
     path, manifest = await asyncio.to_thread(make, folder, mb * 1_000_000)
     before = bridge.count_memory()
     await asyncio.to_thread(put, bridge.origin, bridge.info["join_token"], manifest, path)
@@ -60,7 +58,7 @@ async def bridge_memory(bridge: Bridge, folder: Path, mb: int) -> tuple[dict[str
 async def chromium(playwright: Playwright, bridge: Bridge) -> AsyncIterator[tuple[Page, int]]:
     """The page of ``examples/files`` in a browser of its own, and the id of its main process.
 
-    With a profile on the disk, as people have it: a private window keeps IndexedDB in memory.
+    The profile is on disk, because a private window keeps IndexedDB in memory.
     """
     before = {child.pid for child in psutil.Process().children(recursive=True)}
     flags = [flag for flag in FLAGS if not flag.startswith("--headless")]
@@ -132,7 +130,7 @@ async def tab_memory(bridge: Bridge, folder: Path, mb: int) -> tuple[dict[str, A
 
 
 def within(added: Sequence[float], bound: float) -> bool:
-    """Below the bound whatever the size, and not more for larger files but for noise."""
+    """Whether memory stays within the bound and, apart from noise, does not grow with size."""
     return max(added) <= bound and added[-1] - added[0] <= bound / 4
 
 

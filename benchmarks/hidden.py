@@ -1,10 +1,10 @@
-"""Hidden members: what it costs the bridge that each page is sent what it may see.
+"""Hidden members: the bridge's cost of sending each page only what it may see.
 
 A class votes, and the relay's stream turns the log's changes into frames for all pages. It is
 timed in processor time, without sockets:
 
-- ``one``: one vote, told to everybody.
-- ``fifth``: one in five has voted since the last change was told.
+- ``one``: one vote, sent to everybody.
+- ``fifth``: one in five has voted since the last change was sent.
 - ``back``: everybody comes back after a restart, and gets the whole state.
 
 Baseline: the same votes in a state that hides nothing.
@@ -31,7 +31,7 @@ HELLO = frames.Hello(version=frames.PROTOCOL_VERSION)
 
 
 class Wire:
-    """Takes all at once, and counts the bytes. A frame for many is turned into bytes once."""
+    """Accepts everything at once and counts the bytes. A broadcast frame is encoded once."""
 
     backlog = 0
     closing = False
@@ -47,7 +47,7 @@ class Wire:
 
 
 class Class:
-    """Pages at a stream, the first one a presenter's; their ballots are in the member ``box``."""
+    """Pages on one stream, the first a presenter's. Ballots are stored under the key ``box``."""
 
     def __init__(self, clients: int, box: str) -> None:
         self.registry = Registry()
@@ -63,7 +63,7 @@ class Class:
         self.wires = [Wire() for _ in self.devices]
 
     def join(self) -> None:
-        """Everybody comes, with nothing in his hands."""
+        """Connect every page, with no earlier state."""
         for device_id, wire in zip(self.devices, self.wires, strict=True):
             connection = Connection(
                 wire=wire,
@@ -77,7 +77,7 @@ class Class:
             self.stream.join(connection, HELLO)
 
     def vote(self, number: int) -> None:
-        """One votes, or changes his mind."""
+        """Cast or change one vote."""
         poll: Any = self.machine.state["polls"]["now"]
         device_id = self.devices[number]
         op = "replace" if device_id in poll[self.box] else "add"
@@ -113,7 +113,7 @@ def timed(work: Callable[[], None], wires: list[Wire]) -> dict[str, float]:
 
 
 async def measure(clients: int, runs: int) -> dict[str, Any]:
-    """The quickest of some runs of each."""
+    """The fastest run of each case."""
     best: dict[str, dict[str, dict[str, float]]] = {}
     for _ in range(runs):
         for kind, box in (("hidden", "_of"), ("public", "ballots")):

@@ -1,15 +1,14 @@
-"""HTTP through a tab: downloads of the papers' sizes, also with hosts killed on the way, and JSON.
+"""HTTP through a tab: downloads of the paper's sizes, with and without killed hosts, and JSON.
 
-The same Starlette application (``tests/flyweb/reference``) answers directly under uvicorn and in a
-Chromium tab behind a bridge; curl on the laptop asks both over loopback. Content is compared with
-what it must be, byte for byte.
+The same Starlette app (``tests/flyweb/reference``) runs under uvicorn and in a Chromium tab behind
+a bridge. curl on the laptop calls both over loopback, and the tab's content is checked byte for
+byte.
 
-Baseline: uvicorn, in turns with the tab in the same run. ``--kill`` adds downloads of the largest
-during which the browser that hosts is killed half-way, and such during which three are, in turns
-with undisturbed ones: the client is a plain curl that knows nothing of that.
+Baseline: uvicorn, alternating with the tab. ``--kill`` adds downloads during which one or three
+hosting browsers are killed, alternating with undisturbed ones. The client is plain curl.
 
-No browser has a debugger attached: one is shown every frame of every WebSocket, which costs more
-than all the rest. Which of them hosts the application says itself (``/where``).
+No browser has a debugger attached: a debugger receives every WebSocket frame, which costs more than
+everything else together. The app itself reports which browser hosts (``/where``).
 """
 
 from __future__ import annotations
@@ -36,7 +35,7 @@ from tests.lan.lan import Host, Lan
 REFERENCE = Path(__file__).resolve().parent.parent / "tests" / "flyweb" / "reference"
 
 SIZES = (223_000_000, 12_000_000, 49_000, 6_600)
-"""Of the paper on migrating downloads."""
+"""The file sizes in the migrating-downloads paper."""
 
 DIRECT_PORT = 9000
 
@@ -44,18 +43,17 @@ PHONES = 4
 """Browsers besides the laptop's own while hosts are killed: three may die, and two are left."""
 
 MEMORY_BOUND = 64 * 1024 * 1024
-"""What a download may add to the memory of the bridge, and to that of the tab's process, whatever
-its size: the windows of all responses are 16 MiB (``HTTP_BUFFER_BYTES``), and the rest is copies of
-what is under way, and what the collectors have not yet come to."""
+"""The memory that a download of any size may add to the bridge or the tab. All response windows
+total 16 MiB (``HTTP_BUFFER_BYTES``); the rest is copies in flight and uncollected garbage."""
 
 
 class Chromium:
-    """A browser with the page that hosts, and nobody attached to it.
+    """A browser with the hosting page and no debugger.
 
     Args:
         host: where it runs.
-        name: its user agent, by which the application in it is known.
-        url: of the page.
+        name: its user agent, which the app reports.
+        url: the page to open.
         profile: its folder.
     """
 
@@ -69,7 +67,7 @@ class Chromium:
         )
 
     def kill(self) -> None:
-        """SIGKILL for all of it."""
+        """Send SIGKILL to all its processes."""
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self._process.pid, signal.SIGKILL)
         self._process.wait()
@@ -95,19 +93,19 @@ class Chromium:
 
 
 class Memory:
-    """The most memory that processes have had since they were last asked."""
+    """The peak memory of some processes since :meth:`begin`."""
 
     def __init__(self, pids: list[int]) -> None:
         self._pids = pids
 
     def begin(self) -> None:
-        """Forget what was; what they have now is the start."""
+        """Reset the peak and note the current use."""
         for pid in self._pids:
             Path(f"/proc/{pid}/clear_refs").write_text("5")
         self._start = self._total("VmRSS")
 
     def added(self) -> int:
-        """Bytes that came on top at most."""
+        """The peak's rise in bytes."""
         return self._total("VmHWM") - self._start
 
     def _total(self, field: str) -> int:
@@ -119,7 +117,7 @@ class Memory:
 
 
 class Measuring:
-    """One run's means: a bridge, uvicorn on the same host, a place for a download."""
+    """Measures requests to the bridge and to uvicorn on the same host."""
 
     def __init__(self, bridge: Bridge, folder: Path) -> None:
         self.bridge = bridge
@@ -127,7 +125,7 @@ class Measuring:
         self.path = folder / "download"
 
     def content(self, size: int) -> bytes:
-        """What ``/large/SIZE`` is."""
+        """The expected body of ``/large/SIZE``."""
         sys.path.insert(0, str(REFERENCE))
         import odd  # type: ignore[import-not-found]
 
@@ -135,7 +133,7 @@ class Measuring:
         return (pattern * (size // len(pattern) + 1))[:size]
 
     def start(self, port: int, size: int, *words: str) -> subprocess.Popen[str]:
-        """A download that has begun."""
+        """Start a download."""
         self.path.unlink(missing_ok=True)
         url = f"http://localhost:{port}/large/{size}"
         return self.laptop.popen("curl", "-sS", "--fail", *words, "-o", self.path, url)
@@ -148,7 +146,7 @@ class Measuring:
         return float(told) * 1000
 
     def right(self, size: int) -> bool:
-        """Whether what was downloaded is what it must be."""
+        """Whether the download has the expected content."""
         return self.path.read_bytes() == self.content(size)
 
     async def where(self) -> str:
@@ -157,11 +155,11 @@ class Measuring:
         return await asyncio.to_thread(self.laptop.run, "curl", "-sS", "--fail", url)
 
     async def killed(self, browsers: Browsers, size: int, kills: int) -> dict[str, Any]:
-        """A download during which so many hosts die, evenly spread.
+        """Download while ``kills`` hosts die at even intervals.
 
-        With several deaths it is slowed down: a group that has lost two of five voters within a
-        second, and a third one before it could replace them, has no majority. A small file is so
-        too, or it would be over before anybody dies: it takes a second.
+        With several kills the download is throttled, since a group that loses three of five voters
+        before it can replace any has no majority. A small file is throttled to take one second, or
+        it would finish before the kill.
         """
         hosting = await self.where() if kills else ""
         started = time.monotonic()
@@ -188,7 +186,7 @@ class Measuring:
         return {"milliseconds": round(took, 1), "right": right}
 
     async def json(self, port: int, *, connections: int = 8, each: int = 150) -> dict[str, Any]:
-        """Requests a second for a small JSON route, over kept connections."""
+        """Requests a second for a small JSON route, over keep-alive connections."""
         times: list[float] = []
         request = f"GET /cookies HTTP/1.1\r\nHost: localhost:{port}\r\n\r\n".encode()
 
@@ -225,7 +223,7 @@ class Browsers:
         self.running: dict[str, Chromium] = {}
 
     async def restore(self) -> None:
-        """All of them run and are members, and a majority is left if two of them go."""
+        """Start any missing browsers, and wait until the group has settled."""
         for name in self._names:
             if name not in self.running:
                 self._profiles += 1
@@ -244,15 +242,13 @@ class Browsers:
         await until(settled, timeout=90)
 
     async def can_lose_one(self) -> bool:
-        """Whether there is a majority without one more of them."""
+        """Whether a majority would survive one more loss."""
         return int((await self._bridge.healthz())["spare"]) >= 1
 
     def kill(self, name: str) -> None:
-        """SIGKILL for one of them."""
         self.running.pop(name).kill()
 
     def close(self) -> None:
-        """The end."""
         for name in list(self.running):
             self.kill(name)
 
@@ -327,7 +323,7 @@ async def undisturbed(runs: int) -> tuple[dict[str, Any], bool]:
 
 
 async def with_kills(runs: int) -> tuple[dict[str, Any], bool]:
-    """Downloads during which hosts are killed, and such during which none is."""
+    """Time downloads with and without killed hosts."""
     found: dict[str, Any] = {}
     ok = True
     size = SIZES[0]
@@ -372,7 +368,6 @@ async def _answers(measuring: Measuring, port: int) -> bool:
 
 
 async def measure(runs: int, *, files: bool, kills: bool) -> tuple[dict[str, Any], bool]:
-    """What was asked for, in one run."""
     result: dict[str, Any] = {"machine": machine()}
     ok = True
     if files:
@@ -386,11 +381,10 @@ async def measure(runs: int, *, files: bool, kills: bool) -> tuple[dict[str, Any
 
 
 def main() -> None:
-    """The command."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else "")
     parser.add_argument("--runs", type=int, default=5, help="downloads of each kind")
-    parser.add_argument("--kill", action="store_true", help="also kill hosts on the way")
-    parser.add_argument("--only-kill", action="store_true", help="nothing but that")
+    parser.add_argument("--kill", action="store_true", help="also kill hosts during downloads")
+    parser.add_argument("--only-kill", action="store_true", help="run only the kill scenes")
     options = parser.parse_args()
     kills = options.kill or options.only_kill
     result, ok = asyncio.run(measure(options.runs, files=not options.only_kill, kills=kills))

@@ -1,7 +1,7 @@
 """Idle: what a class costs while nobody does anything.
 
-A laptop hosts, and the other tabs join. A dozen stand by. The last one is a phone of its own that
-is no member and has three data channels. For ``--seconds`` nothing happens, and this is counted:
+A laptop hosts, and the other tabs join. A dozen stand by. The last one is a separate phone that is
+not a member and has three data channels. For ``--seconds`` nothing happens, and this is counted:
 
 - the messages that this phone sends and receives, over its socket and over its channels;
 - all packets of its network interface, since the browser itself keeps channels alive;
@@ -52,14 +52,14 @@ COUNT = """() => {
 
 
 def packets(phone: Tab) -> int:
-    """Sent and received by its host so far."""
+    """The packets that the phone has sent and received so far."""
     lines = Path(f"/proc/{phone.device.host.pids()[0]}/net/dev").read_text().splitlines()[2:]
     rows = [line.split() for line in lines]
     return sum(int(row[2]) + int(row[10]) for row in rows if row[0] != "lo:")
 
 
 async def cores(groups: dict[str, list[int]], seconds: float) -> dict[str, Any]:
-    """What the processes use in the next seconds."""
+    """Measure the processes' processor time over the next ``seconds``."""
     with Cpu(groups) as cpu:
         await asyncio.sleep(seconds)
     total = sum(cpu.used[name]["all"] for name in groups)

@@ -23,10 +23,10 @@ from ftweb.bridge.group.sealed import SEALED_BYTES, Seal, SealedWire
 from ftweb.relay.wire import Prepared
 
 SIZES = {"heartbeat": 300, "vote": 1_000, "snapshot": 200_000}
-"""Frames' bytes, about."""
+"""Approximate frame sizes in bytes."""
 
 AT_ONCE = 20
-"""Frames under way."""
+"""Frames in flight."""
 
 
 async def cost(

@@ -3,8 +3,8 @@
 N Python clients on another host of the LAN (one process) join, wait until told who hosts, and cast
 one vote each at a random moment of the same second. Every vote must be acknowledged, and the tally
 must hold every voter once. The bridge's memory is read while all are connected. With ``--tabs``
-there are so many tabs as well, a dozen with Pyodide, which show every change and vote in the same
-second: all of them on this one machine, where a class has a processor for each.
+that many tabs join too, a dozen with Pyodide. They show every change and vote in the same second.
+All share this machine, whereas a real class has a processor for each tab.
 
 Baseline: as many bare WebSockets send a text of a vote's size to a Starlette echo route, on the
 same hosts, spread in the same way.
@@ -49,7 +49,7 @@ async def run_clients(host: Host, **options: Any) -> dict[str, Any]:
 
 
 async def watch_memory(pid: int, peak: list[float]) -> None:
-    """The most that the bridge's process held, in MB, asked every 50 ms."""
+    """Track the bridge's peak memory in MB, sampling every 50 ms."""
     process = psutil.Process(pid)
     while True:
         peak[0] = max(peak[0], process.memory_info().rss / 1e6)
@@ -64,11 +64,11 @@ VOTE = """async ([pollId, choice, wait]) => {
     const reply = await connection.send({ type: "vote", poll_id: pollId, choice });
     return reply.accepted ? performance.now() - started : null;
 }"""
-"""A tab's own vote, after so many milliseconds, by the connection that its page has."""
+"""Votes over the page's own connection after ``wait`` milliseconds."""
 
 
 async def tabs_vote(tabs: list[Tab], poll_id: str, chooser: random.Random) -> list[float]:
-    """Each at a moment of its own within a second; gives the milliseconds that each took."""
+    """Each tab votes at a random moment within a second. Return the latencies in ms."""
     took = await asyncio.gather(
         *(
             tab.evaluate(VOTE, [poll_id, str(number % 3), chooser.random() * 1000])
@@ -79,7 +79,7 @@ async def tabs_vote(tabs: list[Tab], poll_id: str, chooser: random.Random) -> li
 
 
 class Cpu:
-    """Seconds of processor that groups of processes use inside the block, by threads' names."""
+    """The processor seconds that groups of processes use inside the block, by thread name."""
 
     def __init__(self, groups: dict[str, list[int]]) -> None:
         self._groups = groups
@@ -103,11 +103,11 @@ class Cpu:
 
 
 THREADS = 6
-"""Names of threads told of each group: those that use most."""
+"""How many of each group's busiest threads are reported."""
 
 
 def seconds_of(pids: list[int]) -> dict[str, float]:
-    """By name of the thread: a tab's workers are called DedicatedWorker."""
+    """Processor seconds by thread name. A tab's workers are called DedicatedWorker."""
     found: dict[str, float] = {}
     ticks = os.sysconf("SC_CLK_TCK")
     for pid in pids:
@@ -121,7 +121,7 @@ def seconds_of(pids: list[int]) -> dict[str, float]:
 
 @contextlib.asynccontextmanager
 async def serving(made: Classroom, script: str, *more: str) -> AsyncIterator[tuple[int, str]]:
-    """Run a baseline's server on the laptop; gives its process id and its address."""
+    """Run a baseline server on the laptop. Yield its process id and address."""
     laptop, crowd = made.bridge.host, made.lan.host("crowd")
     server = laptop.popen(
         sys.executable, Path(__file__).with_name(script), laptop.address, str(BASELINE_PORT), *more
@@ -150,7 +150,7 @@ async def baseline(made: Classroom, clients: int) -> dict[str, Any]:
 
 @contextlib.asynccontextmanager
 async def filled(made: Classroom, tabs: int) -> AsyncIterator[list[Room]]:
-    """Rooms with so many tabs."""
+    """Rooms with this many tabs in total."""
     rooms = [Room(made, f"room{number}") for number in range(2)] if tabs else []
     try:
         await asyncio.gather(*(room.start() for room in rooms))
@@ -167,7 +167,7 @@ async def filled(made: Classroom, tabs: int) -> AsyncIterator[list[Room]]:
 async def all_vote(
     made: Classroom, rooms: list[Room], clients: int, poll_id: str
 ) -> tuple[dict[str, Any], list[float], Cpu]:
-    """Clients and tabs join, then vote; gives what came of the clients, and the tabs' times."""
+    """Everybody votes. Return the clients' results, the tabs' latencies and the processor time."""
     say(f"{clients} clients join")
     gate = made.lan.directory / "gate"
     started = time.perf_counter()
@@ -258,7 +258,7 @@ if __name__ == "__main__":
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
     parser.add_argument("--clients", type=int, default=200)
-    parser.add_argument("--tabs", type=int, default=0, help="beside the clients")
+    parser.add_argument("--tabs", type=int, default=0, help="tabs that vote as well")
     arguments = parser.parse_args()
     result, ok = asyncio.run(measure(arguments.clients, arguments.tabs))
     finish(result, ok=ok)

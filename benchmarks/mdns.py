@@ -1,11 +1,11 @@
 """mDNS: how soon ``ftweb browse`` on another host shows who hosts after a takeover.
 
 In each run the host's browser gets SIGKILL. From that moment on ``ftweb browse --json`` is run
-again and again on another host of the LAN, each time as a new process with an empty cache, until
-it prints the new term; the time is taken when the line comes.
+repeatedly on another host of the LAN, each time as a new process with an empty cache, until it
+prints the new term; the clock stops at that line.
 
-Baseline: how long the same command takes to print the service while nothing changes. What is
-above it is the takeover and the announcement.
+Baseline: how long the same command takes to print the service while nothing changes. The difference
+is the takeover and the announcement.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ GIVE_UP_SECONDS = 20.0
 
 
 async def browse(made: Classroom) -> tuple[float, int] | None:
-    """One ``ftweb browse``: (seconds until its line came, the term in it)."""
+    """Run ``ftweb browse`` once. Return the seconds until it lists the server, and the term."""
     host = made.lan.host("watcher")
     command = [*host.lan.ftweb, "browse", "--json", "--timeout", str(BROWSE_SECONDS)]
     started = time.perf_counter()

@@ -1,14 +1,12 @@
-"""No bridge left: how long phones wait when the laptop goes with its bridge and its hosting tab.
+"""No bridge left: how long phones wait when the laptop fails with its bridge and hosting tab.
 
-A class on the namespace LAN: laptop with bridge and hosting tab, three phones that cast a numbered
-vote every 100 ms each (``--interval``), no second bridge. In each run the laptop is killed (SIGKILL
-of bridge and browser, ``--mode kill``) or its link goes down: the laptop has no carrier, the phones
-are told nothing (``--mode cut``). The time is taken until the first vote is acknowledged that was
-cast after that: by a phone, elected over data channels, at which the others have joined. The ledger
-is then read on a phone, since nobody new can join: every acknowledged vote must be there exactly
-once. Then the laptop's processes are started anew for the next run.
+Three phones each cast a numbered vote every 100 ms (``--interval``). There is no second bridge. In
+each run the laptop's bridge and browser get SIGKILL (``--mode kill``), or its link silently goes
+down (``--mode cut``). The phones elect a host over data channels. The clock stops at the first
+acknowledgement of a vote cast after the fault. Nobody new can join, so a phone reads the ledger:
+every acknowledged vote must be there exactly once. The laptop restarts for the next run.
 
-How slices and timelines are had, and the baseline: see ``_losses.py``.
+``_losses.py`` explains ``--append``, ``--timeline`` and the baseline.
 """
 
 from __future__ import annotations
@@ -25,7 +23,7 @@ from tests.e2e.classroom import APPS, Classroom, classroom
 
 
 async def one_run(made: Classroom, mode: str, interval: int) -> Run:
-    """The laptop goes once; what that did to the votes."""
+    """Lose the laptop once and record what happens to the votes."""
     await made.restore()
     await asyncio.gather(*(tab.until("s.channels === 3") for tab in made.tabs.values()))
     await made.script({"type": "clear"})

@@ -1,14 +1,14 @@
 """Page weight: the bytes that a phone needs before its first vote is possible.
 
-A phone opens the voting page with an empty cache. Everything that it asks for is noted, then asked
-for again with ``Accept-Encoding: gzip`` (all that browsers accept on plain HTTP besides deflate)
-and the bodies' bytes on the wire are counted. What belongs to Pyodide and the node comes in the
-background, after the page can vote, and is counted apart.
+A phone opens the voting page with an empty cache. Every request is recorded and repeated with
+``Accept-Encoding: gzip`` (all that browsers accept on plain HTTP besides deflate) and the bodies'
+bytes on the wire are counted. Pyodide and the node load in the background, after the page can vote,
+and are counted separately.
 
-A second phone finds all places taken. It loads the code for data channels, and nothing of Python.
+A second phone finds all places taken. It loads the code for data channels, but no Python.
 
 Baseline: those background bytes. The times until a vote is possible and until the tab could take
-over are given beside them; the voting page is loaded by the LAN address.
+over are reported too. The page is loaded from the LAN address.
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ def fetch(host: Host, url: str) -> dict[str, Any]:
 
 
 def watch(phone: Device) -> list[str]:
-    """Fills with the addresses that a phone asks for."""
+    """Return a list that collects the URLs the phone requests."""
     seen: list[str] = []
 
     def note(request: Request) -> None:
@@ -69,7 +69,7 @@ def watch(phone: Device) -> list[str]:
 
 
 async def uninvited(phone: Device, bridge: Bridge) -> list[dict[str, Any]]:
-    """All that it loads until it has its channels."""
+    """Everything an uninvited phone loads until its channels are open."""
     seen = watch(phone)
     tab = Tab(phone, await phone.open(bridge.join_url))
     await tab.until("s.state === 'connected' && s.channels === 2")

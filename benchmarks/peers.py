@@ -226,7 +226,7 @@ async def ftweb_loses(what: str, made: Classroom, kills: int, found: Measurement
     """Kill the "host" (the laptop's browser) or the whole "laptop", with its bridge."""
     await made.restore()
     phones, moments = made.phone_tabs, []
-    await asyncio.gather(*(report_of(tab) for tab in phones))  # stops what a failed scene has left
+    await asyncio.gather(*(report_of(tab) for tab in phones))  # stops a failed scene's votes
     await made.presenter.send({"type": "clear"})
     for tab in phones:
         await tab.evaluate(f"{FORGET}.start({INTERVAL_MS})")
@@ -239,7 +239,7 @@ async def ftweb_loses(what: str, made: Classroom, kills: int, found: Measurement
         for tab in phones:
             await tab.until("votes.acknowledged.at(-1)[1] > x", argument=gone)
         if what == "laptop":
-            made.bridge.kill()  # waits for its end
+            made.bridge.kill()  # waits for it to exit
         await made.restore()
     reports = await asyncio.gather(*(report_of(tab) for tab in phones))
     state = (await made.script())["state"]
@@ -278,8 +278,8 @@ def main() -> None:
     )
     systems = [*PEERS, "ftweb"]
     parser.add_argument("--systems", nargs="+", choices=systems, default=systems)
-    parser.add_argument("--kills", type=int, default=6, help="of each peer")
-    parser.add_argument("--ftweb-kills", type=int, default=3, help="of the host, and of the laptop")
+    parser.add_argument("--kills", type=int, default=6, help="kills per peer")
+    parser.add_argument("--ftweb-kills", type=int, default=3, help="host and laptop kills, each")
     options = parser.parse_args()
     where, found = machine(), Measurements()
     problems = asyncio.run(measure(options, found))

@@ -1,15 +1,15 @@
-"""Boot: how long until a newcomer's tab is able to take over, beside a stock Pyodide.
+"""Boot: how long until a newcomer's tab can take over, compared with stock Pyodide.
 
-Two bridges on the namespace LAN serve the same app, page and runtime. One has ``static/dist`` as
-it is built; the other one's Python is stock: the same Pyodide with its standard library and all
-wheels as source, as npm and PyPI have them. In each run a phone that has never been there (new
-browser profile: no HTTP cache, no compiled code) opens the page by its LAN address, once from
-each bridge. Nothing else runs meanwhile.
+Two bridges on the namespace LAN serve the same app, page and runtime. One has ``static/dist`` as it
+is built; the other one's Python is stock: the same Pyodide with its standard library and all wheels
+as source, as npm and PyPI have them. In each run a phone that has never been there (new browser
+profile: no HTTP cache, no compiled code) opens the page by its LAN address, once from each bridge.
+Nothing else runs meanwhile.
 
 - ``boot_ms``: from the start of the node worker until the node is up: Pyodide loaded, the app
-  bundle verified and imported. The ratio is of its medians.
-- ``ready_ms``: from the start of the navigation until ``ftweb.status().ready``. It contains what
-  is the same for both: page, socket, first paint.
+  bundle verified and imported. The ratio compares its medians.
+- ``ready_ms``: from the start of the navigation until ``ftweb.status().ready``. It includes the
+  steps common to both: page, socket, first paint.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ READY = """() => new Promise((resolve) => {
 
 
 def copy_tree(folder: Path, *, without: str) -> Path:
-    """Copy the package and ``static/dist``, less what matches a pattern. Gives the new ``dist``."""
+    """Copy the package and ``static/dist``, except for a pattern. Return the new ``dist``."""
     shutil.copytree(ROOT / "ftweb", folder / "ftweb")
     dist = folder / "static" / "dist"
     shutil.copytree(ROOT / "static" / "dist", dist, ignore=shutil.ignore_patterns(without))
@@ -55,14 +55,14 @@ def copy_tree(folder: Path, *, without: str) -> Path:
 
 
 def unexpected(device: AnyDevice, *, snapshot: bool) -> list[str]:
-    """What went wrong in its pages. A snapshot must be used; where there is none, 404 is right."""
+    """The pages' errors. A snapshot must be used if there is one; otherwise a 404 is expected."""
     if snapshot:
         return device.problems + [line for line in device.log if "Python does not start" in line]
     return [problem for problem in device.problems if "status of 404" not in problem]
 
 
 def stock_tree(folder: Path) -> None:
-    """A copy of the package beside a ``static/dist`` in which only Python is another."""
+    """Copy the package and ``static/dist``, but with stock Pyodide."""
     dist = copy_tree(folder, without="pyodide")
     build_pyodide.build_stock(dist / "pyodide")
     for name in ("modules.txt", "more_modules.txt"):

@@ -49,7 +49,7 @@ def set_wifi(cluster: Cluster, delay: float = 0.0, loss: float = 0.0) -> None:
 
 
 async def growing_delay(cluster: Cluster, found: Measurements) -> None:
-    """Count acknowledgements of ten lines a second, once the first can have made its way."""
+    """Send ten lines a second and count the acknowledgements, after a warm-up for each delay."""
     _, (sender, *_), _ = await cluster.roles()
     windows = {}
     async with cluster.chatting(sender):

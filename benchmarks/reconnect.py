@@ -1,12 +1,11 @@
-"""A bridge with many clients is killed with its laptop: until all are back at another one.
+"""Reconnect: how long many clients take to reach another bridge when their laptop is killed.
 
-A class on the namespace LAN: laptop with bridge and hosting tab (Chromium), two phones, a second
-laptop with ``ftweb bridge``, and ``--clients`` Python clients (``ftweb.connect``) at the first. In
-each run, a class of its own, everything on the first laptop gets SIGKILL. For each client the time
-is taken until the second bridge has told it of a host. Then each casts a vote, all at once, and a
-newcomer reads the ledger.
+The class has a laptop with a bridge and the hosting tab, two phones, a second laptop with ``ftweb
+bridge``, and ``--clients`` Python clients connected to the first. Each run starts a new class and
+kills everything on the first laptop. Each client is timed until the second bridge tells it of a
+host. Then all vote at once, and a newcomer reads the ledger.
 
-How slices are had: see ``_losses.py``. Baseline: a vote of each client, all at once, before.
+``_losses.py`` explains ``--append``. Baseline: all clients vote at once before the kill.
 """
 
 from __future__ import annotations
@@ -42,7 +41,7 @@ class Crowd:
             )
 
     async def said(self, line: int) -> Any:
-        """That line of its output, once it is there."""
+        """Wait for this line of its output and parse it."""
         async with asyncio.timeout(SAID_SECONDS):
             while True:
                 text = await asyncio.to_thread(self.out.read_text)
@@ -51,7 +50,7 @@ class Crowd:
                     return json.loads(lines[line])
                 if self.process.poll() is not None:
                     raise RuntimeError("the crowd's process has ended")
-                await asyncio.sleep(0.05)  # a file is read: there is no event to wait for
+                await asyncio.sleep(0.05)  # a file has no event to wait for
 
 
 async def one_run(clients: int) -> Run:
@@ -83,7 +82,7 @@ async def one_run(clients: int) -> Run:
 
 @contextlib.asynccontextmanager
 async def scene(options: argparse.Namespace) -> AsyncIterator[Callable[[], Awaitable[Run]]]:
-    """A laptop that is gone is gone: each run makes its own class."""
+    """The laptop never returns, so each run starts a new class."""
     yield lambda: one_run(options.clients)
 
 

@@ -8,8 +8,8 @@ has loaded. The first page votes as soon as it can.
 - ``all_stand_by_ms``: until every tab is among the successors and knows the host.
 - ``boot_ms``: from the start of each node worker until its node is up.
 
-Baselines, in turns: the same without the memory snapshot, and the same three tabs with a page that
-has no script (``plain_pages_ms``).
+Baselines, in alternating runs: the same without the memory snapshot, and the same three tabs with a
+page that has no script (``plain_pages_ms``).
 """
 
 from __future__ import annotations

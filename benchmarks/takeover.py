@@ -1,15 +1,14 @@
-"""Takeover: how long phones wait when the host goes, and whether a vote is lost or doubled.
+"""Takeover: how long phones wait when the host is lost, and whether a vote is lost or doubled.
 
-A class on the namespace LAN: laptop with bridge and hosting tab, three phones that cast a numbered
-vote every 100 ms each (``--interval``). In each run the host's browser gets SIGKILL (or its tab is
-closed; or a phone hosts, and another tab hides it) and the time is taken until the first vote is
-acknowledged in the term of the next host.
-Kill and pages read the clock of the same machine. Given besides: until every phone has had one, and
-until a vote was acknowledged that was cast when the old host was certainly gone. Then the ledger is
-read by a newcomer: every acknowledged vote must be there exactly once. The laptop's tab comes back
-(failback) before the next run.
+A laptop runs the bridge and the hosting tab. Three phones each cast a numbered vote every 100 ms
+(``--interval``). In each run the host's browser gets SIGKILL, or its tab is closed, or a hosting
+phone's tab is hidden. The clock stops at the first vote acknowledged in the next host's term.
 
-How slices and timelines are had, and the baseline: see ``_losses.py``.
+Two more times are reported: until every phone has such an acknowledgement, and until a vote cast
+after the old host was certainly gone is acknowledged. A newcomer then reads the ledger: every
+acknowledged vote must be there exactly once. The laptop's tab hosts again before the next run.
+
+``_losses.py`` explains ``--append``, ``--timeline`` and the baseline.
 """
 
 from __future__ import annotations

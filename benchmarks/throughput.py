@@ -1,7 +1,7 @@
 """Throughput: how many votes are acknowledged in a second, and what each costs.
 
 The laptop's tab hosts, and the bridge and a phone hold the other replicas. Clients on another host
-each keep some votes under way (a closed loop); then one client votes alone. Afterwards the ledger
+each keep some votes in flight (a closed loop); then one client votes alone. Afterwards the ledger
 must hold every vote once.
 
 Baseline: the same clients at a plain Starlette app that saves each vote in SQLite.
@@ -31,9 +31,9 @@ type Figures = dict[str, float]
 class Load:
     clients: int
     depth: int
-    """Votes that each has under way."""
+    """Votes in flight per client."""
     votes: int
-    """Of each in one run."""
+    """Votes per client and run."""
 
 
 ALONE = Load(clients=1, depth=1, votes=190)
@@ -70,7 +70,7 @@ async def run(
 
 
 async def check_and_clear(made: Classroom, votes: int) -> None:
-    """The ledger holds so many votes, each once and in order."""
+    """Check that the ledger holds this many votes, each once and in order. Then clear it."""
     state = (await made.script())["state"]
     counts = [count for mine in state["counted"].values() for count in mine.values()]
     assert counts == [1] * votes, f"{votes} votes were acknowledged, {sum(counts)} counted"
@@ -83,7 +83,7 @@ def medians(runs: list[Figures]) -> Figures:
 
 
 async def compare(made: Classroom, load: Load, runs: int) -> dict[str, Any]:
-    """The same load on ftweb and on the plain server, in turns."""
+    """The same load on ftweb and on the plain server, alternately."""
     bridge = made.bridge
     assert bridge.process is not None
     parts = {
@@ -120,8 +120,8 @@ if __name__ == "__main__":
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
     parser.add_argument("--clients", type=int, default=50)
-    parser.add_argument("--depth", type=int, default=4, help="votes that each has under way")
-    parser.add_argument("--votes", type=int, default=160, help="of each client in one run")
+    parser.add_argument("--depth", type=int, default=4, help="votes in flight per client")
+    parser.add_argument("--votes", type=int, default=160, help="votes per client and run")
     parser.add_argument("--runs", type=int, default=3)
     found = asyncio.run(measure(parser.parse_args()))
     finish(found, ok=not found["page_problems"])

@@ -111,7 +111,7 @@ class Meter:
 
     def __init__(self, lan: Lan, shared: Host) -> None:
         for host in lan.hosts.values():
-            # Else TCP hands over 64 kB under a single header.
+            # Otherwise TCP hands over 64 kB under a single header.
             host.run("ip", "link", "set", "eth0", "gso_max_segs", "1")
         # /proc shows the counters of a process's namespace. The LAN ends this one when it closes.
         command = lan.host("laptop").tie("ip", "netns", "exec", lan.switch, "sleep", "infinity")
@@ -137,7 +137,7 @@ class Meter:
 
 
 class PlainServer(Bridge):
-    """The baseline, in the place of the bridge."""
+    """The baseline, in place of the bridge."""
 
     async def start(self, patience: float = 30) -> None:
         program = Path(__file__).with_name("_plain_ledger.py")

@@ -1,7 +1,7 @@
 """The two-fault chat (Hiremath and Palacci), with ``examples/chat``.
 
 A server is a laptop with a bridge and a tab. Servers are added one by one, to see what each costs.
-Then two of three are killed, in turn and at once, and always the one that hosts. At last the third
+Then two of three are killed, in turn and at once, and always the one that hosts. Finally the third
 is killed too, and all start again: accounts, posts and queued private messages must be there.
 Baselines: one server, and the same posts without a fault.
 """
@@ -21,7 +21,7 @@ from _scenes import Experiment
 
 CLIENTS = 8
 POSTS = 8
-"""Of each client, for each number of servers. The chat refuses more than 64 in a burst."""
+"""Posts per client, for each number of servers. The chat refuses more than 64 in a burst."""
 IDLE_SECONDS = 1.5
 
 FIGURES = {
@@ -135,5 +135,5 @@ async def play(servers: int, chat: Chat, experiment: Experiment) -> None:
 
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--servers", type=int, default=4, help="measure the costs up to so many")
+    parser.add_argument("--servers", type=int, default=4, help="the most servers to measure")
     run("two_faults", functools.partial(play, parser.parse_args().servers))

@@ -1,13 +1,13 @@
-"""A class on a Wi-Fi: who loses the bridge or the lead, and how long votes take.
+"""A class on Wi-Fi: who loses the bridge or the lead, and how long votes take.
 
 A class on the namespace LAN: laptop with bridge and hosting tab, four phones, and 20 light clients
 (``ftweb.connect``) that vote every 2 s. Phones and clients are hosts of their own on the Wi-Fi. The
-laptop is at the access point by cable, or with ``--laptop wifi`` on the Wi-Fi as well. In turn:
+laptop is wired to the access point, or with ``--laptop wifi`` on the Wi-Fi as well. In turn:
 
-1. *cable*: the baseline, how long a vote takes without a Wi-Fi.
-2. *good* (3 ± 3 ms, 0.1 % lost): phones stand still for 1.2 s, one after the other, as when they
-   roam. Counted are those that then have another socket to the bridge. After the laptop's tab was
-   killed the hosting phone stands still; counted is how often another one hosts after that.
+1. *cable*: the baseline, how long a vote takes without Wi-Fi.
+2. *good* (3 ± 3 ms, 0.1 % lost): phones stall for 1.2 s, one after the other, as when they roam. We
+   count those that reconnect. Then the laptop's tab is killed and the hosting phone stalls; we
+   count how often it is replaced.
 3. *busy* (15 ± 25 ms, 1 %): SIGKILL of the host's browser → first acknowledged vote that was cast
    after it, ``--runs`` times.
 4. *bad* (40 ± 60 ms, 3 %): how long a vote takes, with the laptop hosting and with a phone hosting,
@@ -42,7 +42,7 @@ VOTE_SECONDS = 2.0
 STANDSTILL_SECONDS = 1.2
 
 TURN_SECONDS = 5.0
-"""From one standstill to the next: whoever wants to change sockets or hosts has done so by then."""
+"""The time between stalls, long enough for any reconnect or takeover to finish."""
 
 BASELINE_SECONDS = 10.0
 
@@ -84,7 +84,7 @@ class Voter(threading.Thread):
             self.acknowledged.append(Acknowledged(number, sent, done, connection.status.term))
 
     def has_heard(self, votes: int) -> bool:
-        """So many have been answered."""
+        """Whether this many votes have been answered."""
         return len(self.acknowledged) + len(self.refused) >= votes
 
     def report(self) -> Report:
@@ -116,7 +116,7 @@ class Scene:
         return [vote for voter in self.voters for vote in tuple(voter.acknowledged)]
 
     async def quiet(self, seconds: float) -> list[float]:
-        """How long votes took that were cast in that time, during which nothing happens."""
+        """The latencies of the votes cast during a period without faults."""
         began = time.time() * 1000
         await asyncio.sleep(seconds)
         end = time.time() * 1000
@@ -129,7 +129,7 @@ class Scene:
         return [vote.done - vote.sent for vote in self.votes() if began <= vote.sent < end]
 
     async def kill_host(self) -> float:
-        """Milliseconds until a vote is acknowledged that was cast after the host's death."""
+        """Kill the host. Return the milliseconds until a later vote is acknowledged."""
         killed = await self.made.kill_browser(await self.made.host_tab())
 
         def later() -> list[float]:
@@ -142,7 +142,7 @@ class Scene:
         return min(later()) - killed
 
     async def kills(self) -> list[float]:
-        """The laptop's browser is killed so many times; a phone hosts after the last."""
+        """The laptop's browser is killed ``--runs`` times; a phone hosts after the last."""
         times = []
         for number in range(self.options.runs):
             await self.made.restore()
@@ -151,7 +151,7 @@ class Scene:
         return times
 
     async def standstills(self) -> tuple[int, int]:
-        """Of phones while the laptop hosts: how many, and after how many the socket is another."""
+        """Stall phones while the laptop hosts. Return the numbers of stalls and reconnects."""
         count = changed = 0
         end = time.monotonic() + self.options.seconds
         while time.monotonic() < end:
@@ -163,7 +163,7 @@ class Scene:
         return count, changed
 
     async def hosting_standstills(self) -> tuple[int, int]:
-        """Of the phone that hosts: how many, and after how many it has not hosted throughout."""
+        """Stall the hosting phone. Return the number of stalls, and how many cost it the lead."""
         count = replaced = 0
         end = time.monotonic() + self.options.seconds
         while time.monotonic() < end:

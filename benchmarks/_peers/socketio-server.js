@@ -1,4 +1,4 @@
-// A Socket.IO server that has each vote on the disk before it answers and broadcasts it.
+// A Socket.IO server that saves each vote to disk before it answers and broadcasts it.
 import { fdatasyncSync, openSync, readFileSync, writeSync } from "node:fs";
 import { createServer } from "node:http";
 import { Server } from "socket.io";

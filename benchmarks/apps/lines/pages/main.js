@@ -38,7 +38,7 @@ globalThis.chat = {
     said.push(reply.then(() => [sent, Date.now()]));
     return said.at(-1);
   },
-  /** Send each line when the one before is acknowledged. Gives the moment of the first. */
+  /** Send each line when the one before is acknowledged. Returns the start time. */
   async sayInTurn(count) {
     const started = Date.now();
     for (let line = 0; line < count; line++) await this.say();
