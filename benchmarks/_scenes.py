@@ -1,4 +1,4 @@
-"""Runs the scenes of an experiment so that one that fails does not take the others along."""
+"""Runs an experiment's scenes so that one failure does not stop the rest."""
 
 from __future__ import annotations
 

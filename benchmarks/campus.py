@@ -246,7 +246,7 @@ def main() -> None:
     )
     parser.add_argument("--bridges", type=int, default=20)
     parser.add_argument("--clients", type=int, default=3_000)
-    parser.add_argument("--sample", type=int, default=1_000, help="votes of the later scenes")
+    parser.add_argument("--sample", type=int, default=1_000, help="votes per later scene")
     parser.add_argument("--kills", type=int, default=5)
     experiment = CampusVote(parser.parse_args())
     make_room()
