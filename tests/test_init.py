@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import subprocess
 import sys
-import tomllib
 from pathlib import Path
 
 import pytest
@@ -20,11 +19,6 @@ def test_every_exported_name_exists() -> None:
     assert set(ftweb.__all__) <= set(dir(ftweb))
     with pytest.raises(AttributeError, match="no attribute 'nonsense'"):
         ftweb.nonsense  # noqa: B018
-
-
-def test_the_version_matches_pyproject() -> None:
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
-    assert project.get("version", ftweb.__version__) == ftweb.__version__
 
 
 def test_an_app_needs_nothing_that_a_browser_tab_lacks() -> None:

@@ -165,7 +165,6 @@ def play(seed: int, lives: list[bool] | None = None) -> bool:
     rest = Rest(
         epoch=EPOCH, term=first.term, index=first.index, voters=first.voters, gone=["bridge"]
     )
-    known = dict(enumerate(group.members["bridge"].log, 1))
     leavers = draw.sample(NODES[1:], draw.randint(0, len(NODES) - 2))
     while True:
         if lives is not None:
@@ -181,7 +180,7 @@ def play(seed: int, lives: list[bool] | None = None) -> bool:
         for _ in range(draw.randint(0, 40)):
             group.step()
         if not leavers:
-            return bool(known)
+            return True
         rest = rest.without(group.leave(leavers.pop()))
 
 

@@ -31,8 +31,13 @@ export async function attempts() {
   await attempt("eval", () => { (0, eval)("1"); });
   await attempt("function", () => { new Function("return 1")(); });
   await attempt("own fetch", async () => { await fetch("/healthz"); });
-  await attempt("foreign fetch", async () => {
-    await fetch("http://127.0.0.1:9/", { mode: "no-cors" }); });
+  // This fetch fails in any case, so only the browser's report shows that the policy stopped it.
+  await attempt("foreign fetch", () => new Promise((_, reject) => {
+    addEventListener("securitypolicyviolation", (event) => {
+      if (event.effectiveDirective === "connect-src") reject();
+    });
+    fetch("http://127.0.0.1:9/", { mode: "no-cors" }).catch(() => {});
+  }));
   await attempt("own socket", () => new Promise((resolve, reject) => {
     const socket = new WebSocket(`ws://${location.host}/ftweb/socket`);
     socket.onopen = () => resolve("works");

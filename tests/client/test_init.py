@@ -96,8 +96,10 @@ async def test_a_wrong_token(real: Bridge) -> None:
 
 
 async def test_nothing_is_lost_or_duplicated_when_the_host_is_killed(real: Bridge) -> None:
-    first, second = await real.tab(), await real.tab()
+    first = await real.tab()
     await first.hosts()
+    second = await real.tab()
+    await eventually(lambda: second.node_id in first.replica.status.successors)
     each, clients = 10, 20
 
     async def vote(number: int) -> None:

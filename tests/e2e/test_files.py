@@ -259,7 +259,7 @@ async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) 
         return await asyncio.to_thread(contents) in either
 
     await until(all_there)
-    assert not (tmp_path.parent / "up.txt").exists()
+    assert not (folder.parent / "up.txt").exists()
 
 
 @pytest.mark.rare

@@ -35,7 +35,7 @@ async def _counted(made: Classroom, second: FurtherBridge, tabs: list[Tab]) -> d
 
     async def together() -> bool:
         one, other = await made.bridge.healthz(), await second.healthz()
-        return bool(one["epoch"] == other["epoch"] and one["host"] == other["host"] != "")
+        return bool(one["epoch"] == other["epoch"] and one["host"] and one["host"] == other["host"])
 
     await until(together, 60)
     for tab in tabs:

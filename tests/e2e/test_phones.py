@@ -87,7 +87,7 @@ async def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Clas
     hidden = await _phone_hosts(classroom)
     others = [tab for tab in classroom.phone_tabs if tab is not hidden]
     before = (await hidden.status())["nodeId"]
-    async with voting(classroom, classroom.phone_tabs):
+    async with voting(classroom, classroom.phone_tabs) as outcome:
         # Timed in the pages, on one clock: from the event to the first status with another host.
         await hidden.page.evaluate(
             """() => document.addEventListener("visibilitychange", () => {
@@ -114,6 +114,7 @@ async def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Clas
         # Its own votes continue while it is hidden: its workers are not throttled.
         had = await hidden.page.evaluate("votes.acknowledged.length")
         await hidden.until("votes.acknowledged.length > x", argument=had)
+    outcome.demand_exactly_once()
     for page in in_front.values():
         await page.close()
 

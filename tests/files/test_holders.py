@@ -82,10 +82,9 @@ def test_the_rules_hold_after_any_sequence_of_steps(names: set[str], steps: list
 
 
 def _free(holders: Holders, name: str, now: float) -> bool:
-    others = [other for other in holders.names if other != name]
     alone = Holders()
     alone._all = {name: holders._all[name]}
-    return alone.pick(now) == name or not [*others, name]
+    return alone.pick(now) == name
 
 
 @given(st.integers(1, 6), st.integers(0, 40))

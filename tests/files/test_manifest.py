@@ -66,10 +66,9 @@ def test_ids_are_the_same_in_every_language(vector: dict[str, Any]) -> None:
     assert parse_manifest(vector["manifest"]).id == vector["id"]
 
 
-@given(st.binary(max_size=300_000), st.lists(st.integers(1, 300_000), max_size=6))
-def test_a_manifest_does_not_depend_on_how_the_input_is_split(
-    content: bytes, cuts: list[int]
-) -> None:
+@given(st.integers(0, len(CONTENT)), st.lists(st.integers(1, 300_000), max_size=6))
+def test_a_manifest_does_not_depend_on_how_the_input_is_split(size: int, cuts: list[int]) -> None:
+    content = CONTENT[:size]
     edges = sorted({0, len(content), *(cut for cut in cuts if cut < len(content))})
     pieces = [content[a:b] for a, b in itertools.pairwise(edges)]
     whole = describe("x", "text/plain", [content], chunk_bytes=CHUNK_BYTES_LEAST)

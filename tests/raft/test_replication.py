@@ -217,7 +217,12 @@ def test_nobody_may_acknowledge_what_was_never_sent(lead: Callable[..., Leader])
 
 
 def test_answers_from_strangers_are_ignored(lead: Callable[..., Leader]) -> None:
-    lead().answer(NodeId("stranger"), 2)
+    leader = lead()
+    leader.propose(1)
+    leader.flush()
+    leader.answer(NodeId("stranger"), 3)
+    assert leader.flush() == []
+    assert leader.state.commit_index == 2
 
 
 @pytest.mark.parametrize("loss", [0.0, 0.3])

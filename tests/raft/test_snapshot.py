@@ -35,8 +35,8 @@ def test_arrives_as_it_was_sent(data: str, size: int) -> None:
     raise AssertionError("never complete")
 
 
-@given(st.lists(st.integers(0, 5), max_size=60), st.randoms(use_true_random=False))
-def test_duplicated_and_reordered_chunks_do_no_harm(order: list[int], random: object) -> None:
+@given(st.lists(st.integers(0, 5), max_size=60))
+def test_duplicated_and_reordered_chunks_do_no_harm(order: list[int]) -> None:
     snapshot = make("0123456789abcdefghijkl")
     pieces = []
     for offset in range(0, 24, 4):
@@ -44,9 +44,9 @@ def test_duplicated_and_reordered_chunks_do_no_harm(order: list[int], random: ob
         sending.offset = offset
         pieces.append(chunk(sending))
     assembly = Assembly()
-    for number in [*order, 0, 1, 2, 3, 4, 5]:
-        _, found = assembly.add(pieces[number])
-        assert found is None or found == snapshot
+    found = [assembly.add(pieces[number])[1] for number in [*order, 0, 1, 2, 3, 4, 5]]
+    assert snapshot in found
+    assert all(each in (None, snapshot) for each in found)
 
 
 @pytest.mark.parametrize("changed", [{"data": "4x67"}, {"checksum": "0" * 64}], ids=str)

@@ -5,7 +5,6 @@ import { test, type TestContext } from "node:test";
 
 import type { NetToPage, PageToNet } from "../../src/protocol/workers";
 import type * as Client from "../../src/entry/client";
-import { CRASHES_ALLOWED } from "../../src/tab/crashes";
 import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
 import { WELCOME } from "../support/bridge";
 import { page, type Page } from "../support/page";
@@ -58,7 +57,7 @@ test("closing leaves nothing behind, however often it is connected again", async
     assert.equal(sessionStorage.held.has("ftweb.replica"), false);
   }
   assert.equal(listeners(), before);
-  assert.ok((localStorage.getItem("ftweb.crashes") ?? "").split(" ").length <= CRASHES_ALLOWED);
+  assert.equal(localStorage.getItem("ftweb.crashes") ?? "", "");
   await until(() => workers.every(({ terminated }) => terminated), "the end of the workers");
 });
 
