@@ -16,9 +16,10 @@ import argparse
 import asyncio
 import time
 from collections.abc import Callable
+from operator import itemgetter
 from typing import Any
 
-from _common import finish, machine, say
+from _common import finish, machine
 
 from ftweb.app import Changed, Machine, patch
 from ftweb.protocol import frames
@@ -113,8 +114,8 @@ def timed(work: Callable[[], None], wires: list[Wire]) -> dict[str, float]:
 
 
 async def measure(clients: int, runs: int) -> dict[str, Any]:
-    """The fastest run of each case."""
-    best: dict[str, dict[str, dict[str, float]]] = {}
+    """The median run of each case."""
+    found: dict[str, list[dict[str, float]]] = {}
     for _ in range(runs):
         for kind, box in (("hidden", "_of"), ("public", "ballots")):
             room = Class(clients, box)
@@ -123,10 +124,8 @@ async def measure(clients: int, runs: int) -> dict[str, Any]:
             took["one"] = timed(room.vote_one, room.wires)
             room.stream.close()
             for what, one in took.items():
-                kept = best.setdefault(what, {}).setdefault(kind, one)
-                kept["ms"] = min(kept["ms"], one["ms"])
-        say(str(best))
-    return best
+                found.setdefault(f"{what}, {kind}", []).append(one)
+    return {case: sorted(each, key=itemgetter("ms"))[runs // 2] for case, each in found.items()}
 
 
 def main() -> None:
@@ -135,7 +134,8 @@ def main() -> None:
     parser.add_argument("--runs", type=int, default=5)
     options = parser.parse_args()
     result = asyncio.run(measure(options.clients, options.runs))
-    finish({"benchmark": "hidden", **vars(options), **result, **machine()}, ok=True)
+    hides = 0 < result["back, hidden"]["kB"] < result["back, public"]["kB"]
+    finish({"benchmark": "hidden", **vars(options), **result, **machine()}, ok=hides)
 
 
 if __name__ == "__main__":
