@@ -78,7 +78,7 @@ def repeatability(latest: Series, earlier: Series) -> str:
     if not pairs:
         return "One run."
     apart = [
-        f"{number(old)} for {number(new)} ({cell})"
+        f"{number(old)} instead of {number(new)} ({cell})"
         for cell, (old, new) in pairs.items()
         if old != new and abs(old - new) >= min(abs(old), abs(new)) / 5
     ]

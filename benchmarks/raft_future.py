@@ -81,6 +81,9 @@ async def lossy_channels(cluster: Cluster, found: Measurements) -> None:
         times = [done - sent for sent, done in await leader.evaluate("chat.stop()")]
         set_wifi(cluster)
         await leader.evaluate("chat.say()")  # a page notices a lost change only by the next one
+        if "maxRetransmits" in cluster.setup.channels:
+            # It then asks for the whole state, but only once. If that is lost too, it stays behind.
+            cluster.tabs = [leader]
     series = CHANNELS[cluster.setup.channels]
     found.add("channels", series, "median", statistics.median(times))
     found.add("channels", series, "mean", statistics.mean(times))

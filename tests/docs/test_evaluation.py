@@ -35,7 +35,7 @@ def test_medians_that_do_not_repeat_are_named(evaluation: ModuleType) -> None:
     assert evaluation.repeatability(latest, {}) == "One run."
     assert "agreed" in evaluation.repeatability(latest, {"ours": {"3": [119], "41": [0]}})
     said = evaluation.repeatability(latest, {"ours": {"3": [119], "9": [120], "41": [2]}})
-    assert said.endswith(": 120 for 100 (ours, 9); 2 for 0 (ours, 41).")
+    assert said.endswith(": 120 instead of 100 (ours, 9); 2 instead of 0 (ours, 41).")
 
 
 def test_the_last_two_runs_are_kept(evaluation: ModuleType, tmp_path: Path) -> None:
