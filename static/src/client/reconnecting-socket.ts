@@ -318,7 +318,7 @@ export class ReconnectingSocket {
     if (this.pingedAt !== undefined) this.nextPing = now + this.pingEvery;
     this.pingedAt = undefined;
     this.cancel();
-    const quiet = this.expects && this.targets.several ? this.heardAt + QUIET_MS : Infinity;
+    const quiet = this.expects ? this.heardAt + QUIET_MS : Infinity;
     const due = Math.min(this.nextPing, quiet);
     this.cancel = this.clock.after(Math.max(0, due - now), () => {
       if (this.heardAt + QUIET_MS > this.clock.now() && this.clock.now() < this.nextPing) {

@@ -554,6 +554,15 @@ test("heartbeats need no pings", () => {
   assert.equal(at.get("a")?.pings, 1);
 });
 
+test("a lone bridge is pinged too, or a stalled host would look like a lost laptop", () => {
+  const { clock, reconnecting, last } = played();
+  last().welcome();
+  last().pong();
+  reconnecting.expect(true);
+  clock.pass(QUIET_MS);
+  assert.equal(last().pings, 2);
+});
+
 test("a quiet bridge gets no extra pings while nothing is expected", () => {
   const { clock, at } = between();
   clock.pass(PING_MS - 1);
