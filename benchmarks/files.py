@@ -17,17 +17,16 @@ import asyncio
 import contextlib
 import tempfile
 import time
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-import psutil  # type: ignore[import-untyped]  # it ships no types
 from _common import finish, machine, say
 from _files import Bridge, get, make, put, right
-from playwright.async_api import Page, Playwright, async_playwright
 
+from tests.e2e.classroom import Tab, classroom
+from tests.e2e.files import FILES, past, saved, saving_to, share, shared
 from tests.lan import memory
-from tests.lan.browsers import FLAGS, find_chromium
 
 BRIDGE_BOUND_MB = 160
 """What files may add to a bridge's memory, whatever their size: 256 downloads and 32 uploads at
@@ -54,78 +53,38 @@ async def bridge_memory(bridge: Bridge, folder: Path, mb: int) -> tuple[dict[str
     return {**found, "sending_adds_mb": round(bridge.peak() - before, 1)}, good
 
 
-@contextlib.asynccontextmanager
-async def chromium(playwright: Playwright, bridge: Bridge) -> AsyncIterator[tuple[Page, int]]:
-    """The page of ``examples/files`` in a browser of its own, and the id of its main process.
-
-    The profile is on disk, because a private window keeps IndexedDB in memory.
-    """
-    before = {child.pid for child in psutil.Process().children(recursive=True)}
-    flags = [flag for flag in FLAGS if not flag.startswith("--headless")]
-    with tempfile.TemporaryDirectory(prefix="ftweb-profile-") as profile:
-        browser = await playwright.chromium.launch_persistent_context(
-            profile, executable_path=find_chromium(playwright), args=flags
-        )
-        made = [one for one in psutil.Process().children(recursive=True) if one.pid not in before]
-        (main,) = (
-            one.pid
-            for one in made
-            if any("--remote-debugging" in word for word in one.cmdline())
-            and not any("--type=" in word for word in one.cmdline())
-        )
-        try:
-            page = await browser.new_page()
-            await page.goto(f"{bridge.origin}/#join={bridge.info['join_token']}")
-            await page.wait_for_function(
-                "() => { const s = globalThis.ftweb?.status(); return s?.ready && s.hostId; }",
-                timeout=60_000,
-            )
-            yield page, main
-        finally:
-            await browser.close()
-
-
-async def tab_memory(bridge: Bridge, folder: Path, mb: int) -> tuple[dict[str, Any], bool]:
+async def tab_memory(folder: Path, mb: int) -> tuple[dict[str, Any], bool]:
     """One file is shared in one browser, fetched and saved in another."""
     path, manifest = await asyncio.to_thread(make, folder, mb * 1_000_000)
     found: dict[str, Any] = {"mb": mb}
 
-    def note(what: str, idle: memory.Peaks, begin: float, pid: int) -> None:
-        peaks = memory.peaks(pid)
+    @contextlib.contextmanager
+    def noting(what: str, tab: Tab) -> Iterator[None]:
+        assert tab.device.process is not None
+        grown, begin = memory.growing(tab.device.process.pid), time.perf_counter()
+        yield
+        added = {kind: round(peak, 1) for kind, peak in grown().items()}
         found[what] = {
             "seconds": round(time.perf_counter() - begin, 1),
-            "idle_mb": round(idle["renderer"], 1),
-            "added_mb": round(peaks["renderer"] - idle["renderer"], 1),
-            "added_elsewhere_in_the_browser_mb": {
-                kind: round(peak - idle.get(kind, 0.0), 1)
-                for kind, peak in peaks.items()
-                if kind != "renderer"
-            },
+            "added_mb": added.pop("renderer"),
+            "added_elsewhere_in_the_browser_mb": added,
         }
 
-    async with async_playwright() as playwright:
-        async with chromium(playwright, bridge) as (page, pid):
-            idle, begin = memory.begin(pid), time.perf_counter()
-            await page.get_by_test_id("choose").set_input_files(path)
-            row = page.locator('[data-testid="file"]', has_text=path.name)
-            await row.locator(".facts", has_text="on the laptop").wait_for(timeout=200_000)
-            note("sharing", idle, begin, pid)
-        async with chromium(playwright, bridge) as (page, pid):
-            row = page.locator('[data-testid="file"]', has_text=path.name)
-            button = row.get_by_test_id("get")
-            await button.wait_for()
-            idle, begin = memory.begin(pid), time.perf_counter()
-            async with page.expect_download(timeout=200_000) as saving:
-                await button.click()
-                await page.wait_for_function(
-                    "() => document.querySelector('progress').value > 0.33", polling=20
-                )
-                bridge.kill()
-                await asyncio.to_thread(bridge.start)
-            saved = await (await saving.value).path()
-            note("fetching", idle, begin, pid)
-            good = await asyncio.to_thread(right, saved, manifest)
-    path.unlink()
+    async with classroom(FILES, phones=2) as made:
+        one, two = made.phone_tabs
+        downloads = await saving_to(two, folder / "downloads")
+        with noting("sharing", one):
+            await share(one, path)
+            await shared(two, path.name)
+        with noting("fetching", two):
+            await two.get("get").click()
+            await past(two, 1 / 3)
+            made.bridge.kill()
+            await made.bridge.start()
+            got = await saved(downloads, path.name, manifest.size)
+    good = await asyncio.to_thread(right, got, manifest)
+    for file in (path, got):
+        file.unlink()
     return found, good
 
 
@@ -157,7 +116,7 @@ async def measure(parts: Sequence[str], port: int, mb: Sequence[int]) -> bool:
         if "tab" in parts:
             result["tab_memory"] = {"bound_mb": TAB_BOUND_MB, "files": []}
             for number in mb:
-                found, right_ones = await tab_memory(bridge, folder, number)
+                found, right_ones = await tab_memory(folder, number)
                 say(f"tab: {found}")
                 result["tab_memory"]["files"].append(found)
                 ok = ok and right_ones

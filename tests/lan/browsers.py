@@ -28,7 +28,7 @@ from pathlib import Path
 
 from playwright import sync_api
 from playwright.async_api import Browser, BrowserContext, ConsoleMessage, Page, Playwright
-from websockets.frames import Frame, Opcode
+from websockets.frames import Frame, Opcode, apply_mask
 
 from tests.lan.device import LAPTOP, PHONE, BrowserProcess
 from tests.lan.lan import Host, LanError, MissingError
@@ -259,9 +259,17 @@ async def _pump_commands(reader: asyncio.StreamReader, writer: asyncio.StreamWri
         if b"websocket" not in head.lower():
             await _pump(reader, writer)
         while not reader.at_eof():
-            writer.write(b"".join(await _read_frame(reader)))  # whole frames: we inject ours too
+            writer.write(_limit_copies(*await _read_frame(reader)))  # whole: we inject frames too
             await writer.drain()
     writer.close()
+
+
+def _limit_copies(head: bytes, masked: bytes) -> bytes:
+    """Limit the debugger's copies of responses. By default they add up to 200 MB to a tab."""
+    if b'"method":"Network.enable"' not in (payload := apply_mask(masked, head[-4:])):
+        return head + masked
+    command = json.loads(payload) | {"params": {"maxTotalBufferSize": 1_000_000}}
+    return Frame(Opcode.TEXT, json.dumps(command).encode()).serialize(mask=True)
 
 
 async def _read_frame(reader: asyncio.StreamReader) -> tuple[bytes, bytes]:
