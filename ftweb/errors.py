@@ -71,7 +71,6 @@ CODES: Final[dict[str, str]] = {
     "bad_sealing_key": "That is no sealing key; take the one that the addressee's page gives.",
     # nodes and storage
     "node_failed": "The tab's replica could not run; the page works, but this tab cannot host.",
-    "stale_epoch": "The frame belongs to an epoch that has been replaced.",
     "not_leader": "The node does not lead, so it cannot accept proposals.",
     "storage_failed": "The replica could not be saved; nothing is acknowledged until it can.",
     "storage_untrusted": "A saved replica failed its checks; it was kept aside.",
