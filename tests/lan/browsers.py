@@ -28,7 +28,8 @@ from pathlib import Path
 
 from playwright import sync_api
 from playwright.async_api import Browser, BrowserContext, ConsoleMessage, Page, Playwright
-from websockets.frames import Frame, Opcode, apply_mask
+from websockets.frames import Frame, Opcode
+from websockets.utils import apply_mask
 
 from tests.lan.device import LAPTOP, PHONE, BrowserProcess
 from tests.lan.lan import Host, LanError, MissingError
