@@ -29,10 +29,6 @@ class FrameIn(_Message, frozen=True, tag="frame"):
     text: str
 
 
-class Stop(_Message, frozen=True, tag="stop"):
-    """Hand over leadership now. The simulator sends this; a closing page has no time to."""
-
-
 class Over(_Message, frozen=True, tag="over"):
     """The node's epoch was replaced: hand in what others may not know, and stop."""
 
@@ -87,10 +83,7 @@ class Bridges(_Message, frozen=True, tag="bridges"):
     bridges: list[frames.BridgeAddress]
 
 
-type Incoming = (
-    FrameIn | Stop | Over | Bridge | Access | Linked
-    | WireOpen | WireIn | WireClosed | Bridges
-)  # fmt: skip
+type Incoming = FrameIn | Over | Bridge | Access | Linked | WireOpen | WireIn | WireClosed | Bridges
 
 
 class Options(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -185,8 +185,6 @@ class TabNode(Listener):
             case messages.Bridges(bridges=bridges):
                 if self._relay is not None:
                     self._relay.bridges(bridges)
-            case messages.Stop():
-                self._replica.hand_over()
             case messages.Over():
                 for piece in self._replica.end():
                     self.send(piece)

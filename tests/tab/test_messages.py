@@ -59,7 +59,7 @@ def test_outgoing(message: messages.Outgoing, expected: dict[str, object]) -> No
     "text, expected",
     [
         ('{"kind": "frame", "text": "{}"}', messages.FrameIn(text="{}")),
-        ('{"kind": "stop", "more": 1}', messages.Stop()),
+        ('{"kind": "over", "more": 1}', messages.Over()),
     ],
 )
 def test_incoming(text: str, expected: messages.Incoming) -> None:

@@ -193,13 +193,6 @@ async def test_a_malformed_frame_is_dropped(tmp_path: Path, server: Server) -> N
         assert not any(post["kind"] == "failed" for post in posts)
 
 
-async def test_stop_gives_the_lead_away(tmp_path: Path, server: Server) -> None:
-    bridge = Bridge(tmp_path, state={"sum": 0})
-    async with together(bridge, server) as (node, _posts):
-        node.receive(json.dumps({"kind": "stop"}))
-        await bridge.until(lambda: not bridge.led_by(TAB))
-
-
 async def test_a_node_whose_epoch_is_over_hands_in_what_nobody_else_may_know(
     tmp_path: Path, server: Server
 ) -> None:

@@ -125,7 +125,6 @@ class Page(Client):
         self.node_id = f"node-{number}"
         self.visible = visible
         self.has_replica = replica
-        self.leaving = False
         self.node: Node | None = None
         self.guests = Guests(self)
         self.near = True
@@ -474,18 +473,15 @@ class Page(Client):
         super().vanish()
         self.guests.end(1006)
 
+    def hand_over(self) -> None:
+        """Give up the lead at any moment, not only when a better host appears."""
+        assert self.node is not None
+        self.process.do(self.node.replica.hand_over)
+
     def leave(self) -> None:
-        """Close the page on purpose: hand over if hosting, then say goodbye."""
+        """Close the page on purpose. As in a browser, it has time only to say goodbye."""
         if not self.process.alive:
             return
-        if self.hosting:
-            self.leaving = True
-            self.tab.take(messages.Stop())
-            self.process.call_later(0.3, self._bye)
-        else:
-            self._bye()
-
-    def _bye(self) -> None:
         self._say_down()
         self.session.leave()
         self._flush()

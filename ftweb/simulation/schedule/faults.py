@@ -23,7 +23,6 @@ from ftweb.simulation.schedule.plan import (
 )
 from ftweb.simulation.schedule.room import Room
 from ftweb.simulation.world.world import Process
-from ftweb.tab.messages import Stop
 
 HOUR: Final = 3_600_000.0
 
@@ -356,7 +355,7 @@ def _storm(room: Room, fault: Fault) -> bool:
 KINDS: Final[dict[str, Happens]] = {
     "host crashes": _of_page(lambda room, fault, page: page.crash(), host=1, ends=True),
     "host leaves": _of_page(lambda room, fault, page: page.leave(), host=1, ends=True),
-    "hand-over": _of_page(lambda room, fault, page: page.process.do(page.tab.take, Stop()), host=1),
+    "hand-over": _of_page(lambda room, fault, page: page.hand_over(), host=1),
     "host freezes": _of_page(_freeze_page, host=1),
     "host cut off": _of_page(_cut, host=1),
     "page crashes": _of_page(lambda room, fault, page: page.crash(), ends=True),

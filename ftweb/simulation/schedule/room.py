@@ -292,8 +292,6 @@ class Room:
         for page in list(self.pages):
             page.process.spare()
             page.process.thaw()
-            if page.leaving:
-                page.crash()
         for bridge in self.bridges:
             if not bridge.running:
                 bridge.crash()
