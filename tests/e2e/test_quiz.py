@@ -25,14 +25,23 @@ LOADED = "name => performance.getEntriesByType('resource').some(one => one.name.
 
 
 async def write_quiz(presenter: Tab) -> None:
-    """Write the questions into the presenter's form and start."""
+    """Write the questions into the presenter's form, reload while editing one, and start."""
     for question, options, right in QUESTIONS:
         await presenter.get("new-question").fill(question)
         for number, option in enumerate(options):
             await presenter.get("new-option").nth(number).fill(option)
         await presenter.get("new-right").nth(right).check()
         await presenter.get("add").click()
+    drafts = presenter.get("drafts").get_by_role("listitem")
+    await drafts.first.get_by_role("button", name="Edit").click()
+    await presenter.page.reload()
+    await expect(drafts).to_have_count(len(QUESTIONS))
+    await presenter.until("s.hosting", 60)
+    await drafts.first.get_by_role("button", name="Edit").click()
     await check_page(presenter.page, "quiz-writing")
+    await presenter.page.get_by_role("button", name="Save question").click()
+    await expect(drafts).to_contain_text([question for question, _, _ in QUESTIONS])
+    await expect(drafts).to_have_count(len(QUESTIONS))
     await presenter.get("start").click()
 
 

@@ -20,8 +20,8 @@ const STORED = "quiz.drafts";
 export function createComposer(start) {
   /** @type {Draft[]} */
   let drafts = stored();
-  /** Where the question in the form goes. */
-  let place = drafts.length;
+  /** The draft that the form replaces. It stays in the list meanwhile, so a reload cannot lose it. */
+  let edited = /** @type {Draft | undefined} */ (undefined);
   const question = h("textarea", { id: "new-question", "data-testid": "new-question", rows: 2, maxlength: TEXT_CHARS, dir: "auto" });
   const options = LETTERS.map((letter, index) => ({
     text: h("input", {
@@ -43,6 +43,7 @@ export function createComposer(start) {
   const problem = h("p", { class: "problem", role: "alert", hidden: true });
   const list = h("ol", { class: "drafts", "aria-label": "Questions so far", "data-testid": "drafts" });
   const begin = h("button", { type: "button", class: "primary", "data-testid": "start", onclick: () => void launch() }, "Start the quiz");
+  const save = h("button", { class: "plain", "data-testid": "add" });
   const form = h(
     "form",
     {
@@ -57,7 +58,7 @@ export function createComposer(start) {
     h("p", { class: "soft" }, "Answers. Mark the correct one."),
     ...options.map(({ text, right }, index) => h("div", { class: "new-option" }, right, h("span", { "aria-hidden": "true" }, LETTERS[index]), text)),
     problem,
-    h("button", { class: "plain", "data-testid": "add" }, "Add question"),
+    save,
   );
 
   /** Adds the question in the form, or says what it lacks. */
@@ -66,7 +67,7 @@ export function createComposer(start) {
     setText(problem, typeof draft === "string" ? draft : "");
     setAttribute(problem, "hidden", typeof draft !== "string");
     if (typeof draft === "string") return false;
-    change([...drafts.slice(0, place), draft, ...drafts.slice(place)]);
+    change(edited ? drafts.map((one) => (one === edited ? draft : one)) : [...drafts, draft]);
     form.reset();
     return true;
   }
@@ -79,15 +80,14 @@ export function createComposer(start) {
 
   /** @param {Draft} draft */
   function edit(draft) {
-    if (!finish()) return;
+    if (draft === edited || !finish()) return;
     question.value = draft.question;
     for (const [index, { text, right }] of options.entries()) {
       text.value = draft.options[index] ?? "";
       right.checked = index === draft.right;
     }
-    const index = drafts.indexOf(draft);
-    change(drafts.filter((one) => one !== draft));
-    place = index;
+    edited = draft;
+    change(drafts);
     question.focus();
   }
 
@@ -98,14 +98,15 @@ export function createComposer(start) {
     if (question.value.trim() === "") return "Write a question.";
     if (written.length < 2) return "Write at least two answers.";
     if (right < 0) return "Mark the correct answer.";
-    if (drafts.length >= QUESTIONS) return `A quiz has up to ${QUESTIONS} questions.`;
+    if (!edited && drafts.length >= QUESTIONS) return `A quiz has up to ${QUESTIONS} questions.`;
     return { question: question.value.trim(), options: written.map(({ text }) => text.value.trim()), right };
   }
 
   /** @param {Draft[]} next */
   function change(next) {
     drafts = next;
-    place = next.length;
+    edited = next.find((one) => one === edited);
+    setText(save, edited ? "Save question" : "Add question");
     store(next);
     setChildren(
       list,
