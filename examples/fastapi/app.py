@@ -10,6 +10,9 @@ import ftweb
 server = ftweb.init_server("suggestion-box", state={"suggestions": []})
 app = FastAPI(title="Suggestion box")
 
+CAPACITY = 500
+"""Anybody on the network can post, and every phone holds the whole list."""
+
 
 class Suggestion(BaseModel):
     text: Annotated[str, Field(min_length=1, max_length=200)]
@@ -28,6 +31,8 @@ def suggestions() -> list[Posted]:
 @app.post("/suggestions", status_code=201)
 def suggest(suggestion: Suggestion) -> Posted:
     with server.change() as state:
+        if len(state["suggestions"]) >= CAPACITY:
+            raise HTTPException(409, "The box is full.")
         posted = Posted(id=len(state["suggestions"]) + 1, text=suggestion.text)
         state["suggestions"].append(posted.model_dump())
     return posted

@@ -53,6 +53,9 @@ async def test_fastapi_outlives_its_host_and_runs_in_tabs_of_another_bridge() ->
         await check_page(late.page, "suggestions")
         assert made.problems() == []
 
+        flood = await curl(made, "/suggestions?[1-499]", "--json", '{"text": "Spam"}', at=second)
+        assert flood.endswith('"id":500,"votes":0}{"detail":"The box is full."}')
+
 
 async def test_django_answers_from_a_tab() -> None:
     async with classroom(APPS / "django", phones=0) as made:

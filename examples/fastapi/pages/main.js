@@ -7,6 +7,7 @@ import { byId, h, onPress, setChildren, setText } from "/ftweb/kit.js";
 async function post(path, body = {}) {
   const headers = { "Content-Type": "application/json" };
   const answer = await fetch(path, { method: "POST", headers, body: JSON.stringify(body) });
+  if (answer.status === 409) throw new Error("The box is full.");
   if (!answer.ok) throw new Error(`The request failed (${answer.status}). Try again.`);
 }
 
