@@ -90,7 +90,8 @@ async def the_phone_leaves_and_returns(made: Classroom, ada: Tab, layla: Tab) ->
 async def the_queue_is_served(assistant: Tab, ada: Tab, layla: Tab) -> None:
     await press(assistant.page, "Call the next student")
     await shows(layla, "#place", "It’s your turn!")
-    await shows(assistant, "#called", LAYLA)
+    await shows(assistant, "#called", f"Now: {LAYLA}")
+    await shows(assistant, "#next", "End this turn")  # only Ada waits, and she has stepped back
     await check_page(assistant.page, "queue-assistant-phone")
     await press(ada.page, "I’m back")
     await shows(ada, "#place", "You are next.")

@@ -28,8 +28,10 @@ async function show() {
   document.title = `${queue.length} waiting · Office hours`;
   setText(byId("open"), open ? "Close the queue" : "Open the queue");
   byId("clear").hidden = open;
+  const isLast = called && queue.every((one) => one.away);
+  setText(byId("next"), isLast ? "End this turn" : "Call the next student");
   setChildren(byId("queue"), queue.map(showRow));
-  const text = called ? await read(called) : `${queue.length || "Nobody is"} waiting`;
+  const text = called ? `Now: ${await read(called)}` : `${queue.length || "Nobody is"} waiting`;
   if (called === now().called) setText(byId("called"), text);
 }
 
