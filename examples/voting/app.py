@@ -216,7 +216,10 @@ def create_poll(
     checked = questions.check(kind, question, options or [], key, seconds, picture)
     with change() as state:
         lesson_id = lesson_id if replaces is None else lesson_of(state, replaces)
-        order = find_lesson(state, lesson_id or state["lesson"])["_order"]
+        lesson = find_lesson(state, lesson_id or state["lesson"])
+        if key is not None:
+            lesson["quiz"] = True  # phones ask for a name before any timer runs
+        order = lesson["_order"]
         place = len(order)
         if replaces is not None:
             place = order.index(replaces)

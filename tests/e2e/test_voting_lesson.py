@@ -75,6 +75,18 @@ async def saved(made: Classroom, test_id: str, tmp_path: Path) -> Path:
     return done()[0]
 
 
+SPLITS = """element => {
+    const { style } = element.closest("h1");
+    const splits = Array.from({ length: 100 }, (_, step) => {
+        style.width = `${10 * step}px`;
+        return element.getClientRects().length > 1;
+    });
+    style.width = "";
+    return splits.includes(true);
+}"""
+"""Whether a part of the heading is split over two lines, at any width."""
+
+
 async def prepare(made: Classroom, tmp_path: Path) -> None:
     teacher = made.presenter
     await expect(teacher.get("turnout")).to_have_text("2 students have joined")
@@ -89,6 +101,7 @@ async def prepare(made: Classroom, tmp_path: Path) -> None:
     await teacher.get("import").set_input_files(VOTING.parent / "solar-system.md")
     await expect(teacher.get("select-poll")).to_have_count(6)
     assert "Venus" not in str(await made.phone_tabs[0].evaluate(STATE))
+    await expect(made.phone_tabs[0].get("name")).to_be_visible()  # before the quiz's timer runs
     await toggle_full_screen(teacher)
 
 
@@ -125,6 +138,9 @@ async def quiz(made: Classroom) -> None:
         await expect(tab.option("1").locator("math msqrt")).to_be_visible()
         await tab.option("1").click()
         await recorded(tab, "B")
+    formula = teacher.page.locator("h1 .formula", has_text=".")
+    await formula.locator("math").wait_for()
+    assert not await formula.evaluate(SPLITS)
     await step(made, "Reveal")
     await expect(teacher.get("board").locator("li")).to_contain_text(["Ada", "نور1000"])
     await look(made, "reveal")

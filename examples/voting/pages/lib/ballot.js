@@ -6,10 +6,12 @@ import { t } from "./words.js";
 
 /** Draws $TeX$ as maths. If that fails, the source stays. @param {string} text */
 export function rich(text) {
-  return text.split(/\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)/).map((part, index) => {
+  // Text, a formula and its punctuation take turns. No line may begin with that punctuation.
+  return text.split(/\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)([.,:;!?)]*)/).flatMap((part, index, parts) => {
     const element = h("span", {}, part);
-    if (index % 2) import("/ftweb/math.js").then(({ drawMath }) => drawMath(element, part)).catch(() => {});
-    return element;
+    if (index % 3 !== 1) return index % 3 ? [] : [element];
+    import("/ftweb/math.js").then(({ drawMath }) => drawMath(element, part)).catch(() => {});
+    return [h("span", { class: "formula" }, element, parts[index + 1])];
   });
 }
 

@@ -66,8 +66,9 @@ export function createName(connection) {
     setAttribute(button, "aria-busy", null);
   };
   connection.onState((state) => {
-    const name = state.lessons?.[state.lesson]?.names.mine;
-    const wanted = state.polls[state.current ?? ""]?.named ?? state.settings?.names;
+    const lesson = state.lessons?.[state.lesson];
+    const name = lesson?.names.mine;
+    const wanted = state.polls[state.current ?? ""]?.named ?? (state.settings?.names || lesson?.quiz);
     setText(known, name ?? "");
     setChildren(element, wanted ? [name ? known : form] : []);
   });

@@ -43,6 +43,7 @@ interface Score {
 interface Lesson {
   names: { mine?: string; _of: Record<string, string> };
   scores: { leaders: (Score & { name: string })[]; mine?: Score; _of?: Record<string, Score> };
+  quiz?: true;
   _title: string;
   _order: string[];
 }
