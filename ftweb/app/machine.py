@@ -121,7 +121,7 @@ class Machine:
             try:
                 self.state = patch.apply(self.state, command.change)
             except FrameError as error:
-                _log.error("Entry %d was appended by a host that is defective: %s", index, error)
+                _log.error("A faulty host appended entry %d: %s", index, error)
                 command = msgspec.structs.replace(
                     command, change=[], outbox=[], reply=None, error=_MISFIT
                 )

@@ -166,7 +166,7 @@ class Member:
         try:
             self._begin_epoch(node_id or self.replica.node_id)
         except FtwebError as error:
-            _log.error("No new epoch could begin: %s", error)
+            _log.error("Could not begin a new epoch: %s", error)
 
     def _begin_epoch(self, node_id: NodeId) -> None:
         if self.replica.status.failed:

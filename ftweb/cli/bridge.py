@@ -166,7 +166,7 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
         known = _known(presenter, data_dir)
         if error.code != "connect_failed" or known is None:
             raise
-        click.echo(f"{error.message} Going on with what was saved.", err=True)
+        click.echo(f"{error.message} Continuing with the saved data.", err=True)
         return known
     if data_dir is None:
         data_dir = joined_data_dir(welcome.name, welcome.guid)

@@ -119,8 +119,8 @@ def _run(options: RunOptions) -> None:
         click.echo(f"Note: {note}", err=True)
     if config.helpers is not None:
         click.echo(
-            "Note: The class goes on without this laptop only if you have let in two phones on the "
-            "presenter's page.",
+            "Note: The class can continue without this laptop only if you let two phones host, "
+            "on the presenter's page.",
             err=True,
         )
     asyncio.run(

@@ -121,7 +121,7 @@ class HttpExchange:
                 _log.error("The app ended %s without a response.", self._opened.path)
                 await self._fail()
             elif not self._complete and not self._gone:
-                _log.error("The app ended %s within its response.", self._opened.path)
+                _log.error("The app ended %s in the middle of its response.", self._opened.path)
                 await self._fail()
 
     async def _fail(self) -> None:

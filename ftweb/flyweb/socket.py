@@ -116,7 +116,9 @@ class WebSocketExchange:
             self._finish()
         else:
             if not self._accepted and not self._ended:
-                _log.error("The app neither took nor refused a WebSocket %s.", self._opened.path)
+                _log.error(
+                    "The app neither accepted nor refused a WebSocket %s.", self._opened.path
+                )
             self._finish()
 
     def _finish(self) -> None:

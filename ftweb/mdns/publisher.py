@@ -150,7 +150,7 @@ class Publisher:
                     self._warned = True
                     _log.warning(
                         "This server cannot be found by name on this network (mDNS: %s). The"
-                        " address and the QR code work all the same.",
+                        " address and the QR code still work.",
                         error,
                     )
             await self._withdraw()
@@ -227,7 +227,7 @@ class Publisher:
             except TimeoutError:
                 if self._wanted_addresses() == self._addresses:
                     continue
-                _log.info("The addresses of this machine changed; mDNS is set up anew.")
+                _log.info("The addresses of this machine changed; restarting mDNS.")
                 return
             self._changed.clear()
             if zeroconf is None:

@@ -51,7 +51,7 @@ class Backlog:
             unproven += not (item.proof or item.client_id.startswith(HTTP_CLIENT))
         if unproven:
             _log.warning(
-                "%d requests will not be run again: an earlier version of ftweb has saved them,"
+                "%d requests will not be run again: an earlier version of ftweb saved them"
                 " without proof of who made them.",
                 unproven,
             )

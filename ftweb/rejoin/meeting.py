@@ -297,8 +297,8 @@ class Meeting:
         lineage = self._replica.machine.lineage
         if judge(mine, goal) is Verdict.ASIDE:
             _log.warning(
-                "Others went on without this bridge, and its requests cannot be run again there:"
-                " what was saved here is kept aside."
+                "Others continued without this bridge, and its requests cannot be replayed there,"
+                " so its saved data is set aside."
             )
             try:
                 self._keep_aside()
@@ -355,7 +355,7 @@ class Meeting:
         except StorageError as error:
             _log.error("%s", error.message)
             return False
-        _log.info("%d requests that tabs remember are run again.", len(items))
+        _log.info("Replaying %d requests that tabs remember.", len(items))
         self._pending.add(items)
         self.notice()
         self._relay.tell()
@@ -394,7 +394,7 @@ class Meeting:
             self._relay.release()
 
     def _go_back(self) -> None:
-        _log.warning("The others are gone again; going on from what was here before.")
+        _log.warning("The others are gone again; continuing from this bridge's own data.")
         self._storage.give_up()
         self._goal = None
         self._misled |= self._on_claim
@@ -403,7 +403,7 @@ class Meeting:
         try:
             self._begin()
         except FtwebError as error:
-            _log.error("No new epoch could begin: %s", error)
+            _log.error("Could not begin a new epoch: %s", error)
         self._relay.replace_nodes()
         self._relay.release()
         self._relay.tell()

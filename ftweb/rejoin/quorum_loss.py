@@ -96,7 +96,7 @@ class Continuing:
         else:
             self._timer = None
             _log.warning(
-                "Most of the voters have gone; going on without them, in a new epoch. %s",
+                "Most voters have gone; continuing without them, in a new epoch. %s",
                 self._why(),
             )
             self._begin()

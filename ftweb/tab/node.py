@@ -247,7 +247,7 @@ class TabNode(Listener):
                 self._replica.take_up(server)
                 self._server, self._bundle = server, bundle
         except Exception as error:  # the waiting requests must be answered in any case
-            _log.error("The new app does not run in this tab, the old one goes on: %s", error)
+            _log.error("The new app does not run in this tab, so the old one stays: %s", error)
         self._server.shows_errors = True
         self._loading = None
         waiting, self._waiting = self._waiting, []

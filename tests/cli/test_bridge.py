@@ -56,7 +56,7 @@ def test_a_bridge_joins_and_later_continues_alone(ftweb: Ftweb, app: Path) -> No
     alone = ftweb.first_line(again)
     assert alone["guid"] == first["guid"]
     assert page_of(alone) == b"<!doctype html>hello"
-    assert "Going on with what was saved" in ftweb.stop(again)[2]
+    assert "Continuing with the saved data" in ftweb.stop(again)[2]
 
 
 def test_each_failure_to_join_is_explained_in_one_line(ftweb: Ftweb, app: Path) -> None:

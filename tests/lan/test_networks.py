@@ -43,7 +43,7 @@ async def test_a_change_of_wifi_is_logged_without_a_traceback(lan: Lan) -> None:
         return f":{5353:04X} " in await asyncio.to_thread(laptop.run, "cat", "/proc/net/udp")
 
     async def moved() -> bool:
-        return "mDNS is set up anew" in await asyncio.to_thread(bridge.log.read_text)
+        return "restarting mDNS" in await asyncio.to_thread(bridge.log.read_text)
 
     try:
         await until(published)

@@ -99,7 +99,7 @@ class FileStore:
             except (ValueError, FileError):
                 manifest = None
             if manifest is None or f"{manifest.id}.json" != path.name:
-                _log.warning("%s is damaged; that file is forgotten here.", path)
+                _log.warning("%s is damaged, so this bridge drops that file.", path)
                 path.unlink()
                 continue
             self._manifests[manifest.id] = manifest

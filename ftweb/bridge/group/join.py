@@ -209,7 +209,7 @@ def keep_bridges(data_dir: Path, origins: tuple[str, ...]) -> None:
     try:
         _write(data_dir / BRIDGES_FILE, json.dumps(origins).encode() + b"\n")
     except StorageError as error:
-        _log.warning("The addresses of the other bridges could not be kept: %s", error)
+        _log.warning("Could not save the other bridges' addresses: %s", error)
 
 
 def remember_nats(data_dir: Path, given: str) -> str:

@@ -78,7 +78,7 @@ async def serve_websocket(
             return
         except (WebSocketException, RuntimeError, ValueError, FrameError) as error:
             # This also happens if the bridge has closed the socket because the client broke a rule.
-            _log.info("The app's end of the WebSocket %s is over: %s", scope["path"], error)
+            _log.info("The app's side of the WebSocket %s has ended: %s", scope["path"], error)
             stream.cancel()
             return
         finally:

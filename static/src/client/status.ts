@@ -87,9 +87,7 @@ const SENTENCES: Readonly<Record<Condition, string>> = {
     "Connected, but part of the group is unreachable. What you send counts here, and may still " +
     "change when they are back.",
   "taking-over": "The hosting device has left; another one is taking over. Nothing is lost.",
-  "no-bridge":
-    "Going on from device to device: no laptop carries the connection. Nothing is lost, but " +
-    "nobody new can join. To change that, run ftweb on a laptop on this Wi-Fi, as before",
+  "no-bridge": "The laptop has gone. Nothing is lost. To let new people join, run ftweb again",
   offline: "This device cannot reach the server. Trying again; what you send is kept.",
   "no-quorum":
     "Too many devices have left at once. What you send is kept until enough of them are back.",

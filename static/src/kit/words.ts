@@ -21,7 +21,7 @@ const STATES: Readonly<Record<Condition, string>> = {
   "taking-over": "Switching host — nothing is lost",
   offline: "Can’t reach the class. Trying again…",
   "no-quorum": "Waiting for the others",
-  "no-bridge": "Going on without the laptop",
+  "no-bridge": "Continuing without the laptop",
 };
 
 const ERRORS: Readonly<Record<string, string>> = {

@@ -12,7 +12,7 @@ export default {
   offline: "Can’t reach the class. Trying again…",
   provisional: "Part of the class is cut off",
   "no-quorum": "Waiting for the others",
-  "no-bridge": "Going on without the laptop",
+  "no-bridge": "Continuing without the laptop",
   advice: "Nothing is lost. To let new people join, run ftweb on the laptop again.",
 
   codeTitle: "Join the vote",
