@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Sequence
 
 from playwright.async_api import Expect, Locator
 
-from tests.e2e.accessibility import PROJECTOR, check_page
+from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
 from tests.e2e.classroom import ROOT, Bridge, Classroom, FurtherBridge, Tab, classroom, until
 from tests.lan import memory
 
@@ -136,6 +136,9 @@ async def everybody_joins(teacher: Tab, ada: Tab, layla: Tab) -> None:
     chooser = await choosing.value
     await chooser.set_files({"name": "route.txt", "mimeType": "text/plain", "buffer": b"north"})
     await expect(button(layla, "Save route.txt")).to_be_visible()
+    await layla.page.set_viewport_size(PHONE)
+    await layla.evaluate("document.documentElement.style.fontSize = '200%'")
+    await expect(layla.page.locator("#name")).to_be_in_viewport()
     await write(layla, "ADA", "#name")
     await expect(layla.page.locator("#register")).to_contain_text("That name is taken")
     await check_page(layla.page, "chat-name-taken")
