@@ -11,7 +11,7 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
-from tests.e2e.classroom import APPS, Classroom, Tab
+from tests.e2e.classroom import APPS, Classroom, Tab, until
 from tests.e2e.classroom import classroom as make_classroom
 from tests.e2e.ledger import voting
 from tests.lan.firefox import FirefoxPage
@@ -113,12 +113,21 @@ async def test_reloading_a_page_keeps_the_device_and_its_votes(classroom: Classr
 
 
 async def _hand_over(classroom: Classroom, hosting: Tab) -> Tab:
-    """Hide the hosting page until another tab hosts, and return that tab."""
+    """Hide the hosting page until another tab hosts, and return that tab.
+
+    The page stays hidden until it has lost its vote. Otherwise ``can_lose`` could count that vote
+    just before the new host removes it.
+    """
+
+    async def lost_its_vote() -> bool:
+        return int((await classroom.bridge.healthz())["spare"]) == 0
+
     page = hosting.handle
     if not isinstance(page, FirefoxPage | WebKitPage):
         raise MissingError("It hides a page, which Playwright's own browsers cannot.")
     await page.hide()
     host = await classroom.host_tab(besides=[hosting])
+    await until(lost_its_vote)
     await page.show()
     return host
 
