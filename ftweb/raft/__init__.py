@@ -55,9 +55,10 @@ A. *A leader need not be a voter.* A learner may campaign, and a leader made a l
    still host.
 B. *The number of voters is odd* (1, 3, 5): one more tolerates no further loss. Single changes pass
    through even numbers, for one round trip each; :mod:`ftweb.raft.upkeep` says in which order, and
-   a leader calls the roll before each of them. One case remains: if a group of one gets its second
-   voter, and that one dies unnoticed within the same round trip, one of two voters is dead. The
-   quorum is then lost, and is treated as lost.
+   a leader calls the roll before each of them. Two cases remain, both between one voter and three.
+   On the way up, the second voter may die just after it has answered the roll call. On the way
+   down, the leader may be one of the last two, and die before it has removed itself. The quorum is
+   then lost, and is treated as lost.
 C. *Successors.* The configuration lists who campaigns first. The list only decides the order: the
    i-th one present waits i staggers longer than the first. If its log is behind, the voters refuse
    it as usual, and the next one asks.

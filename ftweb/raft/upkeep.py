@@ -23,7 +23,8 @@ number is even, a dead voter is removed at once, since the smaller group needs o
 less. If it is odd, the smaller group would need as many from fewer nodes. So, unless the set is
 full, the replacement comes first, and the dead one can still help if it returns. Other voters leave
 once the set is full, and only while all that stay answer, since four voters survive one loss less
-than five. Learners and successors change in the same entry.
+than five. Two voters survive no loss, so they never wait for a third to catch up. Learners and
+successors change in the same entry.
 """
 
 from __future__ import annotations
@@ -141,7 +142,8 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
         # The leader joins last: were it lost with only two voters, the other would be stuck.
         adds.sort(key=lambda node: node == situation.leader)
         drops = [node for node in voters if node not in wanted and node not in dead]
-        if drops and len(wanted) != len(wanted_voters(situation, members, frozenset(members))):
+        may_wait = drops and len(voters) != 2
+        if may_wait and len(wanted) != len(wanted_voters(situation, members, frozenset(members))):
             drops = []  # somebody is still catching up: do not shrink yet
         drops.sort(key=lambda node: _staying_power(situation, node))
     room = len(voters) < situation.settings.max_voters

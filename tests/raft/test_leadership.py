@@ -137,6 +137,27 @@ def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Cluster) -
     assert "p" not in voters(classroom)
 
 
+def test_the_last_voting_phone_may_leave_while_another_is_catching_up(classroom: Cluster) -> None:
+    for node in ("t", "r"):
+        classroom.crash(node)
+        classroom.lost(node)
+        classroom.directory()
+        classroom.advance(2000.0)
+    assert voters(classroom) == {"b", "p", "q"}
+    classroom.crash("q")  # reloaded: it comes back as s, on a slow link
+    classroom.lost("q")
+    classroom.add("s")
+    classroom.info("s", "q")
+    classroom.cut.add((NodeId("p"), NodeId("s")))
+    classroom.directory()
+    classroom.advance(1000.0)
+    assert "s" in members(classroom)
+    classroom.crash("p")
+    classroom.lost("p")
+    classroom.directory()
+    classroom.advance_until(lambda: classroom.node("s").role is Role.LEADER)
+
+
 def test_writes_continue_while_phones_come_and_go(classroom: Cluster) -> None:
     sent = 0
     for number in range(8):

@@ -210,6 +210,11 @@ class TestOrder:
         final, _ = run(situation("b@L! t@L* p q~ r s", "b t p q r", "s", leader="t"))
         assert set(final.voters) == {"b", "t", "p", "r", "s"}
 
+    def test_two_voters_do_not_wait_for_somebody_to_catch_up(self) -> None:
+        new = next_configuration(situation("b@L! p q", "b p", "q", leader="p", behind="q"))
+        assert new is not None
+        assert new.voters == ("b",)
+
     def test_waits_for_a_voter_that_is_missing_but_not_dead(self) -> None:
         assert next_configuration(situation("b@L! t@L* p q r", "b t p x y", leader="t")) is not None
         new = next_configuration(situation("b@L! t@L* p q r", "b t p x y", "q r", leader="t"))
