@@ -9,6 +9,7 @@ since it was written for those versions.
 from __future__ import annotations
 
 import importlib.util
+import os
 import sys
 import sysconfig
 import traceback
@@ -99,6 +100,8 @@ def _import(path: Path, folder: Path) -> ModuleType:
     assert spec.loader is not None
     module = importlib.util.module_from_spec(spec)
     sys.modules[MODULE] = module
+    # Byte code would hide an edit that keeps a file's size and comes within the same second.
+    writes, sys.dont_write_bytecode = sys.dont_write_bytecode, True
     try:
         spec.loader.exec_module(module)
     except KeyboardInterrupt:
@@ -106,6 +109,8 @@ def _import(path: Path, folder: Path) -> ModuleType:
     except BaseException as error:
         _forget(folder)
         raise AppLoadError(f"{_place(error, path, folder)}: {_say(error)}") from error
+    finally:
+        sys.dont_write_bytecode = writes
     return module
 
 
@@ -134,9 +139,13 @@ def _servers(module: ModuleType) -> dict[str, Server]:
 
 def _forget(folder: Path) -> None:
     """Drop modules that were imported from the app's directory: they may have changed."""
+    sys.modules.pop(MODULE, None)
+    inside = os.path.normcase(folder)
     for name, module in list(sys.modules.items()):
         file = getattr(module, "__file__", None)
-        if name == MODULE or (isinstance(file, str) and is_own(Path(file), folder)):
+        # A path for each of a thousand modules would take most of a simulation's time.
+        near = isinstance(file, str) and os.path.normcase(file).startswith(inside)
+        if near and is_own(Path(str(file)), folder):
             del sys.modules[name]
 
 
