@@ -1,8 +1,10 @@
 """Builds ``static/dist``, which a bridge serves under ``/ftweb/``. Skips what is up to date.
 
+It runs no shell, so that the build hook can call it on Windows. It installs ``node_modules`` first.
+
 1. ``scripts/build_pyodide.py`` builds ``static/dist/pyodide`` when a module for tabs, a pin or the
    Pyodide version has changed.
-2. ``npm run build`` builds the TypeScript runtime when its source or the output of step 1 has
+2. ``static/scripts`` builds the TypeScript runtime when its source or the output of step 1 has
    changed. It includes that output's hash (``FTWEB_RUNTIME_HASH``) in the build id, and writes the
    id to ``build-id.txt``. ``LICENSES.txt`` gets the licences of both steps.
 3. This script writes ``manifest.json``, and a ``.gz`` beside each file that compresses well, so the
@@ -13,16 +15,17 @@ Fingerprints are kept in ``build/``, because everything in ``static/dist`` is sh
 
 from __future__ import annotations
 
-import fcntl
 import gzip
 import hashlib
 import json
 import os
 import shutil
+import sqlite3
 import subprocess
 import sys
 import time
 from collections.abc import Iterable
+from contextlib import closing
 from pathlib import Path
 
 import build_pyodide
@@ -94,6 +97,21 @@ def say(text: str) -> None:
     print(f"\033[1m==>\033[0m {text}", flush=True)
 
 
+def npm(*arguments: str | Path) -> None:
+    """Run npm, which is ``npm.cmd`` on Windows. Packages' own scripts would need a shell."""
+    command = [shutil.which("npm") or "npm", *arguments, "--ignore-scripts", "--loglevel=error"]
+    subprocess.run(command, check=True, cwd=ROOT, stdout=subprocess.DEVNULL)
+
+
+def install_node_packages() -> None:
+    wanted = fingerprint([ROOT / "package.json", ROOT / "package-lock.json"])
+    stamp = ROOT / "node_modules" / ".ftweb"
+    if not stamp.exists() or stamp.read_text(encoding="ascii") != wanted:
+        say("Node packages: node_modules (needs the package registry)")
+        npm("ci", "--include=dev", "--prefer-offline")
+        stamp.write_text(wanted, encoding="ascii")
+
+
 def make_pyodide() -> bool:
     """Step 1. Returns whether there was anything to do."""
     wanted = fingerprint(pyodide_inputs())
@@ -123,7 +141,10 @@ def make_static() -> bool:
     for path in DIST.glob("*.*"):
         path.unlink()  # stale files must not be shipped
     environment = {**os.environ, "FTWEB_RUNTIME_HASH": runtime}
-    subprocess.run(["npm", "run", "--silent", "build"], check=True, cwd=ROOT, env=environment)
+    for script in ("static/scripts/build.mjs", "static/scripts/package.mjs"):
+        subprocess.run(["node", script], check=True, cwd=ROOT, env=environment)
+    npm("pack", "--pack-destination", DIST, WORK / "npm")
+    next(DIST.glob("ftweb-*.tgz")).replace(DIST / "ftweb.tgz")
     (DIST / "LICENSES.txt").write_text(licenses.of_runtime(DIST), encoding="utf-8")
     mark_current("static", wanted)
     return True
@@ -159,8 +180,9 @@ def main() -> None:
     started = time.monotonic()
     WORK.mkdir(exist_ok=True)
     # Two builds at a time (a test run beside a set-up) would write the same files.
-    with (WORK / "lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with closing(sqlite3.connect(WORK / "lock", timeout=3600)) as lock:
+        lock.execute("BEGIN EXCLUSIVE")  # SQLite has a file lock for every system
+        install_node_packages()
         made = [make_pyodide(), make_static()]
         if any(made) or not (DIST / "manifest.json").exists():
             finish()
@@ -175,4 +197,6 @@ if __name__ == "__main__":
     except subprocess.CalledProcessError as error:
         output = (error.stderr or b"").decode(errors="replace")
         command = " ".join(map(str, error.cmd))
-        sys.exit(f"{output}ftweb: the build stopped: '{command}' failed ({error.returncode}).")
+        online = " Is this machine online?" if {"ci", "download"} & set(error.cmd) else ""
+        failed = f"'{command}' failed ({error.returncode}).{online}"
+        sys.exit(f"{output}ftweb: the build stopped: {failed}")

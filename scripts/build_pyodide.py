@@ -179,10 +179,14 @@ def _snapshot(target: Path, wheels: list[Path]) -> None:
     site, script, listed = STAGE / "site", STAGE / "snapshot.mjs", STAGE / "imported.txt"
     for wheel in wheels:
         shutil.unpack_archive(wheel, site, "zip")
-    esbuild = ROOT / "node_modules" / ".bin" / "esbuild"
-    options = ("--bundle", "--format=esm", "--platform=node", "--log-level=warning")
-    subprocess.run([esbuild, SNAPSHOT_SCRIPT, *options, f"--outfile={script}"], check=True)
-    subprocess.run(["node", script, target, site, listed], check=True)
+    options = {"bundle": True, "format": "esm", "platform": "node", "logLevel": "warning"}
+    job = json.dumps({**options, "entryPoints": [str(SNAPSHOT_SCRIPT)], "outfile": str(script)})
+    # Not esbuild's command, which is a script or a program, depending on how it was installed.
+    bundle = f"require('esbuild').buildSync({job})"
+    subprocess.run(["node", "--input-type=commonjs", "--eval", bundle], check=True, cwd=ROOT)
+    # Pyodide takes the folder both as a path and as a URL, which must not begin with a drive.
+    folder = f"/{target.relative_to(target.anchor).as_posix()}"
+    subprocess.run(["node", script, folder, site, listed], check=True, cwd=ROOT)
     imported = {file.partition(".zip/")[2] for file in listed.read_text("utf-8").splitlines()}
     with (
         zipfile.ZipFile(target / "python_stdlib.zip") as whole,

@@ -7,7 +7,7 @@
 // import in a tab. --more adds the modules that an app's packages can import.
 
 import { readFileSync } from "node:fs";
-import { dirname, resolve } from "node:path";
+import { dirname, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { loadPyodide } from "pyodide";
@@ -45,7 +45,7 @@ def run(script, args):
 run
 `);
 try {
-  process.exitCode = run(resolve("/tree", script).replace(/^.*?\/tree\//, "/tree/"), pyodide.toPy(args));
+  process.exitCode = run(posix.resolve("/tree", script), pyodide.toPy(args));
 } catch (error) {
   console.error(String(error));
   process.exitCode = 1;

@@ -1,12 +1,13 @@
-"""Downloads the wheels of ftweb's own dependencies, for each Python on this machine.
+"""Downloads the wheels that ftweb needs to run and to be built, for each Python on this machine.
 
-``tests/packaging`` installs the built wheel from them, as a user would, but with no network.
+``tests/packaging`` installs ftweb with them, as a user would, but with no network.
 
     python scripts/wheelhouse.py FOLDER PYTHON…
 """
 
 from __future__ import annotations
 
+import runpy
 import subprocess
 import sys
 import tomllib
@@ -17,13 +18,16 @@ ROOT = Path(__file__).resolve().parent.parent
 
 def main() -> None:
     target, *pythons = sys.argv[1:]
-    project = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]
+    about = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
+    hook = runpy.run_path(str(ROOT / "hatch_build.py"))
     for python in pythons:
         command = [
             *(sys.executable, "-m", "pip", "--python", python, "download"),
             *("-qq", "--disable-pip-version-check", "--only-binary", ":all:", "-d", target),
             *("-c", str(ROOT / "requirements" / "constraints.txt")),
-            *project["dependencies"],
+            *about["project"]["dependencies"],
+            *about["build-system"]["requires"],
+            *hook["RUNTIME_NEEDS"],
         ]
         subprocess.run(command, check=True)
 

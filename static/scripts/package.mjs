@@ -1,20 +1,12 @@
 /**
- * Makes the npm package: build/npm, and as one file static/dist/ftweb.tgz, which the wheel carries.
+ * Makes the npm package in build/npm. scripts/build_dist.py packs it, and the wheel carries it.
  *
  * It holds no copy of what bridges serve. Its modules load that from the page's own bridge, so the two
  * are always the same version. Declarations come from the same sources.
  */
 
 import { execFileSync } from "node:child_process";
-import {
-  cpSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -23,14 +15,6 @@ import { build } from "esbuild";
 const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 const source = join(root, "static", "src");
 const out = join(root, "build", "npm");
-
-/** @type {(command: string, ...given: string[]) => string} */
-const run = (command, ...given) =>
-  execFileSync(command, given, {
-    cwd: root,
-    encoding: "utf8",
-    stdio: ["ignore", "pipe", "inherit"],
-  });
 
 rmSync(out, { recursive: true, force: true });
 cpSync(join(root, "static", "npm"), out, { recursive: true });
@@ -67,7 +51,11 @@ await build({
 });
 
 const types = join(root, "build", "types");
-run(join(root, "node_modules", ".bin", "tsc"), "-p", "tsconfig.types.json", "--outDir", types);
+const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
+execFileSync(process.execPath, [tsc, "-p", "tsconfig.types.json", "--outDir", types], {
+  cwd: root,
+  stdio: "inherit",
+});
 /** @type {Set<string>} */
 const taken = new Set();
 
@@ -89,13 +77,3 @@ for (const name of served) take(join("entry", `${name}.d.ts`));
 for (const name of readdirSync(join(source, "npm"))) {
   take(join("npm", name.replace(/\.ts$/, ".d.ts")));
 }
-
-const packed = run(
-  "npm",
-  "pack",
-  "--silent",
-  "--pack-destination",
-  join(root, "build"),
-  out,
-).trim();
-renameSync(join(root, "build", packed), join(root, "static", "dist", "ftweb.tgz"));

@@ -9,7 +9,7 @@
 import assert from "node:assert/strict";
 import crypto from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 
 import { createModule, loadPyodide } from "../src/tab/python";
 import { link, PAGE_WORDS, patch, TABLE_START, write } from "../src/tab/snapshot";
@@ -75,7 +75,8 @@ function findLibrary(module: Emscripten): Library {
 function onRuntimeInitialized(this: Emscripten): void {
   for (const name of readdirSync(wheels, { recursive: true, encoding: "utf8" }).sort()) {
     const file = join(wheels, name);
-    if (statSync(file).isFile()) files.set(`${this.API.sitePackages}/${name}`, readFileSync(file));
+    const path = `${this.API.sitePackages}/${name.replaceAll(sep, "/")}`;
+    if (statSync(file).isFile()) files.set(path, readFileSync(file));
   }
   for (const [path, data] of files) write(this, path, data);
   const library = findLibrary(this);

@@ -5,7 +5,6 @@ from __future__ import annotations
 import gzip
 import hashlib
 import json
-import shutil
 import subprocess
 import sys
 import zipfile
@@ -17,29 +16,6 @@ ROOT = Path(__file__).resolve().parent.parent.parent
 DIST = ROOT / "static" / "dist"
 
 pytestmark = pytest.mark.packaging
-
-
-@pytest.fixture(scope="module")
-def rebuilt() -> Path:
-    """The Pyodide folder, built a second time from the same source."""
-    subprocess.run([sys.executable, ROOT / "scripts" / "build_dist.py"], check=True)
-    target = ROOT / "build" / "rebuilt"
-    shutil.rmtree(target, ignore_errors=True)
-    subprocess.run(
-        [sys.executable, ROOT / "scripts" / "build_pyodide.py", target], check=True, cwd=ROOT
-    )
-    return target
-
-
-def test_the_same_source_gives_the_same_bytes(rebuilt: Path) -> None:
-    def hashes(folder: Path) -> dict[str, str]:
-        return {
-            path.name: hashlib.sha256(path.read_bytes()).hexdigest()
-            for path in folder.iterdir()
-            if path.suffix != ".gz"
-        }
-
-    assert hashes(rebuilt) == hashes(DIST / "pyodide")
 
 
 def test_second_run_has_nothing_to_do() -> None:

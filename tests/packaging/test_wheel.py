@@ -18,7 +18,8 @@ import httpx
 import pytest
 from playwright.async_api import async_playwright
 
-from tests.lan.browsers import find_chromium
+from tests.lan.browsers import QUICK_START, find_chromium
+from tests.packaging.voting import count_a_vote
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 SECONDS = 60
@@ -54,10 +55,12 @@ def installed(
     if not wheelhouse.is_dir():
         pytest.fail("build/wheelhouse is missing; run 'make setup'.")
     environment = tmp_path_factory.mktemp("installed")
-    subprocess.run([request.param, "-m", "venv", environment], check=True, timeout=SECONDS)
+    subprocess.run(
+        [request.param, "-m", "venv", "--without-pip", environment], check=True, timeout=SECONDS
+    )
     scripts = environment / ("Scripts" if os.name == "nt" else "bin")
     command: list[str | Path] = [
-        *(scripts / "python", "-m", "pip", "install", "-qq", "--disable-pip-version-check"),
+        *(sys.executable, "-m", "pip", "--python", environment, "install", "-qq", "--no-compile"),
         *("--no-index", "--find-links", wheelhouse, wheel),
     ]
     subprocess.run(command, check=True, timeout=SECONDS, env=plain_environment())
@@ -127,7 +130,7 @@ def running(
 def test_run_serves_everything_that_a_tab_loads(running: dict[str, object]) -> None:
     base = f"http://127.0.0.1:{running['port']}"
     manifest = json.loads((ROOT / "static" / "dist" / "manifest.json").read_text())
-    with httpx.Client(base_url=base, timeout=SECONDS) as client:
+    with httpx.Client(verify=False, base_url=base, timeout=SECONDS) as client:
         assert "text/html" in client.get("/").headers["content-type"]
         assert client.get("/ftweb/client.js").headers["content-type"].startswith("text/javascript")
         assert "Mozilla Public License" in client.get("/ftweb/LICENSES.txt").text
@@ -138,12 +141,19 @@ def test_run_serves_everything_that_a_tab_loads(running: dict[str, object]) -> N
 
 
 @pytest.mark.browser
-@pytest.mark.parametrize("running", ["voting", "quiz", "files", "asgi"], indirect=True)
+async def test_the_voting_app_counts_a_vote(installed: Path, tmp_path: Path) -> None:
+    await count_a_vote(installed, tmp_path)
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize("running", ["quiz", "files", "asgi"], indirect=True)
 async def test_a_tab_hosts_each_built_in_app(running: dict[str, object]) -> None:
     async with (
         async_playwright() as playwright,
-        await playwright.chromium.launch(executable_path=find_chromium(playwright)) as browser,
-        httpx.AsyncClient(base_url=f"http://127.0.0.1:{running['port']}") as client,
+        await playwright.chromium.launch(
+            executable_path=find_chromium(playwright), args=[QUICK_START]
+        ) as browser,
+        httpx.AsyncClient(verify=False, base_url=f"http://127.0.0.1:{running['port']}") as client,
         asyncio.timeout(SECONDS),
     ):
         page = await browser.new_page()
