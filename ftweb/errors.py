@@ -14,7 +14,7 @@
     └── ConnectError              a client could not reach or join a server
 
 Codes are part of the protocol: ``docs/errors.md`` lists them all and a test compares the two. An
-app may use its own codes in :class:`Refusal`; they are passed on unchanged.
+app may use any code in a :class:`Refusal`, also one of these; it is passed on unchanged.
 """
 
 from __future__ import annotations
@@ -73,7 +73,7 @@ CODES: Final[dict[str, str]] = {
     "node_failed": "The tab's replica could not run; the page works, but this tab cannot host.",
     "not_leader": "The node does not lead, so it cannot accept proposals.",
     "storage_failed": "The replica could not be saved; nothing is acknowledged until it can.",
-    "storage_untrusted": "A saved replica failed its checks; it was kept aside.",
+    "storage_untrusted": "Saved data is damaged or incomplete; its files are kept as they are.",
     # files
     "bad_manifest": "That does not describe a file: part of it is missing or does not fit.",
     "bad_chunk": "What was sent is not the chunk that the manifest names; send it again.",
@@ -94,6 +94,9 @@ CODES: Final[dict[str, str]] = {
     "closed": "The connection was closed before the reply came.",
     "withdrawn": "The page stopped waiting before the request was sent: it is never handled.",
     "aborted": "The page stopped waiting for the reply; the request may still be handled.",
+    # kept for programs that look them up
+    "name_taken": "Not sent any more: it is now `server_name_taken`.",
+    "stale_epoch": "Never sent.",
 }
 """Code → one sentence: what happened, and what to do."""
 
@@ -132,7 +135,15 @@ class Refusal(FtwebError):  # noqa: N818 - app authors raise a refusal, not an e
 
 
 class RequestError(FtwebError):
-    """A request was answered with an error; ``code`` says which."""
+    """A request was answered with an error; ``code`` says which.
+
+    Attributes:
+        refusal: the app refused it, so ``code`` is the app's own even if ftweb has the same.
+    """
+
+    def __init__(self, message: str, *, code: str | None = None, refusal: bool = False) -> None:
+        super().__init__(message, code=code)
+        self.refusal = refusal
 
 
 class FrameError(FtwebError):

@@ -128,6 +128,18 @@ REST_SECONDS: Final = 3600.0
 """A restarted bridge stops waiting for old voters if its last entry is this old: the lesson is
 over, and its tabs are closed."""
 
+CLOCK_AHEAD_SECONDS: Final = 300.0
+"""A shared clock that is further ahead of the laptop's is put back. Devices differ by less, and
+putting it back for that would upset an app's timers."""
+
+COPY_SECONDS: Final = 600.0
+"""How often a running bridge takes a dated copy of its data, if that has changed."""
+
+COPIES_RECENT: Final = 3
+COPIES_DAYS: Final = 5
+"""The newest copies are kept, and the last one of each of this many days on which one was taken. So
+restarts on one morning do not push out last week's."""
+
 LEFT_EPOCHS: Final = 4
 """Past epochs for which a node reports where it left them. The bridge that it first told may have
 crashed, and another may need to know."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -12,7 +13,7 @@ ROOT = Path(__file__).parent.parent
 LAYERS: list[tuple[str, ...]] = [
     ("ftweb.limits", "ftweb.errors"),
     ("ftweb.raft", "ftweb.files", "ftweb.mdns", "ftweb.epochs"),
-    ("ftweb.protocol",),
+    ("ftweb.protocol", "ftweb.frames"),
     ("ftweb.app", "ftweb.client", "ftweb"),
     ("ftweb.replica",),
     ("ftweb.rejoin", "ftweb.flyweb"),
@@ -21,6 +22,8 @@ LAYERS: list[tuple[str, ...]] = [
     ("ftweb.simulation", "ftweb.testing"),
     ("ftweb.cli", "ftweb.__main__", "pyodide_app"),
 ]
+
+NOT_SHIPPED = ("tests", "benchmarks", "scripts", "examples")
 
 ONLY_HERE = {
     "js": "pyodide_app",
@@ -58,11 +61,18 @@ def sources() -> list[Path]:
     return sorted(path for top in ("ftweb", "pyodide_app") for path in (ROOT / top).rglob("*.py"))
 
 
+@cache
+def nodes(path: Path) -> list[ast.AST]:
+    """A file's imports and functions."""
+    kinds = ast.Import | ast.ImportFrom | ast.FunctionDef | ast.AsyncFunctionDef
+    tree = ast.parse(path.read_text(encoding="utf-8"))
+    return [node for node in ast.walk(tree) if isinstance(node, kinds)]
+
+
 def imports(path: Path) -> set[str]:
     """All names that a file imports, inside functions too."""
     found: set[str] = set()
-    tree = ast.parse(path.read_text(encoding="utf-8"))
-    for node in ast.walk(tree):
+    for node in nodes(path):
         if isinstance(node, ast.Import):
             found |= {alias.name for alias in node.names}
         elif isinstance(node, ast.ImportFrom) and node.module:
@@ -79,10 +89,10 @@ def test_imports_point_downwards(path: Path) -> None:
     for name in imports(path):
         other = layer_of(name)
         if other is None or name == "ftweb":
+            top = name.partition(".")[0]
+            assert top not in NOT_SHIPPED, f"{module} imports {name}, which no wheel has"
             continue
         assert other <= own, f"{module} imports {name} from a layer above"
-        top = name.partition(".")[0]
-        assert top in ("ftweb", "pyodide_app")
 
 
 @pytest.mark.parametrize("path", sources(), ids=module_name)
@@ -99,7 +109,7 @@ def test_packages_stay_in_their_part(path: Path) -> None:
 def test_functions_stay_short(path: Path) -> None:
     long = [
         f"{node.name}: {lines}"
-        for node in ast.walk(ast.parse(path.read_text(encoding="utf-8")))
+        for node in nodes(path)
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef)
         and (lines := (node.end_lineno or 0) - node.lineno + 1) > 70
     ]

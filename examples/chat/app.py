@@ -233,6 +233,8 @@ def begin(state: Any, source: Source, nonce: str, at: float) -> tuple[str, dict[
         raise Refusal("nonce_used", "That message has been sent already.")
     if source.replayed:
         return key, {"by": device, "at": int(min(at, now)), "late": True}
+    if account["pace"] > now + BURST:  # only a clock that was put back gets it there
+        account["pace"] = 0
     account["pace"] = max(account["pace"], int(now)) + 1
     if account["pace"] > now + BURST:
         raise Refusal("too_fast", "You are writing too fast. Wait a moment.")

@@ -2,7 +2,7 @@
 
 from itertools import combinations
 
-from ftweb.simulation.checks.authors_app import invariant, requests
+from ftweb.simulation import invariant, requests
 
 
 @requests

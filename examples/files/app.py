@@ -132,11 +132,16 @@ def upgrade(source: Source) -> None:
     """Convert the files that an earlier version saved. Their share time is set to now."""
     with server.change() as state:
         for file in state["files"].values():
-            if "id" not in file:
-                new = entry(source, file["manifest"].copy(), "")
-                file.update({name: value for name, value in new.items() if name not in file})
-                file["upload"] = None if file.pop("complete") else {"percent": 0, "at": new["at"]}
-                del file["holders"]
+            convert(file, source)
+
+
+def convert(file: Any, source: Source) -> None:
+    """Convert one file, if it needs that."""
+    if "id" not in file:
+        new = entry(source, file["manifest"].copy(), "")
+        file.update({name: value for name, value in new.items() if name not in file})
+        file["upload"] = None if file.pop("complete") else {"percent": 0, "at": new["at"]}
+        del file["holders"]
 
 
 def entry(source: Source, manifest: dict[str, Any], name: str) -> dict[str, Any]:
@@ -168,6 +173,7 @@ def find_own(state: Any, key: str, source: Source) -> Any:
     file = state["files"].get(key)
     if file is None:
         raise Refusal("unknown_file_key", "There is no such file; it may have been deleted.")
+    convert(file, source)
     if file["by"] != source.device_id and not source.presenter:
         raise Refusal("not_yours", "Only whoever shared the file, or the presenter, may do that.")
     return file

@@ -3,7 +3,7 @@
 from collections import Counter
 
 from ftweb.files import describe
-from ftweb.simulation.checks.authors_app import invariant, requests
+from ftweb.simulation import invariant, requests
 
 
 @requests

@@ -1,6 +1,6 @@
 """What people do and what must hold, for ``ftweb simulate``. It stays on this laptop."""
 
-from ftweb.simulation.checks.authors_app import invariant, requests
+from ftweb.simulation import invariant, requests
 
 
 @requests

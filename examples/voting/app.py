@@ -68,7 +68,7 @@ def vote(source: Source, poll_id: str, choice: Choice) -> Reply:
             raise Refusal("poll_closed", "This poll is not open for votes.")
         cast(poll, source.device_id, check_choice(poll, choice))
         if "ends" in poll and "commitment" in poll:
-            share = max(0, 1 - (server.time() - poll["_asked"]) / poll["seconds"])
+            share = max(0, 1 - max(0, server.time() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
     return {"accepted": True}
 

@@ -13,7 +13,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from ftweb.simulation.checks.authors_app import Person, Request, invariant, requests
+from ftweb.simulation import Person, Request, invariant, requests
 
 type Ballot = tuple[str, str]
 """Poll and device."""

@@ -7,6 +7,7 @@ kind                  when
 ``open``              a client asks for a session; the entry's index becomes its number
 ``request``           a request was handled, or is answered with an error
 ``bridges``           a bridge joins the history, or a missing one returns
+``clock``             a restarted bridge has shown that the shared clock is far ahead
 ====================  ======================================================================
 
 A command is a JSON object. ``at`` is the leader's wall clock in milliseconds since 1970; replicas
@@ -97,10 +98,14 @@ class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
     """Voters that have left an earlier epoch for good."""
 
 
-type Command = Genesis | Open | Request | Bridges
+class Clock(_Command, frozen=True, kw_only=True, tag="clock"):
+    """Puts the shared clock back to ``at``."""
+
+
+type Command = Genesis | Open | Request | Bridges | Clock
 
 _KINDS: Final[dict[object, type[Command]]] = {
-    cls.__struct_config__.tag: cls for cls in (Genesis, Open, Request, Bridges)
+    cls.__struct_config__.tag: cls for cls in (Genesis, Open, Request, Bridges, Clock)
 }
 
 
@@ -142,6 +147,10 @@ def bridges(
 ) -> dict[str, Any]:
     """Record bridges that have joined or returned, and voters that have left earlier epochs."""
     return _build(Bridges(joined=list(joined), heard=list(heard), left=list(left), at=int(at)))
+
+
+def clock(*, at: int) -> dict[str, Any]:
+    return _build(Clock(at=at))
 
 
 def request(

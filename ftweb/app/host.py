@@ -53,17 +53,14 @@ _PLAIN: Final = frozenset({dict, list, str, int, bool, type(None)})
 _OWN_CODES: Final = frozenset({"bad_reply", "bad_change"})
 """Error codes that are preserved when a handler does not catch the error."""
 
-_FOR_APPS: Final = frozenset({"bad_message", "presenters_only"})
-"""Built-in codes that an app may also use in a refusal."""
-
 FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
 """Codes whose message may quote hidden state. Everybody but presenters gets a generic message."""
 
 
 class _Failed(Exception):  # noqa: N818 - carries a failure through this module
-    def __init__(self, code: str, message: str) -> None:
+    def __init__(self, code: str, message: str, *, refusal: bool = False) -> None:
         super().__init__(message)
-        self.failure = Failure(code=code, message=message)
+        self.failure = Failure(code=code, message=message, refusal=refusal)
 
 
 class _Pending(Record, frozen=True, kw_only=True):
@@ -211,6 +208,14 @@ class Host:
         self._pending.append(_Pending(kind="bridges", client_id=None))
         return commands.bridges(joined=joined, heard=heard, left=left, at=at)
 
+    def put_back(self, at: int) -> dict[str, Any] | None:
+        """Build a ``clock`` command to propose at once, if the shared clock is far ahead."""
+        if not self._sessions.put_back(at):
+            return None
+        self._ahead = max(0, at - int(self._clock()))
+        self._pending.append(_Pending(kind="clock", client_id=None))
+        return commands.clock(at=at)
+
     # --- sessions -----------------------------------------------------------------------------
 
     def _open(self, client_id: str) -> dict[str, Any] | None:
@@ -276,7 +281,8 @@ class Host:
         """The failure, without the details that its sender may not see."""
         details = forward.source.presenter or self._server.shows_errors
         # Other replicas could not confirm the details: they vary with the version of Python.
-        if failure.code in FOR_PRESENTERS and (not details or self._server.replication == "active"):
+        generic = not details or self._server.replication == "active"
+        if generic and failure.ftweb_code in FOR_PRESENTERS:
             return Failure(code=failure.code, message=CODES[failure.code])
         return failure
 
@@ -342,10 +348,9 @@ class Host:
         Raises:
             _Failed: the request is answered with an error; the caller undoes the rest.
         """
-        if forward.refuse is not None:
-            raise _Failed(
-                forward.refuse.code[:ID_CHARS], _unicode(forward.refuse.message[:ERROR_CHARS])
-            )
+        if (given := forward.refuse) is not None:
+            text = _unicode(given.message[:ERROR_CHARS])
+            raise _Failed(given.code[:ID_CHARS], text, refusal=given.refusal)
         asked = trust.read(forward.payload)
         if asked is not None:
             refusal = trust.refusal(asked, self._machine.helpers, forward.source)
@@ -448,14 +453,7 @@ class Host:
                 f"Handler {name} raised a Refusal whose code is not a short string. Nothing was "
                 "changed.",
             )
-        if code in CODES and code not in _FOR_APPS:
-            # A client told "session_expired" by the app would give up its session.
-            return _Failed(
-                "handler_failed",
-                f"Handler {name} raised a Refusal with ftweb's own code {code!r}; choose another. "
-                "Nothing was changed.",
-            )
-        return _Failed(_unicode(code), _text(refusal))
+        return _Failed(_unicode(code), _text(refusal), refusal=True)
 
     def _check_growth(self, transaction: Transaction, recorded: Recorded, name: str) -> None:
         """Enforce the state's size limit. The state is measured only when it may be too large."""

@@ -63,7 +63,7 @@ class Machine:
 
     @property
     def clock(self) -> int:
-        """Milliseconds since 1970, as stamped by leaders; never goes back."""
+        """Milliseconds since 1970, as stamped by leaders; goes back only to correct it."""
         return self.sessions.clock
 
     # --- applying -----------------------------------------------------------------------------
@@ -102,6 +102,9 @@ class Machine:
             case commands.Bridges():
                 self.sessions.advance(command.at)
                 self.lineage.heard(command.joined, command.heard, command.left)
+                effects = []
+            case commands.Clock():
+                self.sessions.put_back(command.at)
                 effects = []
         self.applied_index = index
         return effects

@@ -23,7 +23,7 @@ from ftweb.app.machine import Machine
 from ftweb.app.server import HTTP_CLIENT, Server
 from ftweb.app.sessions import Standing
 from ftweb.app.transaction import CURRENT
-from ftweb.errors import CODES
+from ftweb.errors import CODES, FrameError
 from ftweb.limits import RERUN_SECONDS
 from ftweb.protocol.frames import Failure, Forward, Source, Told
 from ftweb.raft.types import Index, Json, Record
@@ -73,6 +73,8 @@ class Rerun:
             FrameError: the command is invalid or out of place.
         """
         command = commands.parse(data)
+        if type(command) is commands.Clock and self._server.replication == "active":
+            raise FrameError(f"Entry {index} puts the clock back, which only the bridge may do.")
         finding = None
         if type(command) is commands.Request and (found := await self._check(command)):
             finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
@@ -94,7 +96,7 @@ class Rerun:
             return None  # replicas ignore its result
         if error is not None and (command.change or command.outbox or command.reply is not None):
             return True, "it failed, and yet has an effect"
-        if error is not None and error.code in GIVEN_UP:
+        if error is not None and error.ftweb_code in GIVEN_UP:
             return False, f"the host gave it up ({error.code})"
         if error == _FULL and trust.read(command.request) is not None:
             return None  # it depends on how much the host had committed by then
@@ -138,11 +140,13 @@ class Rerun:
                 return f"its {part} is not what the app's code gives"
         return None
 
-    def _error(self, error: Failure | None) -> Failure | str | None:
-        """The part of an error that must match. Python's messages vary between versions."""
-        if self._server.replication == "active":
-            return error  # these hosts log only generic messages
-        return error.code if error is not None and error.code in FOR_PRESENTERS else error
+    def _error(self, error: Failure | None) -> tuple[str, ...]:
+        """The part of an error that must match. Logs of 1.0 do not mark refusals."""
+        if error is None:
+            return ()
+        # Python's messages vary between versions, but active hosts log only generic ones.
+        varies = error.ftweb_code in FOR_PRESENTERS and self._server.replication != "active"
+        return (error.code,) if varies else (error.code, error.message)
 
 
 class _TooLong(BaseException):

@@ -216,9 +216,10 @@ class Server:
     def time(self) -> float:
         """Seconds since 1970, like :func:`time.time`, on a clock that all hosts share.
 
-        The time is fixed while a handler runs, and never goes back. A new host whose clock is
-        behind continues from the last committed time. If its clock is ahead, the time jumps
-        forward.
+        The time is fixed while a handler runs. A new host whose clock is behind continues from the
+        last committed time. If its clock is ahead, the time jumps forward. It goes back only to
+        correct that: when it is more than five minutes ahead of the laptop's clock, and the bridge
+        restarts or goes on after losing its quorum.
         """
         transaction = self._current()
         return (self._clock() if transaction is None else transaction.at) / 1000

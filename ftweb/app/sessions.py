@@ -40,6 +40,7 @@ import msgspec
 
 from ftweb.app import payload
 from ftweb.limits import (
+    CLOCK_AHEAD_SECONDS,
     SESSION_GAP_SECONDS,
     SESSION_HOLES,
     SESSION_NUMBERS,
@@ -127,7 +128,7 @@ class Sessions:
         """Adopted (client id, number) pairs, oldest first (rule 8)."""
         self._weight = 0
         self.clock = 0
-        """Milliseconds since 1970, as stamped by leaders; never goes back."""
+        """Milliseconds since 1970, as stamped by leaders; goes back only to correct it."""
         self.time = 0
         """Milliseconds that count towards expiry (rule 5)."""
 
@@ -203,6 +204,13 @@ class Sessions:
             expired.append(client_id)
         for client_id in expired:
             self._end(client_id)
+
+    def put_back(self, at: int) -> bool:
+        """Correct the clock if it is too far ahead of this time to be right. True if it was."""
+        wrong = self.clock - at > 1000 * CLOCK_AHEAD_SECONDS
+        if wrong:
+            self.clock = max(at, self.time)
+        return wrong
 
     def open(self, client_id: str, index: Index) -> Index:
         """Open a session numbered ``index`` unless the client has one. Returns its number."""
@@ -430,4 +438,5 @@ def _weight(kept: Kept) -> int:
 
 
 def _failure_json(failure: Failure) -> dict[str, Json]:
-    return {"code": failure.code, "message": failure.message}
+    fields: dict[str, Json] = {"code": failure.code, "message": failure.message}
+    return {**fields, "refusal": True} if failure.refusal else fields

@@ -9,6 +9,7 @@ In dependency order::
     pages/       the files that it serves, with their headers
     sockets/     the sockets of pages and scripts: joining, limits and the reading loop
     replica/     the replica in SQLite, and its start
+    data/        checks of the saved data, dated copies and backups
     files/       files, stored as chunks
     http/        passes HTTP and WebSockets to a tab
     group/       other bridges of the same server

@@ -16,7 +16,6 @@ import dataclasses
 import logging
 import signal
 import socket
-import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
@@ -29,12 +28,14 @@ from ftweb.bridge.base.capacity import make_room
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.security import AllowedHosts, App
+from ftweb.bridge.data.check import check_database
+from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.group.group import Group
 from ftweb.bridge.member import Member
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
-from ftweb.bridge.pages.join_code import join_code
 from ftweb.bridge.replica.archive import ArchivingStorage
+from ftweb.bridge.replica.bootstrap import next_start
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import Server, listen, uvicorn_config
 from ftweb.bridge.web import Web
@@ -43,6 +44,7 @@ from ftweb.mdns.address_watch import AddressWatch
 from ftweb.mdns.addresses import shown_addresses, url
 from ftweb.mdns.publisher import host_name
 from ftweb.protocol.proof import Verifier
+from ftweb.protocol.tokens import code_of
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import Here, Hosting
 
@@ -104,6 +106,7 @@ async def serve(
     bundle = config.bundle or make_bundle(config.app_dir or Path())
     assets = Assets(runtime_dir=config.runtime_dir or find_runtime(), bundle=bundle)
     make_private(config.data_dir)
+    check_database(config.data_dir)
     async with contextlib.AsyncExitStack() as stack:
         open_storage = ArchivingStorage if config.audit else SqliteStorage
         storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
@@ -154,7 +157,8 @@ class _Bridge:
             join_code=started.join_code,
             sealing_key=KeyPair("presenter", config.identity.presenter_token).public,
             urls=started.origins,
-            start=time.time_ns() // 1_000_000,
+            start=next_start(config.data_dir),
+            sets_clock=config.app_dir is not None and config.checks is None,
             helpers=config.helpers,
             standbys=config.standbys,
             ack=config.ack,
@@ -205,7 +209,8 @@ class _Bridge:
 
         addresses = AddressWatch(read=lambda: shown_addresses(self._config.host), moved=moved)
         server = Server(uvicorn_config(self._web.app))
-        with _stop_on_signals(stop):
+        copier = Copier(self._storage, self._config)
+        with _stop_on_signals(stop), contextlib.closing(copier):
             async with asyncio.TaskGroup() as tasks:
                 replica = tasks.create_task(self._member.run(), name="replica")
                 http = tasks.create_task(server.serve(sockets=[listener]), name="http")
@@ -213,6 +218,7 @@ class _Bridge:
                 moving = tasks.create_task(addresses.run(), name="watch addresses")
                 links = tasks.create_task(self._group.run_links(), name="links")
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
+                copying = tasks.create_task(copier.run(), name="dated copies")
                 try:
                     on_ready(self._started)
                     await stop.wait()
@@ -224,6 +230,7 @@ class _Bridge:
                     links.cancel()  # not earlier, or pages would hear that no other bridge is left
                     web.cancel()
                     moving.cancel()
+                    copying.cancel()
                     replica.cancel()
                     server.should_exit = True
                     await http
@@ -298,13 +305,11 @@ def _started(config: BridgeConfig, port: int, *, home: str) -> Started:
         urls=tuple(url(address, port) for address in addresses),
         local_url=url(local, port),
         join_url=url(addresses[0], port, f"{home}#{join}"),
-        # Both tokens: a page that publishes its own server (flyweb.js) must send the join token,
-        # and never sends the presenter token.
         presenter_url=url(
             local, port, f"/presenter.html#presenter={identity.presenter_token}&{join}"
         ),
         join_token=identity.join_token,
-        join_code=join_code(identity),
+        join_code=code_of(identity.join_token),
         presenter_token=identity.presenter_token,
     )
 

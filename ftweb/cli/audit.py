@@ -12,9 +12,7 @@ import contextlib
 import json
 import logging
 import os
-import shutil
 import sys
-import tempfile
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, field
 from itertools import chain, pairwise
@@ -27,9 +25,9 @@ from ftweb.app import Machine, Server, load_app, payload
 from ftweb.app.rerun import Rerun
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
-from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, write_private
+from ftweb.bridge.data.database import read_database
 from ftweb.bridge.replica.archive import ARCHIVE, archived
-from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.cli.check import check_app
 from ftweb.errors import AppLoadError, StorageError
 from ftweb.protocol.proof import Verifier
@@ -111,26 +109,18 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> Report:
 
 def _content(machine: Machine) -> bytes:
     """Encode the parts of the machine that a new epoch does not change."""
-    return payload.encode([machine.state, machine.sessions.to_json(), machine.helpers])
+    sessions = {**machine.sessions.to_json(), "clock": 0}
+    return payload.encode([machine.state, sessions, machine.helpers])
 
 
 def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:
-    """Load the identity and the log from a copy, since opening a replica writes to it."""
-    with tempfile.TemporaryDirectory() as folder:
-        for name in (IDENTITY_FILE, DATABASE_FILE, f"{DATABASE_FILE}-wal"):
-            with contextlib.suppress(FileNotFoundError):
-                shutil.copyfile(data_dir / name, Path(folder, name))
-        try:
-            identity = load_identity(Path(folder))
-            with SqliteStorage(Path(folder, DATABASE_FILE)) as storage:
-                saved = storage.load()
-        except StorageError as error:
+    identity = load_identity(data_dir)
+    with read_database(data_dir) as database:
+        if database.loss:
             raise StorageError(
-                f"The data in {data_dir} is damaged, or its bridge is writing to it. Stop the "
-                "bridge and try again.",
-                code="storage_untrusted",
-            ) from error
-    return Verifier(guid=identity.guid, presenter_token=identity.presenter_token), saved
+                f"{data_dir / DATABASE_FILE} {database.loss}.", code="storage_untrusted"
+            )
+    return Verifier(guid=identity.guid, presenter_token=identity.presenter_token), database.saved
 
 
 def _for_people(report: Report, app_dir: Path) -> Iterator[str]:

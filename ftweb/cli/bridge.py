@@ -17,7 +17,7 @@ from pathlib import Path
 import click
 
 from ftweb.bridge import BridgeConfig
-from ftweb.bridge.base.config import load_identity
+from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.group.join import (
     Presenter,
     ask,
@@ -28,6 +28,7 @@ from ftweb.bridge.group.join import (
     recall,
     remember_nats,
 )
+from ftweb.cli.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
 from ftweb.cli.run import check_nats, check_port, serve_and_tell, set_up_logs
 from ftweb.errors import ConnectError
@@ -58,7 +59,7 @@ def run_bridge(options: BridgeOptions) -> None:
     set_up_logs()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with contextlib.suppress(KeyboardInterrupt):
-        asyncio.run(_run(options))
+        offering_copy(lambda: asyncio.run(_run(options)))
 
 
 async def _run(options: BridgeOptions) -> None:
@@ -73,6 +74,7 @@ async def _run(options: BridgeOptions) -> None:
     joined, bundle = kept
     nats = remember_nats(data_dir, options.nats)
     check_nats(nats)
+    load_keys(data_dir)
     config = BridgeConfig.create(
         name=joined.name,
         app_dir=None,
@@ -124,7 +126,7 @@ async def _whom_to_join(options: BridgeOptions) -> tuple[Path | None, Presenter 
     known = data_dir or joined_data_dir(server.name, server.guid)
     origin = f"{server.addresses[0]}:{server.port}"
     if recall(known) is not None:
-        return known, parse_presenter(origin, token=load_identity(known).presenter_token)
+        return known, parse_presenter(origin, token=load_keys(known).presenter_token)
     return data_dir, parse_presenter(origin, token=options.token or _prompt(server.name))
 
 
@@ -178,6 +180,6 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
 
 def _known(presenter: Presenter, data_dir: Path | None) -> Path | None:
     for folder in [data_dir] if data_dir is not None else _kept_by_default():
-        if recall(folder) is not None and load_identity(folder).presenter_token == presenter.token:
+        if recall(folder) is not None and load_keys(folder).presenter_token == presenter.token:
             return folder
     return None

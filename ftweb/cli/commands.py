@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 
 import click
@@ -71,6 +71,7 @@ def cli(context: click.Context) -> None:
       ftweb dev my_app              develop it, with a reload on every save
       ftweb bridge ADDRESS          add this laptop to a running server
       ftweb browse                  list the servers on this network
+      ftweb backup term.zip         save state, keys and shared files in one file
       ftweb check my_app            see whether tabs can run it
       ftweb audit ./saved           see whether a host has lied
       ftweb simulate                see that no fault loses a vote
@@ -102,6 +103,11 @@ def cli(context: click.Context) -> None:
     help="Keep every request for `ftweb audit`, even what the app deletes later.",
 )
 @click.option(
+    "--new-join-code",
+    is_flag=True,
+    help="Replace the join code and the link in the QR code. The old ones stop working.",
+)
+@click.option(
     "--json",
     "as_json",
     is_flag=True,
@@ -117,6 +123,7 @@ def run(
     no_mdns: bool,
     nats: str,
     audit: bool,
+    new_join_code: bool,
     as_json: bool,
 ) -> None:
     """Serve the app in APP_DIR on this network until Ctrl-C.
@@ -154,6 +161,7 @@ def run(
             mdns=not no_mdns,
             nats=nats,
             audit=audit,
+            new_join_code=new_join_code,
             as_json=as_json,
         )
     )
@@ -458,6 +466,57 @@ def audit(data: Path, app_dir: Path | None, as_json: bool) -> None:
 
     status = run_audit(data, None if app_dir is None else find_app(app_dir), as_json=as_json)
     click.get_current_context().exit(status)
+
+
+def _which_server[F: Callable[..., None]](command: F) -> F:
+    folder = click.Path(path_type=Path, file_okay=False)
+    app = click.option("--app", metavar="APP_DIR", type=folder, help="As given to `ftweb run`.")
+    name = click.option("--name", metavar="NAME", help="As given to `ftweb run`.")
+    data = click.option("--data", metavar="DIR", type=folder, help="The data directory itself.")
+    return app(name(data(command)))
+
+
+@cli.command()
+@click.argument("file", metavar="FILE", type=click.Path(path_type=Path, dir_okay=False))
+@_which_server
+@click.option("--force", is_flag=True, help="Replace FILE if it exists.")
+def backup(file: Path, app: Path | None, name: str | None, data: Path | None, force: bool) -> None:
+    """Save a server's state, keys and shared files in FILE.
+
+    The server may be running: the file has everything that was acknowledged before. Without options
+    it takes the server that is running, or else the only one that has data on this laptop. The file
+    is a zip archive, and whoever has it can act as the presenter.
+
+    \b
+    Examples:
+      ftweb backup term.zip
+      ftweb backup physics.zip --app voting --name "Physics 101"
+      ftweb backup term.zip --data ./saved
+    """
+    from ftweb.cli.backup import Which, back_up
+
+    back_up(file, Which(data=data, app=app, name=name), force=force)
+
+
+@cli.command()
+@click.argument("file", metavar="FILE", type=click.Path(path_type=Path, dir_okay=False))
+@_which_server
+@click.option("--force", is_flag=True, help="Set aside the data that is there, without asking.")
+def restore(file: Path, app: Path | None, name: str | None, data: Path | None, force: bool) -> None:
+    """Restore a backup or a dated copy, on this or another laptop.
+
+    Without options the data goes where `ftweb run` looks for it. Data that is already there is
+    replaced only if you agree, and is then kept in a folder beside the new data.
+
+    \b
+    Examples:
+      ftweb restore term.zip
+      ftweb restore term.zip --app my_app      the app is in another place here
+      ftweb restore term.zip --data ./saved
+    """
+    from ftweb.cli.backup import Which, restore_backup
+
+    restore_backup(file, Which(data=data, app=app, name=name), force=force)
 
 
 def main(arguments: Sequence[str] | None = None) -> None:

@@ -1,7 +1,8 @@
 """The default place for a server's data.
 
-Each app (by its path) and server name has a directory in the platform's user data directory. The
-same command therefore finds the same server again, with its tokens, its GUID and its votes.
+Each app and server name has a directory in the platform's user data directory. The same command
+therefore finds the same server again, with its tokens, its GUID and its votes. A built-in app
+counts by its name, wherever ftweb is installed, and any other app by its path.
 """
 
 from __future__ import annotations
@@ -13,6 +14,9 @@ import sys
 import unicodedata
 from collections.abc import Mapping
 from pathlib import Path
+
+from ftweb.bridge.data.label import Label
+from ftweb.cli.builtin import built_in_apps
 
 
 def user_data_dir(
@@ -30,14 +34,28 @@ def user_data_dir(
     return Path.home() / ".local" / "share"
 
 
-def default_data_dir(app_dir: Path, name: str, *, base: Path | None = None) -> Path:
-    """The data directory for this app and server name, under ``base`` if given."""
+def label_of(app_dir: Path, name: str) -> Label:
+    path = app_dir.resolve()
+    built_in = built_in_apps().get(path.name) == path
+    return Label(name=name, app=path.name if built_in else str(path), built_in=built_in)
+
+
+def data_dir_of(label: Label) -> Path:
+    return _directory(f"built-in {label.app}" if label.built_in else label.app, label.name)
+
+
+def data_dir_by_path(app_dir: Path, name: str) -> Path:
+    """The directory if a built-in app counts by its path too, as in 1.0 and for ``ftweb dev``."""
     path, package = app_dir.resolve(), Path(__file__).resolve().parents[1]
     if getattr(sys, "frozen", False) and path.is_relative_to(package):
         path = path.relative_to(package)  # the standalone file unpacks to a new place each time
-    identity = f"{path}\0{name}".encode("utf-8", "surrogateescape")
+    return _directory(str(path), name)
+
+
+def _directory(app: str, name: str) -> Path:
+    identity = f"{app}\0{name}".encode("utf-8", "surrogateescape")
     digest = hashlib.sha256(identity).hexdigest()[:8]
-    return (base or user_data_dir()) / "ftweb" / f"{_slug(name)}-{digest}"
+    return user_data_dir() / "ftweb" / f"{_slug(name)}-{digest}"
 
 
 def joined_data_dir(name: str, guid: str) -> Path:

@@ -27,7 +27,7 @@ from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.private import OURS
 from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.check import AppFacts, check_app
-from ftweb.cli.datadir import default_data_dir
+from ftweb.cli.datadir import data_dir_by_path
 from ftweb.cli.packages import WANTED
 from ftweb.cli.run import app_to_check, check_port, open_page, presenter_page, set_up_logs
 from ftweb.errors import AppLoadError
@@ -94,7 +94,7 @@ class _Run:
     async def serve(self, start: Start) -> Start | None:
         """Serve until stopped. Return how to restart, or None to exit."""
         facts = await self._first_version()
-        data_dir = self._options.data or default_data_dir(self._app_dir, "dev")
+        data_dir = self._options.data or data_dir_by_path(self._app_dir, "dev")
         if start.fresh:
             clear_data(data_dir)
         bundle = make_bundle(self._app_dir)
@@ -114,6 +114,7 @@ class _Run:
             port=self._options.port,
             names=NAMES,
             fronted=True,
+            copies=False,
             mdns=False,
         )
 

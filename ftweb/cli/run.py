@@ -31,12 +31,18 @@ import click
 from ftweb.app import Server, load_app
 from ftweb.app.server import check_name
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.data.check import load_keys
+from ftweb.bridge.data.database import is_in_use
+from ftweb.bridge.data.label import keep_label
 from ftweb.bridge.nats import address, embedded
 from ftweb.bridge.pages import host_page
+from ftweb.bridge.replica.sqlite import in_use
 from ftweb.cli import banner
+from ftweb.cli.adopt import find_data_dir
 from ftweb.cli.audit import note_app
+from ftweb.cli.backup import offering_copy
 from ftweb.cli.check import AppFacts, check_app
-from ftweb.cli.datadir import default_data_dir
+from ftweb.cli.datadir import label_of
 from ftweb.cli.errors import debugging
 from ftweb.cli.narrator import Narrator
 from ftweb.cli.report import notes
@@ -63,6 +69,7 @@ class RunOptions:
     nats: str = dataclasses.field(repr=False)
     as_json: bool
     audit: bool
+    new_join_code: bool = False
 
 
 def run_app(options: RunOptions) -> None:
@@ -76,7 +83,7 @@ def run_app(options: RunOptions) -> None:
     # Treat SIGTERM like Ctrl-C until the bridge installs its own handlers.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with contextlib.suppress(KeyboardInterrupt):
-        _run(options)
+        offering_copy(lambda: _run(options))
 
 
 def _run(options: RunOptions) -> None:
@@ -93,12 +100,18 @@ def _run(options: RunOptions) -> None:
             code="one_bridge_only",
         )
     check_port(options.host, options.port, name=name)
-    data_dir = options.data.absolute() if options.data else default_data_dir(app_dir, name)
+    label = label_of(app_dir, name)
+    data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
+    if is_in_use(data_dir):
+        raise in_use(data_dir)
+    load_keys(data_dir, new_join_code=options.new_join_code)
+    keep_label(data_dir, label)
     config = BridgeConfig.create(
         name=name,
         app_dir=app_dir,
         data_dir=data_dir,
         initial_state=facts.state,
+        built_in=label.built_in,
         standbys=facts.standbys,
         ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],

@@ -87,15 +87,16 @@ def _vote() -> None:
     click.echo("Starting the vote. Keep this window open; close it to stop.")
     # Imported late: the process that checks an app must not load the bridge.
     from ftweb.app.loader import load_app
-    from ftweb.bridge.base.config import load_identity
     from ftweb.bridge.base.lock import try_lock
+    from ftweb.bridge.data.check import load_keys
     from ftweb.cli import run
+    from ftweb.cli.adopt import find_data_dir
     from ftweb.cli.builtin import built_in_apps
-    from ftweb.cli.datadir import default_data_dir
 
     app = built_in_apps()[APP]
-    data = default_data_dir(app, load_app(app).name)
-    page = f"{run.presenter_page(app)}#presenter={load_identity(data).presenter_token}"
+    server = load_app(app)
+    data = find_data_dir(app, server.name, server.initial_state)
+    page = f"{run.presenter_page(app)}#presenter={load_keys(data).presenter_token}"
     # Whatever answers on a port may be another account's program, and must not get the token. So
     # the running vote holds a lock in its own data directory.
     with try_lock(data / "running") as first:

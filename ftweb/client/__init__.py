@@ -7,6 +7,7 @@ receive messages, follow the state, reconnect.
 module                      concept
 =========================== ==============================================================
 :mod:`.address`             a URL or name → an address and a token
+:mod:`.token`               which of the two tokens a script was given
 :mod:`.lookup`              a server's name → its address, by mDNS
 :mod:`.session`             what to send and when (sans-I/O); the exactly-once rules
 :mod:`.events`              the session's events (sans-I/O)
@@ -51,7 +52,7 @@ def connect(
     Args:
         name_or_url: what the QR code holds (``http://host:port/#join=TOKEN``), ``ws://…``,
             ``host:port``, or the name of a server on this network.
-        token: the join token, unless it is in the URL.
+        token: the join token, unless it is in the URL. The presenter token works here too.
         presenter_token: makes this connection a presenter's.
         device_key: 32 hex digits that identify the device, for example to keep its ballot between
             runs. By default each call is a new device.

@@ -28,7 +28,7 @@ class Target:
     """What to connect to. Exactly one of ``url`` and ``name`` is set."""
 
     token: str = ""
-    """The join token; a presenter needs none."""
+    """Usually the join token (:mod:`ftweb.client.token`); a presenter needs none."""
     presenter_token: str = ""
     url: str | None = None
     """The WebSocket's URL."""

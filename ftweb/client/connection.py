@@ -116,7 +116,7 @@ class Connection:
         finally:
             self._replies.pop(serial, None)
         if replied.error is not None:
-            raise RequestError(replied.error.message, code=replied.error.code)
+            raise replied.error.as_error()
         return replied.payload
 
     def on_receive(self, handler: Callable[[Any], object]) -> Callable[[], None]:

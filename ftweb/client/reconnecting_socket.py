@@ -30,6 +30,7 @@ from ftweb.client.connection import Connection
 from ftweb.client.sealing import KeyPair
 from ftweb.client.session import FATAL_CODES
 from ftweb.client.socket import ClientSocket, SocketClosedError
+from ftweb.client.token import recognise
 from ftweb.errors import CODES, ConnectError, FrameError
 from ftweb.limits import PING_SECONDS
 from ftweb.protocol.proof import Prover
@@ -94,12 +95,7 @@ class ReconnectingSocket:
         """Why we left the last bridge."""
 
     async def __aenter__(self) -> Connection:
-        device_key, presenter_token = self._device_key, self._target.presenter_token
-        prover = Prover(device_key=device_key, presenter_token=presenter_token)
-        keys = [KeyPair("device", device_key)]
-        if presenter_token:
-            keys.append(KeyPair("presenter", presenter_token))
-        self._connection = Connection(token=self._target.token, prover=prover, keys=keys)
+        self._connection = self._new_connection()
         parent = asyncio.current_task()
         assert parent is not None
         self._parent = parent
@@ -144,6 +140,14 @@ class ReconnectingSocket:
                 raise failure from error
         await self._stop()
 
+    def _new_connection(self) -> Connection:
+        device_key, presenter_token = self._device_key, self._target.presenter_token
+        prover = Prover(device_key=device_key, presenter_token=presenter_token)
+        keys = [KeyPair("device", device_key)]
+        if presenter_token:
+            keys.append(KeyPair("presenter", presenter_token))
+        return Connection(token=self._target.token, prover=prover, keys=keys)
+
     async def _stop(self) -> None:
         """Say bye and end the task, whatever it is doing."""
         self._connection.end(None)
@@ -175,7 +179,10 @@ class ReconnectingSocket:
                     self._url = await self._find(self._target.name)
                 self._url, socket = await _open_one(self._candidates(self._url))
                 try:
-                    self._connection.session.origin = origin_of(self._url)
+                    origin = origin_of(self._url)
+                    if self._connection.session.welcome is None:
+                        await self._recognise_token(socket, origin)
+                    self._connection.session.origin = origin
                     error = await self._serve(socket)
                 finally:
                     await socket.close()
@@ -192,6 +199,13 @@ class ReconnectingSocket:
                 least, most = BUSY, RECONNECT_MOST
             await asyncio.sleep(random.uniform(least, most))
             failures = min(failures + 1, 16)
+
+    async def _recognise_token(self, socket: ClientSocket, origin: str) -> None:
+        """Done before the first hello, when the script does not have the connection yet."""
+        target = await recognise(self._target, socket.challenge, origin)
+        if target != self._target:
+            self._target = target
+            self._connection = self._new_connection()
 
     def _candidates(self, present: str) -> list[str]:
         """Where to connect to, in order (rule 2)."""

@@ -378,7 +378,7 @@ class ClientSession:
             self._provisional[reply.serial] = (pending.payload, reply)
             if len(self._provisional) > PROVISIONAL_KEPT:
                 del self._provisional[next(iter(self._provisional))]
-        if reply.error is not None and reply.error.code == "session_expired":
+        if reply.error is not None and reply.error.ftweb_code == "session_expired":
             self._expire(reply.error, now)
 
     def _on_outcome(self, outcome: frames.Outcome, now: float) -> None:
@@ -451,4 +451,4 @@ def _plain(payload: Any) -> Any:
 
 
 def _error(failure: frames.Failure | None) -> RequestError | None:
-    return None if failure is None else RequestError(failure.message, code=failure.code)
+    return None if failure is None else failure.as_error()

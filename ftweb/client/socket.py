@@ -42,11 +42,14 @@ class ClientSocket:
         url: ``ws://host:port/ftweb/socket``.
 
     Attributes:
-        nonce: the bridge's challenge, which the hello answers.
+        challenge: the bridge's first frame.
+        nonce: from that frame; the hello answers it.
 
     Raises (on entering):
         ConnectError: ``connect_failed``: no bridge answers at that URL.
     """
+
+    challenge: Challenge
 
     def __init__(self, url: str) -> None:
         self._url = url
@@ -70,7 +73,7 @@ class ClientSocket:
                 first = await self.receive()
             if not isinstance(first, Challenge):
                 raise FrameError("it does not speak our protocol")
-            self.nonce = first.nonce
+            self.challenge, self.nonce = first, first.nonce
         except (
             OSError,  # and TimeoutError
             InvalidHandshake,

@@ -225,7 +225,7 @@ def _plain(status: int, text: str) -> dict[str, Any]:
 def _failed(failure: Failure | None) -> dict[str, Any]:
     if failure is None:
         return _plain(500, "Internal Server Error")
-    return _plain(FAILURES.get(failure.code, 500), f"{failure.code}: {failure.message}")
+    return _plain(FAILURES.get(failure.ftweb_code, 500), f"{failure.code}: {failure.message}")
 
 
 async def _answer(send: Send, response: dict[str, Any]) -> None:

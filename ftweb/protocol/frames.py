@@ -76,6 +76,10 @@ class Challenge(_Frame, frozen=True, tag="challenge"):
 
     nonce: Secret
     """Random, and for this socket only."""
+    join: Secret | None = None
+    """The join token's fingerprint for this nonce. A client sends no token that lacks it."""
+    presenter: Secret | None = None
+    """The same for the presenter token, so that a client can tell which of the two it was given."""
 
 
 class Hello(_Frame, frozen=True, tag="hello"):
@@ -256,6 +260,8 @@ class Status(_Frame, frozen=True, tag="status"):
     """Only presenters' pages and trusted devices may run a node; None: all may."""
     standbys: Count = 0
     """Tabs that could take over: they run a node, and do not host."""
+    storage_failed: bool = False
+    """This bridge's replica has stopped, since it could not be saved."""
 
 
 # --- nodes --------------------------------------------------------------------------------
@@ -347,6 +353,9 @@ class Directory(_Frame, frozen=True, tag="directory"):
     """The sender's epoch. The listed bridges count as present only in that epoch."""
     left: list[Left] = []
     """Reports from voters that were unaccounted for when the epoch began."""
+    clock: Count = 0
+    """The laptop's time in milliseconds since 1970, for a while after its bridge has started. A
+    host whose shared clock is far ahead of it puts that back."""
 
 
 class Lost(_Frame, frozen=True, tag="lost"):

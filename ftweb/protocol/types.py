@@ -6,6 +6,7 @@ from typing import Annotated, Final
 
 import msgspec
 
+from ftweb.errors import RequestError
 from ftweb.limits import ID_CHARS, LEFT_EPOCHS, PROOF_CHARS, VOTERS
 
 Id = Annotated[str, msgspec.Meta(min_length=1, max_length=ID_CHARS)]
@@ -29,11 +30,21 @@ Duration = Annotated[float, msgspec.Meta(ge=0, le=DURATION_MOST)]
 """Milliseconds."""
 
 
-class Failure(msgspec.Struct, frozen=True, kw_only=True):
+class Failure(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """An error on the wire: a documented code (or the app's own) and a sentence."""
 
     code: str
     message: str
+    refusal: bool = False
+    """The app refused the request. The code is then the app's, even if ftweb has the same."""
+
+    @property
+    def ftweb_code(self) -> str:
+        """The code if it is ftweb's, else empty. ftweb acts on this, never on an app's code."""
+        return "" if self.refusal else self.code
+
+    def as_error(self) -> RequestError:
+        return RequestError(self.message, code=self.code, refusal=self.refusal)
 
 
 class Source(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):

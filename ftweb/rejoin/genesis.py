@@ -14,6 +14,8 @@
    presumed dead.
 5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
    be given from another device.
+6. The shared clock is put back if it is far ahead of this machine's. Hosts only move it forward,
+   so one with a wrong date would otherwise set the time for good.
 
 :mod:`ftweb.bridge.replica.bootstrap` uses this, and explains why nothing is lost.
 """
@@ -64,7 +66,7 @@ def beginning(
     own: Collection[str] = (),
     left: Iterable[Left] = (),
 ) -> Saved:
-    """Build a new epoch's initial replica (rules 1 to 5), without side effects.
+    """Build a new epoch's initial replica (rules 1 to 6), without side effects.
 
     Args:
         saved: the replica to continue from, if any.
@@ -96,6 +98,7 @@ def beginning(
             rest = None
         elif before := last_configurations(saved):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
+        machine.sessions.put_back(int(at))
         machine.lineage.fork(
             Fork(epoch=saved.epoch, term=term, index=index, base=base), genesis.bridge, rest
         )
@@ -150,9 +153,7 @@ def replayed(saved: Saved, machine: Machine) -> Machine:
                 machine.apply(entry.index, entry.data)
     except FtwebError as error:
         raise StorageError(
-            f"The saved replica cannot be loaded: {error}. Move the data directory away to"
-            " begin with an empty state.",
-            code="storage_untrusted",
+            f"The saved replica cannot be loaded: {error}", code="storage_untrusted"
         ) from error
     return machine
 

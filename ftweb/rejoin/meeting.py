@@ -447,7 +447,7 @@ class Meeting:
         kept = self._replica.machine.settled(item.client_id, item.session, item.serial)
         if kept is None:
             return False
-        if kept.error is not None and kept.error.code == "serial_acknowledged":
+        if kept.error is not None and kept.error.ftweb_code == "serial_acknowledged":
             return True  # its client has an answer from this epoch
         same = (kept.payload, kept.error) == (item.reply, item.error)
         return same or (item.client_id, item.serial) in self._released

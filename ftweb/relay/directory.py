@@ -11,6 +11,8 @@
 4. Benched devices (:mod:`ftweb.relay.referee`) are left out, as long as another tab is there.
 5. One phone can invent hundreds of nodes. So the directory lists DIRECTORY_TABS of the tabs here,
    and goes to CLAIMANTS of those that claim to lead. Members come first, then addresses take turns.
+6. For CLOCK_SECONDS after its start, the bridge that runs the app adds the time. Tabs that went on
+   without it may have kept a wrong clock, and their host corrects it (:mod:`ftweb.app.commands`).
 """
 
 from __future__ import annotations
@@ -33,6 +35,9 @@ DIRECTORY_SECONDS: Final = 0.1
 """The shortest time between two directories, so that a class that joins at once does not cost one
 per phone."""
 
+CLOCK_SECONDS: Final = 60.0
+"""Long enough for the tabs to find the bridge, and for the laptop's own tab to host again."""
+
 SINCE_BASE: Final = 1e9
 """The ``since`` clock starts here, so that the nodes of older bridges get no negative times."""
 
@@ -54,6 +59,7 @@ class NodeDirectory:
     ) -> None:
         self._bridge = here.bridge
         self._device_id = here.device_id
+        self._sets_clock = here.sets_clock
         self._replica = replica
         self._registry = registry
         self._routes = routes
@@ -94,8 +100,12 @@ class NodeDirectory:
         known = {info.node_id for info in here}
         remote = self._routes.known_in(self._replica.epoch)
         elsewhere = [info for info in remote if info.node_id not in known]
+        tells_time = self._sets_clock and self._sent_at - self._started_at < CLOCK_SECONDS
         directory = frames.Directory(
-            nodes=here + elsewhere, epoch=self._replica.epoch, left=self._leavers.wanted()
+            nodes=here + elsewhere,
+            epoch=self._replica.epoch,
+            left=self._leavers.wanted(),
+            clock=int(self._replica.clock.wall()) if tells_time else 0,
         )
         self._to_own_node(directory)
         leader = self._registry.with_node(self._replica.status.leader_id)

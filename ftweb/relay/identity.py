@@ -56,6 +56,8 @@ class Here:
     """Origins at which pages reach it, best first."""
     start: int = 0
     """When it started, in milliseconds since 1970."""
+    sets_clock: bool = False
+    """It corrects a wrong shared clock after its start (:mod:`ftweb.relay.directory`)."""
     helpers: Sequence[frames.Helper] | None = None
     """Who was allowed to host at the start (:mod:`ftweb.relay.trust`); None means any device."""
     ack: str = "quorum"

@@ -470,6 +470,7 @@ class Relay(Listener, links.Listener, Relaying):
                 provisional=self._provisional,
                 helpers=None if helpers is None else list(helpers),
                 standbys=self.reach.standbys() if self._here.standbys else 0,
+                storage_failed=status.failed and bool(self._here.bridge),
             ),
             way=self.reach.way_to_host(),
         )

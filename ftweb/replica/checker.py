@@ -104,7 +104,7 @@ class Checker:
     def _is_excused(self, finding: Finding) -> bool:
         """Rule 3."""
         error = finding.command.error
-        if finding.wrong or error is None or error.code not in GIVEN_UP:
+        if finding.wrong or error is None or error.ftweb_code not in GIVEN_UP:
             return False
         return self.arbiter is None or self.arbiter.ordered(finding.command)
 

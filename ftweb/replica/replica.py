@@ -172,6 +172,8 @@ class Replica:
         self._failed = self._paused = False
         self._compacted = 0
         self._neighbours = Neighbours()
+        self._laptops_time = 0
+        """From the last directory; 0 once the host has compared it."""
         self.left: list[frames.Left] = []
         """Where this node left its earlier epochs, oldest first."""
         self._retained = RetainedLog()
@@ -300,7 +302,7 @@ class Replica:
                 self._round_at, self._round_due = now, math.inf
                 self.work()
             self._drain()
-            if self._consider_bridges():
+            if self._consider_clock() | self._consider_bridges():
                 self._drain()
         except FtwebError as error:
             self._fail()
@@ -318,6 +320,7 @@ class Replica:
                 self._take_request(frame)
             case frames.Directory():
                 self._neighbours.directory(frame, epoch=self.epoch)
+                self._laptops_time = frame.clock or self._laptops_time
                 self._tell_peers()
             case frames.Enter():
                 if 0 < self.epoch < frame.epoch:
@@ -341,6 +344,18 @@ class Replica:
 
     def _tell_peers(self) -> None:
         self.node.peers(self._neighbours.peers(self.machine.lineage), self.clock.monotonic())
+
+    def _consider_clock(self) -> bool:
+        """Host only: correct the shared clock by the laptop's. True if it proposed an entry."""
+        if self.node.role is not Role.LEADER or self.checker is not None:
+            self._laptops_time = 0  # it would be out of date when this node leads
+        busy = self._computed is not None or self.node.transferring
+        if not self._laptops_time or self._host is None or busy:
+            return False
+        command, self._laptops_time = self._host.put_back(self._laptops_time), 0
+        if command is not None:
+            self.node.propose(command, self.clock.monotonic())
+        return command is not None
 
     def _consider_bridges(self) -> bool:
         """Leader only: log which bridges are present. True if it proposed an entry."""

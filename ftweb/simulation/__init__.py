@@ -1,5 +1,8 @@
 """A deterministic simulator of a whole class: thousands of fault schedules, each from a seed.
 
+An app's ``simulation.py`` imports :func:`requests`, :func:`invariant`, :class:`Person` and
+:class:`Request` from here.
+
 Theory of operation
 ===================
 
@@ -45,3 +48,7 @@ twins follow the same vectors (``tests/vectors/``).
 """
 
 from __future__ import annotations
+
+from ftweb.simulation.checks.authors_app import Person, Request, invariant, requests
+
+__all__ = ["Person", "Request", "invariant", "requests"]

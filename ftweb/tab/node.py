@@ -62,7 +62,7 @@ class Whereabouts:
         """Set the bridge's directory; ``NOBODY`` if the bridge is gone."""
         self._bridge = directory
         if directory.nodes or self.settled:
-            self.tell()
+            self.tell(clock=directory.clock)
 
     def of_relay(self, frame: frames.Frame) -> None:
         """Handle a frame from the relay."""
@@ -73,14 +73,14 @@ class Whereabouts:
         if self.settled:
             self.tell()
 
-    def tell(self) -> None:
-        """Send the merged directory to the node."""
+    def tell(self, *, clock: int = 0) -> None:
+        """Send the merged directory to the node. The bridge's ``clock`` counts only while new."""
         known = {info.node_id for info in self._bridge.nodes}
         others = [info for info in self._relay.nodes if info.node_id not in known]
         # The epoch is that of the bridges in the list, and a relay in a tab lists none.
         epoch = (self._bridge if known else self._relay).epoch
         nodes, left = self._bridge.nodes + others, self._bridge.left + self._relay.left
-        self._receive(frames.Directory(nodes=nodes, epoch=epoch, left=left))
+        self._receive(frames.Directory(nodes=nodes, epoch=epoch, left=left, clock=clock))
 
 
 class TabNode(Listener):

@@ -20,7 +20,6 @@ from ftweb.app import Effect, Host, Machine, Replied, Sent, Server, SessionOpene
 from ftweb.app.loader import load_app
 from ftweb.app.payload import clone
 from ftweb.app.view import view
-from ftweb.errors import RequestError
 from ftweb.protocol.frames import Forward, Source, Told
 
 
@@ -70,7 +69,7 @@ class Page:
         )
         assert isinstance(reply, Replied)
         if reply.error is not None:
-            raise RequestError(reply.error.message, code=reply.error.code)
+            raise reply.error.as_error()
         return clone(reply.payload)
 
     @property

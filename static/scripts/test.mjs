@@ -39,9 +39,10 @@ await build({
   logLevel: "warning",
 });
 const files = chosen.map((name) => join(out, name.replace(/\.ts$/, ".mjs")));
-const run = spawnSync(
-  process.execPath,
-  ["--enable-source-maps", "--test", `--test-reporter=${wanted === "" ? "dot" : "spec"}`, ...files],
-  { stdio: "inherit", cwd: root },
-);
+// Node would run one file at a time on two cores, but most of these tests wait for sockets.
+const options = ["--test-concurrency=3", `--test-reporter=${wanted === "" ? "dot" : "spec"}`];
+const run = spawnSync(process.execPath, ["--enable-source-maps", "--test", ...options, ...files], {
+  stdio: "inherit",
+  cwd: root,
+});
 process.exit(run.status ?? 1);

@@ -13,6 +13,7 @@ import {
   BridgeAddress,
   PROTOCOL_VERSION,
   readStored,
+  type Challenge,
   type ErrorFrame,
   type Hello,
   type Message,
@@ -20,6 +21,7 @@ import {
   type Welcome,
 } from "./protocol/frames";
 import { Prover } from "./protocol/proof";
+import { fingerprint } from "./protocol/tokens";
 import type { NodeWorker } from "./tab/node";
 import type { Page, Standby } from "./tab/standby";
 import { follow, NOWHERE, type Position } from "./client/state";
@@ -58,7 +60,9 @@ export class Runtime {
   /** The wall clock minus the monotonic one. It changes when the device sleeps. */
   private offset: number;
   private readonly unanswered: Unanswered;
-  private readonly prover: Prover;
+  private prover: Prover;
+  /** The token that may be sent: empty until a bridge has shown that it is the join token. */
+  private joinToken = "";
 
   constructor(
     private readonly world: World,
@@ -70,7 +74,7 @@ export class Runtime {
     const remembered = readStored(BridgeAddress, start.bridges);
     this.bridges = new Bridges(home, (url) => world.openSocket(url), clock, remembered);
     this.socket = new ReconnectingSocket(this.bridges, clock, {
-      hello: (target, nonce) => this.hello(target, nonce),
+      hello: (target, challenge) => this.hello(target, challenge),
       welcomed: (welcome, target) => this.welcomed(welcome, target),
       received: (frame) => this.received(frame),
       forNode: (text) => this.standby?.forNode(text),
@@ -79,7 +83,7 @@ export class Runtime {
     });
     const theirs = new Bridges(home, (url) => world.openSocket(url), clock, remembered);
     const leftEvents: UnansweredEvents = {
-      hello: (target, nonce, before) => this.hello(target, nonce, before),
+      hello: (target, challenge, before) => this.hello(target, challenge, before),
       sign: (before, guid, frame) => this.prover.sign(before, guid, frame),
       own: () => this.left,
       store: (unanswered) => world.tell({ kind: "unanswered", unanswered }),
@@ -187,15 +191,28 @@ export class Runtime {
     nonce: string,
     page = this.start.page,
   ): HttpAccess {
-    return { proof: this.prover.hello(page, endpoint, origin, nonce), token: this.start.token };
+    return { proof: this.prover.hello(page, endpoint, origin, nonce), token: this.joinToken };
   }
 
-  private hello({ name }: Target, nonce: string, page?: string): Hello {
+  /** The page may have been given the presenter token in place of the join token. */
+  private recogniseToken({ nonce, join, presenter }: Challenge): void {
+    const { token, secrets } = this.start;
+    const mine = fingerprint(token, nonce);
+    if (mine === join) this.joinToken = token;
+    if (mine === presenter && secrets.presenterToken === "") {
+      this.prover = new Prover({ ...secrets, presenterToken: token });
+    }
+  }
+
+  private hello({ name }: Target, challenge?: Challenge, page?: string): Hello {
+    if (challenge !== undefined) this.recogniseToken(challenge);
     const message_index = this.heard.since;
     return {
       type: "hello",
       version: PROTOCOL_VERSION,
-      ...(isTab(name) ? {} : this.access("socket", name, nonce, page)),
+      ...(challenge === undefined || isTab(name)
+        ? {}
+        : this.access("socket", name, challenge.nonce, page)),
       ...(this.stream.epoch > 0 ? { epoch: this.stream.epoch } : {}),
       ...(this.stream.index > 0 ? { state_index: this.stream.index } : {}),
       ...(message_index > 0 ? { message_index } : {}),

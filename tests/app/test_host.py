@@ -240,7 +240,6 @@ def fails_with(error: BaseException) -> Any:
         (UnprintableError(), "raised UnprintableError. Nothing"),
         (Refusal(5), "whose code is not a short string"),  # type: ignore[arg-type]
         (Refusal("x" * 65), "whose code is not a short string"),
-        (Refusal("session_expired"), "own code 'session_expired'; choose another"),
         (Refusal(""), "whose code is not a short string"),
     ],
 )
@@ -278,7 +277,7 @@ async def test_the_traceback_is_logged_and_not_sent(caplog: pytest.LogCaptureFix
 
 
 @pytest.mark.parametrize(
-    "error", [KeyError("secret"), FtwebError("secret", code="bad_change"), Refusal("no_handler")]
+    "error", [KeyError("secret"), FtwebError("secret", code="bad_change"), Refusal("")]
 )
 async def test_only_presenters_are_told_what_a_handler_raised(error: Exception) -> None:
     """The exception may quote hidden state."""
@@ -293,7 +292,7 @@ async def test_a_refusal_keeps_its_code_and_changes_nothing() -> None:
     rig = Rig(fails_with(Refusal("poll_closed", "The poll is closed.")))
     session = await rig.open("ada")
     reply = await rig.ask("ada", session, 1)
-    assert reply.error == Failure(code="poll_closed", message="The poll is closed.")
+    assert reply.error == Failure(code="poll_closed", message="The poll is closed.", refusal=True)
     assert rig.machine.state == {"n": 0, "list": [1]}
 
 

@@ -240,7 +240,7 @@ async def test_a_refused_request_stays_refused_in_a_replay() -> None:
     root, fork = await two()
     session = session_of(root, "ada")
     refused = await fork.ask("ada", session, 1, {"id": "one", "refuse": True})
-    assert refused.error == Failure(code="no", message="Not that one.")
+    assert refused.error == Failure(code="no", message="Not that one.", refusal=True)
     (item,) = fork.machine.lineage.journal
     root.effects.clear()
     await root.replay(item)

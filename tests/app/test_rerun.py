@@ -9,9 +9,10 @@ from typing import Any
 import pytest
 
 from ftweb import Refusal
-from ftweb.app import Machine, Server, init_server, rerun
+from ftweb.app import Machine, Server, commands, init_server, rerun
 from ftweb.app.rerun import Finding, Rerun
-from ftweb.errors import FtwebError
+from ftweb.errors import FrameError, FtwebError
+from ftweb.protocol.senders import Unverified
 from ftweb.simulation.actors.proofs import Prover, Verifier
 from tests.app.rig import Rig, forward
 
@@ -110,8 +111,20 @@ async def test_a_host_cannot_make_a_presenter() -> None:
 
 async def test_a_timeout_is_not_confirmed() -> None:
     log = await log_of("refuse")
-    log[3]["error"]["code"] = "handler_timeout"
+    log[3]["error"] = {"code": "handler_timeout", "message": "Too slow."}
     assert [found.wrong for found in await findings(log)] == [False]
+
+
+async def test_a_refusal_is_checked_whatever_its_code() -> None:
+    log = await log_of("refuse")
+    log[3]["error"]["code"] = "handler_timeout"
+    assert [found.wrong for found in await findings(log)] == [True]
+
+
+async def test_a_refusal_in_a_log_of_1_0_is_confirmed() -> None:
+    log = await log_of("refuse")
+    del log[3]["error"]["refusal"]
+    assert await findings(log) == []
 
 
 async def test_http_is_an_excuse_only_if_the_app_has_routes() -> None:
@@ -130,3 +143,9 @@ async def test_a_handler_that_hangs_is_ended_and_undone(monkeypatch: pytest.Monk
     (found,) = await findings(log)
     assert "does not return" in found.reason
     assert sys.gettrace() is tracer
+
+
+async def test_under_active_replication_no_host_puts_the_clock_back() -> None:
+    server = init_server("active", replication="active")
+    with pytest.raises(FrameError, match="puts the clock back"):
+        await Rerun(server, Machine(), Unverified()).apply(2, commands.clock(at=1))

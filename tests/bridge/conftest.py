@@ -430,7 +430,7 @@ class Bridge:
         return Bridge(dataclasses.replace(config, **changes))
 
     async def get(self, path: str, **headers: str) -> httpx.Response:
-        async with httpx.AsyncClient(trust_env=False) as client:
+        async with httpx.AsyncClient(verify=False, trust_env=False) as client:
             sent = {name.replace("_", "-"): value for name, value in headers.items()}
             return await client.get(f"http://127.0.0.1:{self.port}{path}", headers=sent)
 

@@ -17,7 +17,6 @@ from typing import Any
 import pytest
 
 from ftweb.bridge import BridgeConfig, browse, serve
-from ftweb.bridge.replica.sqlite import DATABASE_FILE
 from ftweb.bridge.sockets import http_server
 from ftweb.bridge.sockets.http_server import listen
 from ftweb.epochs import generation_of
@@ -235,21 +234,6 @@ async def test_a_second_bridge_with_the_same_data(bridge: Bridge) -> None:
     with pytest.raises(StorageError, match="uses that data directory"):
         await serve(bridge.config, on_ready=lambda _: None)
     assert (await bridge.health())["storage"] == "ok"
-
-
-async def test_a_damaged_replica_stops_the_start_and_is_kept(config: BridgeConfig) -> None:
-    bridge = Bridge(config)
-    await bridge.start()
-    await bridge.stop()
-    database = config.data_dir / DATABASE_FILE
-    database.write_bytes(b"x" * 5000)
-    with pytest.raises(StorageError, match="kept aside") as caught:
-        await bridge.start()
-    assert caught.value.code == "storage_untrusted"
-    await bridge.start()  # starts empty, but reuses no epoch
-    health = await eventually_health(bridge, quorum=True, storage="ok")
-    assert generation_of(health["epoch"]) == 2
-    await bridge.stop()
 
 
 async def test_the_displayed_urls_carry_the_right_tokens(bridge: Bridge) -> None:

@@ -21,8 +21,8 @@ def test_version(ftweb: Any) -> None:
 
 
 def test_the_list_of_commands() -> None:
-    wanted = ["audit", "bridge", "browse", "check", "dev", "new", "run", "simulate"]
-    assert sorted(cli.commands) == wanted
+    wanted = "audit backup bridge browse check dev new restore run simulate"
+    assert " ".join(sorted(cli.commands)) == wanted
 
 
 def test_without_arguments_it_says_what_to_do_first(ftweb: Any) -> None:

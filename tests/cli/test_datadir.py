@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.cli.datadir import default_data_dir, user_data_dir
+from ftweb.cli.datadir import data_dir_of, label_of, user_data_dir
 
 
 @pytest.mark.parametrize(
@@ -29,16 +29,21 @@ def test_the_environment_overrides_the_default(tmp_path: Path) -> None:
     assert user_data_dir({"LOCALAPPDATA": str(tmp_path)}, "win32") == tmp_path
 
 
-def test_each_app_and_name_has_its_own_directory(tmp_path: Path) -> None:
-    one = default_data_dir(tmp_path / "a", "Physics 101: Vote!", base=tmp_path)
+def default_data_dir(app_dir, name):
+    return data_dir_of(label_of(app_dir, name))
+
+
+def test_each_app_and_name_has_its_own_directory(tmp_path, monkeypatch) -> None:
+    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path))
+    one = default_data_dir(tmp_path / "a", "Physics 101: Vote!")
     assert one.parent == tmp_path / "ftweb"
     assert one.name.startswith("physics-101-vote-")
-    assert one == default_data_dir(tmp_path / "b" / ".." / "a", "Physics 101: Vote!", base=tmp_path)
+    assert one == default_data_dir(tmp_path / "b" / ".." / "a", "Physics 101: Vote!")
     others = [
-        default_data_dir(tmp_path / "b", "Physics 101: Vote!", base=tmp_path),
-        default_data_dir(tmp_path / "a", "Physics 101 Vote", base=tmp_path),
-        default_data_dir(tmp_path / "a", "../../x", base=tmp_path),
-        default_data_dir(tmp_path / "a", "投票", base=tmp_path),
+        default_data_dir(tmp_path / "b", "Physics 101: Vote!"),
+        default_data_dir(tmp_path / "a", "Physics 101 Vote"),
+        default_data_dir(tmp_path / "a", "../../x"),
+        default_data_dir(tmp_path / "a", "投票"),
     ]
     assert len({one, *others}) == 5
     assert all(other.parent == one.parent for other in others)

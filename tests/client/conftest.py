@@ -20,6 +20,7 @@ from ftweb.client.sealing import KeyPair
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Verifier
+from ftweb.protocol.tokens import fingerprint
 
 SECONDS = 60.0
 """A test that takes longer is stuck."""
@@ -43,6 +44,9 @@ class ScriptedBridge:
         """Answer every hello with this error."""
         self.http_status: int | None = None
         """Answer the handshake with this instead."""
+        self.challenge = frames.Challenge(
+            nonce=NONCE, join=fingerprint(TOKEN, NONCE), presenter=fingerprint(PRESENTER, NONCE)
+        )
         self.guid = "g" * 32
         self.host: str | None = "host"
         self.term = 1
@@ -132,7 +136,7 @@ class ScriptedBridge:
 
     async def _serve(self, socket: ServerConnection) -> None:
         self.connections += 1
-        await socket.send(codec.encode(frames.Challenge(nonce=NONCE)))
+        await socket.send(codec.encode(self.challenge))
         try:
             async for text in socket:
                 frame = codec.decode(text)

@@ -52,7 +52,7 @@ def make_directory(
 ) -> NodeDirectory:
     status = SimpleNamespace(leader_id=leader, members=[leader])
     return NodeDirectory(
-        here=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop")),
+        here=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop", sets_clock=False)),
         replica=cast(Any, SimpleNamespace(node_id="bridge", epoch=1, status=status)),
         registry=registry,
         routes=Routes("a bridge"),

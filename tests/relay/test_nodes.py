@@ -67,7 +67,13 @@ class Bridge:
         self.nodes = Nodes(
             here=cast(
                 Any,
-                SimpleNamespace(bridge="a bridge", device_id="laptop", helpers=None, standbys=12),
+                SimpleNamespace(
+                    bridge="a bridge",
+                    device_id="laptop",
+                    helpers=None,
+                    standbys=12,
+                    sets_clock=False,
+                ),
             ),
             replica=cast(Any, replica),
             registry=self.registry,

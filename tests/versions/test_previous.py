@@ -125,7 +125,7 @@ async def test_a_late_client_resumes_its_session(
     wire, said = WIRE[old], WIRE[old]["frames"]
     await (await upgraded.tab()).hosts()
     nonce = json.loads(said["challenge"])["nonce"]
-    monkeypatch.setattr("ftweb.bridge.sockets.clients.challenge", lambda _: nonce)
+    monkeypatch.setattr("ftweb.bridge.sockets.clients.challenge", lambda *_: nonce)
     url = f"ws://127.0.0.1:{wire['port']}/ftweb/socket"
     async with connect(url, port=upgraded.port, proxy=None) as socket:
         welcome = await exchange(socket, said["hello"], type="welcome")

@@ -1,8 +1,8 @@
 """A bridge's configuration, and the identity that it keeps over restarts.
 
 The identity of a server is its GUID and its two tokens. They are in ``identity.json`` in the data
-directory, which only its owner can read. So a printed QR code stays valid after a restart. Deleting
-that file makes a new server.
+directory, which only its owner can read. So a printed QR code stays valid after a restart. What is
+sealed for presenters opens only with their token, so saved data never gets a new identity unasked.
 
 All bridges of a server share that identity. Each also has a *bridge id* in a separate file. It
 survives restarts, unlike the id of the bridge's node.
@@ -10,18 +10,19 @@ survives restarts, unlike the id of the bridge's node.
 
 from __future__ import annotations
 
-import errno
 import json
 import re
 import secrets
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any, Literal
 
 from ftweb.app import Server
 from ftweb.bridge.base.bundle import Bundle
-from ftweb.bridge.base.private import FILE, FOLDER, write_private
+from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
 from ftweb.errors import StorageError
 from ftweb.limits import STANDBYS
 from ftweb.protocol.frames import Helper
@@ -62,6 +63,8 @@ class BridgeConfig:
     data_dir: Path
     initial_state: Any
     """The app's state before anything happened; used only when a history begins."""
+    built_in: bool = False
+    """The app is one of ftweb's own, which read the states of all their earlier versions."""
     bundle: Bundle | None = None
     """The app as it was fetched from another bridge."""
     links: tuple[str, ...] = ()
@@ -89,6 +92,8 @@ class BridgeConfig:
     """The app, if its replication is active: the bridge then runs its handlers too."""
     audit: bool = False
     """Keep the whole log (:mod:`ftweb.bridge.replica.archive`)."""
+    copies: bool = True
+    """Take dated copies of the data (:mod:`ftweb.bridge.data.copies`)."""
     mdns: bool = True
     mdns_interfaces: tuple[str, ...] | None = None
     """Addresses of the interfaces to publish on; None for all that reach the LAN."""
@@ -136,7 +141,7 @@ def load_bridge_id(data_dir: Path) -> str:
         made = secrets.token_hex(16)
         write_private(path, f"{made}\n".encode())
     except OSError as error:
-        raise _unusable(data_dir, error) from error
+        raise unusable(data_dir, error) from error
     return made
 
 
@@ -145,70 +150,73 @@ def load_identity(data_dir: Path) -> Identity:
 
     Raises:
         StorageError: ``storage_failed``: the directory cannot be read or written;
-            ``storage_untrusted``: the file is there but damaged.
+            ``storage_untrusted``: the file is damaged, or is missing beside saved data.
     """
     path = data_dir / IDENTITY_FILE
     try:
-        data_dir.mkdir(FOLDER, parents=True, exist_ok=True)
         if path.exists():
-            return _parse(path)
-        identity = Identity(
-            guid=secrets.token_hex(16),
-            join_token=secrets.token_urlsafe(16),
-            presenter_token=secrets.token_urlsafe(16),
-        )
-        _write(data_dir, identity)
+            identity = parse_identity(path.read_bytes())
+            if identity is None:
+                raise _keys_lost(path, "damaged")
+            with suppress(OSError):  # an audit may read from a disk that cannot be written
+                path.chmod(FILE)  # a careless copy may have left the tokens readable
+            return identity
+        if (data_dir / DATABASE_FILE).exists():
+            raise _keys_lost(path, "missing")
     except OSError as error:
-        raise _unusable(data_dir, error) from error
+        raise unusable(data_dir, error) from error
+    identity = new_identity()
+    keep_identity(data_dir, identity)
     return identity
 
 
+def new_identity() -> Identity:
+    return Identity(
+        guid=secrets.token_hex(16),
+        join_token=secrets.token_urlsafe(16),
+        presenter_token=secrets.token_urlsafe(16),
+    )
+
+
+def _keys_lost(path: Path, how: str) -> StorageError:
+    return StorageError(
+        f"The file {path} is {how}. It holds the keys: without it old links do not work, and "
+        "nothing that was sealed for the presenter can be read, such as a quiz's right answers. "
+        "Put it back from a backup or a second laptop. To go on without it, add --new-join-code "
+        "to `ftweb run`.",
+        code="storage_untrusted",
+    )
+
+
 def keep_identity(data_dir: Path, identity: Identity) -> None:
-    """Save the identity received from another bridge.
+    """Save an identity.
 
     Raises:
         StorageError: ``storage_failed``: the directory cannot be written.
     """
     try:
         data_dir.mkdir(FOLDER, parents=True, exist_ok=True)
-        _write(data_dir, identity)
+        text = json.dumps(asdict(identity), indent=2)
+        write_private(data_dir / IDENTITY_FILE, f"{text}\n".encode())
     except OSError as error:
-        raise _unusable(data_dir, error) from error
+        raise unusable(data_dir, error) from error
 
 
-def _unusable(data_dir: Path, error: OSError) -> StorageError:
-    if error.errno in (errno.ENOSPC, errno.EDQUOT):
-        why = "the disk is full. Free some space, or give a directory on another disk with --data."
-    else:
-        why = f"{error.strerror}. Make it writable, or give another one with --data."
-    return StorageError(f"The data directory {data_dir} cannot be used: {why}")
-
-
-def _parse(path: Path) -> Identity:
+def parse_identity(content: bytes) -> Identity | None:
+    """Read the content of an identity file; None if it is damaged."""
     try:
-        found = json.loads(path.read_bytes())
+        found = json.loads(content)
         identity = Identity(
             guid=str(found["guid"]),
             join_token=str(found["join_token"]),
             presenter_token=str(found["presenter_token"]),
         )
     except (ValueError, KeyError, TypeError):
-        identity = None
-    if (
-        identity is None
-        or not _HEX.fullmatch(identity.guid)
-        or not _TOKEN.fullmatch(identity.join_token)
-        or not _TOKEN.fullmatch(identity.presenter_token)
-        or identity.join_token == identity.presenter_token
-    ):
-        raise StorageError(
-            f"The file {path} is damaged. Restore it, or delete it to get a new server identity"
-            " (old QR codes will then no longer work).",
-            code="storage_untrusted",
-        )
-    path.chmod(FILE)  # a careless copy may have left the tokens readable
-    return identity
-
-
-def _write(data_dir: Path, identity: Identity) -> None:
-    write_private(data_dir / IDENTITY_FILE, json.dumps(asdict(identity), indent=2).encode() + b"\n")
+        return None
+    valid = (
+        _HEX.fullmatch(identity.guid)
+        and _TOKEN.fullmatch(identity.join_token)
+        and _TOKEN.fullmatch(identity.presenter_token)
+        and identity.join_token != identity.presenter_token
+    )
+    return identity if valid else None

@@ -9,14 +9,17 @@ import logging
 import os
 import secrets
 from collections.abc import Iterator
+from contextlib import contextmanager
 from fnmatch import fnmatch
 from pathlib import Path
-from typing import Final
+from typing import BinaryIO, Final
 
 _log = logging.getLogger(__name__)
 
 FOLDER: Final = 0o700
 FILE: Final = 0o600
+
+DATABASE_FILE: Final = "replica.sqlite3"
 
 OURS: Final = (
     ".*.????????",  # left over by write_private
@@ -26,14 +29,19 @@ OURS: Final = (
     "bridges.json",
     "epoch",
     "files",
+    "ftweb-app.json",
     "identity.json",
     "nats-*.conf",
     "nats-servers",
     "nodes",
     "replica*.sqlite3*",
     "server.json",
+    "start",
 )
 """What a bridge keeps in its data directory."""
+
+OLDER: Final = ("copies", "identity.damaged-*", "replaced-*")
+"""Earlier data in that directory, which outlives a fresh start of ``ftweb dev``."""
 
 
 def write_private(path: Path, data: bytes) -> None:
@@ -42,13 +50,24 @@ def write_private(path: Path, data: bytes) -> None:
     Raises:
         OSError: it cannot be written.
     """
-    temporary = path.with_name(f".{path.name}.{secrets.token_hex(4)}")
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, FILE)
-    with os.fdopen(descriptor, "wb") as file:
+    with writing_private(path) as file:
         file.write(data)
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.replace(path)
+
+
+@contextmanager
+def writing_private(path: Path) -> Iterator[BinaryIO]:
+    """The same for a file that is written in parts. It gets its name when the block ends."""
+    temporary = path.with_name(f".{path.name}.{secrets.token_hex(4)}")
+    binary = getattr(os, "O_BINARY", 0)
+    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE)
+    try:
+        with os.fdopen(descriptor, "wb") as file:
+            yield file
+            file.flush()
+            os.fsync(file.fileno())
+        temporary.replace(path)
+    finally:
+        temporary.unlink(missing_ok=True)
 
 
 def make_private(data_dir: Path) -> None:
@@ -58,7 +77,7 @@ def make_private(data_dir: Path) -> None:
     """
     try:
         found = list(data_dir.iterdir())
-        ours = [path for path in found if any(fnmatch(path.name, name) for name in OURS)]
+        ours = [path for path in found if any(fnmatch(path.name, name) for name in OURS + OLDER)]
         for path in _all_in(ours if len(ours) < len(found) else [data_dir]):
             mode = FOLDER if path.is_dir() else FILE
             if path.stat().st_mode & 0o777 != mode:

@@ -16,7 +16,9 @@
    (``bad_target``). Targets are appended to the origins of other bridges, where a leading ``@``
    would change the host.
 4. **The join token** is compared in constant time. A presenter needs none: it proves that it has
-   the presenter token, which is never sent (:mod:`ftweb.protocol.proof`).
+   the presenter token, which is never sent (:mod:`ftweb.protocol.proof`). A page that cannot tell
+   which token it has sends a fingerprint (:mod:`ftweb.protocol.tokens`), which admits it as the
+   join token does.
 5. A **hello** proves who is joining. The proof covers the endpoint, the Host, and a nonce that the
    bridge sent on that socket. So an eavesdropper cannot replay it, and another bridge cannot
    forward it.
@@ -40,6 +42,7 @@ from ftweb.mdns.addresses import machine_addresses
 from ftweb.protocol import codec
 from ftweb.protocol.frames import Challenge, Source
 from ftweb.protocol.proof import Verifier
+from ftweb.protocol.tokens import BEARER, fingerprint
 from ftweb.relay.wire import Prepared, Wire
 
 type Scope = MutableMapping[str, Any]
@@ -224,15 +227,22 @@ async def _refuse(scope: Scope, send: Send, status: int, code: str, text: str) -
 
 
 def may_join(token: str, identity: Identity) -> bool:
-    """Whether this is the join token (rule 4)."""
+    """Whether this is the join token, or the fingerprint of either token (rule 4)."""
     given = token.encode("utf-8", "surrogatepass")
-    return hmac.compare_digest(given, identity.join_token.encode())
+    join, presenter = identity.join_token, identity.presenter_token
+    right = join, fingerprint(join, BEARER), fingerprint(presenter, BEARER)
+    return any(hmac.compare_digest(given, one.encode()) for one in right)
 
 
-def challenge(wire: Wire) -> str:
+def challenge(wire: Wire, identity: Identity) -> str:
     """Send a socket's first frame. Returns the nonce that the hello must sign (rule 5)."""
     nonce = secrets.token_hex(16)
-    wire.write(Prepared(codec.encode(Challenge(nonce=nonce))))
+    frame = Challenge(
+        nonce=nonce,
+        join=fingerprint(identity.join_token, nonce),
+        presenter=fingerprint(identity.presenter_token, nonce),
+    )
+    wire.write(Prepared(codec.encode(frame)))
     return nonce
 
 

@@ -31,8 +31,9 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from pathlib import Path
 
+from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FILE, FOLDER
-from ftweb.errors import FileError, StorageError
+from ftweb.errors import FileError
 from ftweb.files import Manifest, parse_manifest
 from ftweb.limits import (
     FILES_DISK_BYTES,
@@ -82,10 +83,7 @@ class FileStore:
                 (folder / name).mkdir(FOLDER, parents=True, exist_ok=True)
             self._load()
         except OSError as error:
-            raise StorageError(
-                f"The folder {folder} cannot be used for files: {error.strerror or error}. Make it"
-                " writable, or delete it."
-            ) from error
+            raise unusable(folder, error) from error
 
     def _load(self) -> None:
         for path in (self._folder / "incoming").iterdir():
@@ -103,7 +101,7 @@ class FileStore:
                 path.unlink()
                 continue
             self._manifests[manifest.id] = manifest
-            self._touched[manifest.id] = path.stat().st_mtime
+            self._touched[manifest.id] = min(path.stat().st_mtime, self._clock())
         self._drop_orphans()
 
     # --- manifests --------------------------------------------------------------------------

@@ -17,7 +17,7 @@ import json
 import logging
 import secrets
 import urllib.request
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Final, Literal
 from urllib.parse import parse_qs, urlsplit
@@ -26,6 +26,7 @@ import msgspec
 
 from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, Identity, keep_identity, load_identity
+from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FOLDER, write_private
 from ftweb.bridge.group.links import Dialed, greet
 from ftweb.bridge.group.sealed import Seal, SealedWire
@@ -136,7 +137,8 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     identity = Identity(
         guid=welcome.guid, join_token=welcome.join_token, presenter_token=presenter.token
     )
-    if (data_dir / IDENTITY_FILE).exists() and load_identity(data_dir) != identity:
+    kept = load_identity(data_dir) if (data_dir / IDENTITY_FILE).exists() else identity
+    if replace(kept, join_token=identity.join_token) != identity:  # the join code may be new
         raise StorageError(
             f"{data_dir} belongs to another server, not to {welcome.name!r}. Give another"
             " directory with --data.",
@@ -268,7 +270,4 @@ def _write(path: Path, data: bytes) -> None:
         path.parent.mkdir(FOLDER, parents=True, exist_ok=True)
         write_private(path, data)
     except OSError as error:
-        raise StorageError(
-            f"{path} cannot be written: {error.strerror or error}. Give another directory with"
-            " --data, or make room."
-        ) from error
+        raise unusable(path.parent, error) from error

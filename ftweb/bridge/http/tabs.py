@@ -267,7 +267,7 @@ class Channels:
             self._changed.set()
 
     async def _hello(self, socket: SocketWire, scope: Scope, receive: Receive) -> Channel | None:
-        nonce = challenge(socket)
+        nonce = challenge(socket, self._identity)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
                 message = await receive()

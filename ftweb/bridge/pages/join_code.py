@@ -14,7 +14,6 @@ Rules:
 
 from __future__ import annotations
 
-import hashlib
 import hmac
 from collections.abc import Callable
 from typing import Final
@@ -24,12 +23,8 @@ from starlette.responses import JSONResponse, Response
 
 from ftweb.bridge.base.config import Identity
 from ftweb.limits import BUCKETS_KEPT, JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_CODE_SECONDS
+from ftweb.protocol.tokens import code_of
 from ftweb.relay.bucket import TokenBucket, TokenBuckets
-
-ALPHABET: Final = "34679ACDEFGHJKMNPQRTWXY"
-"""No two of these look alike."""
-
-LENGTH: Final = 6
 
 _SAYS: Final = {
     "wrong_code": "That is not the code on the board. Look again.",
@@ -37,20 +32,12 @@ _SAYS: Final = {
 }
 
 
-def join_code(identity: Identity) -> str:
-    """The code of a server."""
-    digest = hmac.digest(identity.join_token.encode(), b"ftweb join code", hashlib.sha256)
-    number = int.from_bytes(digest)
-    places = (number // len(ALPHABET) ** place for place in range(LENGTH))
-    return "".join(ALPHABET[place % len(ALPHABET)] for place in places)
-
-
 class JoinCodes:
     """The endpoint ``/ftweb/join``. ``now`` is a clock in seconds."""
 
     def __init__(self, identity: Identity, *, now: Callable[[], float]) -> None:
         self._token = identity.join_token
-        self._code = join_code(identity)
+        self._code = code_of(identity.join_token)
         self._now = now
         rate = 1 / JOIN_CODE_SECONDS
         self._each = TokenBuckets(rate=rate, burst=JOIN_CODE_GUESSES)

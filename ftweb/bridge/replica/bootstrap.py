@@ -7,7 +7,7 @@
    that repeats such a request gets the reply from them.
 3. A running bridge does the same if its quorum is lost for good and the app wants to go on
    (:mod:`ftweb.rejoin.quorum_loss`).
-4. Epochs only rise, even if a replica was lost or set aside, so the last number has a separate
+4. Epochs only rise, even if a replica was lost or restored, so the last number has a separate
    file. Another file has the ids of this bridge's last nodes: voters with these ids cannot go on
    without it.
 """
@@ -22,11 +22,11 @@ from pathlib import Path
 from typing import Any, Final
 
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import SALTS
 from ftweb.epochs import next_epoch as number_after
-from ftweb.errors import StorageError
 from ftweb.protocol.frames import Left
 from ftweb.raft import NodeId
 from ftweb.rejoin.genesis import Genesis, beginning
@@ -36,6 +36,7 @@ _log = logging.getLogger(__name__)
 
 EPOCH_FILE = "epoch"
 NODES_FILE = "nodes"
+START_FILE = "start"
 OWN_NODES: Final = 16
 """How many past node ids are kept: enough to cover any that is still a voter."""
 
@@ -89,7 +90,7 @@ def next_epoch(
         LimitError: the initial state is too large.
     """
     saved = storage.load()
-    before = max(saved.epoch if saved else 0, _last_epoch(data_dir))
+    before = max(saved.epoch if saved else 0, last_epoch(data_dir))
     epoch = number_after(before, secrets.randbelow(SALTS))
     _keep(data_dir, EPOCH_FILE, str(epoch))
     return beginning(
@@ -108,19 +109,36 @@ def tell_of_saved(state: Any, config: BridgeConfig) -> None:
     who has just added them would wonder where they are."""
     initial = config.initial_state
     missing = []
-    if isinstance(state, dict) and isinstance(initial, dict):
+    if isinstance(state, dict) and isinstance(initial, dict) and not config.built_in:
         missing = [repr(key) for key in initial if key not in state]
     _log.info("Using the state saved in %s. To start fresh, delete that folder.", config.data_dir)
     if missing:
         _log.warning(
             "That state lacks %s from the initial state. It was saved by an earlier app.py or by "
-            "another app. Handle that in the app, or start fresh.",
+            "another app. Unless app.py adds what is missing, its handlers may fail.",
             ", ".join(missing),
         )
 
 
-def _last_epoch(data_dir: Path) -> int:
-    text = _read(data_dir, EPOCH_FILE)
+def next_start(data_dir: Path) -> int:
+    """The time of this start, in milliseconds since 1970. It is later than the last one even if the
+    clock was put back, or other bridges would ignore this one's reports as old.
+
+    Raises:
+        StorageError: it cannot be saved.
+    """
+    start = max(time.time_ns() // 1_000_000, _number(data_dir, START_FILE) + 1)
+    _keep(data_dir, START_FILE, str(start))
+    return start
+
+
+def last_epoch(data_dir: Path) -> int:
+    """The last epoch that this bridge began; 0 if there is none."""
+    return _number(data_dir, EPOCH_FILE)
+
+
+def _number(data_dir: Path, name: str) -> int:
+    text = _read(data_dir, name)
     return int(text) if text.isdigit() and len(text) < 16 else 0
 
 
@@ -135,6 +153,4 @@ def _keep(data_dir: Path, name: str, text: str) -> None:
     try:
         write_private(data_dir / name, f"{text}\n".encode("ascii"))
     except OSError as error:
-        raise StorageError(
-            f"The data directory {data_dir} cannot be written: {error.strerror}."
-        ) from error
+        raise unusable(data_dir, error) from error

@@ -9,12 +9,14 @@ Rules:
    acknowledged votes if the power fails.
 2. Every row has a checksum over its kind, its index and its content. This reveals rows that were
    damaged, swapped or left over.
-3. A damaged file is not used at all, not even in part. It is renamed and kept, and
-   :class:`~ftweb.errors.StorageError` (``storage_untrusted``) says so. An empty log under a known
-   identity would be worse than none.
+3. A damaged file is not used at all, not even in part (:class:`DamageError`). An empty log under a
+   known identity would be worse than none.
 4. A save that fails, on a full disk for example, saves nothing, and the replica stops
    (``storage_failed``).
 5. Only one process can open the file; others are refused at once.
+6. SQLite takes a write-ahead log that was cut short for one whose last writes never finished. So
+   the saves are counted twice: in the database, and afterwards in a small file beside it. That file
+   is not flushed. It may lag after a power cut, but is ahead only if saves were lost.
 """
 
 from __future__ import annotations
@@ -25,16 +27,18 @@ import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Final
+from typing import BinaryIO, Final, NamedTuple
 
 import msgspec
 
+from ftweb.bridge.base.disk import is_full, sqlite_code, unusable
+from ftweb.bridge.base.private import DATABASE_FILE as DATABASE_FILE
 from ftweb.bridge.base.private import FILE
 from ftweb.errors import StorageError
 from ftweb.raft import Entry, HardState, Snapshot
 from ftweb.replica.storage import Durable, Saved
 
-DATABASE_FILE = "replica.sqlite3"
+WAL_BYTES: Final = 8 * 1024 * 1024
 
 _APPLICATION_ID: Final = 0x66747762  # "ftwb"
 _SCHEMA_VERSION: Final = 2
@@ -55,17 +59,44 @@ CREATE TABLE IF NOT EXISTS replays (
 """
 
 
-def _why(error: sqlite3.OperationalError) -> str:
-    """What is wrong, and what to do about it."""
-    code = getattr(error, "sqlite_errorcode", 0) & 0xFF  # without the extended part
-    if code in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):
-        return (
-            "another `ftweb run` or `ftweb bridge` uses that data directory. Stop it, or give this"
-            " one another with --data."
-        )
-    if code == sqlite3.SQLITE_FULL:
-        return "the disk is full. Free some space, or give a directory on another disk with --data."
-    return f"{error}. Make it readable and writable, or give another directory with --data."
+_SAVES: Final = "CREATE TABLE IF NOT EXISTS saves AS SELECT 0 AS count"
+"""Release 1.0 ignores this table, so it needs no new version of the schema."""
+
+
+class DamageError(StorageError):
+    """The database fails its checks. ``complaint`` says how."""
+
+    code = "storage_untrusted"
+
+    def __init__(self, path: Path, complaint: str) -> None:
+        super().__init__(f"The saved replica {path} failed its checks: {complaint}.")
+        self.complaint = complaint
+
+
+class Confirmed(NamedTuple):
+    """How many saves a database must have, and the last one's time in seconds since 1970."""
+
+    saves: int
+    at: int
+
+
+def confirmed(path: Path) -> Confirmed | None:
+    """Read the count beside a database. None if there is none, as with data of 1.0."""
+    try:
+        return Confirmed(*map(int, _count_file(path).read_bytes().split()))
+    except (OSError, ValueError, TypeError):
+        return None
+
+
+def _count_file(path: Path) -> Path:
+    return path.with_name(f"{path.name}-saves")
+
+
+def in_use(folder: Path) -> StorageError:
+    return StorageError(
+        f"Another `ftweb run` or `ftweb bridge` uses that data directory. Stop it, or give another "
+        f"one than {folder} with --data."
+    )
 
 
 class SqliteStorage(Durable):
@@ -83,10 +114,20 @@ class SqliteStorage(Durable):
         self._path = path
         self.failed = False
         """The last save failed."""
+        self._count: BinaryIO | None = None
         try:
             self._db = self._open()
         except sqlite3.OperationalError as error:
-            raise StorageError(f"The replica {path} cannot be opened: {_why(error)}") from error
+            if sqlite_code(error) in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):
+                raise in_use(path.parent) from error
+            raise unusable(path.parent, error) from error
+        with self._checking():
+            self.saves = int(self._db.execute("SELECT total(count) FROM saves").fetchone()[0])
+        if path.is_file():  # the simulator's may be in memory
+            with suppress(OSError):
+                _count_file(path).touch(FILE)
+                self._count = _count_file(path).open("r+b", buffering=0)
+        self._note_saves()
 
     def _open(self) -> sqlite3.Connection:
         db = sqlite3.connect(self._path, isolation_level=None, timeout=0.5)
@@ -100,13 +141,14 @@ class SqliteStorage(Durable):
             db.execute("PRAGMA journal_mode=WAL")
             db.execute("PRAGMA synchronous=FULL")
             db.execute("PRAGMA cache_size=-256")  # KiB: the log is read only at the start
-            db.execute("PRAGMA journal_size_limit=8388608")
+            db.execute(f"PRAGMA journal_size_limit={WAL_BYTES}")
             db.execute("BEGIN IMMEDIATE")  # takes the lock, which is then kept
             if not tables:
                 for statement in _SCHEMA.split(";"):
                     db.execute(statement)
                 db.execute(f"PRAGMA application_id={_APPLICATION_ID}")
             db.execute(_REPLAYS)
+            db.execute(_SAVES)
             db.execute(f"PRAGMA user_version={_SCHEMA_VERSION}")
             db.execute("COMMIT")
         except sqlite3.OperationalError:
@@ -114,7 +156,7 @@ class SqliteStorage(Durable):
             raise
         except sqlite3.DatabaseError as error:
             db.close()
-            raise self._set_aside(f"the database is damaged ({error})") from error
+            raise DamageError(self._path, str(error)) from error
         except StorageError:
             db.close()
             raise
@@ -143,21 +185,19 @@ class SqliteStorage(Durable):
     def close(self) -> None:
         """Close the file; everything saved is in it."""
         self._db.close()
+        if self._count is not None:
+            self._count.close()
 
     # --- reading ----------------------------------------------------------------------------
 
     def load(self) -> Saved | None:
-        try:
-            with _as_damage():
-                return self._load()
-        except _DamageError as damage:
-            self._db.close()
-            raise self._set_aside(str(damage)) from damage
+        with self._checking():
+            return self._load()
 
     def _load(self) -> Saved | None:
         complaint = self._db.execute("PRAGMA quick_check(1)").fetchone()[0]
         if complaint != "ok":
-            raise _DamageError(complaint)
+            raise ValueError(complaint)
         meta: dict[str, str] = {}
         for key, value, checksum in self._db.execute("SELECT key, value, checksum FROM meta"):
             _verify(f"meta {key}", value, checksum)
@@ -169,11 +209,11 @@ class SqliteStorage(Durable):
             _verify(f"log {idx}", value, checksum)
             entry = msgspec.json.decode(value, type=Entry)
             if entry.index != idx:
-                raise _DamageError(f"row {idx} of the log holds entry {entry.index}")
+                raise ValueError(f"row {idx} of the log holds entry {entry.index}")
             entries.append(entry)
         if not meta:
             if entries:
-                raise _DamageError("it has log entries but no epoch")
+                raise ValueError("it has log entries but no epoch")
             return None
         snapshot = (
             msgspec.json.decode(meta["snapshot"], type=Snapshot) if "snapshot" in meta else None
@@ -186,10 +226,10 @@ class SqliteStorage(Durable):
         expected = snapshot.last_index + 1 if snapshot else 1
         for entry in entries:
             if entry.index != expected:
-                raise _DamageError(f"entry {expected} of the log is missing")
+                raise ValueError(f"entry {expected} of the log is missing")
             expected += 1
         if "epoch" not in meta:
-            raise _DamageError("it has no epoch")
+            raise ValueError("it has no epoch")
         return Saved(
             epoch=int(meta["epoch"]),
             hard_state=hard_state,
@@ -197,19 +237,13 @@ class SqliteStorage(Durable):
             entries=tuple(entries),
         )
 
-    def _set_aside(self, complaint: str) -> StorageError:
-        stamp = time.strftime("%Y%m%d-%H%M%S", time.gmtime())
-        aside = self._path.with_name(f"{self._path.stem}.untrusted-{stamp}{self._path.suffix}")
-        for suffix in ("", "-wal", "-shm"):
-            with suppress(FileNotFoundError):
-                self._path.with_name(self._path.name + suffix).replace(
-                    aside.with_name(aside.name + suffix)
-                )
-        return StorageError(
-            f"The saved replica {self._path} failed its checks: {complaint}. It was kept aside as"
-            f" {aside.name}. Start again to begin with an empty state.",
-            code="storage_untrusted",
-        )
+    @contextmanager
+    def _checking(self) -> Iterator[None]:
+        try:
+            yield
+        except (sqlite3.DatabaseError, msgspec.MsgspecError, ValueError) as error:
+            SqliteStorage.close(self)
+            raise DamageError(self._path, str(error)) from error
 
     # --- writing ----------------------------------------------------------------------------
 
@@ -265,16 +299,12 @@ class SqliteStorage(Durable):
 
     def replays(self) -> list[str]:
         found = []
-        try:
-            with _as_damage():
-                for idx, value, checksum in self._db.execute(
-                    "SELECT idx, value, checksum FROM replays ORDER BY idx"
-                ):
-                    _verify(f"replay {idx}", value, checksum)
-                    found.append(value)
-        except _DamageError as damage:
-            self._db.close()
-            raise self._set_aside(str(damage)) from damage
+        with self._checking():
+            for idx, value, checksum in self._db.execute(
+                "SELECT idx, value, checksum FROM replays ORDER BY idx"
+            ):
+                _verify(f"replay {idx}", value, checksum)
+                found.append(value)
         return found
 
     def replayed(self, count: int) -> None:
@@ -292,45 +322,52 @@ class SqliteStorage(Durable):
         """
         stamp = time.strftime("%Y%m%d-%H%M%S", time.gmtime())
         aside = self._path.with_name(f"{self._path.stem}.given-up-{stamp}{self._path.suffix}")
+        self.copy_to(aside)
+        return aside
+
+    def copy_to(self, target: Path) -> None:
+        """Copy the database. The process that has it open must do it this way: closing any other
+        handle of the file would release the lock.
+
+        Raises:
+            StorageError: ``storage_failed``: it could not be copied.
+        """
         try:
-            aside.touch(FILE)
-            self._db.execute("VACUUM INTO ?", (str(aside),))
+            target.touch(FILE)
+            self._db.execute("VACUUM INTO ?", (str(target),))
         except (OSError, sqlite3.Error) as error:
             raise StorageError(f"The replica {self._path} could not be copied: {error}.") from error
-        return aside
 
     @contextmanager
     def _transaction(self) -> Iterator[None]:
         try:
             self._db.execute("BEGIN IMMEDIATE")
             yield
+            self._db.execute("UPDATE saves SET count = ?", (self.saves + 1,))
             self._db.execute("COMMIT")
         except sqlite3.Error as error:
             self.failed = True
             with suppress(sqlite3.Error):
                 self._db.execute("ROLLBACK")
+            why = "the disk is full" if is_full(self._path.parent, error) else error
             raise StorageError(
-                f"The replica {self._path} could not be saved: {error}. Nothing is acknowledged"
+                f"The replica {self._path} could not be saved: {why}. Nothing is acknowledged"
                 " until it can be: make room on the disk and start the bridge again."
             ) from error
+        self.saves += 1
+        self._note_saves()
+
+    def _note_saves(self) -> None:
+        if self._count is not None:
+            with suppress(OSError):  # a count that lags does no harm
+                self._count.seek(0)
+                self._count.write(b"%20d %20d\n" % (self.saves, time.time()))
 
     def _put(self, key: str, value: str) -> None:
         self._db.execute(
             "INSERT OR REPLACE INTO meta (key, value, checksum) VALUES (?, ?, ?)",
             (key, value, _checksum(f"meta {key}", value)),
         )
-
-
-class _DamageError(Exception):
-    """The stored data is corrupt."""
-
-
-@contextmanager
-def _as_damage() -> Iterator[None]:
-    try:
-        yield
-    except (sqlite3.DatabaseError, msgspec.MsgspecError, ValueError) as error:
-        raise _DamageError(str(error)) from error
 
 
 def _encode(value: object) -> str:
@@ -348,4 +385,4 @@ def _checksum(place: str, value: str) -> bytes:
 
 def _verify(place: str, value: str, checksum: bytes) -> None:
     if _checksum(place, value) != checksum:
-        raise _DamageError(f"the checksum of {place} is wrong")
+        raise ValueError(f"the checksum of {place} is wrong")

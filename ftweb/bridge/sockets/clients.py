@@ -114,7 +114,7 @@ class Sockets:
     async def _join(
         self, wire: SocketWire, scope: Scope, address: str, receive: Receive
     ) -> tuple[Connection, frames.Hello] | None:
-        nonce = challenge(wire)
+        nonce = challenge(wire, self._identity)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
                 message = await receive()

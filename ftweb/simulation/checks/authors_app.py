@@ -1,8 +1,8 @@
 """Simulates an author's own app: its requests, and its invariants.
 
-In ``APP_DIR/simulation.py``, or in any ``APP_DIR/tests/*.py`` that imports this module::
+In ``APP_DIR/simulation.py``, or in any ``APP_DIR/tests/*.py`` that imports these hooks::
 
-    from ftweb.simulation.checks.authors_app import Person, invariant, requests
+    from ftweb.simulation import Person, invariant, requests
 
     @requests
     def ask(person: Person, draw: random.Random):
@@ -27,6 +27,7 @@ from __future__ import annotations
 import importlib.util
 import inspect
 import random
+import re
 import sys
 import traceback
 from collections.abc import Callable, Sequence
@@ -44,6 +45,7 @@ from ftweb.simulation.checks.invariants import Violation
 __all__ = ["Person", "Request", "invariant", "requests"]
 
 _MARK: Final = "__ftweb_simulation__"
+_IMPORT: Final = re.compile(r"ftweb\.simulation|from ftweb import [\w\s,(]*?\bsimulation\b")
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -168,7 +170,7 @@ def _marked(directory: Path) -> list[tuple[Callable[..., Any], str]]:
     files = [directory / "simulation.py", *sorted((directory / "tests").glob("*.py"))]
     found = []
     for path in files:
-        if path.is_file() and "ftweb.simulation" in path.read_text(encoding="utf-8"):
+        if path.is_file() and _IMPORT.search(path.read_text(encoding="utf-8")):
             for value in vars(_import(path)).values():
                 mark = getattr(value, _MARK, None)
                 if mark is not None and callable(value):

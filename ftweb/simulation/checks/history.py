@@ -49,7 +49,7 @@ class Request:
     @property
     def refused(self) -> bool:
         """Whether it failed with an error that guarantees that nothing changed."""
-        return self.error is not None and self.error.code not in UNKNOWN_CODES
+        return self.error is not None and self.error.ftweb_code not in UNKNOWN_CODES
 
 
 @dataclass(kw_only=True, slots=True)

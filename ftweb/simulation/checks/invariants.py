@@ -246,7 +246,7 @@ class Checks:
             raise Violation(
                 "from nothing", f"entry {index} is another request than {request.client} sent"
             )
-        if replied.error is not None and replied.error.code in _LATE_CODES:
+        if replied.error is not None and replied.error.ftweb_code in _LATE_CODES:
             return  # says nothing about the request's own result
         answer = (replied.payload, replied.error)
         known = self._answers.get(key)
@@ -370,7 +370,7 @@ class Checks:
 
     def told(self, client: str, reply: Told) -> None:
         """Check a reply that a client has received."""
-        if reply.error is not None and reply.error.code in _LATE_CODES:
+        if reply.error is not None and reply.error.ftweb_code in _LATE_CODES:
             return
         keys = [(branch, client, reply.serial) for branch in self._branches]
         known = [self._answers[key][1:] for key in keys if key in self._answers]

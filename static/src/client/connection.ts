@@ -46,7 +46,7 @@ export interface Port {
   /** Loads the sealing script on first use. */
   sealer(): Promise<Sealer>;
   /** This page's path, with the presenter's token in the fragment. */
-  readonly presenterPath: string;
+  presenterPath(): string;
 }
 
 class Subscribers<T> {
@@ -233,7 +233,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
 
   /** This page with the presenter's token, for the presenter's own phone; empty for all others. */
   get presenterUrl(): string {
-    return this.joinUrl && new URL(this.line.port.presenterPath, this.joinUrl).href;
+    return this.joinUrl && new URL(this.line.port.presenterPath(), this.joinUrl).href;
   }
 
   /** Switch `joinUrl` to the next of `joinUrls` for the whole page, if phones cannot open it. */
@@ -369,7 +369,7 @@ function closed(): RequestError {
 function toError(failure: Failure): RequestError;
 function toError(failure: Failure | null): RequestError | null;
 function toError(failure: Failure | null): RequestError | null {
-  return failure === null ? null : new RequestError(failure.code, failure.message);
+  return failure === null ? null : new RequestError(failure.code, failure.message, failure.refusal);
 }
 
 /** @internal */

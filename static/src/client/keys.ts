@@ -87,10 +87,9 @@ export function keepJoinToken(place: Place, joinUrl: string): void {
   for (const store of place.stores) store.setItem("ftweb.join", token);
 }
 
-/** The fragment without the presenter token, which must not appear on a projector. */
-export function withoutPresenter(fragment: string): string {
+export function withoutToken(fragment: string, name: keyof Tokens): string {
   const parameters = new URLSearchParams(fragment.replace(/^#/, ""));
-  parameters.delete("presenter");
+  parameters.delete(name);
   const rest = parameters.toString();
   return rest === "" ? "" : `#${rest}`;
 }

@@ -27,6 +27,7 @@ import { FrameError } from "../protocol/errors";
 import {
   decode,
   encode,
+  type Challenge,
   type ErrorFrame,
   type Hello,
   type Received,
@@ -59,8 +60,8 @@ export type Payload = Exclude<
 >;
 
 export interface ReconnectingEvents {
-  /** Build the hello for a new socket, given the bridge's nonce. */
-  hello(target: Target, nonce: string): Hello;
+  /** Build the hello for a new socket. A tab sends no challenge. */
+  hello(target: Target, challenge?: Challenge): Hello;
   welcomed(welcome: Welcome, target: Target): void;
   received(frame: Payload): void;
   /** A frame for the node in this tab. */
@@ -199,7 +200,7 @@ export class ReconnectingSocket {
       if (typeof event.data === "string") this.receive(event.data);
     };
     // A bridge sends a challenge first; a tab does not.
-    if (isTab(target.name)) socket.send(encode(this.events.hello(target, "")));
+    if (isTab(target.name)) socket.send(encode(this.events.hello(target)));
   }
 
   private receive(text: string): void {
@@ -220,7 +221,7 @@ export class ReconnectingSocket {
         break;
       case "challenge":
         if (this.target !== undefined) {
-          this.socket?.send(encode(this.events.hello(this.target, frame.nonce)));
+          this.socket?.send(encode(this.events.hello(this.target, frame)));
         }
         break;
       case "welcome":

@@ -187,7 +187,9 @@ export class Session {
     this.pending.delete(reply.serial);
     this.results.push({ id: pending.id, payload: reply.payload, error: reply.error });
     if (reply.provisional) this.keep(reply, pending.payload);
-    if (reply.error?.code === "session_expired") this.expire(reply.error, now);
+    if (reply.error?.code === "session_expired" && reply.error.refusal !== true) {
+      this.expire(reply.error, now);
+    }
   }
 
   /** Rule 8. Like messages, outcomes may be sent again, so duplicates are dropped. */

@@ -130,8 +130,14 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
         trusted,
       })) ?? null,
     channels: facts.channels,
-    error: facts.error ?? facts.nodeError ?? null,
+    error: facts.error ?? storageError(facts) ?? facts.nodeError ?? null,
   };
+}
+
+function storageError({ connected, status }: Facts): Failure | undefined {
+  if (!connected || status?.storage_failed !== true) return undefined;
+  const message = "The laptop cannot save. Is its disk full? Free some space, then restart ftweb.";
+  return { code: "storage_failed", message };
 }
 
 /** The bridges' node ids. Prefers the status to the welcome: an id changes with the epoch. */
@@ -142,6 +148,8 @@ function bridgesOf({ welcome, status, via }: Facts): readonly string[] {
 
 function describe(facts: Facts, state: Condition): string {
   if (facts.ended) return facts.error?.message ?? "Disconnected.";
+  const storage = storageError(facts);
+  if (storage !== undefined) return storage.message;
   if (state === "offline" && facts.welcome === undefined) return NOT_JOINED;
   if (state === "taking-over" && !facts.hosted) return "Getting ready: no device hosts yet.";
   if (state === "connected" && facts.node?.hosting === true) return "Connected. This tab hosts.";
@@ -198,6 +206,7 @@ export class StatusKeeper {
     });
     const lasting = troubles.find(({ due }) => due <= now);
     if (this.facts.ended) this.state = "offline";
+    else if (storageError(this.facts) !== undefined) this.state = "no-quorum";
     else if (lasting?.state === "no-quorum" && isTab(this.facts.via)) this.state = "offline";
     else if (lasting !== undefined) this.state = lasting.state;
     else if (!troubles.some(({ state }) => state === this.state)) {

@@ -23,6 +23,7 @@ import {
   count,
   json,
   readStored,
+  type Challenge,
   type BridgeAddress,
   type Hello,
   type Sent,
@@ -54,7 +55,7 @@ const REPLACED = 4000;
 
 export interface UnansweredEvents {
   /** Build the hello for the client of that page load. */
-  hello(target: Target, nonce: string, page: string): Hello;
+  hello(target: Target, challenge: Challenge | undefined, page: string): Hello;
   /** Sign that client's frame for the server with this GUID. */
   sign(page: string, guid: string, frame: Sent): Sent;
   /** The current page's unanswered requests, if any. */
@@ -90,7 +91,7 @@ export class Unanswered {
       events.goOn();
     });
     this.socket = new ReconnectingSocket(bridges, clock, {
-      hello: (target, nonce) => events.hello(target, nonce, this.loads[0]?.page ?? page),
+      hello: (target, challenge) => events.hello(target, challenge, this.loads[0]?.page ?? page),
       welcomed: ({ guid }) => {
         const node_id = this.loads[0]?.nodeId;
         if (guid !== this.loads[0]?.guid) this.end();

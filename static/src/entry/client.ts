@@ -10,6 +10,7 @@ import type { FromRtc, NetToPage, PageToNet, ToRtc } from "../protocol/workers";
 import type { FtwebStatus } from "../protocol/page-status";
 import { ANSWER, ASK, Crashes } from "../tab/crashes";
 import { ConnectError, RequestError } from "../protocol/errors";
+import type { Welcome } from "../protocol/frames";
 import type { Json } from "../protocol/json";
 import type { Secrets } from "../protocol/proof";
 import { defineStatusElement } from "../client/element";
@@ -19,7 +20,7 @@ import {
   forgetToken,
   keepJoinToken,
   randomKey,
-  withoutPresenter,
+  withoutToken,
   type Place,
   type Tokens,
 } from "../client/keys";
@@ -48,7 +49,7 @@ declare const FTWEB_BUILD: string;
 const RUNTIME = new URL(`runtime/${FTWEB_BUILD}/`, new URL("/ftweb/", import.meta.url));
 
 export interface ConnectOptions {
-  /** The join token, if it is not in the page's address. */
+  /** The join token, if it is not in the page's address. The presenter token works here too. */
   readonly token?: string;
   /** The presenter token. It replaces the join token and is never sent. */
   readonly presenterToken?: string;
@@ -107,8 +108,7 @@ class Presence {
     path: location.pathname,
     stores: [tabStorage, browserStorage],
   };
-  private readonly tokens: Tokens;
-  private readonly secrets: Secrets;
+  private tokens: Tokens;
   private readonly worker = new Worker(new URL("net-worker.js", RUNTIME), {
     type: "module",
     name: "ftweb-net",
@@ -125,20 +125,15 @@ class Presence {
   constructor(private readonly options: ConnectOptions) {
     const given = { join: options.token, presenter: options.presenterToken };
     this.tokens = findTokens(this.place, given);
-    const { join = "", presenter = "" } = this.tokens;
-    this.secrets = { deviceKey: DEVICE_KEY, presenterToken: presenter };
     this.page = joining(
       {
         postMessage: (message) => this.post(message),
         sealer: () => this.sealer(),
-        presenterPath: `${location.pathname}#presenter=${presenter}`,
+        presenterPath: () => `${this.place.path}#presenter=${this.secrets.presenterToken}`,
       },
       status,
     );
-    const bare = withoutPresenter(location.hash);
-    if (bare !== location.hash && location.hash.includes("presenter=")) {
-      history.replaceState(history.state, "", location.pathname + location.search + bare);
-    }
+    hideFromAddress("presenter");
     this.worker.onmessage = (event: MessageEvent<NetToPage>) => {
       this.runs = true;
       this.hear(event.data);
@@ -151,7 +146,7 @@ class Presence {
       socketUrl: socketUrl.href,
       page: randomKey(),
       secrets: this.secrets,
-      token: join,
+      token: this.tokens.join ?? "",
       visible: isVisible(),
       runtime: RUNTIME.href,
       bridges: tabStorage.getItem(BRIDGES) ?? "",
@@ -163,6 +158,21 @@ class Presence {
 
   connect(): Promise<Connection> {
     return this.page.connect();
+  }
+
+  private get secrets(): Secrets {
+    return { deviceKey: DEVICE_KEY, presenterToken: this.tokens.presenter ?? "" };
+  }
+
+  private welcomed({ presenter, join_url: joinUrl }: Welcome): void {
+    performance.mark("ftweb:welcome");
+    const { join } = this.tokens;
+    if (presenter && join !== undefined && (this.tokens.presenter ?? join) === join) {
+      // It was given the presenter token in place of the join token.
+      this.tokens = { presenter: findTokens(this.place, { presenter: join }).presenter };
+      hideFromAddress("join");
+    }
+    keepJoinToken(this.place, joinUrl);
   }
 
   private sealer(): Promise<Sealing.Sealer> {
@@ -189,8 +199,7 @@ class Presence {
         this.direct.obey(message);
         return;
       case "welcome":
-        performance.mark("ftweb:welcome");
-        keepJoinToken(this.place, message.welcome.join_url);
+        this.welcomed(message.welcome);
         break;
       case "replica":
         this.crashes.run(message.running);
@@ -245,6 +254,13 @@ class Presence {
     if (this.runs) remember(UNANSWERED, ""); // their promises have been rejected
     setTimeout(() => this.worker.terminate(), LAST_WORDS_MS);
   }
+}
+
+/** Take a token out of the address bar, which is often on a projector. */
+function hideFromAddress(name: keyof Tokens): void {
+  if (!location.hash.includes(`${name}=`)) return;
+  const bare = withoutToken(location.hash, name);
+  history.replaceState(history.state, "", location.pathname + location.search + bare);
 }
 
 const BRIDGES = "ftweb.bridges";

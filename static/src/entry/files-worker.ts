@@ -17,6 +17,7 @@ import { Holders } from "../files/holders";
 import { Manifest } from "../files/manifest";
 import { put } from "../files/put";
 import { sha256 } from "../files/sha256";
+import { bearer } from "../protocol/tokens";
 
 /** Copies for others leave this much of the browser's quota free. */
 const SPARE_BYTES = 64 * 1024 * 1024;
@@ -83,7 +84,7 @@ class Files {
   hear(message: PageToFiles): void {
     switch (message.kind) {
       case "setup":
-        this.token = message.token;
+        this.token = bearer(message.token);
         this.browser = message.browser;
         this.origins = message.origins;
         for (const holders of this.holders) {

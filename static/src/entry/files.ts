@@ -270,7 +270,8 @@ export function link(id: string, name: string): string {
 function token(): string {
   const stores = [tabStorage, browserStorage];
   const place = { fragment: "", path: location.pathname, stores };
-  return findTokens(place, {}).join ?? "";
+  const { join, presenter } = findTokens(place, {});
+  return join ?? presenter ?? "";
 }
 
 /** The page's own bridge, and those that client.js knows of. */

@@ -18,6 +18,7 @@ import { ask } from "../flyweb/ask";
 import { json } from "../protocol/frames";
 import { toPayload, type Json } from "../protocol/json";
 import { findTokens } from "../client/keys";
+import { bearer } from "../protocol/tokens";
 import { browserStorage, tabStorage } from "../client/storage";
 
 export interface PublishOptions {
@@ -149,14 +150,15 @@ function open(name: string, uiUrl: string | null, state: Json): Promise<FlyWebPu
   url.protocol = "ws:";
   const stores = [tabStorage, browserStorage];
   const place = { fragment: location.hash, path: location.pathname, stores };
-  const { join = "" } = findTokens(place, {});
+  const { join, presenter } = findTokens(place, {});
+  const token = bearer(join ?? presenter ?? "");
   const socket = new WebSocket(url.href);
   socket.binaryType = "arraybuffer";
   return new Promise((resolve, reject) => {
     const fail = (message: string, kind = "NetworkError"): void =>
       reject(new DOMException(message, kind));
     socket.onopen = () => {
-      socket.send(JSON.stringify({ token: join, name, uiUrl: uiUrl ?? "", state }));
+      socket.send(JSON.stringify({ token, name, uiUrl: uiUrl ?? "", state }));
     };
     socket.onclose = () => fail("The bridge cannot be reached.");
     socket.onmessage = (event: MessageEvent<string>) => {

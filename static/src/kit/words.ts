@@ -1,5 +1,6 @@
 /** Connection, host and errors in plain words, for people who have never heard of a quorum. */
 
+import type { RequestError } from "../protocol/errors";
 import type { Condition, FtwebStatus } from "../protocol/page-status";
 
 /** An app's replacements for the kit's texts; docs/javascript-api.md lists them. */
@@ -8,6 +9,8 @@ export type OwnWords = Partial<
     | Condition
     | "starting"
     | "advice"
+    | "cannotSave"
+    | "cannotSaveAdvice"
     | `host${"None" | "Other" | "Alone" | "Safe"}`
     | `join${"How" | "Closed" | "Other" | "Picture"}`
     | "close",
@@ -39,9 +42,14 @@ const ERRORS: Readonly<Record<string, string>> = {
 /** The connection has ended for good: no "trying again". */
 const FINAL: ReadonlySet<string> = new Set(["bad_token", "version_mismatch", "connect_failed"]);
 
+function cannotSave(status: FtwebStatus): boolean {
+  return status.error?.code === "storage_failed";
+}
+
 /** The connection's state in a few words. */
 export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (status.error !== null && FINAL.has(status.error.code)) return errorInWords(status.error);
+  if (cannotSave(status)) return own.cannotSave ?? "The laptop cannot save";
   // There has been no host to take over from.
   if (status.state === "taking-over" && !status.hostSeen) return own.starting ?? "Getting ready…";
   return own[status.state] ?? STATES[status.state];
@@ -49,13 +57,14 @@ export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
 
 /** What someone in the room can do about the state; empty if it resolves itself. */
 export function adviceInWords(status: FtwebStatus, own: OwnWords = {}): string {
+  if (cannotSave(status)) return own.cannotSaveAdvice ?? status.text;
   return status.state === "no-bridge" ? (own.advice ?? status.text) : "";
 }
 
 /** Who hosts, and whether this tab may be closed. */
 export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
   // In these states we cannot tell who could take over.
-  if (status.state === "offline" || status.state === "no-quorum") return "";
+  if (status.state === "offline" || status.state === "no-quorum" || cannotSave(status)) return "";
   if (status.hostId === null) return own.hostNone ?? "No host yet";
   if (!status.hosting) return own.hostOther ?? "Safe to close: another tab hosts";
   // Bridges keep copies too, but run no handlers: they cannot take over for long.
@@ -70,7 +79,7 @@ export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
 
 /** An error in words. An app's own refusals already are sentences. */
 export function errorInWords(error: unknown): string {
-  const { code, message } = (error ?? {}) as { code?: string; message?: string };
-  const known = code === undefined ? undefined : ERRORS[code];
+  const { code, message, refusal } = (error ?? {}) as Partial<RequestError>;
+  const known = code === undefined || refusal === true ? undefined : ERRORS[code];
   return known ?? (message || "That did not work. Please try again.");
 }

@@ -18,7 +18,11 @@ const positive = v.pipe(v.number(), v.minValue(0));
 /** Checked by JSON.parse already; null where it was left out. */
 export const json = v.optional(v.unknown(), null) as unknown as v.GenericSchema<unknown, Json>;
 
-const Failure = v.object({ code: v.string(), message: v.string() });
+const Failure = v.object({
+  code: v.string(),
+  message: v.string(),
+  refusal: v.optional(v.boolean()),
+});
 
 const Limits = v.object({
   frame_bytes: count,
@@ -30,7 +34,12 @@ const Limits = v.object({
   handler_seconds: positive,
 });
 
-const Challenge = v.object({ type: v.literal("challenge"), nonce: v.string() });
+const Challenge = v.object({
+  type: v.literal("challenge"),
+  nonce: v.string(),
+  join: v.optional(v.string()),
+  presenter: v.optional(v.string()),
+});
 
 const Welcome = v.object({
   type: v.literal("welcome"),
@@ -125,6 +134,7 @@ const Status = v.object({
   bridges: v.optional(v.array(BridgeAddress), []),
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),
+  storage_failed: v.optional(v.boolean()),
 });
 
 const Invite = v.object({ type: v.literal("invite") });
@@ -174,6 +184,7 @@ const RECEIVED = [
 ] as const;
 
 export type Failure = v.InferOutput<typeof Failure>;
+export type Challenge = v.InferOutput<typeof Challenge>;
 export type Limits = v.InferOutput<typeof Limits>;
 export type Welcome = v.InferOutput<typeof Welcome>;
 export type ErrorFrame = v.InferOutput<typeof ErrorFrame>;

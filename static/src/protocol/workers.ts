@@ -26,7 +26,7 @@ export type PageToNet =
       /** 32 hex digits, random for each page load (proof.ts). */
       readonly page: string;
       readonly secrets: Secrets;
-      /** The join token, or empty: a presenter needs none. */
+      /** What the page takes for the join token, or empty: a presenter needs none. */
       readonly token: string;
       readonly visible: boolean;
       /** The absolute URL of this build's workers, ending in a slash. */

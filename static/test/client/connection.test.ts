@@ -17,7 +17,11 @@ const SEALER = new Sealer({ deviceKey: "ab".repeat(16), presenterToken: "" }, Re
 const SEALER_ID = "6d411a2ff6f3856b3926f1a407560337";
 
 function port(postMessage: (message: PageToNet) => void): Port {
-  return { postMessage, sealer: () => Promise.resolve(SEALER), presenterPath: "/p#presenter=P" };
+  return {
+    postMessage,
+    sealer: () => Promise.resolve(SEALER),
+    presenterPath: () => "/p#presenter=P",
+  };
 }
 
 interface Joined {

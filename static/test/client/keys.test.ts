@@ -9,7 +9,7 @@ import {
   forgetToken,
   keepJoinToken,
   randomKey,
-  withoutPresenter,
+  withoutToken,
   type Place,
 } from "../../src/client/keys";
 import { forgiving, type Store } from "../../src/client/storage";
@@ -98,7 +98,7 @@ test("tokens with punctuation survive the address", () => {
 });
 
 test("the presenter token leaves the address bar, the rest stays", () => {
-  assert.equal(withoutPresenter("#presenter=p"), "");
-  assert.equal(withoutPresenter("#join=a&presenter=p"), "#join=a");
-  assert.equal(withoutPresenter("#join=a"), "#join=a");
+  assert.equal(withoutToken("#presenter=p", "presenter"), "");
+  assert.equal(withoutToken("#join=a&presenter=p", "presenter"), "#join=a");
+  assert.equal(withoutToken("#join=a", "presenter"), "#join=a");
 });

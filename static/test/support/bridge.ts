@@ -7,10 +7,19 @@ import { WebSocket, WebSocketServer } from "ws";
 
 import type { Json } from "../../src/protocol/json";
 import type { Socket } from "../../src/client/targets";
+import { fingerprint } from "../../src/protocol/tokens";
 
 export type Frame = { readonly type: string; readonly [field: string]: Json };
 
-export const CHALLENGE = { type: "challenge", nonce: "5".repeat(32) } as const;
+const NONCE = "5".repeat(32);
+
+/** The join token is "t", and the presenter's is "p". */
+export const CHALLENGE = {
+  type: "challenge",
+  nonce: NONCE,
+  join: fingerprint("t", NONCE),
+  presenter: fingerprint("p", NONCE),
+} as const;
 
 export const WELCOME = {
   type: "welcome",

@@ -153,7 +153,9 @@ async def test_behind_a_proxy_the_origin_must_match_the_host(
 ) -> None:
     hosts = AllowedHosts(port=PORT, fronted=True)
     transport = httpx.ASGITransport(Guard(PlainTextResponse("in"), hosts))
-    async with httpx.AsyncClient(transport=transport, base_url="http://localhost") as client:
+    async with httpx.AsyncClient(
+        verify=False, transport=transport, base_url="http://localhost"
+    ) as client:
         answer = await client.post("/", headers={"host": host, "origin": origin})
     assert answer.status_code == status
 

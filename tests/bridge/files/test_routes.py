@@ -31,7 +31,7 @@ class Remote:
     def __init__(self, bridge: Bridge) -> None:
         self.bridge = bridge
         self.base = f"http://127.0.0.1:{bridge.port}/ftweb/files"
-        self.http = httpx.AsyncClient(trust_env=False, timeout=PATIENCE)
+        self.http = httpx.AsyncClient(verify=False, trust_env=False, timeout=PATIENCE)
         self.token = {"authorization": f"Bearer {bridge.config.identity.join_token}"}
 
     async def put_manifest(self, manifest: Manifest = MANIFEST, **headers: str) -> httpx.Response:
@@ -409,7 +409,7 @@ async def test_a_file_can_be_fetched_by_its_path_in_the_state(config: BridgeConf
     async def at(path: str, **headers: str) -> httpx.Response:
         return await http.get(f"{base}/at/{path}", headers={**token, **headers})
 
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(files)) as http:
+    async with httpx.AsyncClient(verify=False, transport=httpx.ASGITransport(files)) as http:
         await put(MANIFEST, CONTENT)
         found = await at("files/f1")
         assert (found.status_code, found.content) == (200, CONTENT)
@@ -447,7 +447,7 @@ async def test_a_tab_reports_its_files_and_is_counted(config: BridgeConfig) -> N
     base = "http://localhost/ftweb/files"
     held = [MANIFEST.id, hidden.id]
     told = {"browser": "a" * 32, "tab": "b" * 32, "most": 0, "room": 0, "files": held}
-    async with httpx.AsyncClient(transport=httpx.ASGITransport(files)) as http:
+    async with httpx.AsyncClient(verify=False, transport=httpx.ASGITransport(files)) as http:
         url = f"{base}/{MANIFEST.id}"
         assert (await http.put(url, json=MANIFEST.to_dict(), headers=token)).is_success
         assert (await http.put(f"{base}/kept", json=told)).status_code == 401

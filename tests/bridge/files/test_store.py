@@ -233,7 +233,7 @@ def test_what_cannot_be_deleted_yet_is_deleted_at_the_next_start(
 
 def test_a_folder_that_cannot_be_used(tmp_path: Path) -> None:
     (tmp_path / "files").write_text("")
-    with pytest.raises(StorageError, match="Make it writable"):
+    with pytest.raises(StorageError, match="Make it readable and writable"):
         Rig(tmp_path / "files")
 
 

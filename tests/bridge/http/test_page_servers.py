@@ -87,7 +87,7 @@ class Page:
 
 
 async def get(url: str, **headers: str) -> httpx.Response:
-    async with httpx.AsyncClient(trust_env=False, timeout=10) as client:
+    async with httpx.AsyncClient(verify=False, trust_env=False, timeout=10) as client:
         return await client.get(url, headers=headers)
 
 

@@ -71,7 +71,7 @@ async def served(bridge: Bridge) -> tuple[Bridge, Tab]:
 
 def client(bridge: Bridge) -> httpx.AsyncClient:
     return httpx.AsyncClient(
-        trust_env=False, base_url=f"http://127.0.0.1:{bridge.port}", timeout=20
+        verify=False, trust_env=False, base_url=f"http://127.0.0.1:{bridge.port}", timeout=20
     )
 
 

@@ -2,30 +2,28 @@
 
 from __future__ import annotations
 
-import dataclasses
-
 import httpx
 import pytest
 from starlette.applications import Starlette
 from starlette.routing import Route
 
-from ftweb.bridge.pages.join_code import ALPHABET, LENGTH, JoinCodes, join_code
+from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.limits import JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_CODE_SECONDS
+from ftweb.protocol.tokens import CODE_ALPHABET, CODE_LENGTH, code_of
 from tests.bridge.base.test_security import IDENTITY
 from tests.bridge.conftest import Bridge
 
 
 async def _try(bridge: Bridge, code: str | bytes, **headers: str) -> httpx.Response:
-    async with httpx.AsyncClient(trust_env=False) as client:
+    async with httpx.AsyncClient(verify=False, trust_env=False) as client:
         return await client.post(f"{bridge.origin}/ftweb/join", content=code, headers=headers)
 
 
 def test_the_code_depends_only_on_the_token() -> None:
-    code = join_code(IDENTITY)
-    assert len(code) == LENGTH
-    assert set(code) <= set(ALPHABET)
-    assert join_code(dataclasses.replace(IDENTITY, guid="1" * 32)) == code
-    assert join_code(dataclasses.replace(IDENTITY, join_token="another-join-token")) != code
+    code = code_of(IDENTITY.join_token)
+    assert len(code) == CODE_LENGTH
+    assert set(code) <= set(CODE_ALPHABET)
+    assert code_of("another-join-token") != code
 
 
 async def test_the_code_is_exchanged_for_the_token_however_it_is_typed(bridge: Bridge) -> None:
@@ -56,7 +54,9 @@ class Guessers:
 
     async def guess(self, code: str, address: str = "192.0.2.1") -> httpx.Response:
         transport = httpx.ASGITransport(self._app, client=(address, 1))
-        async with httpx.AsyncClient(transport=transport, base_url="http://bridge") as client:
+        async with httpx.AsyncClient(
+            verify=False, transport=transport, base_url="http://bridge"
+        ) as client:
             return await client.post("/", content=code)
 
     async def wrong(self, address: str, times: int) -> list[int]:
@@ -64,7 +64,7 @@ class Guessers:
         return [(await self.guess("WRONG1", address)).status_code for _ in range(times)]
 
 
-RIGHT = join_code(IDENTITY)
+RIGHT = code_of(IDENTITY.join_token)
 AT_ONCE = JOIN_CODE_FIRST + JOIN_CODE_GUESSES
 
 

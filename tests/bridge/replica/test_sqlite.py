@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ftweb.bridge.replica import sqlite as storage_module
+from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
@@ -168,15 +168,11 @@ def fill(path: Path) -> None:
 
 
 def refuse(path: Path, complaint: str) -> None:
-    """Check that loading fails, the file is set aside, and the next attempt starts empty."""
-    with pytest.raises(StorageError, match=complaint) as caught, SqliteStorage(path) as storage:
-        storage.load()
-    assert caught.value.code == "storage_untrusted"
-    aside = [p for p in path.parent.iterdir() if ".untrusted-" in p.name]
-    assert aside, "the damaged file must be kept"
-    assert aside[0].name.partition(".sqlite3")[0] in str(caught.value)
-    with SqliteStorage(path) as storage:
-        assert storage.load() is None
+    """Check that loading fails, and that the next attempt does not start empty either."""
+    for _ in range(2):
+        with pytest.raises(StorageError, match=complaint) as caught, SqliteStorage(path) as storage:
+            storage.load()
+        assert caught.value.code == "storage_untrusted"
 
 
 @pytest.mark.parametrize(
@@ -230,7 +226,7 @@ def test_a_truncated_file_is_noticed(path: Path, kept: int) -> None:
     refuse(path, "failed its checks")
 
 
-def test_a_file_that_is_not_a_database_is_set_aside(path: Path) -> None:
+def test_a_file_that_is_not_a_database_is_refused(path: Path) -> None:
     path.write_bytes(b"something else entirely, " * 100)
     refuse(path, "failed its checks")
 
@@ -319,4 +315,4 @@ def test_a_failure_to_open_says_why(tmp_path: Path) -> None:
         SqliteStorage(tmp_path)
     full = sqlite3.OperationalError("database or disk is full")
     full.sqlite_errorcode = sqlite3.SQLITE_FULL
-    assert storage_module._why(full).startswith("the disk is full. Free some space")
+    assert "the disk is full. Free some space" in unusable(tmp_path, full).message

@@ -82,7 +82,7 @@ def test_a_damaged_replay_is_refused(tmp_path: Path) -> None:
         db.execute("UPDATE replays SET value = 'what was asken'")
     db.close()
     storage = SqliteStorage(path)
-    with pytest.raises(StorageError, match="kept aside") as caught:
+    with pytest.raises(StorageError, match="checksum of replay 0") as caught:
         storage.replays()
     assert caught.value.code == "storage_untrusted"
 

@@ -12,6 +12,8 @@ export default {
   "no-quorum": "Warten auf die anderen",
   "no-bridge": "Es geht ohne Laptop weiter",
   advice: "Nichts geht verloren. Damit andere beitreten können, starte ftweb auf dem Laptop neu.",
+  cannotSave: "Der Laptop kann nicht speichern",
+  cannotSaveAdvice: "Ist die Festplatte des Laptops voll? Schaffe dort Platz und starte ftweb neu.",
   hostNone: "Noch kein Host",
   hostOther: "Schließen ist sicher: Ein anderer Tab ist Host",
   hostAlone: "Tab offen lassen: Noch kann niemand übernehmen",

@@ -14,6 +14,8 @@ export default {
   "no-quorum": "Waiting for the others",
   "no-bridge": "Continuing without the laptop",
   advice: "Nothing is lost. To let new people join, run ftweb on the laptop again.",
+  cannotSave: "The laptop cannot save",
+  cannotSaveAdvice: "Is the laptop’s disk full? Free some space on it, then start ftweb again.",
 
   codeTitle: "Join the vote",
   joinPicture: "QR code to join",

@@ -12,6 +12,8 @@ export default {
   "no-quorum": "Esperando a los demás",
   "no-bridge": "Seguimos sin el portátil",
   advice: "No se pierde nada. Para que entre más gente, reinicia ftweb en el portátil.",
+  cannotSave: "El portátil no puede guardar",
+  cannotSaveAdvice: "¿Está lleno el disco del portátil? Libera espacio y reinicia ftweb.",
   hostNone: "Aún no hay anfitrión",
   hostOther: "Puedes cerrar: hay otro anfitrión",
   hostAlone: "No cierres esta pestaña: aún no hay relevo",

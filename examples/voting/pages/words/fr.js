@@ -12,6 +12,8 @@ export default {
   "no-quorum": "En attente des autres",
   "no-bridge": "On continue sans l’ordinateur",
   advice: "Rien n’est perdu. Pour accueillir d’autres élèves, relancez ftweb sur l’ordinateur.",
+  cannotSave: "L’ordinateur ne peut pas enregistrer",
+  cannotSaveAdvice: "Le disque de l’ordinateur est-il plein ? Libérez de la place, puis relancez ftweb.",
   hostNone: "Pas encore d’hôte",
   hostOther: "Vous pouvez fermer : un autre onglet est l’hôte",
   hostAlone: "Gardez cet onglet ouvert : pas encore de relais",

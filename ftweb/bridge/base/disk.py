@@ -1,0 +1,40 @@
+"""Says why a data directory cannot be used."""
+
+from __future__ import annotations
+
+import errno
+import shutil
+import sqlite3
+from pathlib import Path
+from typing import Final
+
+from ftweb.errors import StorageError
+
+NEARLY_FULL_BYTES: Final = 1024 * 1024
+
+
+def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
+    """The error to show when reading or writing in a folder has failed."""
+    if is_full(folder, error):
+        why = "the disk is full. Free some space, or give a directory on another disk with --data."
+    else:
+        said = getattr(error, "strerror", None) or error
+        why = f"{said}. Make it readable and writable, or give another one with --data."
+    return StorageError(f"The data directory {folder} cannot be used: {why}")
+
+
+def is_full(folder: Path, error: OSError | sqlite3.Error) -> bool:
+    """Whether a full disk caused the error. SQLite often reports that as a plain I/O error, or as a
+    file that it cannot open."""
+    if isinstance(error, OSError):
+        return error.errno in (errno.ENOSPC, errno.EDQUOT)
+    try:
+        free = shutil.disk_usage(folder).free
+    except OSError:
+        free = NEARLY_FULL_BYTES
+    return sqlite_code(error) == sqlite3.SQLITE_FULL or free < NEARLY_FULL_BYTES
+
+
+def sqlite_code(error: sqlite3.Error) -> int:
+    """SQLite's result code, without the extended part."""
+    return int(getattr(error, "sqlite_errorcode", 0)) & 0xFF

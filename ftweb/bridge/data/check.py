@@ -1,0 +1,119 @@
+"""Keeps a bridge from starting on data that has lost something, and says what can be done."""
+
+from __future__ import annotations
+
+import logging
+import os
+import shlex
+import subprocess
+import time
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+from ftweb.bridge.base.config import (
+    IDENTITY_FILE,
+    Identity,
+    keep_identity,
+    load_identity,
+    new_identity,
+    parse_identity,
+)
+from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.data.backup import open_backup
+from ftweb.bridge.data.copies import add_copy, newest_copy
+from ftweb.bridge.data.database import Database, in_words, read_database
+from ftweb.errors import StorageError
+
+_log = logging.getLogger(__name__)
+
+
+class DataLostError(StorageError):
+    """The database is empty, short or damaged.
+
+    Attributes:
+        found: what is missing, and which copy there is.
+        copy: the newest copy, if there is one.
+    """
+
+    code = "storage_untrusted"
+
+    def __init__(self, found: str, *, data_dir: Path, copy: Path | None) -> None:
+        how = "Restore a backup with `ftweb restore`."
+        if copy is not None:
+            command = ["ftweb", "restore", str(copy), "--data", str(data_dir), "--force"]
+            typed = subprocess.list2cmdline(command) if os.name == "nt" else shlex.join(command)
+            how = f"To go on from it, run `{typed}`."
+        super().__init__(f"{found} {how} To start empty, move the directory away.")
+        self.found, self.data_dir, self.copy = found, data_dir, copy
+
+
+def check_database(data_dir: Path) -> None:
+    """Check the database before a bridge opens it.
+
+    Raises:
+        StorageError: it cannot be read, or it has lost something (:class:`DataLostError`).
+    """
+    with read_database(data_dir) as database:
+        if database.loss:
+            raise data_lost(data_dir, database)
+
+
+def data_lost(data_dir: Path, database: Database) -> DataLostError:
+    """Describe a loss. What is left of a short database becomes a copy, if no copy has more."""
+    newest = newest_copy(data_dir)
+    if database.saved is not None and (newest is None or newest[1].saves < database.saves):
+        with suppress(OSError):
+            add_copy(data_dir, database=database.copy, saves=database.saves)
+        newest = newest_copy(data_dir)
+    if newest is None:
+        offer = "There is no copy."
+    elif database.saved is not None and newest[1].saves == database.saves:
+        offer = "The newest copy has all that is left."
+    else:
+        offer = f"The newest copy is of {in_words(newest[1].taken)}."
+    found = f"{data_dir / DATABASE_FILE} {database.loss}. Its files are kept as they are. {offer}"
+    return DataLostError(found, data_dir=data_dir, copy=newest[0] if newest else None)
+
+
+def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
+    """Load the identity. If its file is lost, take it from the newest copy.
+
+    Args:
+        new_join_code: replace the join token. Also allows new keys, if no copy has the old ones.
+
+    Raises:
+        StorageError: the keys are lost, or the directory cannot be used.
+    """
+    try:
+        identity = load_identity(data_dir)
+    except StorageError as error:
+        copied = _copied_identity(data_dir) if error.code == "storage_untrusted" else None
+        if copied is None and not (new_join_code and error.code == "storage_untrusted"):
+            raise
+        path = data_dir / IDENTITY_FILE
+        with suppress(FileNotFoundError):
+            path.replace(path.with_suffix(time.strftime(".damaged-%Y-%m-%d-%H%M%S")))
+        identity = copied or new_identity()
+        keep_identity(data_dir, identity)
+        if copied is None:
+            _log.warning("%s was lost. With the new keys, what was sealed stays closed.", path)
+        else:
+            _log.warning(
+                "%s was missing or damaged, and was put back from the newest copy. For a new join "
+                "code, use --new-join-code.",
+                path,
+            )
+    if new_join_code:
+        identity = replace(identity, join_token=new_identity().join_token)
+        keep_identity(data_dir, identity)
+    return identity
+
+
+def _copied_identity(data_dir: Path) -> Identity | None:
+    newest = newest_copy(data_dir)
+    with suppress(StorageError):
+        if newest is not None:
+            with open_backup(newest[0]) as backup:
+                return parse_identity(backup.read(IDENTITY_FILE))
+    return None

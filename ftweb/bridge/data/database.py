@@ -1,0 +1,165 @@
+"""Reads a data directory's database without changing it, even while a bridge writes to it.
+
+Opening a database lets SQLite repair it, which can delete an intact write-ahead log. And a running
+bridge holds the only lock. So the files are copied, and the copy is opened.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sqlite3
+import tempfile
+import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from ftweb.app import Machine
+from ftweb.bridge.base.disk import is_full, sqlite_code, unusable
+from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.replica.bootstrap import last_epoch, own_nodes
+from ftweb.bridge.replica.sqlite import WAL_BYTES, DamageError, SqliteStorage, confirmed
+from ftweb.errors import StorageError
+from ftweb.rejoin.genesis import replayed
+from ftweb.replica.storage import Saved
+
+_ATTEMPTS: Final = 100
+_WAL_HEADER: Final = 32
+_FRAME_HEADER: Final = 24
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Database:
+    """What a data directory's database holds."""
+
+    copy: Path
+    """A private copy in one file."""
+    saved: Saved | None = None
+    """None if nothing was saved, or nothing can be read."""
+    machine: Machine | None = None
+    """With the whole saved log applied."""
+    saves: int = 0
+    loss: str = ""
+    """What is missing, as the end of a sentence; empty if all is there."""
+
+
+@contextmanager
+def read_database(data_dir: Path) -> Iterator[Database]:
+    """Read and check the database. Its copy lasts as long as the block.
+
+    Raises:
+        StorageError: it cannot be read, or is not a database of this version of ftweb.
+    """
+    path = data_dir / DATABASE_FILE
+    try:
+        with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
+            yield _read(path, Path(folder, DATABASE_FILE))
+    except OSError as error:
+        raise unusable(data_dir, error) from error
+
+
+def _read(path: Path, copy: Path) -> Database:
+    expected = confirmed(path)  # first, since a running bridge only adds saves
+    _copy_files(path, copy)
+    all_of_it = f", so all that was saved until {in_words(expected.at)} is gone" if expected else ""
+    if not _size(copy):
+        used = _size(_wal(copy)) or (expected.saves if expected else own_nodes(path.parent))
+        how = "is empty" if copy.exists() else "is missing"
+        return Database(copy=copy, loss=how + all_of_it if used else "")
+    cut = _ends_inside_a_frame(_wal(copy))
+    try:
+        with SqliteStorage(copy) as storage:
+            saved, saves = storage.load(), storage.saves
+            storage.replays()
+    except DamageError as error:
+        return Database(copy=copy, loss=f"is damaged ({error.complaint}){all_of_it}")
+    except StorageError as error:
+        raise StorageError(error.message.replace(str(copy), str(path)), code=error.code) from error
+    try:
+        machine = None if saved is None else replayed(saved, Machine())
+    except StorageError as error:
+        return Database(copy=copy, loss=f"is damaged ({error.__cause__}){all_of_it}")
+    loss = ""
+    if expected is not None:
+        if saves < expected.saves:
+            loss = (
+                f"is short: the last {expected.saves - saves} of its {expected.saves} saves are "
+                f"missing, with the requests that they confirmed until {in_words(expected.at)}"
+            )
+    elif saved is None and last_epoch(path.parent):
+        loss = "is empty"
+    elif cut:
+        loss = "is short: its write-ahead log was cut off, so the last requests may be missing"
+    return Database(copy=copy, saved=saved, machine=machine, saves=saves, loss=loss)
+
+
+def _copy_files(path: Path, copy: Path) -> None:
+    """Copy the database, then its write-ahead log. The log has every page that changed meanwhile,
+    unless SQLite began it anew, which changes its header."""
+    for _ in range(_ATTEMPTS):
+        header = _header(_wal(path))
+        for source, target in ((path, copy), (_wal(path), _wal(copy))):
+            try:
+                shutil.copyfile(source, target)
+            except FileNotFoundError:
+                target.unlink(missing_ok=True)
+            except OSError as error:
+                if not is_full(copy.parent, error):
+                    raise
+                raise StorageError(
+                    f"{path} cannot be checked: the disk is full that holds "
+                    f"{tempfile.gettempdir()}. Free some space."
+                ) from error
+        if _header(_wal(path)) == header:
+            return
+    raise StorageError(f"{path} changes too quickly to be copied. Try again.")
+
+
+def _ends_inside_a_frame(wal: Path) -> bool:
+    """A process that is killed stops after a frame, or after its header."""
+    size, header = _size(wal), _header(wal)
+    if size in (0, WAL_BYTES):  # SQLite itself cuts a long log to that size
+        return False
+    frame = _FRAME_HEADER + int.from_bytes(header[8:12])
+    return size < _WAL_HEADER or (size - _WAL_HEADER) % frame not in (0, _FRAME_HEADER)
+
+
+def is_in_use(data_dir: Path) -> bool:
+    """Whether a bridge runs on this directory."""
+    path = (data_dir / DATABASE_FILE).absolute()
+    # A running bridge has both files, and opening an empty database would delete the other one.
+    if not (os.path.exists(_wal(path)) and _size(path)):  # noqa: PTH110 - this one never raises
+        return False
+    try:
+        with closing(sqlite3.connect(f"{path.as_uri()}?mode=ro", uri=True, timeout=0)) as database:
+            database.execute("PRAGMA user_version")
+    except sqlite3.Error as error:
+        if sqlite_code(error) == sqlite3.SQLITE_BUSY:
+            return True
+    with suppress(OSError):
+        path.with_name(f"{path.name}-shm").unlink()  # made just now: bridges need none
+    return False
+
+
+def in_words(at: float) -> str:
+    """A time for people, in this machine's time zone."""
+    return time.strftime("%Y-%m-%d %H:%M", time.localtime(at))
+
+
+def _wal(path: Path) -> Path:
+    return path.with_name(f"{path.name}-wal")
+
+
+def _header(wal: Path) -> bytes:
+    try:
+        with wal.open("rb") as file:
+            return file.read(_WAL_HEADER)
+    except FileNotFoundError:
+        return b""
+
+
+def _size(path: Path) -> int:
+    return path.stat().st_size if path.exists() else 0

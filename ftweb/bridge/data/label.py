@@ -1,0 +1,38 @@
+"""A data directory's label: which app it belongs to. It lets a backup find its place again."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.private import write_private
+
+LABEL_FILE: Final = "ftweb-app.json"
+
+
+class Label(msgspec.Struct, frozen=True, kw_only=True):
+    name: str
+    """The server's name."""
+    app: str
+    """The name of a built-in app, or the path of any other."""
+    built_in: bool
+
+
+def read_label(data_dir: Path) -> Label | None:
+    """None for the directory of an earlier release, of ``ftweb dev`` or of ``ftweb bridge``."""
+    try:
+        return msgspec.json.decode((data_dir / LABEL_FILE).read_bytes(), type=Label)
+    except (OSError, ValueError):
+        return None
+
+
+def keep_label(data_dir: Path, label: Label) -> None:
+    """Save the label, or raise :class:`~ftweb.errors.StorageError`."""
+    try:
+        if read_label(data_dir) != label:
+            write_private(data_dir / LABEL_FILE, msgspec.json.encode(label) + b"\n")
+    except OSError as error:
+        raise unusable(data_dir, error) from error

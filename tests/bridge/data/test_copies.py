@@ -1,0 +1,42 @@
+"""Which dated copies are taken and kept."""
+
+import time
+
+from ftweb.bridge.data import copies
+from ftweb.bridge.data.copies import add_copy, dated_copies, newest_copy
+from tests.bridge.conftest import Bridge, eventually
+
+
+def take(data, monkeypatch, *days):
+    strftime = time.strftime
+    (data / "database").touch()
+    for day in days:
+        when = time.strptime(day, "%Y-%m-%d")
+        with monkeypatch.context() as patch:
+            patch.setattr(time, "strftime", lambda text, when=when: strftime(text, when))
+            add_copy(data, database=data / "database", saves=1)
+    return [path.name[:17] for path in dated_copies(data)]
+
+
+def test_many_restarts_do_not_push_out_earlier_days(tmp_path, monkeypatch):
+    weeks = [f"2026-11-{day:02}" for day in (2, 9, 16, 16, 23, 30)]
+    assert take(tmp_path, monkeypatch, *weeks, *["2026-12-07"] * 6) == [
+        *(f"0000{number}-2026-12-07" for number in (12, 11, 10)),
+        *("000006-2026-11-30", "000005-2026-11-23", "000004-2026-11-16", "000002-2026-11-09"),
+    ]
+
+
+def test_a_copy_with_a_wrong_date_does_not_stay_the_newest(tmp_path, monkeypatch):
+    assert take(tmp_path, monkeypatch, "2027-12-07", "2026-12-07")[0] == "000002-2026-12-07"
+
+
+async def test_a_running_bridge_copies_what_has_changed(config, monkeypatch):
+    monkeypatch.setattr(copies, "COPY_SECONDS", 0.05)
+    bridge = Bridge(config)
+    await bridge.start()
+    try:
+        _, first = await eventually(lambda: newest_copy(config.data_dir))
+        await (await bridge.tab()).hosts()
+        await eventually(lambda: newest_copy(config.data_dir)[1].saves > first.saves)
+    finally:
+        await bridge.stop()
