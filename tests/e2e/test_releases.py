@@ -1,0 +1,137 @@
+"""Programs written for a release, in a real browser with today's bridge."""
+
+import json
+import shutil
+
+import pytest
+import pytest_asyncio
+from playwright.async_api import async_playwright, expect
+
+from tests.lan.browsers import QUICK_START, find_chromium
+from tests.versions import surface
+from tests.versions.lessons import QUESTION, give_lesson, running, without_chance
+from tests.versions.releases import APPS, RELEASES, ROOT, recorded_surface, unpack
+from tests.versions.test_surface import KINDS
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+REFUSING = """
+import ftweb
+
+server = ftweb.init_server("refusing")
+
+
+@server.on_receive
+def receive(message, source):
+    if message != "who":
+        raise ftweb.Refusal(message, "The app says no.")
+    return source.presenter
+"""
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def chromium():
+    async with async_playwright() as playwright:
+        options = {"executable_path": find_chromium(playwright), "args": [QUICK_START]}
+        async with await playwright.chromium.launch(**options) as launched:
+            yield launched
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def profile(chromium):
+    """A browser profile whose pages must raise no error."""
+    errors = []
+    async with await chromium.new_context() as context:
+        context.on("weberror", lambda event: errors.append(event.error))
+        yield context
+    assert errors == []
+
+
+async def visit(profile, url):
+    page = await profile.new_page()
+    await page.goto(url)
+    return page
+
+
+async def test_nothing_has_gone_from_routes_outputs_and_javascript(profile, tmp_path):
+    async with running(ROOT / "examples" / "voting", tmp_path / "data") as bridge:
+        page = await visit(profile, bridge.banner["presenter_url"])
+        today = await surface.with_a_bridge(bridge, page, ROOT)
+        await page.close()
+    for release in RELEASES:
+        recorded = {line for line in recorded_surface(release) if not line.startswith(KINDS)}
+        assert len(recorded) > 100
+        assert surface.gone(recorded, today) == []
+
+
+@pytest.mark.parametrize("release, name", APPS)
+async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path):
+    old = unpack(release, tmp_path)
+    app, packages = old / "examples" / name, ROOT / "examples" / name / ".ftweb"
+    if (app / "requirements.txt").exists():
+        shutil.copytree(packages, app / ".ftweb")  # so that no registry is needed
+    async with running(app, tmp_path / "data") as bridge:
+        await visit(profile, bridge.banner["presenter_url"])
+        state = await give_lesson(bridge)
+        recorded = json.loads((old / "data" / f"{name}.json").read_text())
+        assert without_chance(state) == without_chance(recorded)
+        phone = await visit(profile, bridge.banner["join_url"].replace("localhost", "127.0.0.1"))
+        await phone.wait_for_function("() => globalThis.ftweb?.status().state === 'connected'")
+        if name == "voting":
+            await expect(phone.get_by_text(QUESTION).first).to_be_visible()
+        for page in profile.pages:
+            await page.close()  # before the bridge stops under their downloads
+
+
+@pytest_asyncio.fixture(loop_scope="module", scope="module")
+async def refusing(tmp_path_factory):
+    app = tmp_path_factory.mktemp("refusing")
+    (app / "pages").mkdir()
+    (app / "pages" / "index.html").write_text("<!doctype html><title>Refusing</title>")
+    (app / "app.py").write_text(REFUSING)
+    async with running(app, tmp_path_factory.mktemp("data")) as bridge:
+        yield bridge
+
+
+CONNECT = """async (options) => {
+  globalThis.connection = await (await import("/ftweb/client.js")).connect("", options);
+}"""
+
+
+async def test_an_apps_refusal_reaches_its_page_whatever_its_code(profile, refusing):
+    page = await visit(profile, refusing.banner["join_url"])
+    await page.evaluate(CONNECT, {})
+    codes = ["session_expired", "aborted", "handler_failed", "too_large", "closed"]
+    got = await page.evaluate(
+        """async (codes) => {
+          const { errorInWords } = await import("/ftweb/kit.js");
+          const refused = (error) => [error.code, error.refusal, errorInWords(error)];
+          return Promise.all(codes.map((code) => connection.send(code).catch(refused)));
+        }""",
+        codes,
+    )
+    assert got == [[code, True, "The app says no."] for code in codes]
+
+
+@pytest.mark.parametrize("in_address", [True, False], ids=["after #join=", "as token"])
+async def test_the_presenter_token_works_as_the_join_token_and_is_never_sent(
+    profile, refusing, in_address
+):
+    token, sent = refusing.banner["presenter_token"], []
+    page = await profile.new_page()
+    page.on("websocket", lambda socket: socket.on("framesent", lambda data: sent.append(data)))
+    profile.on("request", lambda request: sent.append(str(request.headers)))
+    await page.goto(f"{refusing.origin}/{f'#join={token}' if in_address else ''}")
+    await page.evaluate(CONNECT, {} if in_address else {"token": token})
+    assert await page.evaluate("connection.send('who')") is True
+    assert await page.evaluate("connection.seal(7).then((text) => connection.open(text))") == 7
+    assert (await page.evaluate("connection.presenterUrl")).endswith(f"#presenter={token}")
+    await page.evaluate(
+        "import('/ftweb/files.js').then(({ share }) => share(new File(['a'], 'a.txt')).done)"
+    )
+    assert token not in await page.evaluate("location.href + localStorage['ftweb.join']")
+    assert any('"hello"' in str(frame) for frame in sent)
+    assert not any(token in str(frame) for frame in sent)
+    await page.reload()
+    await page.evaluate(CONNECT, {})
+    assert await page.evaluate("connection.presenter") is True

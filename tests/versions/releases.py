@@ -1,0 +1,32 @@
+"""The releases that ``record_release.py`` has recorded: 0.1 is commit 6e7b3c5, 1.0 is 0744fcd."""
+
+import zipfile
+from pathlib import Path
+
+HERE = Path(__file__).parent
+ROOT = HERE.parents[1]
+RELEASES = sorted(path.parent.name for path in HERE.glob("*/release.zip"))
+
+
+def names(release):
+    with zipfile.ZipFile(HERE / release / "release.zip") as archive:
+        return archive.namelist()
+
+
+APPS = [
+    (release, name.split("/")[1])
+    for release in RELEASES
+    for name in sorted(names(release))
+    if name.startswith("examples/") and name.endswith("/app.py")
+]
+
+
+def unpack(release, folder):
+    """Returns a folder with the release's ``examples``, ``docs`` and ``data``."""
+    with zipfile.ZipFile(HERE / release / "release.zip") as archive:
+        archive.extractall(folder / release)
+    return folder / release
+
+
+def recorded_surface(release):
+    return set((HERE / release / "surface.txt").read_text("utf-8").splitlines())

@@ -1,0 +1,107 @@
+"""What each built-in app saved with a release opens whole in today's app."""
+
+import contextlib
+import json
+import logging
+
+import httpx
+import pytest
+
+from ftweb.app import load_app
+from ftweb.bridge import BridgeConfig
+from ftweb.files import find_manifests
+from tests.bridge.conftest import PATIENCE, QUICK, Bridge, runtime_dir
+from tests.versions.lessons import HANDOUT, KEY, QUESTION, Running
+from tests.versions.releases import APPS, RELEASES, ROOT, unpack
+
+__all__ = ["runtime_dir"]
+
+
+@pytest.fixture
+def opened(release, tmp_path, runtime_dir):
+    @contextlib.asynccontextmanager
+    async def open_data(app, *, hosted=True):
+        data = unpack(release, tmp_path) / "data" / app
+        app_dir = ROOT / "examples" / app
+        server = load_app(app_dir) if hosted else None
+        config = BridgeConfig.create(
+            name="tests",
+            app_dir=app_dir,
+            data_dir=data,
+            initial_state=server and server.initial_state,
+            built_in=True,
+            host="127.0.0.1",
+            port=0,
+            mdns=False,
+            runtime_dir=runtime_dir,
+            settings=QUICK,
+        )
+        bridge = Bridge(config)
+        await bridge.start()
+        try:
+            if hosted:
+                await (await bridge.tab(server)).hosts()
+            tokens = json.loads((data / "identity.json").read_text())
+            running = Running(app_dir, data, {**tokens, "port": bridge.port}, None)
+            async with running.teacher() as teacher:
+                await teacher.wait_for(lambda state: True, PATIENCE)
+                yield running, teacher
+        finally:
+            await bridge.stop()
+
+    return open_data
+
+
+@pytest.mark.parametrize("release, app", APPS)
+async def test_the_state_is_whole(opened, app):
+    async with opened(app, hosted=False) as (running, teacher):
+        assert teacher.state == json.loads(running.data.with_suffix(".json").read_text())
+
+
+@pytest.mark.parametrize("release", RELEASES)
+async def test_polls_keep_their_votes_and_no_warning_is_given(opened, caplog):
+    with caplog.at_level(logging.WARNING):
+        async with opened("voting") as (_, teacher):
+            written, single = [
+                await teacher.send({"type": "tally", "poll_id": poll}) for poll in ("p1", "p2")
+            ]
+            assert (written["counts"], single["counts"]) == ({"naïve": 1}, {"0": 0, "1": 1})
+            asked = await teacher.send({"type": "open_poll", "poll_id": "p3"})
+            assert asked["status"] == "open"
+    assert caplog.messages == []
+
+
+@pytest.mark.parametrize("release", ["1.0"])
+async def test_a_saved_quiz_can_be_revealed(opened):
+    async with opened("voting") as (_, teacher):
+        key = teacher.open(teacher.state["_questions"]["p4"]["_sealed"])
+        await teacher.send({"type": "reveal", "poll_id": "p4", "key": key})
+        state = await teacher.wait_for(lambda state: "right" in state["polls"]["p4"], PATIENCE)
+        assert "Ada" in json.dumps(state["lessons"]["l0"]["scores"]["leaders"])
+
+
+@pytest.mark.parametrize("release", ["1.0"])
+async def test_what_was_sealed_still_opens(opened):
+    async with opened("quiz", hosted=False) as (_, teacher):
+        assert teacher.open(teacher.state["quiz"]["sealed"]) == KEY
+    async with opened("queue", hosted=False) as (_, teacher):
+        assert teacher.open(teacher.state["queue"][0]["who"])["topic"] == QUESTION
+
+
+@pytest.mark.parametrize("release", RELEASES)
+async def test_a_shared_file_can_be_downloaded_and_removed(opened):
+    async with (
+        opened("files") as (running, teacher),
+        httpx.AsyncClient(verify=False, trust_env=False) as http,
+    ):
+        (manifest,), (key,) = find_manifests(teacher.state), teacher.state["files"]
+        assert (await http.get(f"{running.origin}/ftweb/files/{manifest.id}")).content == HANDOUT
+        await teacher.send({"type": "remove", "file": key})
+        await teacher.wait_for(lambda state: state["files"][key].get("removed"), PATIENCE)
+
+
+@pytest.mark.parametrize("release", ["1.0"])
+async def test_a_device_is_still_the_same(opened):
+    async with opened("files") as (running, teacher), running.student() as ada:
+        await ada.send({"type": "delete", "file": next(iter(teacher.state["files"]))})
+        await teacher.wait_for(lambda state: not state["files"], PATIENCE)
