@@ -22,7 +22,7 @@ test: ## Set up, and check all that the README promises (ARGS="…": these tests
 	@sh scripts/setup test
 	@sh scripts/test $(or $(ARGS),readme)
 
-test-more: ## All other tests: further browsers, rare faults, packaging, thousands of schedules
+test-more: ## All other tests: commands, attacks, further browsers, rare faults, installing, schedules
 	@sh scripts/setup test
 	@sh scripts/test more
 

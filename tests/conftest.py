@@ -6,6 +6,7 @@ summary gives the reason. With ``FTWEB_SKIP=nothing`` it fails instead.
 
 from __future__ import annotations
 
+import gc
 import os
 from collections.abc import Generator
 
@@ -25,6 +26,12 @@ def pytest_configure() -> None:
         check_possible()
     except MissingError:
         become_root()
+
+
+def pytest_collection_finish() -> None:
+    """Spare the collector the thousands of tests, which stay in memory anyway."""
+    gc.freeze()
+    gc.set_threshold(20_000)
 
 
 @pytest.hookimpl(wrapper=True)

@@ -35,7 +35,7 @@ async def run(config: BridgeConfig) -> set[str]:
     try:
         address = f"{bridge.origin}/ftweb/files/{NOTES.id}"
         token = {"authorization": f"Bearer {config.identity.join_token}"}
-        async with httpx.AsyncClient(trust_env=False, headers=token) as client:
+        async with httpx.AsyncClient(verify=False, trust_env=False, headers=token) as client:
             assert (await client.put(address, json=NOTES.to_dict())).is_success
             assert (await client.put(f"{address}/chunks/0", content=b"notes")).is_success
         return open_to_others(config.data_dir)

@@ -22,7 +22,7 @@ async def put(bridge: Bridge, path: str, *, address: str = "127.0.0.1", **body: 
     """PUT to the file store with the join token, and return the status."""
     headers = {"authorization": f"Bearer {bridge.config.identity.join_token}"}
     transport = httpx.AsyncHTTPTransport(local_address=address)
-    async with httpx.AsyncClient(transport=transport, headers=headers) as client:
+    async with httpx.AsyncClient(verify=False, transport=transport, headers=headers) as client:
         return (await client.put(f"{bridge.origin}/ftweb/files/{path}", **body)).status_code
 
 

@@ -18,7 +18,9 @@ from .conftest import Room
 async def guess(room: Room, code: str, *, address: str, times: int = 1) -> Counter[int]:
     """Submit a code from an address of this machine, and count the statuses."""
     transport = httpx.AsyncHTTPTransport(local_address=address)
-    async with httpx.AsyncClient(transport=transport, trust_env=False, timeout=30) as client:
+    async with httpx.AsyncClient(
+        verify=False, transport=transport, trust_env=False, timeout=30
+    ) as client:
         url = f"{room.bridge.origin}/ftweb/join"
         return Counter([(await client.post(url, content=code)).status_code for _ in range(times)])
 

@@ -47,7 +47,7 @@ async def test_the_log_holds_no_credentials(
     tab = await bridge.tab(server)
     await tab.hosts()
     form = b"name=ada&password=lovelace"
-    async with httpx.AsyncClient(trust_env=False, base_url=bridge.origin) as client:
+    async with httpx.AsyncClient(verify=False, trust_env=False, base_url=bridge.origin) as client:
         assert (await client.post(path, content=form, headers=headers)).text == "done"
     log = b"".join(path.read_bytes() for path in bridge.config.data_dir.glob("replica.sqlite3*"))
     assert (b64encode(form) in log) is kept

@@ -64,7 +64,9 @@ async def test_a_published_server_gets_no_cookies_and_sets_none(config: BridgeCo
         url = f"ws://127.0.0.1:{bridge.port}/ftweb/publish"
         async with (
             websockets.connect(url, proxy=None) as page,
-            httpx.AsyncClient(trust_env=False, cookies={"session": "secret"}) as visitor,
+            httpx.AsyncClient(
+                verify=False, trust_env=False, cookies={"session": "secret"}
+            ) as visitor,
         ):
             token = config.identity.join_token
             await page.send(json.dumps({"token": token, "name": "Sweets"}))

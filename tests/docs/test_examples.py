@@ -139,7 +139,7 @@ def test_the_guides_app_answers_scripts_and_curl(guide_app: Path, tmp_path: Path
         body = script.replace("http://localhost:8765/#join=TOKEN", address)
         exec(compiled(body.replace("asyncio.run(main())", "")), names)
         await names["main"]()
-        async with httpx.AsyncClient() as client:
+        async with httpx.AsyncClient(verify=False) as client:
             answer = await client.get(f"{bridge.origin}/ballots.csv")
         table.append((answer.status_code, answer.headers["content-type"], answer.text))
 
@@ -202,7 +202,7 @@ def test_the_http_apps(tmp_path: Path) -> None:
     got = []
 
     async def use(bridge: Bridge) -> None:
-        async with httpx.AsyncClient() as client:
+        async with httpx.AsyncClient(verify=False) as client:
             url = f"{bridge.origin}/waiting"
             got.append((await client.post(url, json={"name": "Ada"})).json())
             got.append((await client.get(url)).json())

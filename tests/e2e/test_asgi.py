@@ -116,6 +116,7 @@ async def test_notes_and_search_survive_the_hosting_tab(classroom: Classroom, bo
     await expect(late.locator("li")).to_have_text(notes, timeout=MS)
 
 
+@pytest.mark.rare
 async def test_firefox_pins_a_note_and_follows_the_board(classroom: Classroom) -> None:
     visitor = classroom.lan.host("visitor")
     firefox = other_browser(classroom.playwright, "firefox", visitor, PHONE)

@@ -119,6 +119,7 @@ async def test_everybody_sees_it_at_once_and_gets_the_right_bytes(
     await check_page(made.presenter.page, "files-presenter", PROJECTOR)
 
 
+@pytest.mark.rare
 async def test_reading_uploading_and_downloading_can_be_cancelled(
     made: Classroom, tmp_path: Path
 ) -> None:
@@ -152,6 +153,7 @@ async def test_reading_uploading_and_downloading_can_be_cancelled(
         await tab.get("file").wait_for(state="detached")
 
 
+@pytest.mark.rare
 async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
     made: Classroom, tmp_path: Path
 ) -> None:
@@ -226,6 +228,7 @@ CLEAN = {
 }
 
 
+@pytest.mark.rare
 async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) -> None:
     (tmp_path / "more").mkdir()
     paths = [tmp_path / name for name in NAMES] + [tmp_path / "more" / "same-1.txt"]
@@ -337,6 +340,7 @@ async def test_tabs_give_a_bridge_back_what_it_lost(made: Classroom, tmp_path: P
     await until(back, 60)
 
 
+@pytest.mark.rare
 async def test_replacing_a_file_restarts_its_download_with_a_notice(
     made: Classroom, tmp_path: Path
 ) -> None:
@@ -358,6 +362,7 @@ async def test_replacing_a_file_restarts_its_download_with_a_notice(
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, new)
 
 
+@pytest.mark.rare
 async def test_a_new_version_that_cannot_be_stored_is_not_shown_as_saved(
     made: Classroom, tmp_path: Path
 ) -> None:

@@ -54,6 +54,7 @@ async def test_the_laptop_dies_and_the_phones_continue(made: Classroom) -> None:
     outcome.demand_exactly_once()
 
 
+@pytest.mark.rare
 async def test_the_laptops_link_goes_down_and_the_phones_continue(made: Classroom) -> None:
     """Nobody is told anything: no socket closes, frames just vanish. Then the link is back."""
     await made.restore()
@@ -76,6 +77,7 @@ async def test_the_laptops_link_goes_down_and_the_phones_continue(made: Classroo
         await tab.until("s.state === 'connected' && s.bridge !== null && s.epoch === x", 60, epoch)
 
 
+@pytest.mark.rare
 async def test_the_bridge_comes_back_and_nothing_is_lost(made: Classroom) -> None:
     """The group continues in the same epoch; a newcomer joins at the bridge and sees every vote."""
     async with voting(made, made.phone_tabs) as outcome:

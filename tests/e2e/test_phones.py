@@ -114,7 +114,7 @@ async def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Clas
         # Its own votes continue while it is hidden: its workers are not throttled.
         had = await hidden.page.evaluate("votes.acknowledged.length")
         await hidden.until("votes.acknowledged.length > x", argument=had)
-    outcome.demand_exactly_once()
+    outcome.demand_in_order()
     for page in in_front.values():
         await page.close()
 
@@ -163,6 +163,8 @@ async def test_back_from_the_cache_after_hours_to_a_class_that_has_moved_on(
     await phone.page.evaluate(leap, HOURS_MS)
     await phone.page.evaluate("globalThis.here = 'still'")
     await phone.page.goto("about:blank")
+    # Long before a socket would be found dead: the page has said goodbye itself.
+    await classroom.presenter.until("!s.successors.includes(x)", 5, before["nodeId"])
     await classroom.bridge.stop()
     await classroom.bridge.start()
     await classroom.host_tab(timeout=60)

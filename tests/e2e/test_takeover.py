@@ -186,6 +186,7 @@ async def test_a_late_joiner_after_a_takeover_sees_everything_and_can_vote(
     assert counted[client_id] == {"1": 1}
 
 
+@pytest.mark.rare
 async def test_a_killed_bridge_is_reported_and_comes_back_with_everything(
     classroom: Classroom,
 ) -> None:
@@ -239,39 +240,6 @@ async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
         await _some_more_votes(phones)
         await classroom.settled()
     outcome.demand_in_order()
-
-
-@pytest.mark.rare
-async def test_a_hosting_phone_that_is_hidden_hands_over(classroom: Classroom) -> None:
-    phones = classroom.phone_tabs
-    async with voting(classroom, phones) as outcome:
-        await classroom.kill_browser(classroom.presenter)
-        hidden = await classroom.host_tab()
-        another = await hidden.device.context.new_page()  # opens in front, as on a phone
-        assert await hidden.page.evaluate("document.visibilityState") == "hidden"
-        host = await classroom.host_tab(besides=[hidden])
-        assert await host.page.evaluate("document.visibilityState") == "visible"
-        await _some_more_votes([tab for tab in phones if tab is not hidden])
-        await another.close()
-        await _some_more_votes(phones)
-    outcome.demand_in_order()
-
-
-@pytest.mark.rare
-async def test_a_page_that_comes_back_from_the_back_forward_cache_rejoins_as_a_new_node(
-    classroom: Classroom,
-) -> None:
-    phone = classroom.phone_tabs[0]
-    before = await phone.status()
-    await phone.page.evaluate("globalThis.here = 'still'")
-    await phone.page.goto("about:blank")
-    # Long before a socket would be found dead: the page has said goodbye itself.
-    await classroom.presenter.until("!s.successors.includes(x)", 5, before["nodeId"])
-    await phone.page.go_back(wait_until="commit")  # there is no load event: it was never unloaded
-    await phone.until("s.ready && s.state === 'connected' && s.nodeId !== x", 30, before["nodeId"])
-    assert await phone.page.evaluate("globalThis.here") == "still"
-    assert (await phone.status())["clientId"] == before["clientId"]
-    assert await phone.send({"type": "vote", "n": 100_000}) == {"accepted": True}
 
 
 async def test_avahi_finds_the_service_and_its_term_follows_a_takeover(

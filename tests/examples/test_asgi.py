@@ -39,7 +39,7 @@ async def test_the_next_tab_has_the_notes_and_resumes_events(bridge: Bridge) -> 
     await eventually(lambda: second.replica.machine.applied_index > 0)
     base = f"127.0.0.1:{bridge.port}"
     async with httpx.AsyncClient(
-        trust_env=False, base_url=f"http://{base}", follow_redirects=True
+        verify=False, trust_env=False, base_url=f"http://{base}", follow_redirects=True
     ) as http:
         page = await http.post("/notes", data={"text": "<b>hello</b>"})
         assert ">&lt;b&gt;hello&lt;/b&gt;</li>" in page.text

@@ -96,7 +96,7 @@ def make_server(runs: list[str] | None = None) -> Server:
 @pytest.fixture
 async def http(bridge: Bridge) -> AsyncIterator[httpx.AsyncClient]:
     async with httpx.AsyncClient(
-        trust_env=False, base_url=f"http://127.0.0.1:{bridge.port}", timeout=20
+        verify=False, trust_env=False, base_url=f"http://127.0.0.1:{bridge.port}", timeout=20
     ) as client:
         yield client
 

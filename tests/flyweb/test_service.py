@@ -43,7 +43,7 @@ async def test_the_lifespan_starts_once_for_concurrent_requests(bridge: Bridge) 
     tab = await bridge.tab(ftweb.flyweb.publish("web", app))
     await tab.hosts()
     url = f"http://127.0.0.1:{bridge.port}/greeting"
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as client:
+    async with httpx.AsyncClient(verify=False, trust_env=False, timeout=20) as client:
         answers = await asyncio.gather(*(client.get(url) for _ in range(10)))
         answers.append(await client.get(url))
     assert [answer.text for answer in answers] == ["hello"] * 11
@@ -108,7 +108,7 @@ async def test_a_client_that_does_not_read_stalls_only_its_own_download(bridge: 
         before = sent
         await asyncio.sleep(0.3)
     assert sent < HELD_UP
-    async with httpx.AsyncClient(trust_env=False, timeout=20) as client:
+    async with httpx.AsyncClient(verify=False, trust_env=False, timeout=20) as client:
         assert (await client.get(f"http://127.0.0.1:{bridge.port}/other")).text == "here"
     wanted = 2 * sent
     while sent < wanted:

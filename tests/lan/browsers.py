@@ -52,14 +52,15 @@ FLAGS = (
     "--disable-search-engine-choice-screen",
     "--disable-features=Translate,OptimizationHints,MediaRouter,DialMediaRouteProvider,"
     # The address bar's pop-ups are web pages. Loading them takes a second, even without a screen.
-    "WebUIOmniboxPopup,WebUIOmniboxAimPopup",
+    "WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI,"
+    "SpareRendererForSitePerProcess",
     "--password-store=basic",
     "--use-mock-keychain",
     "--mute-audio",
     "--hide-scrollbars",
 )
 
-QUICK_START = "--js-flags=--wasm-tiering-budget=1000000000"
+QUICK_START = "--js-flags=--wasm-tiering-budget=1000000000 --wasm-lazy-validation"
 """Optimize only the hottest WebAssembly. By default the optimizer takes half the CPU time of
 Python's start, and all devices here share the same cores. With no optimizer, hashing files is ten
 times slower. For tests only: benchmarks use the browser's defaults."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import logging
 
 import pytest
@@ -29,8 +30,15 @@ async def test_without_multicast_there_is_one_warning(caplog: pytest.LogCaptureF
 
 
 async def test_leaving_before_anything_was_published() -> None:
-    async with Publisher(name="hasty", port=1, record=RECORD, interfaces=("127.0.0.1",)):
-        pass
+    before = asyncio.all_tasks()
+    hasty = Publisher(name="hasty", port=1, record=RECORD, interfaces=("127.0.0.1",))
+    async with hasty:
+        await eventually(lambda: hasty._zeroconf)  # it is probing for its name
+        zeroconf = hasty._zeroconf.zeroconf
+        assert hasty.published_as is None
+    assert hasty.published_as is None
+    assert zeroconf.done
+    assert asyncio.all_tasks() == before
 
 
 @pytest.mark.parametrize(

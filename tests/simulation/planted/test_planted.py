@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable
+from functools import cache
 
 import pytest
 
-from ftweb.simulation.schedule.plan import draw_plan
+from ftweb.simulation.checks.invariants import Violation
+from ftweb.simulation.schedule.plan import Plan, draw_plan
 from ftweb.simulation.schedule.run import run
 from tests.simulation.planted.bugs import Bug
 from tests.simulation.planted.every import BUGS
@@ -26,6 +28,13 @@ def schedules_until_caught(bug: Bug) -> tuple[int, str]:
     pytest.fail(f"not caught within {bug.within} schedules")
 
 
+@cache
+def without_a_bug(aim: Callable[[Plan], Plan] | None, seed: int) -> Violation | None:
+    """Many bugs are sought with the same schedules."""
+    plan = draw_plan(seed)
+    return run(plan if aim is None else aim(plan)).violation
+
+
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_is_caught(
     name: str, monkeypatch: pytest.MonkeyPatch, record_property: Callable[[str, object], None]
@@ -34,19 +43,13 @@ def test_planted_bug_is_caught(
     try:
         BUGS[name].plant(monkeypatch)
         schedules, invariant = schedules_until_caught(BUGS[name])
+        monkeypatch.undo()
+        control = [without_a_bug(BUGS[name].aim, seed) for seed in range(schedules)]
     finally:
         logging.disable(logging.NOTSET)
+    assert control == [None] * schedules, "the same schedules must show nothing without the bug"
     record_property("schedules", schedules)
     record_property("invariant", invariant)
-
-
-@pytest.mark.parametrize("name", [name for name, bug in BUGS.items() if bug.aim is not None])
-def test_without_the_bug_the_same_schedules_show_nothing(name: str) -> None:
-    """A control: the aimed schedule alone must not cause a violation."""
-    aim = BUGS[name].aim
-    assert aim is not None
-    for seed in range(3):
-        assert run(aim(draw_plan(seed))).violation is None
 
 
 def test_at_least_thirty_bugs_are_planted() -> None:
