@@ -25,14 +25,16 @@ def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
 
 def is_full(folder: Path, error: OSError | sqlite3.Error) -> bool:
     """Whether a full disk caused the error. SQLite often reports that as a plain I/O error, or as a
-    file that it cannot open."""
+    file that it cannot open, and Python as finding no temporary directory."""
     if isinstance(error, OSError):
-        return error.errno in (errno.ENOSPC, errno.EDQUOT)
+        if error.errno in (errno.ENOSPC, errno.EDQUOT):
+            return True
+    elif sqlite_code(error) == sqlite3.SQLITE_FULL:
+        return True
     try:
-        free = shutil.disk_usage(folder).free
+        return shutil.disk_usage(folder).free < NEARLY_FULL_BYTES
     except OSError:
-        free = NEARLY_FULL_BYTES
-    return sqlite_code(error) == sqlite3.SQLITE_FULL or free < NEARLY_FULL_BYTES
+        return False
 
 
 def sqlite_code(error: sqlite3.Error) -> int:

@@ -5,6 +5,7 @@ import os
 import shutil
 import sqlite3
 from contextlib import closing
+from types import SimpleNamespace
 
 import pytest
 
@@ -148,3 +149,10 @@ def test_a_new_join_code_keeps_the_other_keys(killed, config):
     new = load_keys(killed, new_join_code=True)
     assert new.join_token != config.identity.join_token
     assert dataclasses.replace(config.identity, join_token=new.join_token) == load_identity(killed)
+
+
+def test_a_full_disk_is_named_even_if_it_leaves_no_temporary_directory(tmp_path, monkeypatch):
+    monkeypatch.setattr("tempfile.tempdir", str(tmp_path / "none"))
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=0))
+    with pytest.raises(StorageError, match="the disk is full"):
+        check_database(tmp_path)
