@@ -80,7 +80,9 @@ class Copier:
         while True:
             if self._is_due():
                 with self._attempt():
-                    await asyncio.to_thread(self._write, *self._take())
+                    loop = asyncio.get_running_loop()
+                    # Even if the bridge stops now, the thread must run: it removes the folder.
+                    await asyncio.shield(loop.run_in_executor(None, self._write, *self._take()))
             await asyncio.sleep(COPY_SECONDS)
 
     def close(self) -> None:
