@@ -1,12 +1,15 @@
 """Tabs that carry a class through the bridge's restart do not keep a wrong clock with it."""
 
+import shutil
 import time
 
 from tests.e2e.classroom import APPS, classroom
 
 
-async def test_a_restart_corrects_the_clock_while_the_phones_go_on():
-    async with classroom(APPS / "clock", phones=2) as made:
+async def test_a_restart_corrects_the_clock_while_the_phones_go_on(tmp_path):
+    app = shutil.copytree(APPS / "tally", tmp_path / "clock")  # for its pages
+    shutil.copy(APPS / "clock" / "app.py", app)
+    async with classroom(app, phones=2) as made:
         phone = made.phone_tabs[0]
         for tab in made.tabs.values():
             await tab.until("s.channels === 2")
