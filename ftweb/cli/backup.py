@@ -11,7 +11,7 @@ import click
 
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup, write_backup
-from ftweb.bridge.data.check import DataLostError, data_lost, load_keys
+from ftweb.bridge.data.check import DataLostError, data_lost, for_shell, load_keys
 from ftweb.bridge.data.database import in_words, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
@@ -92,7 +92,9 @@ def _only_data_dir(name: str | None) -> Path:
 
 
 def _options(data_dir: Path, label: Label | None) -> str:
-    return f'--app "{label.app}" --name "{label.name}"' if label else f'--data "{data_dir}"'
+    if label is None:
+        return for_shell("--data", data_dir)
+    return for_shell("--app", label.app, "--name", label.name)
 
 
 def restore_backup(file: Path, which: Which, *, force: bool) -> None:
@@ -121,8 +123,8 @@ def restore_backup(file: Path, which: Which, *, force: bool) -> None:
     if aside is not None:
         click.echo(f"What was there is kept in {aside}.")
     if label is not None:
-        where = f'--data "{data_dir}" ' if which.data is not None else ""
-        click.echo(f'Start it: ftweb run "{label.app}" {where}--name "{label.name}"')
+        where = () if which.data is None else ("--data", data_dir)
+        click.echo(f"Start it: ftweb run {for_shell(label.app, '--name', label.name, *where)}")
 
 
 def _app_here(label: Label, given: Path | None) -> Path:

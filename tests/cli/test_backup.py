@@ -16,6 +16,7 @@ import pytest
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.database import read_database
+from ftweb.bridge.data.label import Label, keep_label
 from ftweb.cli.commands import main
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.lan.lan import check_possible
@@ -134,6 +135,13 @@ def test_nothing_is_overwritten_unasked(command, data, file):
     assert before.items() <= contents(aside).items()
 
 
+def test_a_name_stays_text_in_the_command_that_is_suggested(command, data, tmp_path):
+    keep_label(data / "chat", Label(name="$(date) 101", app="chat", built_in=True))
+    command("backup", tmp_path / "chat.zip", "--data", data / "chat")
+    said = command("restore", tmp_path / "chat.zip", "--data", tmp_path / "new")[1]
+    assert "ftweb run chat --name '$(date) 101' --data " in said
+
+
 def adding(name, content):
     def spoil(file):
         with zipfile.ZipFile(file) as archive:
@@ -176,7 +184,7 @@ def test_a_backup_says_which_data_it_needs(command, data, tmp_path):
     shutil.copytree(data / "quiz", home / "quiz")
     status, said = command("backup", file)
     assert status == 2
-    assert f'--data "{home / "chat"}"; --data "{home / "quiz"}"' in said
+    assert f"--data {home / 'chat'}; --data {home / 'quiz'}" in said
     os.truncate(home / "chat" / "replica.sqlite3", 0)
     assert "is empty" in command("backup", file, "--data", home / "chat")[1]
     assert not file.exists()

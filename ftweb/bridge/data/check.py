@@ -41,11 +41,16 @@ class DataLostError(StorageError):
     def __init__(self, found: str, *, data_dir: Path, copy: Path | None) -> None:
         how = "Restore a backup with `ftweb restore`."
         if copy is not None:
-            command = ["ftweb", "restore", str(copy), "--data", str(data_dir), "--force"]
-            typed = subprocess.list2cmdline(command) if os.name == "nt" else shlex.join(command)
-            how = f"To go on from it, run `{typed}`."
+            command = for_shell("ftweb", "restore", copy, "--data", data_dir, "--force")
+            how = f"To go on from it, run `{command}`."
         super().__init__(f"{found} {how} To start empty, move the directory away.")
         self.found, self.data_dir, self.copy = found, data_dir, copy
+
+
+def for_shell(*words: str | Path) -> str:
+    """The words of a command, quoted for this system's shell."""
+    texts = list(map(str, words))
+    return subprocess.list2cmdline(texts) if os.name == "nt" else shlex.join(texts)
 
 
 def check_database(data_dir: Path) -> None:

@@ -94,8 +94,8 @@ def _count_file(path: Path) -> Path:
 
 def in_use(folder: Path) -> StorageError:
     return StorageError(
-        f"Another `ftweb run` or `ftweb bridge` uses that data directory. Stop it, or give another "
-        f"one than {folder} with --data."
+        f"{folder} is in use: another `ftweb run` or `ftweb bridge` uses that data directory. Stop "
+        "it, or choose another directory with --data."
     )
 
 
