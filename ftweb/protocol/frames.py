@@ -22,6 +22,7 @@ message               bridge → client    sent by a handler, after commit
 state / change        bridge → client    whole state; then JSON Patches from index to index
 resync                client → bridge    send the whole state again
 status                bridge → client    who hosts, who succeeds, is there a quorum, head count
+continue              client → bridge    a presenter: go on without the missing voters
 volunteer             client → bridge    this page would stand by
 invite                bridge → client    load Python and start a node
 node_up / node_update client → bridge    a replica runs in this tab / changed
@@ -29,6 +30,7 @@ node_down             client → bridge    it ended; with the request that it wa
 directory             bridge → node      every node that is reachable now (for upkeep)
 lost                  bridge → node      that node has just gone: a hint, never a verdict
 enter                 bridge → node      the current epoch: leave any lower one
+resign                bridge → client    give up the node's vote, unless its log is longer
 new_app               bridge → node      run this version of the app (during development)
 recall                bridge → node      ask for requests from an epoch that the node has left
 recalled              node → bridge      the requests in it that the bridge does not have
@@ -51,7 +53,7 @@ import msgspec
 
 from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
-from ftweb.limits import ID_CHARS, SIGNAL_CHARS, STANDBYS
+from ftweb.limits import ID_CHARS, MEMBERS, SIGNAL_CHARS, STANDBYS
 from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
 from ftweb.protocol.types import Duration as Duration
@@ -260,8 +262,16 @@ class Status(_Frame, frozen=True, tag="status"):
     """Only presenters' pages and trusted devices may run a node; None: all may."""
     standbys: Count = 0
     """Tabs that could take over: they run a node, and do not host."""
+    awake: Count = 0
+    """How many of them could do so now: their page is in view, or on a bridge's laptop."""
+    covered: bool = False
+    """The class would go on if this bridge's laptop were lost now."""
     storage_failed: bool = False
     """This bridge's replica has stopped, since it could not be saved."""
+
+
+class Continue(_Frame, frozen=True, tag="continue"):
+    """A presenter does not want to wait for missing voters: begin a provisional epoch."""
 
 
 # --- nodes --------------------------------------------------------------------------------
@@ -290,6 +300,9 @@ class Leads(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Used to decide which epoch survives (:mod:`ftweb.epochs`)."""
 
 
+Reached = Annotated[list[Id], msgspec.Meta(max_length=MEMBERS)]
+
+
 class NodeUp(_Frame, frozen=True, tag="node_up"):
     node_id: Id
     visible: bool
@@ -299,6 +312,8 @@ class NodeUp(_Frame, frozen=True, tag="node_up"):
     """Lets a bridge that is not a member yet find the leader and send it the directory."""
     left: LeftEpochs = []
     """The epochs that it has left, oldest first."""
+    reaches: Reached = []
+    """The other members to which it has an open data channel."""
 
 
 class NodeUpdate(_Frame, frozen=True, tag="node_update"):
@@ -307,6 +322,7 @@ class NodeUpdate(_Frame, frozen=True, tag="node_update"):
     epoch: Count = 0
     leads: Leads | None = None
     left: LeftEpochs = []
+    reaches: Reached = []
 
 
 class RequestId(msgspec.Struct, frozen=True, kw_only=True):
@@ -367,6 +383,16 @@ class Enter(_Frame, frozen=True, tag="enter"):
     that (``left``). The leader contacts the node later, if it needs it."""
 
     epoch: Count
+
+
+class Resign(_Frame, frozen=True, tag="resign"):
+    """Asks a voter to leave its epoch for good, unless its log goes beyond the bridge's. It answers
+    with ``node_down``, and comes up again as a new node."""
+
+    epoch: Count
+    term: Count
+    index: Count
+    """The last entry of the bridge's log."""
 
 
 class NewApp(_Frame, frozen=True, tag="new_app"):
@@ -549,8 +575,8 @@ class Routed(_Frame, frozen=True, tag="routed"):
 type Frame = (
     Challenge | Hello | Welcome | Error | Ping | Pong | Bye
     | OpenSession | Session | Request | Reply | Outcome | Message
-    | State | Change | Resync | Status | Volunteer | Invite
-    | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | NewApp | Recall | Recalled
-    | Forward | Forwards | Raft | Signal
+    | State | Change | Resync | Status | Continue | Volunteer | Invite
+    | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | Resign | NewApp
+    | Recall | Recalled | Forward | Forwards | Raft | Signal
     | LinkHello | LinkWelcome | LinkState | Routed
 )  # fmt: skip

@@ -127,6 +127,9 @@ export class Runtime {
       case "resync":
         this.resync();
         break;
+      case "continue":
+        this.socket.send({ type: "continue" });
+        break;
       case "leave":
         this.leave();
         break;

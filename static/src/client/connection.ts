@@ -241,6 +241,14 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     this.line.nextJoinUrl();
   }
 
+  /**
+   * Stop waiting for devices that have gone silent (`no-quorum`). Replies are provisional until
+   * enough of them are back. Does nothing while there is a quorum, or unless this is a presenter.
+   */
+  continueWithoutThem(): void {
+    this.line.port.postMessage({ kind: "continue" });
+  }
+
   /** The latest state, frozen; undefined until the first one arrives. */
   get state(): State | undefined {
     return this.line.state.value as State | undefined;

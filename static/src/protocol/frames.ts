@@ -131,6 +131,8 @@ const Status = v.object({
   participants: count,
   presenters: v.optional(count),
   standbys: v.optional(count),
+  awake: v.optional(count),
+  covered: v.optional(v.boolean()),
   bridges: v.optional(v.array(BridgeAddress), []),
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),
@@ -264,6 +266,7 @@ export type Sent =
       readonly proof?: string;
     }
   | { readonly type: "resync" }
+  | { readonly type: "continue" }
   | {
       readonly type: "volunteer";
       readonly visible: boolean;

@@ -24,6 +24,8 @@ export interface FtwebStatus {
   readonly text: string;
   readonly clientId: string | null;
   readonly deviceId: string | null;
+  /** This is a presenter's page. */
+  readonly presenter: boolean;
   readonly nodeId: string | null;
   readonly role: Role;
   readonly hosting: boolean;
@@ -31,6 +33,10 @@ export interface FtwebStatus {
   readonly standby: Readiness;
   /** How many tabs could take over from the host. */
   readonly standbys: number;
+  /** How many of them are awake: in view on a phone, or on a bridge's laptop. */
+  readonly awakeStandbys: number;
+  /** The class would go on if this bridge's laptop were lost now. */
+  readonly survivesLaptop: boolean;
   readonly bootMilliseconds: number | null;
   readonly epoch: number;
   readonly term: number;

@@ -49,6 +49,8 @@ export type PageToNet =
   | { readonly kind: "probe" }
   /** A change did not apply to the page's copy. */
   | { readonly kind: "resync" }
+  /** The presenter does not want to wait for the missing devices. */
+  | { readonly kind: "continue" }
   /** The page goes away, perhaps into the back/forward cache. */
   | { readonly kind: "leave" }
   /** It is back; `unanswered` as at the start. */
