@@ -311,9 +311,18 @@ LISTEN_SECONDS: Final = 6.0
 """How long a restarted bridge waits for a group that continued without it. The host dials every
 second, a dial to a dead machine takes five, and joining takes less than one."""
 
+SILENT_VOTER_SECONDS: Final = 1.7
+"""A voter that its bridge has not heard for this long does not count towards the quorum. Voters
+answer every heartbeat, and ping when there is none. It is longer than the election timeout, and
+leaves time to continue in a new epoch within 2.5 s."""
+
+QUIET_VOTER_SECONDS: Final = 0.45
+"""The same where a mistake costs nothing, since resignations make the next epoch firm: three
+heartbeats."""
+
 QUORUM_LOSS_SECONDS: Final = 5.0
-"""How long a majority of the voters must be gone before an app that wants to continue does so in
-a new epoch. Longer than a Wi-Fi blip or a page's reload; short enough for a class to wait."""
+"""How long voters that can be heard may fail to elect a leader before an app that wants to continue
+does so in a new epoch: time for three elections."""
 
 LATE_SECONDS: Final = 1.0
 """A timer this late means that our own process stalled, not the others."""

@@ -5,14 +5,13 @@
 2. An HTTP request needs no proof, since its sender has no keys. It speaks for no device or
    presenter, reaches only the app's routes, and anybody on the network could send it. Its source
    address cannot be verified, so the log omits that.
-3. Tabs cannot verify proofs. Entries that they committed without a bridge are trusted, or no bridge
-   could follow them later (:mod:`ftweb.relay.witness`).
+3. Tabs cannot verify proofs. So a bridge checks what they committed without it
+   (:mod:`ftweb.relay.proof_filter`).
 4. Only presenters decide who may host. The host cannot decide for them.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any, Final, Protocol
 
 from ftweb.app import commands, trust
@@ -83,20 +82,17 @@ def check_forwarded(forward: Forward, verifier: Verifier) -> None:
         raise FrameError("This request was never made.", code="bad_proof")
 
 
-def check_appended(entries: Iterable[Entry], verifier: Verifier) -> None:
-    """Verify the requests in log entries.
+def is_forged(entry: Entry, verifier: Verifier) -> bool:
+    """Whether a leader has invented the request in an entry, or granted one that its sender may
+    not make (rule 4).
 
     Raises:
-        FrameError: ``bad_proof``: the leader has invented a request, or granted one that its sender
-            may not make (rule 4).
+        FrameError: the entry is malformed.
     """
-    for entry in entries:
-        if entry.kind is EntryKind.COMMAND:
-            command = commands.parse(entry.data)
-            if isinstance(command, commands.Request) and not _is_backed(command, verifier):
-                raise FrameError(
-                    f"Entry {entry.index} holds a request that was never made.", code="bad_proof"
-                )
+    if entry.kind is not EntryKind.COMMAND:
+        return False
+    command = commands.parse(entry.data)
+    return isinstance(command, commands.Request) and not _is_backed(command, verifier)
 
 
 def _is_backed(command: commands.Request, verifier: Verifier) -> bool:

@@ -162,6 +162,7 @@ class _Bridge:
             helpers=config.helpers,
             standbys=config.standbys,
             ack=config.ack,
+            continues=config.on_quorum_loss == "continue",
         )
         verifier = Verifier(guid=config.guid, presenter_token=config.identity.presenter_token)
         self._member = Member(

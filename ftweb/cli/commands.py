@@ -381,6 +381,11 @@ def browse(timeout: float, as_json: bool) -> None:
     "default: a vote and a few registers.",
 )
 @click.option(
+    "--sleeping",
+    is_flag=True,
+    help="Only lessons in which phones lock, wake for a question and leave in groups.",
+)
+@click.option(
     "--replay",
     metavar="SEED",
     help="Run this one schedule and print its transcript. Also accepts a schedule file.",
@@ -397,6 +402,7 @@ def simulate(
     seed: int,
     jobs: int | None,
     app_dir: Path | None,
+    sleeping: bool,
     replay: str | None,
     campus: tuple[int, int] | None,
     as_json: bool,
@@ -432,6 +438,7 @@ def simulate(
             jobs=jobs,
             app_dir=None if app_dir is None else find_app(app_dir),
             replay=replay,
+            sleeping=sleeping,
             as_json=as_json,
         )
     )

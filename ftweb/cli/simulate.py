@@ -44,6 +44,7 @@ class SimulateOptions:
     app_dir: Path | None
     replay: str | None
     as_json: bool
+    sleeping: bool = False
 
 
 def simulate(options: SimulateOptions) -> int:
@@ -52,11 +53,13 @@ def simulate(options: SimulateOptions) -> int:
         prepare(options.app_dir)
     app = load_app(options.app_dir)  # early, so that errors show before the run
     if options.replay is not None:
-        return _replay(_find_plan(options.replay, app), app, options)
+        return _replay(_find_plan(options.replay, app, options.sleeping), app, options)
     seeds = range(options.seed, options.seed + options.schedules)
     started = time.monotonic()
     summary = _run_with_progress(seeds, options.jobs or os.cpu_count() or 1, options)
-    smallest = _smallest(summary.violations[0], app) if summary.violations else None
+    smallest = (
+        _smallest(summary.violations[0], app, options.sleeping) if summary.violations else None
+    )
     if options.as_json:
         report: dict[str, Any] = summary.to_json()
         report["seed"] = options.seed
@@ -117,13 +120,16 @@ def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Sum
             seeds,
             jobs=min(jobs, max(1, len(seeds) // 10)),
             app_dir=options.app_dir,
+            sleeping=options.sleeping,
             on_result=advance,
         )
 
 
-def _smallest(result: Result, app: App) -> Plan:
+def _smallest(result: Result, app: App, sleeping: bool) -> Plan:
     assert result.violation is not None
-    return shrink.shrink(plan_for(result.seed, app), result.violation.invariant, app=app)
+    return shrink.shrink(
+        plan_for(result.seed, app, sleeping=sleeping), result.violation.invariant, app=app
+    )
 
 
 def _tell(
@@ -157,16 +163,17 @@ def _tell(
         click.secho(f"seed {result.seed}: {result.violation}", fg="red")
     if smallest is not None:
         app = f" --app {shlex.quote(str(options.app_dir))}" if options.app_dir else ""
+        app += " --sleeping" if options.sleeping else ""
         click.echo(
             f"Smallest schedule that shows it; as a file, for --replay:\n{shrink.to_json(smallest)}"
         )
         click.echo(f"All of it: ftweb simulate{app} --replay {summary.violations[0].seed}")
 
 
-def _find_plan(replay: str, app: App) -> Plan:
+def _find_plan(replay: str, app: App, sleeping: bool) -> Plan:
     """Get the plan for ``--replay``, which is a seed or the path of a saved plan."""
     if replay.lstrip("-").isdigit():
-        return plan_for(int(replay), app)
+        return plan_for(int(replay), app, sleeping=sleeping)
     try:
         return shrink.from_json(Path(replay).read_text(encoding="utf-8"))
     except OSError as error:

@@ -53,7 +53,7 @@ import msgspec
 
 from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
-from ftweb.limits import ID_CHARS, MEMBERS, SIGNAL_CHARS, STANDBYS
+from ftweb.limits import ID_CHARS, SIGNAL_CHARS, STANDBYS, VOTERS
 from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
 from ftweb.protocol.types import Duration as Duration
@@ -300,7 +300,7 @@ class Leads(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Used to decide which epoch survives (:mod:`ftweb.epochs`)."""
 
 
-Reached = Annotated[list[Id], msgspec.Meta(max_length=MEMBERS)]
+Reached = Annotated[list[Id], msgspec.Meta(max_length=VOTERS)]
 
 
 class NodeUp(_Frame, frozen=True, tag="node_up"):

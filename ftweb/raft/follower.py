@@ -51,6 +51,7 @@ class Follower:
     def append(self, message: AppendEntries) -> None:
         """Accept entries from the current leader."""
         state, log = self._state, self._state.log
+        state.leader_commit = message.commit_index
         previous, entries = message.prev_log_index, message.entries
         if previous < log.offset:
             entries = entries[log.offset - previous :]

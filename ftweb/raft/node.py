@@ -162,6 +162,16 @@ class Node:
         return self._state.leader_id is not None and self._election.holds_lease()
 
     @property
+    def is_current(self) -> bool:
+        """Whether it has applied all that was committed when it last heard the leader. A new leader
+        knows that only once an entry of its own term is committed."""
+        state = self._state
+        if state.log.term(state.applied_index) != state.term:
+            return False
+        known = state.commit_index if self._leadership is not None else state.leader_commit
+        return known is not None and state.applied_index >= known
+
+    @property
     def transferring(self) -> bool:
         """Whether a hand-over is in progress. Hold proposals back, since they would delay it."""
         return self._leadership is not None and self._leadership.transfer is not None
@@ -258,6 +268,17 @@ class Node:
             return False
         leadership.change(configuration)
         return True
+
+    def rename(self, node_id: NodeId, now: Milliseconds) -> None:
+        """End this node, and carry on with its log as a new one, which has not voted and is in no
+        configuration."""
+        self._enter(now)
+        state = self._state
+        self._follow(state.term)
+        state.node_id, state.vote, state.leader_id, state.outbox = node_id, None, None, []
+        state.role = state.standing()
+        self._election = Election(state, self._presence.lost_at)
+        self.membership = Membership(state, self._election)
 
     def peers(self, infos: Sequence[PeerInfo], now: Milliseconds) -> None:
         """Update the directory of reachable nodes, which includes this one."""

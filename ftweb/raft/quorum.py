@@ -33,7 +33,7 @@ def reached[Number: (int, float)](values: Iterable[Number]) -> Number:
     return ranked[majority(len(ranked)) - 1]
 
 
-def holds(voters: Collection[NodeId], alive: Collection[NodeId]) -> bool:
+def holds(voters: Collection[str], alive: Collection[str]) -> bool:
     """Whether those ``alive`` are a majority of ``voters``."""
     return len([voter for voter in voters if voter in alive]) >= majority(len(voters))
 

@@ -30,6 +30,7 @@ class State:
         "commit_index",
         "election_timeout",
         "jitter",
+        "leader_commit",
         "leader_id",
         "led_at",
         "log",
@@ -75,6 +76,8 @@ class State:
         """A snapshot from the leader that has not been handed to the driver yet."""
         self.commit_index: Index = snapshot.last_index if snapshot else 0
         self.applied_index: Index = self.commit_index
+        self.leader_commit: Index | None = None
+        """The commit index in the latest message of a leader, which may be beyond this log."""
         self.election_timeout: Milliseconds = settings.election_timeout
         """Measured by the leader, and adopted by followers within bounds."""
         self.outbox: list[Message] = []

@@ -1,12 +1,14 @@
 """Starts new epochs when a group splits, and merges them when it reunites.
 
-In the order in which they are used::
+::
 
-    genesis      starts a history, or a new epoch from saved data
-    quorum_loss  continues when most voters are gone for good
-    restart      checks whether the group continued while the bridge was down
+    life         a bridge's state machine: when it begins an epoch, or joins another
+    restart      prepares a bridge's storage for its start
+    genesis      builds the first entries of a history, or of a new epoch
     leavers      tracks the nodes that have left an epoch
-    meeting      moves a bridge to another epoch
+    resignation  decides whether those prove that the epoch is over
+    tab_epochs   lets tabs begin an epoch when no bridge is left
     recall       recovers requests that only tabs have
+    replay       runs the requests of another epoch again
     backlog      holds the requests that await replay
 """

@@ -28,7 +28,7 @@ from typing import Any
 
 import msgspec
 
-from ftweb.app import Machine, commands
+from ftweb.app import Machine, Sent, commands
 from ftweb.app.lineage import Rest
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
@@ -37,6 +37,7 @@ from ftweb.protocol.frames import Left
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
 from ftweb.raft.configuration import from_data, to_data
 from ftweb.raft.snapshot import build
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
 
 _FIRST_TERM = 1
@@ -52,7 +53,7 @@ class Genesis:
     """SHA-256 of the app's bundle."""
     initial_state: Any
     bridge: str = ""
-    """The persistent id of the founding bridge."""
+    """The persistent id of the bridge that begins; empty if a tab does."""
 
 
 def beginning(
@@ -156,6 +157,24 @@ def replayed(saved: Saved, machine: Machine) -> Machine:
             f"The saved replica cannot be loaded: {error}", code="storage_untrusted"
         ) from error
     return machine
+
+
+def unreleased(replica: Replica) -> list[Sent]:
+    """The messages in entries that are not applied yet. A new epoch counts those entries as
+    committed, but applies them in silence."""
+    entries = replica.node.entries_after(replica.node.applied_index)
+    return [
+        Sent(
+            index=entry.index,
+            position=position,
+            to=None if one.to is None else tuple(one.to),
+            payload=one.payload,
+        )
+        for entry in entries
+        if entry.kind is EntryKind.COMMAND
+        and isinstance(command := commands.parse(entry.data), commands.Request)
+        for position, one in enumerate(command.outbox)
+    ]
 
 
 def last_configurations(saved: Saved) -> list[Configuration]:

@@ -8,11 +8,14 @@ when it follows another epoch, or in ``node_down`` when it ends.
 1. The reports of the last LEAVERS nodes are kept, since a later epoch may need them.
 2. Those that the present epoch still needs go to its leader with the directory, and to the other
    bridges, which may be closer to the leader.
+3. A page may report for a node that has gone, such as its own before a reload. Node ids are public,
+   so the report is ignored if that node is known to have run on another device. It is a
+   *resignation*, on which an epoch may begin, only if the node is known to have run on this one.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable
 
 from ftweb.app.lineage import Rest
 from ftweb.limits import LEAVERS
@@ -33,6 +36,16 @@ class Leavers:
         self._wants = wants
         self._elsewhere = elsewhere
         self._said: dict[tuple[str, int], Left] = {}
+        self._unproven: set[tuple[str, int]] = set()
+        """Reports that anybody may have made."""
+        self._devices: dict[str, str] = {}
+        """Where each of the latest nodes has run."""
+
+    def runs_on(self, node_id: str, device_id: str, *, members: Collection[str]) -> bool:
+        """Record a node's device; False if it is known to be another. Members are not forgotten."""
+        if len(self._devices) > LEAVERS + len(members):
+            del self._devices[next(node for node in self._devices if node not in members)]
+        return self._devices.setdefault(node_id, device_id) == device_id
 
     def note(self, node_id: str, left: Iterable[Left]) -> bool:
         """Store a node's reports about itself. Returns whether any is needed now."""
@@ -41,12 +54,31 @@ class Leavers:
             self._keep(one)
         return any(self._wants(one) for one in own)
 
+    def note_from(self, device_id: str, node_id: str, left: Iterable[Left]) -> bool:
+        """The same for a device's reports about a node that has gone (rule 3)."""
+        known = self._devices.get(node_id)
+        if known not in (None, device_id):
+            return False
+        new = [one for one in left if (one.node, one.epoch) not in self._said]
+        wanted = self.note(node_id, new)
+        if known is None:
+            self._unproven.update((one.node, one.epoch) for one in new if one.node == node_id)
+        return wanted
+
     def _keep(self, left: Left) -> None:
         key = (left.node, left.epoch)
         self._said.pop(key, None)
+        self._unproven.discard(key)
         self._said[key] = left
         while len(self._said) > LEAVERS:
-            del self._said[next(iter(self._said))]
+            oldest = next(iter(self._said))
+            del self._said[oldest]
+            self._unproven.discard(oldest)
+
+    def resigned(self, epoch: int) -> list[Left]:
+        """The resignations from an epoch."""
+        said = self._said.items()
+        return [left for key, left in said if left.epoch == epoch and key not in self._unproven]
 
     def ended(self, nodes: Iterable[str], known: Rest) -> None:
         """Record that this bridge's earlier nodes left their epoch at the end of the saved log."""

@@ -2,7 +2,7 @@
 
 A bridge that begins an epoch has the old epoch's log up to some entry. Tabs that it could not reach
 may have committed and acknowledged more. While they have a leader, their epoch survives, and the
-bridge joins it (:mod:`ftweb.rejoin.meeting`). But if they have lost their quorum too, they join the
+bridge joins it (:mod:`ftweb.rejoin.life`). But if they have lost their quorum too, they join the
 bridge's epoch one by one, and must bring along what only they have:
 
 1. A node that has left an epoch reports how far its log went (``left``). If this branch has less,
@@ -18,7 +18,7 @@ bridge's epoch one by one, and must bring along what only they have:
    epoch. So if this epoch is the earlier one, the node ends and hands in the same requests unasked
    (``left``). This happens to tabs whose bridge was killed in its own epoch and returns in another.
 5. Each piece of an answer is processed on arrival, and only requests that need replaying are kept
-   (:meth:`ftweb.rejoin.meeting.Meeting.recalled`). Verifying their proofs blocks the bridge, so
+   (:meth:`ftweb.rejoin.replay.Replay.add_recalled`). Verifying their proofs blocks the bridge, so
    pieces are limited to RECALL_CHARS.
 6. Other nodes are still asked until a complete answer has arrived.
 """
@@ -85,7 +85,7 @@ class Recalling:
     def note(self, connection: Connection, told: Sequence[frames.Left]) -> None:
         """Handle a node's reports of the epochs that it left, oldest first (rule 1)."""
         left = told[-1] if told else None  # a node retains only the last one's entries
-        if left is None or connection.node is None or connection.node.node_id != left.node:
+        if left is None or connection.node is None:
             return
         had = self._had(left)
         if had is None or (left.term, left.index) <= had or self._is_known(left):

@@ -1,71 +1,76 @@
-"""Lets a restarted bridge check whether the group has continued without it.
+"""Prepares a bridge's storage for its start.
 
 Without a bridge the tabs continue among themselves. The bridge's storage lacks what they
-acknowledged meanwhile, so a new epoch would compete with theirs. Rules:
+acknowledged meanwhile, so a new epoch would compete with theirs.
 
-1. If the saved configuration has other voters, the bridge does not begin an epoch at first. It
-   continues with its replica as a new node, which is in no configuration yet: it has part of that
-   epoch's log, but has not voted in it.
-2. Tabs look for bridges at their known addresses. When a host finds this one, upkeep makes it a
-   member, and it receives the missing entries like any follower. So the epoch continues.
-3. If no host appears within LISTEN_SECONDS, a new epoch begins as usual. A group that cannot reach
-   this bridge may still exist. So the epoch is provisional until enough of the old voters have been
-   heard (:mod:`ftweb.rejoin.genesis`). If the group appears later, the two epochs meet
-   (:mod:`ftweb.rejoin.meeting`).
+1. If the saved configuration has other voters, the bridge keeps its log and *listens*
+   (:mod:`ftweb.rejoin.life`). It is a new node, which is in no configuration and has not voted.
+   When a host finds it, upkeep makes it a member, and it catches up like any follower.
+2. Otherwise it begins the next epoch, or the first one.
+3. A bridge without the app and without a saved replica joins the epoch of the others.
 """
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Callable
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Protocol
 
-from ftweb.limits import LISTEN_SECONDS
-from ftweb.raft import HardState
-from ftweb.rejoin.genesis import last_configurations
+from ftweb.app.lineage import Rest
+from ftweb.protocol.frames import Left
+from ftweb.raft import HardState, NodeId
+from ftweb.rejoin.genesis import last_configurations, rest_of
 from ftweb.replica.storage import Saved, Storage
 
 
-def may_live_on(saved: Saved | None) -> bool:
-    """Whether a group may have continued without the bridge that saved this (rule 1)."""
-    if saved is None:
-        return False
+class Records(Protocol):
+    """What a bridge keeps beside its replica. Each method may raise ``StorageError``."""
+
+    def new_node_id(self) -> NodeId:
+        """Create and record a node id that was never used."""
+
+    def own_nodes(self) -> list[str]:
+        """This bridge's most recent node ids."""
+
+    def next_epoch(self, node_id: NodeId, left: Iterable[Left] = ()) -> Saved:
+        """Build the start of the next epoch from the saved replica. Only its number is saved.
+
+        Args:
+            node_id: its first voter.
+            left: nodes that are known to have left an epoch.
+        """
+
+    def keep_aside(self) -> None:
+        """Keep a copy of saved data that cannot be merged."""
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Start:
+    """How a bridge starts."""
+
+    node_id: NodeId
+    listens: bool
+    before: Rest | None
+    """Where the saved log ended; None if nothing was saved."""
+
+
+def prepare(storage: Storage, records: Records, *, has_app: bool) -> Start:
+    """Save what the replica starts from.
+
+    Raises:
+        StorageError: the saved replica cannot be trusted, or nothing can be saved.
+        LimitError: the app's initial state is too large.
+    """
+    saved, node_id = storage.load(), records.new_node_id()
+    listens = saved is not None and may_live_on(saved)
+    if saved is not None and listens:
+        term = saved.hard_state.term if saved.hard_state is not None else 0
+        storage.save(Saved(epoch=saved.epoch, hard_state=HardState(term=term, vote=None)))
+    elif saved is not None or has_app:
+        storage.save(records.next_epoch(node_id))
+    return Start(node_id=node_id, listens=listens, before=rest_of(saved) if saved else None)
+
+
+def may_live_on(saved: Saved) -> bool:
+    """Whether a group may have continued without the bridge that saved this."""
     return any(len(configuration.voters) > 1 for configuration in last_configurations(saved))
-
-
-def take_up(storage: Storage, saved: Saved) -> None:
-    """Keep the log for a new node, which has voted for nobody."""
-    term = saved.hard_state.term if saved.hard_state is not None else 0
-    storage.save(Saved(epoch=saved.epoch, hard_state=HardState(term=term, vote=None)))
-
-
-class Returning:
-    """Calls ``begin`` to start a new epoch unless a host appears within ``seconds`` (rule 3)."""
-
-    def __init__(
-        self,
-        *,
-        loop: asyncio.AbstractEventLoop,
-        begin: Callable[[], None],
-        seconds: float = LISTEN_SECONDS,
-    ) -> None:
-        self._begin = begin
-        self._timer: asyncio.TimerHandle | None = loop.call_later(seconds, self._give_up)
-
-    @property
-    def listening(self) -> bool:
-        """Whether the bridge is still waiting for a host."""
-        return self._timer is not None
-
-    def hosted(self) -> None:
-        """Report that a host is reachable (rule 2)."""
-        self.close()
-
-    def close(self) -> None:
-        """Stop waiting."""
-        if self._timer is not None:
-            self._timer.cancel()
-            self._timer = None
-
-    def _give_up(self) -> None:
-        self._timer = None
-        self._begin()

@@ -80,6 +80,8 @@ class NodeHere:
     """How often its client has changed sockets since it came up."""
     left: list[Left] = field(default_factory=list)
     """Its last position in each earlier epoch."""
+    reaches: list[str] = field(default_factory=list)
+    """The members to which it has a data channel."""
     leaving: bool = False
     """Its device may not host any more (:mod:`ftweb.relay.trust`)."""
 

@@ -25,7 +25,7 @@ from typing import Final
 from ftweb.limits import CLAIMANTS, DIRECTORY_TABS, GROUP_NODES, LINK_NODES
 from ftweb.protocol import frames
 from ftweb.rejoin.leavers import Leavers
-from ftweb.rejoin.meeting import Meeting, NoMeeting
+from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.identity import Here
 from ftweb.relay.routes import Routes
@@ -55,7 +55,7 @@ class NodeDirectory:
         loop: asyncio.AbstractEventLoop,
         to_own_node: Callable[[frames.Frame], None],
         leavers: Leavers,
-        meeting: Meeting | NoMeeting,
+        life: EpochLife | NoEpochLife,
     ) -> None:
         self._bridge = here.bridge
         self._device_id = here.device_id
@@ -66,7 +66,7 @@ class NodeDirectory:
         self._loop = loop
         self._to_own_node = to_own_node
         self._leavers = leavers
-        self._meeting = meeting
+        self._life = life
         self._started_at = loop.time()
         self._timer: asyncio.TimerHandle | None = None
         self._sent_at = float("-inf")
@@ -165,7 +165,7 @@ class NodeDirectory:
             since=SINCE_BASE,
             rtt=0.0,
             bridge=self._bridge,
-            replaying=self._meeting.replaying,
+            replaying=self._life.replaying,
         )
 
     def _info(self, connection: Connection) -> frames.NodeInfo:

@@ -62,6 +62,8 @@ class Here:
     """Who was allowed to host at the start (:mod:`ftweb.relay.trust`); None means any device."""
     ack: str = "quorum"
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
+    continues: bool = False
+    """The app goes on without a quorum."""
     standbys: int = STANDBYS
     """How many devices to invite (:mod:`ftweb.relay.invitations`). With 0, no standby is
     reported."""

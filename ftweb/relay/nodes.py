@@ -20,11 +20,12 @@ from typing import Final
 
 from ftweb.epochs import Fork
 from ftweb.errors import CODES, FrameError
+from ftweb.limits import SILENT_VOTER_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.leavers import Leavers
-from ftweb.rejoin.meeting import Meeting, NoMeeting
+from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.rejoin.recall import Recalling
-from ftweb.relay.connection import Connection, NodeHere, Registry
+from ftweb.relay.connection import SILENT, Connection, NodeHere, Registry
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.identity import Here
 from ftweb.relay.invitations import Elsewhere, Invitations
@@ -56,7 +57,7 @@ class Nodes:
         links: Links,
         loop: asyncio.AbstractEventLoop,
         requests: Requests,
-        meeting: Meeting | NoMeeting,
+        life: EpochLife | NoEpochLife,
         to_own_node: Callable[[frames.Frame], None],
         changed: Callable[[], None],
     ) -> None:
@@ -66,14 +67,14 @@ class Nodes:
         self._links = links
         self._loop = loop
         self._requests = requests
-        self._meeting = meeting
+        self._life = life
         self.trust = Trust(here.helpers, replica)
         self._changed = changed
         self.leavers = Leavers(
             wants=lambda left: replica.machine.lineage.wants(left),
             elsewhere=lambda: (one for state in links.routes.bridges for one in state.left),
         )
-        self.recalling = Recalling(forks=self._forks, take=meeting.recalled)
+        self.recalling = Recalling(forks=self._forks, take=life.recalled)
         self.losses = Losses(
             replica=replica,
             registry=registry,
@@ -89,7 +90,7 @@ class Nodes:
             loop=loop,
             to_own_node=to_own_node,
             leavers=self.leavers,
-            meeting=meeting,
+            life=life,
         )
         self.invitations = Invitations(
             places=here.standbys,
@@ -131,16 +132,20 @@ class Nodes:
             since=self.directory.now(),
             epoch=frame.epoch,
             leads=frame.leads,
+            reaches=frame.reaches,
         )
         taken = frame.node_id == self._replica.node_id
         taken |= self._links.routes.is_of_another(frame.node_id, connection.client_id)
+        taken |= any(left.node == frame.node_id for left in self.leavers.resigned(frame.epoch))
+        members = self._replica.status.members
+        taken |= not self.leavers.runs_on(frame.node_id, connection.device_id, members=members)
         if taken or not self._registry.add_node(connection, node):
             raise FrameError("That node id is taken; mint a new one.", code="node_id_in_use")
         connection.renewing = ""
         self._links.routes.claimed_here(frame.node_id)
         node.left = frame.left
         self.leavers.note(frame.node_id, frame.left)
-        self.recalling.note(connection, frame.left)
+        self._recall_from(connection, node)
         self.told(at_once=True)
         self._enter(connection)
         self.losses.came(connection)
@@ -167,13 +172,17 @@ class Nodes:
     ) -> None:
         node.left = frame.left
         wanted = self.leavers.note(node.node_id, frame.left)
-        self.recalling.note(connection, frame.left)
+        self._recall_from(connection, node)
         before, node.epoch = node.leads, frame.epoch
+        covers = (node.visible, node.reaches) != (frame.visible, frame.reaches)
+        node.reaches = frame.reaches
         if (node.visible, before) != (frame.visible, frame.leads) or wanted:
             node.visible, node.leads = frame.visible, frame.leads
             self.told()
-        if frame.leads != before:
-            self._meeting.notice()
+        if covers:
+            self._changed()
+        elif frame.leads != before or frame.left:
+            self._life.notice()
 
     def _forks(self) -> Sequence[Fork] | None:
         """The forks of this bridge's branch; None in a tab, or if they are not known yet."""
@@ -184,17 +193,18 @@ class Nodes:
         """Retry the recalls: the relay's replica may now know what to ask these nodes for."""
         for connection in self._registry.nodes():
             if connection.node is not None:
-                self.recalling.note(connection, connection.node.left)
+                self._recall_from(connection, connection.node)
+
+    def _recall_from(self, connection: Connection, node: NodeHere) -> None:
+        """What the present epoch lacks is known only once the bridge has left it too."""
+        if node.left and node.left[-1].epoch != self._replica.epoch:
+            self.recalling.note(connection, node.left)
 
     def down(self, connection: Connection, frame: frames.NodeDown) -> None:
         """A client reports that its node has ended."""
         node = connection.node
         if node is None or node.node_id != frame.node_id:
-            # The node is already gone, but its last position may still be news.
-            elsewhere = self._links.routes.is_of_another(frame.node_id, connection.client_id)
-            here = self._registry.with_node(frame.node_id) is not None
-            if not (here or elsewhere) and self.leavers.note(frame.node_id, frame.left):
-                self.told()
+            self._reported(connection, frame)
             return
         self._links.broadcast(frame)
         self.leavers.note(node.node_id, frame.left)
@@ -204,6 +214,22 @@ class Nodes:
         self._registry.remove_node(connection)
         self.gone(node.node_id, died=stuck_in is None and frame.reason != "leaving")
         self._changed()
+
+    def _reported(self, connection: Connection, frame: frames.NodeDown) -> None:
+        """A page reports where an earlier node of its tab ended. The socket of the page before a
+        reload may still be open, but a duplicated tab must not speak for a node that runs."""
+        if self._links.routes.is_of_another(frame.node_id, connection.client_id):
+            return
+        holder = self._registry.with_node(frame.node_id)
+        if holder is not None:
+            quiet = self._loop.time() - holder.last_heard > SILENT_VOTER_SECONDS
+            if quiet and holder.device_id == connection.device_id:
+                self.down(holder, frame)
+                holder.wire.close(SILENT, "its tab has a newer page")
+            return
+        if self.leavers.note_from(connection.device_id, frame.node_id, frame.left):
+            self.told()
+        self._life.notice()
 
     def gone(self, node_id: str, *, died: bool) -> None:
         """Report that a node is lost (rule 4)."""

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
+from ftweb.protocol import frames
 from ftweb.relay.connection import Registry
 from ftweb.relay.links import Links
 from ftweb.relay.routes import Remote
+from ftweb.relay.silence import Silence
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
 
@@ -16,6 +20,7 @@ class Reach:
         self._replica = replica
         self._registry = registry
         self._links = links
+        self.silence = Silence()
 
     def send(self, node_id: str, text: str) -> None:
         """Send a frame to a node, wherever it is. Drops the frame if the node is unreachable."""
@@ -63,9 +68,26 @@ class Reach:
     def standbys(self) -> int:
         """How many tabs could take over from the host."""
         tabs = {page.node.node_id for page in self._registry.nodes() if page.node is not None}
-        elsewhere = self._links.routes.known_in(self._replica.epoch)
-        tabs.update(info.node_id for info in elsewhere if info.kind == "tab")
+        tabs.update(info.node_id for info in self.elsewhere() if info.kind == "tab")
         return len(tabs - {self._replica.status.leader_id})
+
+    def elsewhere(self) -> Sequence[frames.NodeInfo]:
+        """The nodes at other bridges."""
+        return self._links.routes.known_in(self._replica.epoch)
+
+    def awake_tabs(self) -> dict[str, str]:
+        """The tabs that are in view or on a bridge's laptop, with their devices."""
+        there = (info for info in self.elsewhere() if info.kind == "tab")
+        tabs = {info.node_id: info.device_id for info in there if info.visible or info.local}
+        for page in self._registry.nodes():
+            node = page.node
+            if node and (node.visible or page.local) and node.node_id not in self.silence.silent:
+                tabs[node.node_id] = "this laptop" if page.local else page.device_id
+        return tabs
+
+    def awake_devices(self) -> int:
+        """How many devices have a tab that is fit to be a voter."""
+        return len(set(self.awake_tabs().values()))
 
     def _remote(self, node_id: str | None) -> Remote | None:
         return self._links.routes.node(node_id, epoch=self._replica.epoch)
@@ -82,11 +104,42 @@ class Reach:
         return sum(map(self._is_here, voters)) - (len(voters) // 2 + 1)
 
     def _is_here(self, voter: str) -> bool:
+        return self._is_connected(voter) and voter not in self.silence.silent
+
+    def _is_connected(self, voter: str) -> bool:
         return (
             voter == self._replica.node_id
             or self._registry.with_node(voter) is not None
             or self._remote(voter) is not None
         )
+
+    def check_silence(self, now: float) -> None:
+        """Update :attr:`silence`. Other bridges answer for the nodes at their sockets."""
+        heard: dict[str, float | None] = {}
+        for member in self._replica.status.members:
+            page = self._registry.with_node(member)
+            if page is not None:
+                heard[member] = page.last_heard
+            else:
+                heard[member] = now if self._is_connected(member) else None
+        self.silence.check(heard, now)
+
+    def majority_is_silent(self) -> bool:
+        """Whether so many voters have been silent for a while that the rest are no majority."""
+        voters = self._replica.status.voters
+        return 2 * len(self.silence.silent.intersection(voters)) >= len(voters) > 0
+
+    def answering(self) -> list[str]:
+        """The voters that were heard a moment ago."""
+        voters, quiet = self._replica.status.voters, self.silence.quiet
+        return [voter for voter in voters if self._is_connected(voter) and voter not in quiet]
+
+    def ask_to_resign(self, node_id: str) -> None:
+        """Ask a voter to resign, if it is a tab at this bridge."""
+        page, replica = self._registry.with_node(node_id), self._replica
+        if page is not None:
+            term, index = replica.node.last_term, replica.node.last_index
+            page.send(frames.Resign(epoch=replica.epoch, term=term, index=index))
 
     def voters_in_words(self) -> str:
         """Describe the voters and the leader, for the log."""

@@ -18,13 +18,13 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import deque
-from collections.abc import Callable
 from typing import Final
 
 from ftweb.app import commands
 from ftweb.errors import CODES
 from ftweb.limits import BENCH_SECONDS, REQUESTS_TRACKED
 from ftweb.protocol.frames import Failure
+from ftweb.rejoin.life import EpochLife
 from ftweb.relay.connection import Registry
 from ftweb.relay.directory import NodeDirectory
 from ftweb.relay.inflight import InFlight, Key
@@ -40,7 +40,7 @@ OBJECTION_SECONDS: Final = 0.5
 
 
 class Referee(Arbiter):
-    """See the rules above. ``begin_epoch`` starts a new epoch from what the bridge has saved."""
+    """Settles disputes by overruling the epoch."""
 
     def __init__(
         self,
@@ -50,14 +50,14 @@ class Referee(Arbiter):
         directory: NodeDirectory,
         inflight: InFlight,
         loop: asyncio.AbstractEventLoop,
-        begin_epoch: Callable[[], None],
+        life: EpochLife,
     ) -> None:
         self._replica = replica
         self._registry = registry
         self._directory = directory
         self._inflight = inflight
         self._loop = loop
-        self._begin_epoch = begin_epoch
+        self._life = life
         self._disputed: deque[Key] = deque(maxlen=REQUESTS_TRACKED)
         self._timer: asyncio.TimerHandle | None = None
 
@@ -100,7 +100,7 @@ class Referee(Arbiter):
                 )
                 self._inflight.poison(key, NOT_REPEATABLE)
             self._disputed.append(key)
-        self._begin_epoch()
+        self._life.overrule()
 
 
 def _key(command: commands.Request) -> Key:

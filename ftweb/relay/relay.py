@@ -3,8 +3,9 @@
 1. **Consensus** frames go to their addressee: the bridge's own replica, a node at one of its
    sockets, or a node at another bridge, over a link. A frame is dropped if it names a sender other
    than the socket's node, or another epoch. So is a leader's message from a node that may not lead
-   (:mod:`ftweb.raft.membership`), or one with forged requests (:mod:`ftweb.relay.witness`). A
-   replica without an epoch takes the first one that it hears from.
+   (:mod:`ftweb.raft.membership`). A leader that sends a forged request is disconnected and
+   overruled (:mod:`ftweb.relay.proof_filter`). A replica without an epoch takes the first one that
+   it hears from.
 2. **Requests** go to the host, wherever it is (:mod:`ftweb.relay.requests`).
 3. :mod:`ftweb.relay.directory` tells nodes here, and over links, **who can be reached**.
 4. **Signals** go from client to client (:mod:`ftweb.relay.signaling`).
@@ -13,7 +14,7 @@
 6. A frame is either delivered here or passed on, and a link carries it once. If a request still
    arrives twice, its session makes sure that it takes effect once.
 7. Nodes at bridges in another epoch cannot be reached, since they belong to another history.
-   :mod:`ftweb.rejoin.meeting` deals with that (:meth:`Relay.meet`).
+   :mod:`ftweb.rejoin.life` deals with that.
 8. Counting heads takes time in proportion to all clients. So in a crowd it is done at most
    STATUS_PER_SECOND times a second, not for each client and each report. Losses do not wait.
 """
@@ -28,25 +29,27 @@ from typing import Final
 
 import msgspec
 
-from ftweb.app import Effect, Replied
+from ftweb.app import Effect, Replied, Sent
 from ftweb.app.asked import Verifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
 from ftweb.limits import LINK_DEVICES, STATUS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
-from ftweb.rejoin.meeting import Meeting, NoMeeting, Relaying
-from ftweb.relay import links, signaling
+from ftweb.rejoin import tab_epochs
+from ftweb.rejoin.life import EpochLife, NoEpochLife
+from ftweb.relay import cover, links, signaling
 from ftweb.relay.balance import Balance
 from ftweb.relay.connection import REPLACED, Connection, Registry
 from ftweb.relay.early import EarlyReplies
 from ftweb.relay.identity import DEVICE_CHARS, Here, Hosting, bridges, participants, welcome
 from ftweb.relay.nodes import Nodes
+from ftweb.relay.proof_filter import ProofFilter
 from ftweb.relay.reach import Reach
 from ftweb.relay.referee import Referee
 from ftweb.relay.requests import Requests
+from ftweb.relay.silence import CHECK_SECONDS
 from ftweb.relay.stream import Stream
-from ftweb.relay.witness import Witness
 from ftweb.replica.checker import OBJECTION
 from ftweb.replica.replica import Listener, NodeStatus, Replica
 
@@ -60,16 +63,15 @@ CROWD: Final = 100
 """Rule 8 applies above this many clients at a linked bridge, and always with many bridges."""
 
 
-class Relay(Listener, links.Listener, Relaying):
+class Relay(Listener, links.Listener):
     """Routes frames, and listens to its own replica.
 
     Args:
-        meeting: deals with other epochs; None in a tab.
+        life: begins and joins epochs; None in a tab.
         verifier: checks who has sent requests; None in a tab.
         to_own_node: delivers a frame to the relay's node; ``replica.receive`` by default.
         on_hosting: called when the host or the quorum changes.
         on_links: called when anything about the other bridges changes.
-        begin_epoch: starts a new epoch from what the bridge has saved; None in a tab.
     """
 
     def __init__(
@@ -79,24 +81,24 @@ class Relay(Listener, links.Listener, Relaying):
         replica: Replica,
         registry: Registry,
         loop: asyncio.AbstractEventLoop,
-        meeting: Meeting | None = None,
+        life: EpochLife | None = None,
         verifier: Verifier | None = None,
         to_own_node: Callable[[frames.Frame], None] | None = None,
         on_hosting: Callable[[Hosting], None] = lambda hosting: None,
         on_links: Callable[[], None] = lambda: None,
-        begin_epoch: Callable[[], None] | None = None,
     ) -> None:
         self._here = here
         self._replica = replica
         self._registry = registry
-        self._meeting = meeting or NoMeeting()
-        self._witness = Witness(replica, verifier, loop)
+        self._life = life or NoEpochLife()
+        self._proofs = ProofFilter(replica, verifier)
         self._give_own_node = to_own_node or replica.receive
         self._on_hosting = on_hosting
         self._on_links = on_links
         self._loop = loop
         self._review_timer: asyncio.TimerHandle | None = None
-        self._stream = Stream(registry=registry, loop=loop)
+        # A tab's replies exist only in memory, and a bridge may have gone on without them.
+        self._stream = Stream(registry=registry, loop=loop, unsure=here.continues and not life)
         self.links = links.Links(bridge=here.bridge, start=here.start, loop=loop, listener=self)
         self.reach = Reach(replica=replica, registry=registry, links=self.links)
         self._helpers = replica.machine.helpers
@@ -104,7 +106,7 @@ class Relay(Listener, links.Listener, Relaying):
             stream=self._stream,
             replica=replica,
             reach=self.reach,
-            meeting=self._meeting,
+            life=self._life,
             verifier=verifier,
         )
         self.inflight = self._requests.inflight
@@ -116,12 +118,12 @@ class Relay(Listener, links.Listener, Relaying):
             links=self.links,
             loop=loop,
             requests=self._requests,
-            meeting=self._meeting,
+            life=self._life,
             to_own_node=self._to_own_node,
             changed=self._tell_hosting,
         )
         self.leavers, self.trust = self._nodes.leavers, self._nodes.trust
-        self._referee = self._make_referee(loop, begin_epoch)
+        self._referee = self._make_referee(life)
         self.balance = Balance(
             registry=registry, own=here.bridge, loop=loop, links=self.links, replica=replica
         )
@@ -132,22 +134,21 @@ class Relay(Listener, links.Listener, Relaying):
         self.hosting = Hosting(epoch=0, term=0, host=None, quorum=False)
         self._stream.restored(replica.epoch, replica.machine)
         self._nodes.directory.changed()
-        self._meeting.start(self)
+        self._silence_timer = loop.call_later(CHECK_SECONDS, self._check_silence) if life else None
+        self._life.attach(self)
 
-    def _make_referee(
-        self, loop: asyncio.AbstractEventLoop, begin_epoch: Callable[[], None] | None
-    ) -> Referee | None:
+    def _make_referee(self, life: EpochLife | None) -> Referee | None:
         """Only at a bridge, with active replication."""
         checker = self._replica.checker
-        if checker is None or begin_epoch is None:
+        if checker is None or life is None:
             return None
         checker.arbiter = referee = Referee(
             replica=self._replica,
             registry=self._registry,
             directory=self._nodes.directory,
             inflight=self.inflight,
-            loop=loop,
-            begin_epoch=begin_epoch,
+            loop=self._loop,
+            life=life,
         )
         return referee
 
@@ -155,8 +156,10 @@ class Relay(Listener, links.Listener, Relaying):
         """Stop the timers, close the links."""
         if self._referee is not None:
             self._referee.close()
-        if self._review_timer is not None:
-            self._review_timer.cancel()
+        for timer in (self._review_timer, self._silence_timer):
+            if timer is not None:
+                timer.cancel()
+        self._life.close()
         self._stream.close()
         self._nodes.close()
         self.links.close()
@@ -217,6 +220,9 @@ class Relay(Listener, links.Listener, Relaying):
                 pass
             case frames.Resync():
                 self._stream.resync(connection)
+            case frames.Continue():
+                if connection.presenter:
+                    self._life.stop_waiting()
             case frames.Volunteer() if self._here.bridge:  # a tab has no Python to give
                 self._nodes.invitations.volunteer(connection, frame)
             case frames.NodeUp():
@@ -256,7 +262,13 @@ class Relay(Listener, links.Listener, Relaying):
             return  # fenced: from a history that has been replaced
         if node is None or node.node_id != frame.sender:
             raise FrameError("A node may send consensus frames only after its node_up, as itself.")
-        self._witness.check_log(frame)
+        if frame.kind in tab_epochs.KINDS:
+            return
+        if (signed := self._proofs.before_forgery(frame)) is not None:
+            if self._may_lead(frame.sender):
+                self._to_own_node(signed)
+                self._life.overrule()
+            raise FrameError("An entry holds a request that was never made.", code="bad_proof")
         if self._referee is not None and frame.kind == OBJECTION:
             self._referee.objection(frame.sender)
         elif frame.to == self._replica.node_id:
@@ -269,7 +281,17 @@ class Relay(Listener, links.Listener, Relaying):
         replica = self._replica
         return replica.status.failed or replica.node.membership.may_lead(NodeId(node_id))
 
-    # --- the meeting of two epochs ------------------------------------------------------------
+    def _check_silence(self) -> None:
+        self._silence_timer = self._loop.call_later(CHECK_SECONDS, self._check_silence)
+        silence = self.reach.silence
+        quiet, silent = silence.quiet, silence.silent
+        self.reach.check_silence(self._loop.time())
+        if silence.silent != silent:
+            self._tell_hosting()
+        elif silence.quiet != quiet:
+            self._life.notice()
+
+    # --- for the life of the epoch ------------------------------------------------------------
 
     def others(self) -> list[frames.LinkState]:
         """The latest reports of the other reachable bridges, nearest first."""
@@ -284,22 +306,25 @@ class Relay(Listener, links.Listener, Relaying):
         leading = [c.node.leads for c in self._registry.nodes() if c.node and c.node.leads]
         return [leads.history for leads in leading if leads.history is not None]
 
-    def has_quorum(self) -> bool:
-        return self.reach.has_quorum()
-
-    def host_id(self) -> str | None:
-        return self.reach.host()
+    def forget_claims(self) -> None:
+        for connection in self._registry.nodes():
+            if connection.node is not None:
+                connection.node.leads = None
 
     def replace_nodes(self) -> None:
         self._nodes.replace_all()
 
-    def release(self) -> None:
+    def release(self, messages: Sequence[Sent] = ()) -> None:
+        self._stream.send_late(messages)
         self._requests.release(self._registry.client)
 
-    def replay(self, forward: frames.Forward) -> bool:
+    def withhold_state(self, behind: bool) -> None:
+        self._stream.withhold(behind)
+
+    def replay(self, forward: frames.Forward) -> None:
         if self._referee is not None:
             forward = msgspec.structs.replace(forward, refuse=None)  # only a tab says so
-        return self._requests.replay(forward)
+        self._requests.replay(forward)
 
     # --- links --------------------------------------------------------------------------------
 
@@ -318,7 +343,7 @@ class Relay(Listener, links.Listener, Relaying):
             clients=len(self._registry),
             presenters=self._registry.presenters,
             devices=devices[:LINK_DEVICES],
-            history=self._meeting.summary(),
+            history=self._life.summary(),
             left=self.leavers.told(),
         )
 
@@ -335,7 +360,7 @@ class Relay(Listener, links.Listener, Relaying):
                     self.reach.send_here(to, text)
             case frames.Forward():
                 try:
-                    self._witness.check_request(frame)
+                    self._proofs.check_request(frame)
                 except FrameError as error:
                     _log.warning("Dropped a request that came over a link: %s", error)
                 else:
@@ -345,6 +370,7 @@ class Relay(Listener, links.Listener, Relaying):
                 for request in frame.requests:
                     self.arrived(to, request, codec.encode(request))
             case frames.NodeDown():
+                self.leavers.note(frame.node_id, frame.left)
                 self.links.left(frame.node_id)
                 if frame.request is not None:
                     self._requests.stuck(frame.request, frame.node_id)
@@ -384,7 +410,7 @@ class Relay(Listener, links.Listener, Relaying):
         self._nodes.directory.changed()
         self._tell_hosting()
         self._on_links()
-        self._meeting.notice()
+        self._life.notice()
 
     def tell(self) -> None:
         self._nodes.told(at_once=True)
@@ -421,7 +447,7 @@ class Relay(Listener, links.Listener, Relaying):
         if self._replica.machine.helpers is not self._helpers:
             self._nodes.review()
             self._tell_hosting()
-        self._meeting.applied(effects)
+        self._life.applied(effects)
 
     def restored(self) -> None:
         self._stream.restored(self._replica.epoch, self._replica.machine)
@@ -431,8 +457,8 @@ class Relay(Listener, links.Listener, Relaying):
             self.leavers.note(left.node, [left])
         self._tell_hosting()
         self._nodes.told(at_once=True)  # a new epoch may have come with a new node
+        self._nodes.recall()  # first: a node keeps the entries of one epoch only
         self._nodes.entered()
-        self._nodes.recall()
 
     def status(self, status: NodeStatus) -> None:
         leader = (status.epoch, status.term, status.leader_id)
@@ -449,9 +475,8 @@ class Relay(Listener, links.Listener, Relaying):
             connection.fail(error.code, error.message)
 
     def _tell_hosting(self) -> None:
-        status = self._replica.status
+        status, here = self._replica.status, self._here
         host_id, quorum = self.reach.host(), self.reach.has_quorum()
-        self._witness.sees(quorum=quorum)
         self._provisional = self._replica.machine.lineage.provisional
         self._helpers = self._replica.machine.helpers
         there, helpers = self.links.routes.bridges, self.trust.helpers
@@ -470,6 +495,11 @@ class Relay(Listener, links.Listener, Relaying):
                 provisional=self._provisional,
                 helpers=None if helpers is None else list(helpers),
                 standbys=self.reach.standbys() if self._here.standbys else 0,
+                awake=cover.awake_standbys(status, self.reach) if here.standbys else 0,
+                covered=bool(here.bridge)
+                and cover.survives_laptop(
+                    status, self.reach, self._registry, continues=here.continues
+                ),
                 storage_failed=status.failed and bool(self._here.bridge),
             ),
             way=self.reach.way_to_host(),
@@ -478,4 +508,4 @@ class Relay(Listener, links.Listener, Relaying):
         if hosting != self.hosting:
             self.hosting = hosting
             self._on_hosting(hosting)
-        self._meeting.notice()
+        self._life.notice()

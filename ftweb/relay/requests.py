@@ -4,7 +4,7 @@
    checks that; a tab cannot, and passes it on. Nothing is queued: without a host the request is
    dropped, and clients repeat whatever gets no answer.
 2. If the replica already has the reply, it is sent at once.
-3. While a client's requests from another epoch are replayed (:mod:`ftweb.rejoin.meeting`), its
+3. While a client's requests from another epoch are replayed (:mod:`ftweb.rejoin.replay`), its
    newer ones wait.
 4. :mod:`ftweb.relay.inflight` finds requests that kill hosts. This includes replayed ones, since a
    request may hang on another epoch's state.
@@ -26,7 +26,7 @@ from ftweb.app.asked import Verifier
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import HELD_CHARS, PENDING_REQUESTS, SESSIONS
 from ftweb.protocol import codec, frames
-from ftweb.rejoin.meeting import Meeting, NoMeeting
+from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay.connection import Connection
 from ftweb.relay.inflight import InFlight, Key
 from ftweb.relay.reach import Reach
@@ -43,13 +43,13 @@ class Requests:
         stream: Stream,
         replica: Replica,
         reach: Reach,
-        meeting: Meeting | NoMeeting,
+        life: EpochLife | NoEpochLife,
         verifier: Verifier | None,
     ) -> None:
         self._stream = stream
         self._replica = replica
         self._reach = reach
-        self._meeting = meeting
+        self._life = life
         self._verifier = verifier
         self._held: dict[str, dict[int, tuple[Connection, frames.Request, str]]] = {}
         """Client id → serial → waiting request (rule 3)."""
@@ -96,7 +96,7 @@ class Requests:
             connection.send(frames.Reply(serial=request.serial, error=failure))
             return
         self._check(connection, request)
-        if self._meeting.holds(connection.client_id):
+        if self._life.holds(connection.client_id):
             self._hold(connection, request, text)
             return
         key: Key = (connection.client_id, request.session, request.serial)
@@ -154,18 +154,17 @@ class Requests:
                 if client(connection.client_id) is connection:
                     self.request(connection, request, text)
 
-    def replay(self, forward: frames.Forward) -> bool:
-        """Send a request from another epoch to the current host; False if there is none."""
+    def replay(self, forward: frames.Forward) -> None:
+        """Send a request from another epoch to the current host, if there is one."""
         host = self._reach.host()
         if host is None:
-            return False
+            return
         status = self._replica.status
         present = msgspec.structs.replace(forward, epoch=status.epoch, term=status.term)
         key: Key = (forward.source.client_id, forward.session, forward.serial)
         released = self.inflight.forward(key, host, present)
         if released is not None:
             self._send(host, released)
-        return True
 
     def stuck(self, request: frames.RequestId, host: str) -> None:
         """The watchdog of a host, here or elsewhere, had to end the worker that ran this."""
@@ -183,7 +182,7 @@ class Requests:
         """Send the replies that came in a snapshot. Their clients would take seconds to retry."""
         for key in self.inflight.unanswered:
             replied = self._replica.machine.reply_for(*key)
-            if replied is not None and not self._meeting.holds(replied.client_id):
+            if replied is not None and not self._life.holds(replied.client_id):
                 self._stream.reply(replied)
                 self.answered(replied)
 

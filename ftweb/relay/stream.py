@@ -17,7 +17,8 @@ Rules:
    a single one for everything.
 5. The last OUTBOX_REPLAY messages, and outcomes of what was answered provisionally, are kept. A
    client that returns names the entry of its last message, gets everything from there on, and
-   ignores what it has seen. A new client gets no old messages.
+   ignores what it has seen. A new client gets no old messages. They are kept into an epoch that
+   continues this one.
 6. A client that sees nothing of a change is sent nothing, and keeps its earlier index. Once the
    bridge has dropped the patches after that index, an empty change moves the client forward.
 7. A new host, a lost or restored quorum, and changes of the bridges are reported at once, head
@@ -26,6 +27,8 @@ Rules:
    once, not three times, while waiting votes need the bandwidth. If the same host returns, or is
    reached over another socket, its absence is reported first: requests were lost meanwhile, and
    pages repeat them when they see a change. A crowd hears head counts less often.
+8. While the state is known to lack acknowledged requests, no client is given it as a whole. Pages
+   keep the one that they have, and newcomers wait.
 """
 
 from __future__ import annotations
@@ -72,6 +75,17 @@ class _Entry(Record, frozen=True):
     """The full patch, if any of it is hidden."""
     owners: frozenset[str] = frozenset()
     """Devices whose view of it differs from the public one."""
+
+
+class _Message(Record, frozen=True):
+    """A message or an outcome that is kept for clients that return."""
+
+    epoch: int
+    index: int
+    to: tuple[str, ...] | None
+    frame: Prepared
+    anyway: bool
+    """Clients that are new here get it too."""
 
 
 class _News:
@@ -137,9 +151,14 @@ def _patch(encoded: Iterable[bytes]) -> bytes:
 
 
 class Stream:
-    """Turns the replica's effects into frames for clients."""
+    """Turns the replica's effects into frames for clients. With ``unsure`` every reply is marked
+    provisional."""
 
-    def __init__(self, *, registry: Registry, loop: asyncio.AbstractEventLoop) -> None:
+    def __init__(
+        self, *, registry: Registry, loop: asyncio.AbstractEventLoop, unsure: bool = False
+    ) -> None:
+        self._unsure = unsure
+        self._withheld = False
         self._registry = registry
         self._loop = loop
         self._machine: Machine | None = None
@@ -153,8 +172,7 @@ class Stream:
         self._state_frame: Prepared | None = None
         self._shown: view.Shown | None = None
         """The state in that frame; None if nothing in it is hidden from anybody."""
-        self._messages: deque[tuple[int, tuple[str, ...] | None, Prepared, bool]] = deque()
-        """Log index, recipients, frame, and whether clients that are new here get it too."""
+        self._messages: deque[_Message] = deque()
         self._message_bytes = 0
         self._first_seen: OrderedDict[str, int] = OrderedDict()
         self._flush_timer: asyncio.TimerHandle | None = None
@@ -178,7 +196,9 @@ class Stream:
 
     def restored(self, epoch: int, machine: Machine) -> None:
         """The replica's state was replaced as a whole."""
-        if epoch != self._epoch:
+        forks = machine.lineage.forks[-1:]
+        continues = any(fork.epoch == self._epoch and fork.index >= self._head for fork in forks)
+        if epoch != self._epoch and not continues:
             self._messages.clear()
             self._message_bytes = 0
         self._epoch = epoch
@@ -208,16 +228,30 @@ class Stream:
                 case Outcome():
                     self._outcome(effect)
 
+    def send_late(self, messages: Sequence[Sent]) -> None:
+        """Send the messages of entries that only the start of this epoch has committed."""
+        if messages:
+            self._flush_now()  # a client forgets the messages that it has seen with the old state
+        for message in messages:
+            self._sent(message)
+
+    def withhold(self, behind: bool) -> None:
+        """Set whether the state is known to be behind (rule 8)."""
+        if self._withheld and not behind:
+            self._want_flush()
+        self._withheld = behind
+
     def reply(self, replied: Replied) -> None:
         """Give a client its answer, if it is here; if not, it will ask again."""
         connection = self._registry.client(replied.client_id)
         if connection is not None:
+            provisional = self._machine is not None and self._machine.lineage.provisional
             connection.send(
                 frames.Reply(
                     serial=replied.serial,
                     payload=replied.payload,
                     error=replied.error,
-                    provisional=self._machine is not None and self._machine.lineage.provisional,
+                    provisional=provisional or self._unsure,
                 )
             )
 
@@ -240,14 +274,22 @@ class Stream:
         self._first_seen.move_to_end(connection.client_id)
         if len(self._first_seen) > SESSIONS:
             self._first_seen.popitem(last=False)
-        handled = hello.message_index if hello.epoch == self._epoch else 0
-        for index, to, prepared, anyway in self._messages:
-            if (index <= first_seen and not anyway) or index < handled:
-                continue  # entry ``handled`` is sent again: it may hold several messages
-            if to is None or connection.client_id in to:
-                connection.send_prepared(prepared)
+        for message in self._messages:
+            new = message.anyway or message.index > first_seen
+            mine = message.to is None or connection.client_id in message.to
+            if new and mine and self._has_missed(hello, message):
+                connection.send_prepared(message.frame)
         if self._status_frame is not None:
             connection.send_prepared(self._status_frame)
+
+    def _has_missed(self, hello: frames.Hello, message: _Message) -> bool:
+        if message.epoch == self._epoch:
+            # The entry that it handled last is sent again: it may hold several messages.
+            return hello.epoch != self._epoch or message.index >= hello.message_index
+        # With the state of a new epoch, a client forgets which messages it has seen.
+        if message.epoch == hello.epoch:
+            return message.index > hello.message_index
+        return 0 < hello.epoch < message.epoch
 
     def resync(self, connection: Connection) -> None:
         """Send the whole state on request. It can be 4 MiB, so repeated requests must wait."""
@@ -306,6 +348,11 @@ class Stream:
             wait = self._flushed_at + pause - self._loop.time()
             self._flush_timer = self._loop.call_later(max(0.0, wait), self._flush)
 
+    def _flush_now(self) -> None:
+        if self._flush_timer is not None:
+            self._flush_timer.cancel()
+        self._flush()
+
     def _flush(self) -> None:
         self._flush_timer = None
         self._flushed_at = self._loop.time()
@@ -330,6 +377,8 @@ class Stream:
             if seen not in news:
                 news[seen] = _News([entry for entry in self._patches if entry.index > seen])
             frame = self._change(connection, news[seen])
+        elif self._withheld:
+            return True
         else:
             frame = self._whole_state(connection, self._machine)
         connection.state_epoch = self._epoch
@@ -406,10 +455,10 @@ class Stream:
     def _keep_message(
         self, index: int, to: tuple[str, ...] | None, prepared: Prepared, *, anyway: bool
     ) -> None:
-        self._messages.append((index, to, prepared, anyway))
+        self._messages.append(_Message(self._epoch, index, to, prepared, anyway))
         self._message_bytes += _size(prepared)
         while len(self._messages) > OUTBOX_REPLAY or self._message_bytes > OUTBOX_BYTES:
-            self._message_bytes -= _size(self._messages.popleft()[2])
+            self._message_bytes -= _size(self._messages.popleft().frame)
 
     # --- status -----------------------------------------------------------------------------
 
@@ -471,7 +520,10 @@ def _route(status: frames.Status) -> tuple[int, int, str | None]:
 
 def _pause(told: frames.Status, status: frames.Status) -> float:
     """The seconds between non-urgent statuses (rule 7). Many bridges make a status long."""
-    if (status.successors, status.presenters) != (told.successors, told.presenters):
+    if (status.successors, status.presenters) != (told.successors, told.presenters) or (
+        status.awake > 0,
+        status.covered,
+    ) != (told.awake > 0, told.covered):
         return 1 / STATUS_PER_SECOND
     cost = status.participants * max(1, len(status.bridges) / FEW_BRIDGES)
     return max(1 / STATUS_PER_SECOND, min(HEAD_COUNT_SECONDS, cost / HEAD_COUNTS_PER_SECOND))
@@ -486,5 +538,12 @@ def _is_urgent(told: frames.Status, status: frames.Status) -> bool:
 def _urgent_of(status: frames.Status) -> frames.Status:
     bridges = [msgspec.structs.replace(bridge, clients=0) for bridge in status.bridges]
     return msgspec.structs.replace(
-        status, participants=0, presenters=0, standbys=0, bridges=bridges, successors=[]
+        status,
+        participants=0,
+        presenters=0,
+        standbys=0,
+        awake=0,
+        covered=False,
+        bridges=bridges,
+        successors=[],
     )

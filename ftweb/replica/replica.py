@@ -241,13 +241,26 @@ class Replica:
                 break
         self.wake()
 
-    def begin(self, beginning: Saved, *, node_id: NodeId | None = None) -> None:
+    def rename(self, node_id: NodeId) -> None:
+        """Carry on as a new node with the same log, since the old one has resigned."""
+        self._stop_hosting()
+        self._inbox.clear()
+        self.node_id = node_id
+        self.node.rename(node_id, self.clock.monotonic())
+        self._view = ()
+        self._tell_status()
+        self.wake()
+
+    def begin(
+        self, beginning: Saved, *, node_id: NodeId | None = None, retain: bool = False
+    ) -> None:
         """Leave this epoch to begin or join another.
 
         Args:
             beginning: the new epoch's initial data, which is saved first. To join, pass only the
                 epoch's number.
             node_id: a new id for this node, needed if it may meet members of the old epoch.
+            retain: keep the old entries for a bridge to recall. A bridge has its journal instead.
 
         Raises:
             StorageError: saving failed, and the replica stays in the old epoch.
@@ -255,7 +268,7 @@ class Replica:
         self._storage.save(beginning)
         self._stop_hosting()
         self._note_left()
-        self._retained.left(0, ())  # the journal serves this purpose here
+        self._retained.left(self.epoch if retain else 0, self.node.entries_after(0), self._branch())
         self._inbox.clear()  # leftover frames could pull us back into the old epoch
         self.node_id = node_id or self.node_id
         self._reset(beginning)

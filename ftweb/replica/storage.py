@@ -4,7 +4,7 @@ A tab's node ends with its page, and a reloaded tab is a new node, so memory is 
 are shared with the node's log and take no extra room. A bridge keeps its replica in SQLite
 (:mod:`ftweb.bridge.replica.sqlite`).
 
-A bridge may stop at any moment while it goes to another epoch (:mod:`ftweb.rejoin.meeting`), and
+A bridge may stop at any moment while it goes to another epoch (:mod:`ftweb.rejoin.life`), and
 must lose nothing. So its storage is :class:`Switching`: the new replica stays in memory until it
 has caught up, and the old one stays on disk. Then one transaction replaces the old replica with the
 new one and the requests that must be run again.

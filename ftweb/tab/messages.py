@@ -33,6 +33,13 @@ class Over(_Message, frozen=True, tag="over"):
     """The node's epoch was replaced: hand in what others may not know, and stop."""
 
 
+class Resigned(_Message, frozen=True, tag="resigned"):
+    """The net worker has resigned for this node, and passes on none of its frames. It keeps its
+    log, and comes :class:`Up` again under a new id."""
+
+    node_id: frames.Id
+
+
 class Bridge(_Message, frozen=True, tag="bridge"):
     """The main socket has been opened, perhaps to another bridge."""
 
@@ -83,7 +90,9 @@ class Bridges(_Message, frozen=True, tag="bridges"):
     bridges: list[frames.BridgeAddress]
 
 
-type Incoming = FrameIn | Over | Bridge | Access | Linked | WireOpen | WireIn | WireClosed | Bridges
+type Incoming = (
+    FrameIn | Over | Resigned | Bridge | Access | Linked | WireOpen | WireIn | WireClosed | Bridges
+)
 
 
 class Options(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):

@@ -12,6 +12,8 @@
    (:mod:`ftweb.rejoin.genesis`).
 6. The net worker is told before and after each handler runs. If a handler hangs, it can end this
    worker; nothing inside the worker could.
+7. It follows a later epoch only if a bridge leads it there, or a tab has begun one that has its
+   whole log (:mod:`ftweb.rejoin.tab_epochs`).
 """
 
 from __future__ import annotations
@@ -32,10 +34,12 @@ from ftweb.flyweb.service import Service
 from ftweb.flyweb.submitter import Submitter
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId, Role
-from ftweb.rejoin.meeting import summary_of
+from ftweb.rejoin import tab_epochs
+from ftweb.rejoin.genesis import beginning
+from ftweb.rejoin.life import summary_of
 from ftweb.replica.driver import drive
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
-from ftweb.replica.storage import MemoryStorage
+from ftweb.replica.storage import MemoryStorage, Saved
 from ftweb.tab import messages
 from ftweb.tab.relay import SETTLE_SECONDS, TabRelay
 
@@ -96,7 +100,7 @@ class TabNode(Listener):
         http_url: the WebSocket through which HTTP is answered.
         open_socket: opens that socket; None turns HTTP off.
         load: loads another version of the app, by the hash of its bundle.
-        make_replica: lets the simulator set small limits and observe storage.
+        make_replica, make_epoch: let the simulator set small limits and observe storage.
     """
 
     def __init__(
@@ -112,6 +116,7 @@ class TabNode(Listener):
         open_socket: OpenSocket | None = None,
         load: Callable[[str], Awaitable[Server]] | None = None,
         make_replica: Callable[..., Replica] = Replica,
+        make_epoch: Callable[..., Saved] = beginning,
     ) -> None:
         self._loop = loop
         self._tell = tell
@@ -119,9 +124,18 @@ class TabNode(Listener):
         self._trusted = server.hosting == "trusted"
         self._relay: TabRelay | None = None
         self._settling: asyncio.TimerHandle | None = None
-        self._replica = make_replica(
-            node_id=node_id, storage=MemoryStorage(), clock=clock, server=server
-        )
+        storage = MemoryStorage()
+        self._replica = make_replica(node_id=node_id, storage=storage, clock=clock, server=server)
+        self._epochs: tab_epochs.TabEpochs | None = None
+        if server.on_quorum_loss == "continue":
+            self._epochs = tab_epochs.TabEpochs(
+                replica=self._replica,
+                storage=storage,
+                loop=loop,
+                device_id=welcome.device_id,
+                build=make_epoch,
+            )
+        self._linked = True
         self._replica.on_begin, self._replica.on_end = self._begin, self._end
         self._replica.listener = self
         self._whereabouts = Whereabouts(self._replica.receive)
@@ -173,6 +187,7 @@ class TabNode(Listener):
             case messages.FrameIn(text=text):
                 self._frame(text)
             case messages.Linked(bridge=bridge):
+                self._linked = bridge
                 if not bridge:
                     self._whereabouts.of_bridge(NOBODY)
             case messages.WireOpen() as opened:
@@ -189,6 +204,10 @@ class TabNode(Listener):
                 for piece in self._replica.end():
                     self.send(piece)
                 self._tell(messages.HandedIn())
+            case messages.Resigned(node_id=node_id):
+                self._tell(messages.Up(node_id=node_id))
+                self._position = (0, 0, 0)
+                self._replica.rename(NodeId(node_id))
             case messages.Bridge(http_url=url):
                 if self._port is not None:
                     self._port.at(url)
@@ -212,7 +231,9 @@ class TabNode(Listener):
 
     def hear(self, frame: frames.Frame) -> None:
         """Handle a frame of the wire protocol."""
-        if type(frame) is frames.Directory:  # isinstance is slow when it returns False
+        if type(frame) is frames.Raft:  # isinstance is slow when it returns False
+            self._consensus(frame)
+        elif type(frame) is frames.Directory:
             self._whereabouts.of_bridge(frame)
         elif type(frame) is frames.Forwards:
             for request in frame.requests:
@@ -222,6 +243,13 @@ class TabNode(Listener):
         elif self._loading is not None and type(frame) is frames.Forward:
             self._waiting.append(frame)
         else:
+            self._replica.receive(frame)
+
+    def _consensus(self, frame: frames.Raft) -> None:
+        if frame.kind in tab_epochs.KINDS:
+            if self._epochs is not None:
+                self._epochs.hear(frame)
+        elif self._linked or not 0 < self._replica.epoch < frame.epoch:
             self._replica.receive(frame)
 
     # --- while the app is being written --------------------------------------------------------
@@ -266,6 +294,7 @@ class TabNode(Listener):
                 welcome=self._welcome,
                 tell=self._tell,
                 trusted=self._trusted,
+                continues=self._epochs is not None,
             )
             self._settling = self._loop.call_later(SETTLE_SECONDS, self._settled)
         return self._relay
@@ -309,6 +338,8 @@ class TabNode(Listener):
         """Report the status, or the replica's failure, to the net worker."""
         if self._relay is not None:
             self._relay.relay.status(status)
+        if self._epochs is not None:
+            self._epochs.changed()
         if status.failed:
             self._tell(messages.Failed(stage="node", message="The replica has stopped."))
             return

@@ -120,6 +120,7 @@ class TabRelay:
         welcome: a bridge's welcome, which describes the server and this tab's client.
         tell: posts a message to the net worker.
         trusted: the presenter decides which devices may run a node.
+        continues: the app goes on without a quorum.
     """
 
     def __init__(
@@ -131,6 +132,7 @@ class TabRelay:
         welcome: frames.Welcome,
         tell: Callable[[messages.Outgoing], None],
         trusted: bool = False,
+        continues: bool = False,
     ) -> None:
         self._loop = loop
         self._own_client = welcome.client_id
@@ -151,6 +153,7 @@ class TabRelay:
                 runtime_url=welcome.runtime,
                 join_url="",
                 helpers=() if trusted else None,
+                continues=continues,
             ),
             replica=replica,
             registry=self._registry,

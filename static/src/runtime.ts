@@ -156,6 +156,7 @@ export class Runtime {
       status,
       runtime: start.runtime,
       rtc: start.rtc,
+      positions: start.positions ?? "",
       visible,
       barred,
       spawnNode: (url) => world.spawnNode(url),
@@ -290,6 +291,9 @@ export class Runtime {
         break;
       case "invite":
         this.standby?.invited();
+        break;
+      case "resign":
+        this.standby?.askedToResign(frame);
         break;
       case "signal":
         this.standby?.signalled(frame);

@@ -123,8 +123,8 @@ export const MEET_MS = 3_000;
 export const HAND_IN_MS = 2_000;
 
 /**
- * For this long, a hand-in is also sent to the next bridge. It may be the only copy, and a dead
- * socket takes seconds to notice.
+ * A hand-in is also sent to the next bridge, unless its socket has lasted this long after it. It may
+ * be the only copy, and a dead socket takes seconds to notice.
  */
 export const HANDED_MS = 30_000;
 

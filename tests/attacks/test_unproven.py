@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 
 import pytest
+from ftweb.relay.witness import Witness
 
 from ftweb.protocol import frames
-from ftweb.relay.witness import Witness
 from tests.attacks.conftest import Room
 from tests.bridge.conftest import eventually
 

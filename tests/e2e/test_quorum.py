@@ -4,22 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import re
-import shutil
 from pathlib import Path
 
 from ftweb.epochs import generation_of
-from tests.e2e.classroom import APPS, Classroom, classroom
-
-
-def _ledger(folder: Path, on_quorum_loss: str) -> Path:
-    """A copy of the ledger app with this setting."""
-    app = folder / on_quorum_loss
-    shutil.copytree(APPS / "ledger", app)
-    code = (app / "app.py").read_text(encoding="utf-8")
-    assert 'on_quorum_loss="continue"' in code
-    code = code.replace('on_quorum_loss="continue"', f'on_quorum_loss="{on_quorum_loss}"')
-    (app / "app.py").write_text(code, encoding="utf-8")
-    return app
+from tests.e2e.classroom import Classroom, classroom
+from tests.e2e.sleeping import ledger_app
 
 
 async def _lose_quorum(made: Classroom) -> asyncio.Task[object]:
@@ -29,9 +18,9 @@ async def _lose_quorum(made: Classroom) -> asyncio.Task[object]:
     await made.can_lose(2)  # wait for five voters, so that the phones are a majority
     for phone in made.phone_tabs:
         await made.kill_browser(phone)
-    await presenter.until("s.state === 'no-quorum' && !s.quorum")
+    await presenter.until("!s.quorum || s.provisional")
     kept = asyncio.create_task(presenter.send({"type": "vote", "n": 2, "voter": "kept"}))
-    await presenter.until("s.pending === 1")
+    await presenter.until("s.pending === 1 || s.provisional")
     return kept
 
 
@@ -49,7 +38,7 @@ async def _check(made: Classroom, kept: asyncio.Task[object], epoch: int) -> Non
 
 
 async def test_continue_mode_starts_a_new_epoch(tmp_path: Path) -> None:
-    async with classroom(_ledger(tmp_path, "continue")) as made:
+    async with classroom(ledger_app(tmp_path, "continue")) as made:
         epoch = (await made.presenter.status())["epoch"]
         await _check(made, await _lose_quorum(made), epoch)
         said = await asyncio.to_thread(made.bridge.log.read_text)
@@ -60,7 +49,7 @@ async def test_continue_mode_starts_a_new_epoch(tmp_path: Path) -> None:
 
 
 async def test_wait_mode_holds_votes_until_the_bridge_restarts(tmp_path: Path) -> None:
-    async with classroom(_ledger(tmp_path, "wait")) as made:
+    async with classroom(ledger_app(tmp_path, "wait")) as made:
         epoch = (await made.presenter.status())["epoch"]
         kept = await _lose_quorum(made)
         assert await made.bridge.stop() == 0
@@ -72,7 +61,7 @@ async def test_the_class_recovers_from_the_bridges_disk_after_everything_is_kill
     tmp_path: Path,
 ) -> None:
     """The bridge and all tabs die at once, as in a power cut. The bridge and one tab return."""
-    async with classroom(_ledger(tmp_path, "continue")) as made:
+    async with classroom(ledger_app(tmp_path, "continue")) as made:
         epoch = (await made.presenter.status())["epoch"]
         for number, tab in enumerate(made.tabs.values()):
             vote = {"type": "vote", "n": number, "voter": tab.holder.name}

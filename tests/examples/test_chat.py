@@ -12,11 +12,11 @@ from typing import Any
 
 import msgspec
 import pytest
+from ftweb.rejoin.meeting import Meeting
 
 from ftweb.errors import RequestError
 from ftweb.files.manifest import describe, find_manifests
 from ftweb.limits import STATE_BYTES
-from ftweb.rejoin.meeting import Meeting
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan
 from ftweb.simulation.schedule.run import run

@@ -6,7 +6,6 @@ import asyncio
 import time
 
 import pytest
-
 from ftweb.rejoin.quorum_loss import Continuing
 
 

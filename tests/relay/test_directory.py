@@ -7,9 +7,10 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any, cast
 
+from ftweb.rejoin.meeting import NoMeeting
+
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.leavers import Leavers
-from ftweb.rejoin.meeting import NoMeeting
 from ftweb.relay.connection import Connection, NodeHere, Registry
 from ftweb.relay.directory import DIRECTORY_SECONDS, NodeDirectory
 from ftweb.relay.routes import Routes

@@ -8,9 +8,9 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
+from ftweb.rejoin.meeting import NoMeeting
 
 from ftweb.protocol import frames
-from ftweb.rejoin.meeting import NoMeeting
 from ftweb.relay.connection import Registry
 from ftweb.relay.nodes import LEAVE_SECONDS, Nodes
 from tests.relay.test_directory import tab

@@ -6,13 +6,13 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
+from ftweb.relay.witness import CATCH_UP_SECONDS, Witness
 
 from ftweb.app import commands
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import Entry, EntryKind, NodeId, Role
 from ftweb.raft.messages import AppendEntries
-from ftweb.relay.witness import CATCH_UP_SECONDS, Witness
 
 INVENTED = commands.request(client_id="ada", session=2, serial=1, acknowledged=0, at=1)
 

@@ -5,8 +5,7 @@
    No acknowledged request is lost, since a bridge saves an entry before it releases the reply.
    It may be unknown whether the last entries were committed. They count as committed, and a client
    that repeats such a request gets the reply from them.
-3. A running bridge does the same if its quorum is lost for good and the app wants to go on
-   (:mod:`ftweb.rejoin.quorum_loss`).
+3. A running bridge does the same when its voters are gone (:mod:`ftweb.rejoin.life`).
 4. Epochs only rise, even if a replica was lost or restored, so the last number has a separate
    file. Another file has the ids of this bridge's last nodes: voters with these ids cannot go on
    without it.
@@ -25,11 +24,11 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.epochs import SALTS
-from ftweb.epochs import next_epoch as number_after
+from ftweb.epochs import SALTS, next_epoch
 from ftweb.protocol.frames import Left
 from ftweb.raft import NodeId
 from ftweb.rejoin.genesis import Genesis, beginning
+from ftweb.rejoin.restart import Records
 from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
@@ -41,67 +40,45 @@ OWN_NODES: Final = 16
 """How many past node ids are kept: enough to cover any that is still a voter."""
 
 
-def begin_epoch(storage: SqliteStorage, genesis: Genesis, *, data_dir: Path) -> NodeId:
-    """Save the start of a new epoch whose only voter is a new node. Returns that node's id.
+class RecordFiles(Records):
+    """The records in a data directory. The initial state in ``genesis`` is used only if nothing was
+    saved."""
 
-    The initial state in ``genesis`` is used only if nothing was saved.
+    def __init__(self, storage: SqliteStorage, genesis: Genesis, data_dir: Path) -> None:
+        self._storage = storage
+        self._genesis = genesis
+        self._data_dir = data_dir
 
-    Raises:
-        StorageError: the saved replica cannot be trusted, or the new one cannot be saved.
-        LimitError: the initial state is too large.
-    """
-    node_id = new_node_id(data_dir)
-    storage.save(next_epoch(storage, genesis, data_dir=data_dir, node_id=node_id))
-    return node_id
+    def new_node_id(self) -> NodeId:
+        node_id = NodeId(secrets.token_hex(16))
+        _keep(self._data_dir, NODES_FILE, "\n".join([*self.own_nodes(), node_id][-OWN_NODES:]))
+        return node_id
 
+    def own_nodes(self) -> list[str]:
+        return own_nodes(self._data_dir)
 
-def new_node_id(data_dir: Path) -> NodeId:
-    """Create and record a node id: 128 random bits, never reused.
+    def next_epoch(self, node_id: NodeId, left: Iterable[Left] = ()) -> Saved:
+        saved = self._storage.load()
+        before = max(saved.epoch if saved else 0, last_epoch(self._data_dir))
+        epoch = next_epoch(before, secrets.randbelow(SALTS))
+        _keep(self._data_dir, EPOCH_FILE, str(epoch))
+        return beginning(
+            saved,
+            self._genesis,
+            epoch=epoch,
+            node_id=node_id,
+            at=time.time() * 1000,
+            own=self.own_nodes(),
+            left=left,
+        )
 
-    Raises:
-        StorageError: it cannot be saved.
-    """
-    node_id = NodeId(secrets.token_hex(16))
-    _keep(data_dir, NODES_FILE, "\n".join([*own_nodes(data_dir), node_id][-OWN_NODES:]))
-    return node_id
+    def keep_aside(self) -> None:
+        self._storage.keep_aside()
 
 
 def own_nodes(data_dir: Path) -> list[str]:
     """This bridge's most recent node ids."""
     return _read(data_dir, NODES_FILE).split()
-
-
-def next_epoch(
-    storage: SqliteStorage,
-    genesis: Genesis,
-    *,
-    data_dir: Path,
-    node_id: NodeId,
-    left: Iterable[Left] = (),
-) -> Saved:
-    """Build the start of the next epoch from the saved replica. Only its number is saved.
-
-    Args:
-        node_id: its first voter.
-        left: nodes that are known to have left an epoch.
-
-    Raises:
-        StorageError: the saved replica cannot be trusted.
-        LimitError: the initial state is too large.
-    """
-    saved = storage.load()
-    before = max(saved.epoch if saved else 0, last_epoch(data_dir))
-    epoch = number_after(before, secrets.randbelow(SALTS))
-    _keep(data_dir, EPOCH_FILE, str(epoch))
-    return beginning(
-        saved,
-        genesis,
-        epoch=epoch,
-        node_id=node_id,
-        at=time.time() * 1000,
-        own=own_nodes(data_dir),
-        left=left,
-    )
 
 
 def tell_of_saved(state: Any, config: BridgeConfig) -> None:

@@ -1,16 +1,17 @@
-"""A bridge: the real relay, registry, stream, links and meeting, behind simulated sockets.
+"""A bridge: the real relay, registry, stream, links and epochs, behind simulated sockets.
 
 Only the layer below :class:`ftweb.relay.relay.Relay` is simulated: the wire, the loop's timers, and
 the few lines with which :mod:`ftweb.bridge.sockets.clients` joins a client and reads its frames.
 Tokens and rates are not checked here; they have their own tests.
 
-Like a real one, a bridge begins a new epoch from its saved replica when it starts. Its disk and the
-number of its last epoch survive a restart. A new bridge joins the others.
+It starts as a real one does (:mod:`ftweb.rejoin.restart`). Its disk, its node ids and the number of
+its last epoch survive a restart.
 """
 
 from __future__ import annotations
 
 import asyncio
+import re
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Final, Protocol, cast
 
@@ -19,16 +20,16 @@ from ftweb.epochs import generation_of, next_epoch
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
-from ftweb.rejoin.genesis import Genesis, beginning, rest_of
-from ftweb.rejoin.meeting import Meeting
-from ftweb.rejoin.quorum_loss import Continuing
+from ftweb.rejoin.genesis import Genesis
+from ftweb.rejoin.life import EpochLife
+from ftweb.rejoin.restart import Records, prepare
 from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.identity import Here, Hosting
 from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared, Wire
 from ftweb.replica.replica import Listener, NodeStatus
 from ftweb.replica.storage import Durable, Saved, Switching
-from ftweb.simulation.actors.node import CheckedMachine, Node, Setting, clock_of
+from ftweb.simulation.actors.node import Node, Setting, checked_beginning, clock_of
 from ftweb.simulation.actors.proofs import Verifier
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.world.disk import Disk, at_once
@@ -38,8 +39,8 @@ from ftweb.simulation.world.world import Crashed, Process
 LAPTOP: Final = "laptop"
 """The device of the first bridge and of the pages on its machine."""
 
-QUORUM_LOSS: Final = 2.0
-"""Seconds without a quorum before a bridge continues alone. Detecting silence takes less."""
+
+_STATE: Final = re.compile(r'{"type":"(state|change)","epoch":(\d+),(?:"after":\d+,)?"index":(\d+)')
 
 
 class Caller(Protocol):
@@ -62,8 +63,10 @@ class Place(End, Protocol):
 class SimulatedWire(Wire):
     """The wire to a page. Frames in flight count as backlog only while the link is blocked."""
 
-    def __init__(self, socket: Socket, closed: Callable[[], object]) -> None:
+    def __init__(self, socket: Socket, closed: Callable[[], object], shown: dict[int, int]) -> None:
         self._socket = socket
+        self._shown = shown
+        """By epoch: the index of the last change that this bridge has sent to anybody."""
         self._closed = closed
         self._closing = False
 
@@ -77,8 +80,16 @@ class SimulatedWire(Wire):
         return self._closing or not self._socket.open
 
     def write(self, prepared: Prepared) -> None:
-        if not self._closing:
-            self._socket.to_page(prepared.text)
+        if self._closing:
+            return
+        if found := _STATE.match(prepared.text):
+            epoch, index = int(found[2]), int(found[3])
+            if found[1] == "change":
+                self._shown[epoch] = index
+            elif index < self._shown.get(epoch, 0):
+                what = f"a state of entry {index} was sent after entry {self._shown[epoch]}"
+                raise Violation("current state", what)
+        self._socket.to_page(prepared.text)
 
     def close(self, code: int, reason: str = "") -> None:
         if not self.closing:
@@ -105,7 +116,7 @@ class _Reached(Switching):
         self._reach("arrived")
 
 
-class Bridge(Listener, Place):
+class Bridge(Listener, Place, Records):
     """A bridge across all its restarts. Number 0 begins the history, and the others join it."""
 
     def __init__(self, setting: Setting, number: int, new_disk: Callable[[], Disk]) -> None:
@@ -120,7 +131,6 @@ class Bridge(Listener, Place):
         self.hosts: list[tuple[int, int, str]] = []
         """(epoch, term, host) in the order in which they were seen."""
         self.starts = 0
-        self.meeting: Meeting | None = None
         self.damage_next = False
         """The next start finds a damaged disk."""
         self.disk = new_disk()
@@ -136,6 +146,7 @@ class Bridge(Listener, Place):
         )
         self._number = number
         self._epoch = self._ids = 0
+        self._shown: dict[int, int] = {}
         self._pages: dict[Socket, Caller] = {}
 
     # --- life -----------------------------------------------------------------------------
@@ -145,14 +156,13 @@ class Bridge(Listener, Place):
         world, setting = self.world, self._setting
         self.starts += 1
         wall_offset = self.process.wall_offset
-        node_id = self._new_id()
+        self._load()
+        start = prepare(self.disk, self, has_app=not self._number)
+        node_id = start.node_id
         process = self.process = Process(world, node_id, self.crash)
         process.wall_offset = wall_offset
-        saved = self._load()
-        if saved is not None or not self._number:
-            first = self._beginning(saved, node_id)
-            setting.checks.saved(node_id, first)
-            self.disk.save(first)
+        if (saved := self.disk.load()) is not None:
+            setting.checks.saved(node_id, saved)
         storage = _Reached(self.disk, process.reach)
         server = setting.app.server()
         self.node = Node(
@@ -165,7 +175,17 @@ class Bridge(Listener, Place):
         )
         self.node.listen(self)
         self.registry = Registry()
-        self.meeting = self._make_meeting(storage) if setting.apart else None
+        loop = cast(asyncio.AbstractEventLoop, process)
+        self.life = EpochLife(
+            bridge=self.device,
+            start=start,
+            storage=storage,
+            records=self,
+            replica=self.node.replica,
+            verifier=self._verifier,
+            loop=loop,
+            continues=setting.continues,
+        )
         self.relay = Relay(
             here=Here(
                 device_id=self.device,
@@ -179,17 +199,15 @@ class Bridge(Listener, Place):
                 helpers=() if setting.trusted else None,
                 standbys=setting.standbys,
                 ack=server.ack,
+                continues=setting.continues,
             ),
             replica=self.node.replica,
             registry=self.registry,
-            loop=cast(asyncio.AbstractEventLoop, process),
-            meeting=self.meeting,
+            loop=loop,
+            life=self.life,
             verifier=self._verifier,
             on_hosting=self._on_hosting,
-            begin_epoch=self._overrule,
         )
-        if saved is not None:
-            self.relay.leavers.ended(self._earlier(), rest_of(saved))
         self.node.wake()
         world.say(f"{node_id} starts, epoch {generation_of(self._epoch)}")
 
@@ -198,78 +216,48 @@ class Bridge(Listener, Place):
         """The current id of its replica."""
         return self.node.id
 
-    def _new_id(self) -> NodeId:
+    # --- its records ------------------------------------------------------------------------
+
+    def new_node_id(self) -> NodeId:
         self._ids += 1
         return NodeId(f"{self.name}-{self._ids}")
 
-    def _earlier(self) -> list[str]:
-        return [f"{self.name}-{number}" for number in range(self._ids)]
+    def own_nodes(self) -> list[str]:
+        return [f"{self.name}-{number + 1}" for number in range(self._ids)]
 
-    def _beginning(
-        self, saved: Saved | None, node_id: NodeId, left: Iterable[frames.Left] = ()
-    ) -> Saved:
-        setting = self._setting
+    def next_epoch(self, node_id: NodeId, left: Iterable[frames.Left] = ()) -> Saved:
+        if self.process.alive and self.node.storage.full:
+            raise StorageError("The disk is full.")
+        saved = self.disk.load()
         before = max(self._epoch, saved.epoch if saved else 0)
         self._epoch = next_epoch(before, self._ids + 1_000 * self._number)
-        snapshot = saved.snapshot if saved is not None else None
-        setting.checks.epoch_begins(self._epoch, snapshot.last_index if snapshot else 0)
-        return beginning(
+        self.world.say(f"{self.name} begins an epoch")
+        self.world.counts["epochs begun"] += self.process.alive
+        return checked_beginning(
+            self._setting,
             saved,
             self._genesis,
             epoch=self._epoch,
             node_id=node_id,
             at=self.process.wall(),
-            new_machine=lambda: CheckedMachine(setting),
-            own=self._earlier(),
+            own=self.own_nodes(),
             left=left,
         )
 
-    # --- the meeting of two epochs ----------------------------------------------------------
-
-    def _make_meeting(self, storage: Switching) -> Meeting:
-        loop = cast(asyncio.AbstractEventLoop, self.process)
-        continuing = Continuing(
-            loop=loop,
-            begin=lambda: self._begin_epoch(self.node.replica.node_id),
-            may_begin=lambda: self.meeting is not None and self.meeting.may_begin(),
-            seconds=QUORUM_LOSS,
-        )
-        return Meeting(
-            bridge=self.device,
-            storage=storage,
-            replica=self.node.replica,
-            verifier=self._verifier,
-            loop=loop,
-            begin=lambda: self._begin_epoch(self._new_id()),
-            new_node_id=self._new_id,
-            on_quorum=continuing.quorum,
-            continues=self._setting.continues,
-        )
-
-    def _overrule(self) -> None:
-        self.world.counts["overruled"] += 1
-        try:
-            self._begin_epoch(self.node.replica.node_id)
-        except StorageError:
-            self.crash()  # the checks already assume the new epoch
-
-    def _begin_epoch(self, node_id: NodeId) -> None:
-        self.world.say(f"{self.name} begins an epoch of its own")
-        self.world.counts["epochs begun"] += 1
-        first = self._beginning(self.disk.load(), node_id, self.relay.leavers.said)
-        self.node.replica.begin(first, node_id=node_id)
+    def keep_aside(self) -> None:
+        self.world.counts["data set aside"] += 1
 
     # --- the disk ---------------------------------------------------------------------------
 
-    def _load(self) -> Saved | None:
-        """Load the saved replica, and check that any planned damage is detected."""
+    def _load(self) -> None:
+        """Check that any planned damage to the saved replica is detected."""
         disk = self.disk
-        before = disk.load()
         if not self.damage_next:
-            return before
+            return
         self.damage_next = False
+        before, replays = disk.load(), disk.replays()
         if before is None or not (how := disk.damage(self.world.random.random)):
-            return before
+            return
         self.world.counts[how] += 1
         try:
             after = disk.load()
@@ -277,10 +265,10 @@ class Bridge(Listener, Place):
             # The damage was detected. Assume that the teacher restores a backup.
             disk.close()
             self.disk = self._new_disk()
-            return before
+            self.disk.replace(before, replays)
+            return
         if after != before:
             raise Violation("storage trust", "a damaged replica was loaded as if it were sound")
-        return before
 
     def lose_power(self, saves: int) -> None:
         """The power fails in the middle of the ``saves``-th save from now on."""
@@ -379,7 +367,7 @@ class Bridge(Listener, Place):
         if connection is None:
             self._join(socket, text)
             return
-        if connection.wire.closing:
+        if socket.closed_by_bridge:
             return
         self.world.trace(text)
         connection.last_heard = self.process.time()
@@ -405,7 +393,9 @@ class Bridge(Listener, Place):
             socket.close_bridge(4400)
             return
         connection = Connection(
-            wire=SimulatedWire(socket, lambda: self.process.call_later(0, self._forget, socket)),
+            wire=SimulatedWire(
+                socket, lambda: self.process.call_later(0, self._forget, socket), self._shown
+            ),
             client_id=page.client_id,
             device_id=page.device,
             presenter=page.presenter,

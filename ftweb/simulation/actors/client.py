@@ -98,8 +98,16 @@ class Client(End):
 
     def hear(self, frame: frames.Frame) -> None:
         """Handle a received frame."""
+        if type(frame) is frames.Reply and frame.serial in self._requests:
+            self._requests[frame.serial].provisional = frame.provisional
+        elif type(frame) is frames.Outcome and self._is_promised(frame.serial):
+            self.setting.checks.revised(self.client_id, frame.serial, (frame.payload, frame.error))
         self.session.receive(frame, self._now())
         self._flush()
+
+    def _is_promised(self, serial: int) -> bool:
+        """Whether a final reply to this request binds the group."""
+        return True
 
     def welcomed(self) -> None:
         """Called when a relay has welcomed this client."""
@@ -194,4 +202,9 @@ class Client(End):
         """End without closing the socket, like a device that is switched off or out of range."""
         if self.process.alive:
             self.setting.world.say(f"{self.process.name} of {self.device} ends")
+        self._stop_watching()
         self.process.end()
+
+    def _stop_watching(self) -> None:
+        for request in self.waiting:
+            request.watched_until = min(request.watched_until, self.setting.world.now)

@@ -10,6 +10,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from ftweb.app import Effect, Machine, Server
 from ftweb.app.sessions import Sessions
@@ -17,6 +18,7 @@ from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.raft import NodeId, Settings
 from ftweb.raft.types import Json
+from ftweb.rejoin.genesis import Genesis, beginning
 from ftweb.replica.checker import Checker
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
 from ftweb.replica.storage import Saved, Storage
@@ -95,14 +97,27 @@ class CheckedMachine(Machine):
             self._checks.restored(self._node, self)
 
 
+def checked_beginning(
+    setting: Setting, saved: Saved | None, genesis: Genesis, *, epoch: int, **more: Any
+) -> Saved:
+    """:func:`ftweb.rejoin.genesis.beginning`, reporting to the checks."""
+    snapshot = saved.snapshot if saved is not None else None
+    setting.checks.epoch_begins(epoch, snapshot.last_index if snapshot else 0)
+    return beginning(
+        saved, genesis, epoch=epoch, new_machine=lambda: CheckedMachine(setting), **more
+    )
+
+
 class _Replica(Replica):
     """A replica that tells its node when it enters an epoch, and under which id."""
 
     begins: Callable[[int, NodeId], None]
 
-    def begin(self, beginning: Saved, *, node_id: NodeId | None = None) -> None:
+    def begin(
+        self, beginning: Saved, *, node_id: NodeId | None = None, retain: bool = False
+    ) -> None:
         self.begins(beginning.epoch, node_id or self.node_id)
-        super().begin(beginning, node_id=node_id)
+        super().begin(beginning, node_id=node_id, retain=retain)
 
 
 class Node(Listener):
@@ -125,8 +140,7 @@ class Node(Listener):
         self.started = False
         self.process = process
         self._checks = setting.checks
-        self._turn_planned = False
-        self._serve_planned = False
+        self._stopped = self._turn_planned = self._serve_planned = False
         self._alarm = math.inf
         self.led = (0, 0)
         self.storage = Watched(
@@ -155,6 +169,15 @@ class Node(Listener):
         """Forward the replica's events to ``listener``."""
         self._listener = listener
         self.replica.listener = self
+
+    def stop(self) -> None:
+        """End the replica, although its process lives on."""
+        self._stopped = True
+
+    def rename(self, node_id: str) -> None:
+        """The replica is about to carry on under this id, with the same log."""
+        self._checks.renamed(self.id, node_id, self.replica.epoch)
+        self.id = self.storage.node = node_id
 
     def _begins(self, epoch: int, node_id: NodeId) -> None:
         if (node_id, epoch) in self._been:
@@ -200,6 +223,8 @@ class Node(Listener):
 
     def _turn(self) -> None:
         self._turn_planned = False
+        if self._stopped:
+            return
         try:
             self.replica.turn()
         finally:

@@ -11,18 +11,24 @@ same device begins, with a new client id and a new node id.
 from __future__ import annotations
 
 import asyncio
+import math
 from functools import partial
 from typing import Any, Final, cast
 
+from ftweb.client.events import Replied
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
+from ftweb.rejoin import tab_epochs
+from ftweb.rejoin.genesis import Genesis
 from ftweb.relay.connection import GOING_AWAY
 from ftweb.relay.identity import LIMITS
 from ftweb.replica.replica import Replica
+from ftweb.replica.storage import Saved
 from ftweb.simulation.actors.apart import Apart
 from ftweb.simulation.actors.bridge import Bridge, Caller, Place
 from ftweb.simulation.actors.client import TICK, Client
-from ftweb.simulation.actors.node import Node, Setting, clock_of
+from ftweb.simulation.actors.node import Node, Setting, checked_beginning, clock_of
+from ftweb.simulation.checks.history import Request
 from ftweb.simulation.world.network import Link, Socket
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
@@ -41,6 +47,8 @@ FOR_NODES: Final = frozenset(
 LOOK: Final = 0.5
 """Seconds between checks for a bridge."""
 
+ENDED_KEPT: Final = 4
+
 HOLD: Final = 6.0
 MEET: Final = 3.0
 """HOLD_MS and MEET_MS of ``static/src/timing.ts``, in seconds. HOLD only has to outlast an
@@ -53,6 +61,8 @@ class Guests(Place):
     def __init__(self, page: Page) -> None:
         self.page = page
         self._pages: dict[Socket, Caller] = {}
+        self.only_here: list[Request] = []
+        """What it has acknowledged as the only voter."""
 
     def __bool__(self) -> bool:
         return bool(self._pages)
@@ -129,6 +139,13 @@ class Page(Client):
         self.guests = Guests(self)
         self.near = True
         """Whether it is on its bridge's side of the current partition."""
+        self.tapped_at = 0.0
+        self._frozen = False
+        """The browser has frozen it, so its node and socket have ended."""
+        self._by_tabs: set[int] = set()
+        """The serials that a tab's relay has answered."""
+        self._handed: list[str] = []
+        """What its last nodes have handed in, for the next bridges too."""
         self._pages = pages
         self._invited = False
         self._announced = False
@@ -137,7 +154,10 @@ class Page(Client):
         self._position: list[frames.Left] = []
         self._claimed: tuple[object, ...] = ()
         """What the bridge was last told about the node."""
-        self._renewals = 0
+        self._renewals = self._workers = 0
+        self._hands_in = False
+        self._ended: list[frames.NodeDown] = []
+        """What it has said of its last nodes."""
         self._heard = False
         """Whether a status has arrived on the current socket."""
         self._apart = Apart(self._now, self, hold=HOLD, meet=MEET)
@@ -169,10 +189,14 @@ class Page(Client):
             self.process.call_later(0.02 + 0.2 * self.setting.world.random.random(), self._boot)
 
     def _boot(self) -> None:
+        if self._frozen or self.node is not None:
+            return
         setting = self.setting
         server = setting.app.server()
         if setting.trusted:
             server.hosting = "trusted"
+        server.on_quorum_loss = "continue" if setting.continues else "wait"
+        self._workers += 1
         self.tab = TabNode(
             node_id=NodeId(self.node_id),
             server=server,
@@ -192,8 +216,9 @@ class Page(Client):
                 local=self.local,
                 limits=LIMITS,
             ),
-            tell=partial(self._from_worker, self.node_id),
+            tell=partial(self._from_worker, self._workers),
             make_replica=self._make_replica,
+            make_epoch=self._make_epoch,
         )
         assert self.node is not None
         self.node.listen(self.tab)
@@ -203,15 +228,22 @@ class Page(Client):
         self.node = Node(self.setting, self.process, **wiring)
         return self.node.replica
 
-    def _from_worker(self, node_id: str, message: messages.Outgoing) -> None:
+    def _make_epoch(self, saved: Saved, genesis: Genesis, **more: Any) -> Saved:
+        self.setting.world.say(f"{self.node_id} begins an epoch")
+        self.setting.world.counts["epochs begun by tabs"] += 1
+        return checked_beginning(self.setting, saved, genesis, **more)
+
+    def _from_worker(self, worker: int, message: messages.Outgoing) -> None:
         """Handle a message from the node worker."""
-        if node_id != self.node_id:
+        if worker != self._workers or self.node is None:
             return  # from a node that was replaced
         # Compare types directly, since ``match`` is slow with msgspec's classes.
         if type(message) is messages.FrameOut:
+            if self._hands_in:
+                self._handed.append(message.text)
             if self.setting.channels and self._over_channel(message.text):
                 return
-            if self._announced and self.socket is not None:
+            if self._announced and self.socket is not None and self.place is not self.guests:
                 self.socket.to_bridge(message.text)
         elif type(message) is messages.Position:
             self._position = [message.left]
@@ -232,6 +264,14 @@ class Page(Client):
 
     def welcomed(self) -> None:
         self._volunteer()
+        at_bridge = self.place is self.bridge
+        if self.node is not None:
+            self.tab.take(messages.Linked(bridge=at_bridge and self.session.connected))
+        if self.socket and self.session.connected and at_bridge and not self._announced:
+            for text in self._handed:
+                self.socket.to_bridge(text)
+            for down in self._ended:
+                self.say(down)
         if self.node is not None and self.session.connected and not self._announced:
             self._announced = True
             self._announce(frames.NodeUp)
@@ -258,33 +298,71 @@ class Page(Client):
         return status.epoch, status.role == "leader" and status.term, list(status.left)
 
     def show(self, visible: bool) -> None:
-        """Show or hide the tab. A hidden host hands over."""
-        if visible != self.visible:
-            self.visible = visible
-            if self._announced:
-                self._announce(frames.NodeUpdate)
+        """Show or hide the tab. A phone that is hidden resigns, or hands over if it has no
+        bridge."""
+        if visible == self.visible:
+            return
+        self.visible = visible
+        if not (visible or self.local) and self._may_resign:
+            self._resign()
+        elif self._announced:
+            self._announce(frames.NodeUpdate)
+
+    @property
+    def _may_resign(self) -> bool:
+        return self.member and self._announced and self.place is self.bridge and not self.guests
+
+    def _resign(self) -> None:
+        """Give up the node's place, and carry on with its log as a new node."""
+        assert self.node is not None
+        self._say_down()
+        self.setting.world.counts["resignations"] += 1
+        self._next_node()
+        self.node.rename(self.node_id)
+        self.tab.take(messages.Resigned(node_id=self.node_id))
+        self._announced = True
+        self._announce(frames.NodeUp)
+
+    def _asked_to_resign(self, frame: frames.Resign) -> None:
+        for own in self._position if self._may_resign else ():
+            if own.epoch == frame.epoch and (own.term, own.index) <= (frame.term, frame.index):
+                self._resign()
+
+    def _end_node(self) -> None:
+        if self.node is not None:
+            self.node.stop()
+        self.node = None
+        self._next_node()
+
+    def _next_node(self) -> None:
+        self._status, self._position, self._announced = None, [], False
+        self._renewals += 1
+        self.node_id = f"{self.client_id}-{self._renewals}"
 
     def _renew(self) -> None:
         """Start replacing the node, whose epoch is over."""
         if self.node is not None:
             self.guests.end(GOING_AWAY)
+            self._hands_in = True
             self.tab.take(messages.Over())
+            self._hands_in = False
 
     def _renewed(self) -> None:
         """Boot a new node, now that the old one has handed in what only it may know."""
         self._say_down()
         self.setting.world.counts["nodes replaced"] += 1
-        self.node, self._status, self._position = None, None, []
-        self._renewals += 1
-        self.node_id = f"{self.client_id}-{self._renewals}"
-        self._announced = False
+        self._end_node()
         self.process.call_later(0.05 + 0.1 * self.setting.world.random.random(), self._boot)
 
     def _say_down(self) -> None:
         """Tell the relay that the node is ending, and how far its log got."""
+        if self.node is None:
+            return
+        left = [*(self._status.left if self._status else ()), *self._position]
+        down = frames.NodeDown(node_id=self.node_id, reason="leaving", left=left)
+        self._ended = [*self._ended, down][-ENDED_KEPT:]
         if self._announced:
-            left = [*(self._status.left if self._status else ()), *self._position]
-            self.say(frames.NodeDown(node_id=self.node_id, reason="leaving", left=left))
+            self.say(down)
 
     @property
     def hosting(self) -> bool:
@@ -321,6 +399,9 @@ class Page(Client):
             if self.node is not None and not lost:
                 self.tab.hear(frame)
             return
+        if type(frame) is frames.Resign:
+            self._asked_to_resign(frame)
+            return
         if type(frame) is frames.Status and not self._heard:
             self._heard = True
             if 0 < frame.epoch < self.epoch and not self._apart.holds:
@@ -349,7 +430,8 @@ class Page(Client):
 
     def _host(self) -> Page | None:
         """The most recent host on this side of the partition."""
-        hosts = [page for page in self._pages if page.near == self.near and page.hosting]
+        near = [page for page in self._pages if page.near == self.near and not page.process.frozen]
+        hosts = [page for page in near if page.hosting]
         return max(hosts, key=lambda page: page._reign, default=None)
 
     @property
@@ -388,6 +470,8 @@ class Page(Client):
             if moved or (self.place is self.guests and self.near and self.bridge.process.alive):
                 self._rejoin()
             return
+        if self.member and not (self._status and self._status.quorum):
+            self.say(frames.Ping(n=0))  # as a page does when no heartbeat comes
         if status is not None and not self._apart.holds:
             self._follow(status.epoch)
         if (told := self._apart.gives_up()) is not None:
@@ -407,6 +491,8 @@ class Page(Client):
         assert isinstance(frame, frames.Raft)
         for page in self._pages:
             if page.node_id == frame.to and page.near == self.near:
+                if page.process.frozen:
+                    return self.place is not self.bridge
                 world = self.setting.world
                 delay = 0.5 + 2.0 * world.random.random()
                 world.after(delay, page.process.do, page.hear_channel, frame)
@@ -415,7 +501,10 @@ class Page(Client):
 
     def hear_channel(self, frame: frames.Raft) -> None:
         """Handle a consensus frame from a data channel, unless it is from another epoch."""
-        if self.node is not None and frame.epoch == self.epoch:
+        served = self.place is self.bridge and self.socket is not None and self.near
+        if frame.kind in tab_epochs.KINDS and served:
+            return
+        if self.node is not None and frame.epoch == self.epoch and frame.to == self.node_id:
             self.tab.hear(frame)
 
     # --- which history to hold on to (peers/rejoin.ts) ------------------------------------------
@@ -435,7 +524,8 @@ class Page(Client):
 
     def _stay_together(self) -> None:
         """Record it if the group seems to be working without a bridge."""
-        quorum = self._heard and self.session.status is not None and self.session.status.quorum
+        status = self.session.status if self._heard else None
+        quorum = status is not None and status.quorum and status.epoch == self.epoch
         if self.place is not self.bridge and (quorum or self.lives_on):
             self._apart.goes_on()
 
@@ -450,6 +540,8 @@ class Page(Client):
         met = self._apart.meets
         foreign = self._apart.is_foreign(frame)
         self.setting.world.counts["bridge of another epoch met"] += self._apart.meets > met
+        if met and not foreign:
+            self.say(frames.Resync())  # the state was among the frames that it ignored
         return foreign
 
     def _come_over(self, status: frames.Status) -> None:
@@ -467,9 +559,55 @@ class Page(Client):
         elif way == "enter":
             self.tab.hear(frames.Enter(epoch=epoch))
 
+    # --- replies ----------------------------------------------------------------------------
+
+    def _replied(self, event: Replied) -> None:
+        if isinstance(self.place, Guests):
+            self._by_tabs.add(event.serial)
+            node = self.place.page.node
+            if node is not None and len(node.replica.status.voters) == 1:
+                self.place.only_here.append(self._requests[event.serial])
+        super()._replied(event)
+
+    def _is_promised(self, serial: int) -> bool:
+        """A teacher who restarts the bridge or ends the wait overrules the tabs' final replies."""
+        return self.setting.continues or serial not in self._by_tabs
+
+    # --- sleep ------------------------------------------------------------------------------
+
+    def lock(self, *, hidden: bool, frozen: bool, stops: bool) -> None:
+        """Lock the phone. The page may learn that it is ``hidden`` or ``frozen`` before it
+        ``stops``."""
+        self._stop_watching()
+        if hidden:
+            self.process.do(self.show, False)
+        if frozen:
+            self.process.do(self._freeze)
+        if stops:
+            self.process.freeze()
+
+    def _freeze(self) -> None:
+        self._say_down()
+        self.guests.end(GOING_AWAY)
+        self._end_node()
+        self._frozen = True
+        self.drop_socket()
+
+    def wake(self) -> None:
+        """Unlock the phone. A frozen page connects and boots again."""
+        self.process.thaw()
+        self.process.do(self.show, True)
+        if self._frozen:
+            self._frozen = False
+            self.process.call_later(0.05 + 0.1 * self.setting.world.random.random(), self._boot)
+            if self.socket is None:
+                self.process.do(self.connect)
+
     # --- the end ----------------------------------------------------------------------------
 
     def vanish(self) -> None:
+        for request in self.guests.only_here:
+            request.answered_at = math.inf  # it may be lost with this page
         super().vanish()
         self.guests.end(1006)
 

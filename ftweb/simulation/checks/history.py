@@ -25,6 +25,8 @@ class Request:
         device: who asked; two pages of one device are one person.
         asked_at, answered_at: virtual milliseconds; ``answered_at`` is infinite without an answer.
         reply: the answer, if ``error`` is None and there is one.
+        provisional: the answer was marked as one that may change.
+        watched_until: when its page was locked or ended, if it was still waiting then.
     """
 
     client: str
@@ -35,6 +37,8 @@ class Request:
     answered_at: float = math.inf
     reply: Any = None
     error: Failure | None = None
+    provisional: bool = False
+    watched_until: float = math.inf
 
     @property
     def answered(self) -> bool:

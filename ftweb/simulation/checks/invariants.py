@@ -14,12 +14,15 @@ exactly once            a request changes the state at most once, and not if it 
                         acknowledged one did
 in order                requests of a client take effect in the order in which it sent them, except
                         those replayed from another epoch
-from nothing            every effect comes from a request that a client has sent
+from nothing            every effect comes from a request that a client has sent and signed
 message once            a client is given each message of a handler at most once, and none that no
                         handler sent it
 linearizability         registers behave as if there were only one copy of them
 storage trust           damaged data is never loaded; a save torn by a power cut leaves what
                         was there before
+final reply             a reply that was not marked provisional is never revised
+current state           a bridge gives no client a state older than one that it has sent before
+answered in time        see :mod:`ftweb.simulation.schedule.sleep`
 honest words count      no replica refuses a message as one that no honest node could send
 convergence             once everything is healed, all requests are answered and all replicas
                         equal, within ten election timeouts
@@ -32,6 +35,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Sequence
+from copy import deepcopy
 from typing import Any, Protocol
 
 import msgspec.json
@@ -154,6 +158,11 @@ class Checks:
             log.voters.clear()
         if new.entries:
             self._saved_entries(node, log, new.entries)
+
+    def renamed(self, old: str, new: str, epoch: int) -> None:
+        """A node has resigned, and a new one has its log."""
+        if (old, epoch) in self._logs:
+            self._logs[new, epoch] = deepcopy(self._logs[old, epoch])
 
     def _saved_entries(self, node: str, log: _Log, entries: Sequence[Entry]) -> None:
         epoch, terms, all_entries = log.epoch, log.terms, self._entries
@@ -384,6 +393,16 @@ class Checks:
                 "acknowledged too early",
                 f"{client} was told {reply.payload!r} ({reply.error}) of request {reply.serial},"
                 f" committed was {known}",
+            )
+
+    def revised(self, client: str, serial: int, answer: tuple[Any, Failure | None]) -> None:
+        """A client is told the answer that a request got when it was replayed."""
+        request = self.history.by_serial.get((client, serial))
+        if request is None or not request.answered or request.provisional:
+            return
+        if (request.reply, request.error) != answer:
+            raise Violation(
+                "final reply", f"the final reply to request {serial} of {client} changed"
             )
 
     def message(self, client: str, message: Json) -> None:

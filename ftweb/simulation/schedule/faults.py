@@ -12,7 +12,7 @@ from typing import Final
 from ftweb.protocol import frames
 from ftweb.raft import quorum
 from ftweb.simulation.actors.page import Page
-from ftweb.simulation.schedule import leader_faults
+from ftweb.simulation.schedule import leader_faults, sleep
 from ftweb.simulation.schedule.plan import (
     BRIDGE_POINTS,
     HOST_POINTS,
@@ -395,6 +395,11 @@ KINDS: Final[dict[str, Happens]] = {
     "deaf leader": leader_faults.deaf_leader,
     "short reigns": leader_faults.short_reigns,
     "rival changes": leader_faults.rival_changes,
+    "question": sleep.question,
+    "group leaves": sleep.group_leaves,
+    "laptop dies": sleep.laptop_dies,
+    "forgery": sleep.forgery,
+    "presenter continues": sleep.presenter_continues,
     "storm": _storm,
     "burst of joins": _burst_of_joins,
 }

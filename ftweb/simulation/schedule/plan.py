@@ -147,6 +147,8 @@ class Plan:
         liar: one more page sends arbitrary frames (:mod:`ftweb.simulation.actors.liar`).
         trusted: the presenter decides who may host, and has let in everybody but the liar.
         standbys: devices that a bridge invites; 0: every tab starts a node without asking.
+        lesson: the sort of sleeping class, if it is one (:mod:`ftweb.simulation.schedule.sleep`).
+        lock_after: milliseconds from a phone's last tap to its lock, in such a class.
     """
 
     seed: int
@@ -178,6 +180,8 @@ class Plan:
     liar: bool = False
     trusted: bool = False
     standbys: int = 0
+    lesson: str = ""
+    lock_after: float = 0.0
     faults: tuple[Fault, ...] = ()
 
     @property
@@ -336,7 +340,7 @@ def _draw_faults(draw: random.Random, duration: float) -> tuple[Fault, ...]:
 
 def draw_apart(seed: int) -> Plan:
     """Several bridges are partitioned and merge again, with crashes at each step of the merge
-    (:mod:`ftweb.rejoin.meeting`). Tabs move between bridges."""
+    (:mod:`ftweb.rejoin.life`). Tabs move between bridges."""
     draw = random.Random(f"apart {seed}")
     bridges = 2 if draw.random() < 0.6 else 3
     duration = draw.uniform(8_000.0, 14_000.0)

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from itertools import combinations
 
 from ftweb.app.view import view
-from ftweb.limits import BATCH_BYTES, QUORUM_LOSS_SECONDS
+from ftweb.limits import BATCH_BYTES, LISTEN_SECONDS, QUORUM_LOSS_SECONDS
 from ftweb.raft import NodeId, Role, Settings, quorum
 from ftweb.simulation.actors.bridge import LAPTOP, Bridge, Place
 from ftweb.simulation.actors.cable import Cable
@@ -88,7 +88,7 @@ class Room:
             continues=plan.continues,
             channels=plan.channels,
             trusted=plan.trusted,
-            liar=plan.liar,
+            liar=plan.liar or any(fault.kind == "forgery" for fault in plan.faults),
             standbys=plan.standbys,
         )
         self.bridges = [
@@ -101,7 +101,7 @@ class Room:
         self._links: dict[str, Link] = {}
         self._pages_made = 0
         self._asked = 0
-        self._healed = False
+        self.healed = False
         if plan.liar:
             Liar(self.setting, self._open_to_all)
 
@@ -207,9 +207,13 @@ class Room:
 
     def _somebody_asks(self) -> None:
         pages = self.pages
-        if not pages:
-            return
-        page = pages[int(self.world.random.random() * len(pages))]
+        if self.plan.lesson:
+            pages = [page for page in pages if page.visible and not page.process.frozen]
+        if pages:
+            self.ask(pages[int(self.world.random.random() * len(pages))])
+
+    def ask(self, page: Page) -> None:
+        """The person at a page sends the app's next request."""
         payload = self.app.request(self._person(page), self.world.random)
         if payload is not None:
             page.process.do(page.ask, payload)
@@ -256,7 +260,7 @@ class Room:
 
     def calm(self) -> None:
         """End a storm."""
-        if not self._healed:
+        if not self.healed:
             self.network.weather = self._usual
 
     def restart_bridge(self, kill: bool = False) -> None:
@@ -273,7 +277,7 @@ class Room:
         """Repair everything that can be repaired."""
         world, network = self.world, self.network
         world.say("all is healed")
-        self._healed = True
+        self.healed = True
         network.weather = Weather(low=0.5, high=3.0)
         network.severed.clear()
         world.mute = None
@@ -292,6 +296,8 @@ class Room:
         for page in list(self.pages):
             page.process.spare()
             page.process.thaw()
+            if self.plan.lesson:
+                page.wake()
         for bridge in self.bridges:
             if not bridge.running:
                 bridge.crash()
@@ -336,7 +342,8 @@ class Room:
             Violation: ``convergence``.
         """
         pages = self.pages
-        for number in range(max(len(pages), ENOUGH + SPARE - self._votes())):
+        missing = 0 if self.plan.lesson else ENOUGH + SPARE - self._votes()
+        for number in range(max(len(pages), missing)):
             page = pages[number % len(pages)]
             payload = self.app.probe(self._person(page), self.world.random)
             if payload is not None:
@@ -349,6 +356,8 @@ class Room:
             if self._quorum_is_here() or self.plan.continues or restarts == len(self.bridges):
                 raise Violation("convergence", self._what_is_wrong())
             self._teacher_restarts()
+        if self.plan.apart:
+            self.world.run(self.world.now + 50.0)  # what a node has handed in may be on its way
         self._wait(self._everybody_sees_it)
         self._compare()
 
@@ -368,7 +377,7 @@ class Room:
         timeouts = [node.replica.node.election_timeout for node in self.nodes()]
         patience = ELECTION_TIMEOUTS * max(timeouts)
         if self.plan.apart:  # a lost quorum may still come back
-            patience += 1_000 * QUORUM_LOSS_SECONDS
+            patience += 1_000 * (QUORUM_LOSS_SECONDS + LISTEN_SECONDS)
         return self.world.run(self.world.now + patience, enough=well)
 
     def _teacher_restarts(self) -> None:
@@ -396,7 +405,7 @@ class Room:
             node = by_id.get(member)
             if node is None or node.replica.node.applied_index != core.applied_index:
                 return False
-        return not self.plan.apart or self._has_merged()
+        return self._has_merged() if self.plan.apart else not self.bridge.life.replaying
 
     def _has_merged(self) -> bool:
         """Whether all nodes are in one epoch, with nothing left to replay from others."""
@@ -406,7 +415,7 @@ class Room:
         for bridge in self.bridges:
             lineage = bridge.node.replica.machine.lineage
             missed = {voter for rest in lineage.rests for voter in rest.missed}
-            if bridge.meeting is None or bridge.meeting.replaying:
+            if bridge.life.replaying:
                 return False
             if lineage.unheard or not there.isdisjoint(missed):
                 return False

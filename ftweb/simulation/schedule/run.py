@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.checks.workload import App, Votes, Workload
-from ftweb.simulation.schedule import faults
+from ftweb.simulation.schedule import faults, sleep
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.schedule.room import Room
 
@@ -57,11 +57,13 @@ def run(
 
     An exception from the code under simulation is a violation too: nothing there may raise.
     """
-    app = app or (Votes() if plan.apart else Workload())
+    if app is None or type(app) is Workload:
+        app = Votes() if plan.apart else Workload()
     room = Room(plan, app, narrate=narrate)
     violation: Violation | None = None
     try:
         room.run(faults.happen)
+        sleep.judge_waits(room)
     except Violation as found:
         violation = found
     except Exception as error:

@@ -23,8 +23,9 @@ from typing import Any, Final
 
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.checks.workload import App, Workload
-from ftweb.simulation.schedule.plan import Plan, draw_plan
+from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan
 from ftweb.simulation.schedule.run import Result, run
+from ftweb.simulation.schedule.sleep import draw_sleep
 
 CHUNK: Final = 10
 """Schedules that a process is given at a time."""
@@ -145,16 +146,31 @@ def load_app(directory: Path | None) -> App:
     return Workload() if directory is None else AuthorsApp(directory)
 
 
-def plan_for(seed: int, app: App) -> Plan:
-    """The plan of a seed. An author's app always has a presenter. It has no liar, whose requests
-    could change the state without appearing in the history."""
-    plan = draw_plan(seed)
+def plan_for(seed: int, app: App, *, sleeping: bool = False) -> Plan:
+    """The plan of a seed.
+
+    An author's app always has a presenter. It has no liar or forger, whose requests could change
+    the state without appearing in the history. One schedule in ten is a sleeping class. If the app
+    continues without a quorum, two more in ten split the class and merge it again.
+    """
     if isinstance(app, Workload):
-        return plan
-    return replace(plan, local=max(1, plan.local), liar=False, trusted=False)
+        return draw_sleep(seed) if sleeping else draw_plan(seed)
+    continues = app.server().on_quorum_loss == "continue"
+    draws = {2: draw_apart, 6: draw_cut_off} if continues else {}
+    plan = draw_sleep(seed) if sleeping or seed % 10 == 4 else draws.get(seed % 10, draw_plan)(seed)
+    return replace(
+        plan,
+        local=max(1, plan.local),
+        liar=False,
+        trusted=False,
+        continues=continues and plan.apart,
+        faults=tuple(fault for fault in plan.faults if fault.kind != "forgery"),
+    )
 
 
-def run_seeds(seeds: Sequence[int], app_dir: Path | None = None) -> list[tuple[Result, float]]:
+def run_seeds(
+    seeds: Sequence[int], app_dir: Path | None = None, sleeping: bool = False
+) -> list[tuple[Result, float]]:
     """Run schedules in this process. Return each result with its CPU seconds."""
     # Simulated crashes and full disks would flood the log.
     before = logging.root.manager.disable
@@ -169,7 +185,7 @@ def run_seeds(seeds: Sequence[int], app_dir: Path | None = None) -> list[tuple[R
         results = []
         for seed in seeds:
             started = time.process_time()
-            result = run(plan_for(seed, app), app=app)
+            result = run(plan_for(seed, app, sleeping=sleeping), app=app)
             gc.collect()  # now, so that the next schedule reuses the memory
             results.append((result, time.process_time() - started))
         return results
@@ -185,6 +201,7 @@ def run_many(
     *,
     jobs: int = 1,
     app_dir: Path | None = None,
+    sleeping: bool = False,
     on_result: Callable[[Result], None] = lambda result: None,
 ) -> Summary:
     """Run many schedules.
@@ -193,32 +210,36 @@ def run_many(
         seeds: one schedule each.
         jobs: processes; with one, it all happens in this process.
         app_dir: an author's app.
+        sleeping: every schedule is a sleeping class.
         on_result: called with each result, in no particular order.
     """
     summary = Summary()
-    for results in _results(seeds, jobs, app_dir):
+    for results in _results(seeds, jobs, app_dir, sleeping):
         for result, seconds in results:
             summary.add(result, seconds)
             on_result(result)
     return summary
 
 
-def _results(seeds: range, jobs: int, app_dir: Path | None) -> Iterator[list[tuple[Result, float]]]:
+def _results(
+    seeds: range, jobs: int, app_dir: Path | None, sleeping: bool
+) -> Iterator[list[tuple[Result, float]]]:
     chunks = (seeds[start : start + CHUNK] for start in range(0, len(seeds), CHUNK))
     if jobs == 1:
         for chunk in chunks:
-            yield run_seeds(chunk, app_dir)
+            yield run_seeds(chunk, app_dir, sleeping)
         return
     # Spawned, not forked: the caller may have threads, as a progress bar does.
     spawn = multiprocessing.get_context("spawn")
     with ProcessPoolExecutor(max_workers=jobs, mp_context=spawn) as pool:
         # Only a few chunks ahead: a hundred thousand futures would be a lot to hold.
         running: set[Future[list[tuple[Result, float]]]] = {
-            pool.submit(run_seeds, chunk, app_dir) for chunk in itertools.islice(chunks, 2 * jobs)
+            pool.submit(run_seeds, chunk, app_dir, sleeping)
+            for chunk in itertools.islice(chunks, 2 * jobs)
         }
         while running:
             done, running = wait(running, return_when=FIRST_COMPLETED)
             for future in done:
                 for chunk in itertools.islice(chunks, 1):
-                    running.add(pool.submit(run_seeds, chunk, app_dir))
+                    running.add(pool.submit(run_seeds, chunk, app_dir, sleeping))
                 yield future.result()

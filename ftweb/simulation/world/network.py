@@ -99,6 +99,11 @@ class Socket:
         """Neither end has closed it."""
         return self._page is not None and self._bridge is not None
 
+    @property
+    def closed_by_bridge(self) -> bool:
+        """The bridge reads no more. What a page sent before it closed its end still arrives."""
+        return self._bridge is None
+
     def to_bridge(self, text: str) -> None:
         """The page sends a frame."""
         if self._page is not None and self._bridge is not None:

@@ -184,6 +184,7 @@ class Line {
         break;
       case "bridges":
       case "unanswered":
+      case "positions":
       case "rtc":
       case "replica":
       case "barred":

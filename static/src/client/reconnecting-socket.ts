@@ -247,6 +247,7 @@ export class ReconnectingSocket {
       case "change":
       case "status":
       case "invite":
+      case "resign":
       case "signal":
         if (frame.type === this.loading?.until) this.loading = undefined;
         this.events.received(frame);

@@ -58,8 +58,8 @@ export interface ConnectOptions {
 }
 
 /**
- * How long to block a page that is about to be frozen (hidden for long, or entering the
- * back/forward cache). Its worker freezes too, and must close its socket first.
+ * How long to block a page that may be about to stop: hidden, frozen, or entering the back/forward
+ * cache. Its worker stops too, and must get its last frame out first.
  */
 const LEAVING_MS = 30;
 
@@ -151,6 +151,7 @@ class Presence {
       runtime: RUNTIME.href,
       bridges: tabStorage.getItem(BRIDGES) ?? "",
       unanswered: storedUnanswered(),
+      positions: tabStorage.getItem(POSITIONS) ?? "",
       rtc: typeof RTCPeerConnection === "function",
     });
     followPage((message) => this.post(message), this.crashes, this.life.signal);
@@ -213,6 +214,9 @@ class Presence {
       case "unanswered":
         if (!this.life.signal.aborted) remember(UNANSWERED, message.unanswered);
         break;
+      case "positions":
+        remember(POSITIONS, message.positions);
+        break;
       case "refused":
         this.end();
         if (message.code === "bad_token") {
@@ -265,6 +269,7 @@ function hideFromAddress(name: keyof Tokens): void {
 
 const BRIDGES = "ftweb.bridges";
 const UNANSWERED = "ftweb.unanswered";
+const POSITIONS = "ftweb.positions";
 
 function storedUnanswered(): string {
   return tabStorage.getItem(UNANSWERED) ?? "";
@@ -335,6 +340,7 @@ function followPage(
   listen(document, "visibilitychange", () => {
     crashes.show(isVisible() && !gone);
     post({ kind: "visible", visible: isVisible() });
+    if (!isVisible() && status.role !== "observer") busyWait(LEAVING_MS); // its node resigns
   });
   // A page in the back/forward cache, or a frozen one, would keep its socket open and never answer.
   listen(window, "pagehide", (event) => leave((event as PageTransitionEvent).persisted));

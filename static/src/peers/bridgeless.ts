@@ -29,7 +29,7 @@ export interface Surroundings {
   readonly joining: Joining;
   readonly apart: Apart;
   /** The node in this tab. */
-  readonly node: { readonly livesOn: boolean; renew(): void };
+  readonly node: { readonly epoch: number; readonly livesOn: boolean; renew(): void };
   readonly known: () => Readonly<Facts>;
   readonly toNode: (message: NetToNode) => void;
   readonly received: (frame: Payload) => void;
@@ -42,6 +42,8 @@ export class Bridgeless {
   private readonly seeker: Dialer;
   /** The tab that we last tried to connect to. */
   private sought = "";
+  /** The bridge's state was among the frames that we have ignored. */
+  private missedState = false;
 
   constructor(private readonly around: Surroundings) {
     this.seeker = new Dialer(around.clock, {
@@ -62,6 +64,7 @@ export class Bridgeless {
 
   lost(): void {
     this.around.apart.over();
+    this.missedState = false;
     this.sought = "";
   }
 
@@ -116,7 +119,10 @@ export class Bridgeless {
   isForeign(frame: Payload): boolean {
     const { apart, known } = this.around;
     const { via, heard } = known();
-    return !isTab(via) && !heard && apart.isForeign(frame);
+    const foreign = !isTab(via) && !heard && apart.isForeign(frame);
+    if (this.missedState && !foreign) this.around.resync();
+    this.missedState = foreign && (this.missedState || frame.type === "state");
+    return foreign;
   }
 
   /** Record progress made without a bridge, or follow the bridge's history. Called often. */
@@ -124,7 +130,8 @@ export class Bridgeless {
     const { apart, known, node } = this.around;
     const { via, heard, status } = known();
     if (isTab(via)) {
-      if (node.livesOn || (heard && status?.quorum === true)) apart.goesOn();
+      const ours = heard && status?.quorum === true && status.epoch === node.epoch;
+      if (node.livesOn || ours) apart.goesOn();
     } else if (heard && status !== undefined && !apart.holds) {
       this.follow(status.epoch);
     }
@@ -135,6 +142,7 @@ export class Bridgeless {
   /** Give in to the bridge: process the status that we ignored, and fetch its state. */
   private comeOver(status: Status): void {
     this.follow(status.epoch);
+    this.missedState = false;
     this.around.received(status);
     this.around.resync();
   }

@@ -141,6 +141,8 @@ const Status = v.object({
 
 const Invite = v.object({ type: v.literal("invite") });
 
+const Resign = v.object({ type: v.literal("resign"), epoch: count, term: count, index: count });
+
 const Source = v.object({
   client_id: v.string(),
   device_id: v.string(),
@@ -182,6 +184,7 @@ const RECEIVED = [
   Change,
   Status,
   Invite,
+  Resign,
   Signal,
 ] as const;
 
@@ -197,6 +200,7 @@ export type Message = v.InferOutput<typeof Message>;
 export type State = v.InferOutput<typeof State>;
 export type Change = v.InferOutput<typeof Change>;
 export type Status = v.InferOutput<typeof Status>;
+export type Resign = v.InferOutput<typeof Resign>;
 export type Source = v.InferOutput<typeof Source>;
 export type Signal = v.InferOutput<typeof Signal>;
 /** What a client receives. */
@@ -281,6 +285,7 @@ export type Sent =
       readonly epoch?: number;
       readonly leads?: Leads;
       readonly left?: readonly Left[];
+      readonly reaches?: readonly string[];
     }
   | NodeDown
   | {

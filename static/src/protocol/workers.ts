@@ -35,6 +35,8 @@ export type PageToNet =
       readonly bridges: string;
       /** The stored `unanswered` text from an earlier load of this tab, or empty. */
       readonly unanswered: string;
+      /** The stored `positions` text from an earlier load of this tab. */
+      readonly positions?: string;
       /** The browser has RTCPeerConnection. */
       readonly rtc: boolean;
     }
@@ -99,6 +101,8 @@ export type NetToPage =
   | { readonly kind: "bridges"; readonly bridges: string }
   /** Also to store: the unanswered requests, or empty (client/unanswered.ts). */
   | { readonly kind: "unanswered"; readonly unanswered: string }
+  /** Also to store: where the logs of this tab's nodes end (tab/farewells.ts). */
+  | { readonly kind: "positions"; readonly positions: string }
   /** A replica boots in this tab, or has ended. */
   | { readonly kind: "replica"; readonly running: boolean }
   /** The replica crashed too often within this page. */
@@ -136,6 +140,8 @@ export type NetToNode =
   | ({ readonly kind: "access" } & HttpAccess)
   /** The node's epoch was replaced: hand in what others may not know, and stop. */
   | { readonly kind: "over" }
+  /** We have resigned for the node. It keeps its log, and comes up again under this id. */
+  | { readonly kind: "resigned"; readonly nodeId: string }
   /** Whether there is a link to a bridge now. */
   | { readonly kind: "linked"; readonly bridge: boolean }
   /** Tabs that join here (peers/guests.ts). */

@@ -2,8 +2,8 @@
  * Starts and ends the node worker, and tells the bridge about it.
  *
  * 1. It starts after the page's first paint, since voting comes first, and only by invitation.
- * 2. `node_up` is sent when it has booted, and again on every new socket. If there is no socket
- *    when it ends, the bridge is told on the next one.
+ * 2. `node_up` is sent when it has booted, and again on every new socket. So is `node_down` once it
+ *    has ended (farewells.ts).
  * 3. A handler that hangs ends its worker (watchdog.ts); the bridge learns which request it was,
  *    so that no host runs it again. A new worker is a new node.
  * 4. Each restart waits longer than the last, until a worker has run for a while. After CRASHES
@@ -17,6 +17,8 @@
  * 6. If a reconnect leads to another bundle or another server, the worker is replaced.
  * 7. It never starts where the presenter has not let this device in. One that is up when the
  *    presenter removes the device keeps running until the bridge says that it has been replaced.
+ * 8. A member can *resign*: its `node_down` goes out at once, without waiting for Python, and none
+ *    of its later frames does. The worker keeps its log, and comes up again as a new node.
  */
 
 import * as v from "valibot";
@@ -27,14 +29,15 @@ import {
   isLastRecalled,
   isRecalled,
   type Failure,
-  type Leads,
   type Left,
   type NodeDown,
   type RequestId,
+  type Resign,
   type Sent,
   type Welcome,
 } from "../protocol/frames";
 import { tryParse } from "../protocol/json";
+import { randomKey } from "../client/keys";
 import { isTab } from "../client/targets";
 import {
   CRASHES,
@@ -44,6 +47,7 @@ import {
   REBOOT_BASE_MS,
   REBOOT_CAP_MS,
 } from "../timing";
+import { Farewells } from "./farewells";
 import { PING, Pulse, Watchdog } from "./watchdog";
 
 /** The subset of Worker that is used here. */
@@ -74,6 +78,8 @@ export interface NodeEvents {
   /** Send a frame to clients of this tab's relay (peers/guests.ts). */
   toGuests(links: readonly string[], text: string): void;
   endGuest(link: string, code: number): void;
+  /** Store text for the next load of this tab. */
+  store(positions: string): void;
 }
 
 /** How browsers and Python say that there is not enough memory. */
@@ -95,12 +101,18 @@ export class NodeKeeper {
   /** The connection is to a bridge, so a worker's files can be loaded. */
   private loads = false;
   private visible = true;
-  private unreported: NodeDown[] = [];
+  private readonly farewells: Farewells;
+  /** The node has resigned, and is not up again yet (rule 8). */
+  private resigned = false;
+  /** Consensus may bypass the bridge, which then lacks what the node accepts. */
+  private bypassed = false;
+  /** The members to which this tab has a data channel. */
+  private reaches: readonly string[] = [];
   /** The node is shutting down and has yet to hand in its requests (rule 5). */
   private handsIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
   private recalled: string[] = [];
-  /** What past nodes handed in, and when it was first sent. Kept in case the socket was dead. */
+  /** What past nodes handed in, and when on this socket. Kept in case the socket was dead. */
   private handed: { readonly texts: readonly string[]; toldAt: number }[] = [];
   /** Consecutive worker failures, for the restart backoff. */
   private ends = 0;
@@ -124,7 +136,10 @@ export class NodeKeeper {
     private readonly events: NodeEvents,
     /** Answers the challenge of the bridge at `origin`. */
     private readonly access: (origin: string, nonce: string) => HttpAccess,
+    /** What an earlier load of this tab has stored. */
+    positions = "",
   ) {
+    this.farewells = new Farewells(positions);
     this.origin = home.origin;
     this.watchdog = new Watchdog(clock, (request) => this.ended("stuck", request));
     this.pulse = new Pulse(
@@ -179,10 +194,11 @@ export class NodeKeeper {
       if (before.guid !== welcome.guid || before.bundle !== welcome.bundle) this.end();
     }
     if (before !== undefined && before.guid !== welcome.guid) {
-      this.unreported = [];
+      this.farewells.clear();
       this.handed = [];
     }
-    this.tellAll();
+    this.handIn();
+    if (this.loads) for (const down of this.farewells.forNewSocket()) this.events.send(down);
     this.announce("node_up");
     if (this.worker !== undefined) this.post({ kind: "bridge", httpUrl: this.httpUrl });
     this.boot();
@@ -190,6 +206,37 @@ export class NodeKeeper {
 
   disconnect(): void {
     this.connected = false;
+    // A hand-in has arrived if its socket has outlived it for long.
+    const now = this.clock.now();
+    this.handed = this.handed.filter(({ toldAt }) => now - toldAt < HANDED_MS);
+    for (const one of this.handed) one.toldAt = Infinity;
+  }
+
+  /** The bridge misses voters, which may be nodes of this tab's earlier pages. */
+  missed(): void {
+    if (!this.connected || !this.loads) return;
+    for (const down of this.farewells.forMissingVoters()) this.events.send(down);
+  }
+
+  /** Set whether consensus may bypass the bridge. */
+  bypass(bypassed: boolean): void {
+    if (bypassed && !this.bypassed) this.store();
+    this.bypassed = bypassed;
+  }
+
+  /** Set the members to which this tab has a data channel. */
+  reach(nodes: readonly string[]): void {
+    this.reaches = nodes;
+    this.update();
+  }
+
+  /** Rule 8. If a bridge has `asked`, only with a log that is no longer than the bridge's. */
+  resign(asked?: Resign): void {
+    if (!this.member || this.handsIn || (asked && !isWithin(this.position, asked))) return;
+    this.tell("leaving");
+    this.nodeId = this.status = this.position = undefined;
+    this.resigned = true;
+    this.post({ kind: "resigned", nodeId: randomKey() });
   }
 
   show(visible: boolean): void {
@@ -212,7 +259,6 @@ export class NodeKeeper {
   leave(): void {
     if (this.nodeId !== undefined) this.tell("leaving");
     this.end();
-    this.unreported = [];
     this.crashes = [];
     this.ends = 0;
     this.connected = false;
@@ -235,22 +281,19 @@ export class NodeKeeper {
 
   private renewed(): void {
     if (!this.handsIn) return;
-    if (this.connected) this.tellAll();
+    if (this.connected) this.handIn();
     this.tell("leaving");
     this.end();
     this.boot();
   }
 
-  /** Send recent hand-ins and unreported `node_down` frames. Only bridges need them. */
-  private tellAll(): void {
-    if (!this.loads) return;
-    const now = this.clock.now();
-    this.handed = this.handed.filter(({ toldAt }) => now - toldAt < HANDED_MS);
+  /** Send the hand-ins that have not gone over this socket. Only bridges need them. */
+  private handIn(): void {
     for (const one of this.handed) {
+      if (!this.loads || one.toldAt !== Infinity) continue;
       for (const text of one.texts) this.events.sendText(text);
-      one.toldAt = Math.min(one.toldAt, now);
+      one.toldAt = this.clock.now();
     }
-    for (const down of this.unreported.splice(0)) this.events.send(down);
   }
 
   /** Collect a `recalled` frame. */
@@ -315,7 +358,7 @@ export class NodeKeeper {
     switch (message.kind) {
       case "frame":
         if (isRecalled(message.text)) this.remembered(message.text);
-        else this.events.sendText(message.text);
+        else if (!this.resigned) this.events.sendText(message.text);
         break;
       case "handed_in":
         this.renewed();
@@ -340,8 +383,11 @@ export class NodeKeeper {
         break;
       case "up":
         this.nodeId = message.nodeId;
-        this.upSince = this.clock.now();
-        this.events.booted(Math.round(this.upSince - this.startedAt));
+        if (!this.resigned) {
+          this.upSince = this.clock.now();
+          this.events.booted(Math.round(this.upSince - this.startedAt));
+        }
+        this.resigned = false;
         this.pulse.alive();
         this.events.changed({ nodeId: this.nodeId, node: undefined });
         if (this.connected) this.announce("node_up");
@@ -350,19 +396,35 @@ export class NodeKeeper {
         this.post({ kind: "access", ...this.access(this.origin, message.nonce) });
         break;
       case "position":
-        this.position = message.left;
+        if (!this.resigned) this.moved(message.left);
         break;
       case "status":
+        if (this.resigned) break;
         this.status = message;
         this.events.changed({ nodeId: this.nodeId, node: message });
-        if (this.connected && JSON.stringify(this.claim()) !== this.claimed) {
-          this.announce("node_update");
-        }
+        this.update();
         break;
       case "failed":
         this.broken(`${message.stage}: ${message.message}`, message.stage === "app");
         break;
     }
+  }
+
+  private moved(position: Left): void {
+    const before = this.position;
+    this.position = position;
+    const same =
+      position.epoch === before?.epoch && position.voters.join() === before.voters.join();
+    if (this.bypassed || !same) this.store();
+  }
+
+  /** Where the node has left its earlier epochs, and where it would leave this one. */
+  private get positions(): Left[] {
+    return [...(this.status?.left ?? []), ...(this.position ? [this.position] : [])];
+  }
+
+  private store(): void {
+    this.events.store(this.farewells.toStore(this.positions));
   }
 
   /** The worker threw, or could not boot. */
@@ -399,7 +461,7 @@ export class NodeKeeper {
   private tell(reason: NodeDown["reason"], request?: RequestId): void {
     if (this.nodeId === undefined) return;
     const node_id = this.nodeId;
-    const left = [...(this.status?.left ?? []), ...(this.position ? [this.position] : [])];
+    const left = this.positions;
     const down: NodeDown = {
       type: "node_down",
       node_id,
@@ -408,7 +470,8 @@ export class NodeKeeper {
       ...(left.length > 0 ? { left } : {}),
     };
     if (this.connected) this.events.send(down);
-    if (!this.connected || !this.loads) this.unreported.push(down);
+    this.store();
+    if (left.length > 0 || !this.connected || !this.loads) this.farewells.add(down);
   }
 
   /** Terminate the worker without waiting for it. */
@@ -421,12 +484,18 @@ export class NodeKeeper {
     this.nodeId = undefined;
     this.status = undefined;
     this.position = undefined;
-    this.handsIn = false;
+    this.handsIn = this.resigned = false;
     this.recalled = [];
     if (worker === undefined) return;
     worker.onmessage = worker.onerror = null;
     worker.terminate();
     this.events.changed({ nodeId: undefined, node: undefined });
+  }
+
+  private update(): void {
+    if (this.connected && JSON.stringify(this.claim()) !== this.claimed) {
+      this.announce("node_update");
+    }
   }
 
   private announce(type: "node_up" | "node_update"): void {
@@ -436,13 +505,21 @@ export class NodeKeeper {
     this.events.send({ type, node_id: this.nodeId, visible: this.visible, ...claim });
   }
 
-  /** The node's epoch, whether it leads, and the epochs that it has left. */
-  private claim(): { readonly epoch?: number; readonly leads?: Leads; readonly left?: Left[] } {
+  /** The node's epoch, whether it leads, the epochs that it has left, and whom it reaches. */
+  private claim(): Omit<
+    Extract<Sent, { type: "node_up" | "node_update" }>,
+    "type" | "node_id" | "visible"
+  > {
     const { role, epoch = 0, term = 0, history, left = [] } = this.status ?? {};
     return {
       ...(epoch > 0 ? { epoch } : {}),
       ...(role === "leader" ? { leads: { epoch, term, ...(history ? { history } : {}) } } : {}),
       ...(left.length > 0 ? { left } : {}),
+      ...(this.member && this.reaches.length > 0 ? { reaches: this.reaches } : {}),
     };
   }
+}
+
+function isWithin(own: Left | undefined, { epoch, term, index }: Resign): boolean {
+  return own?.epoch === epoch && (own.term < term || (own.term === term && own.index <= index));
 }

@@ -14,10 +14,17 @@ import { Bridgeless } from "../peers/bridgeless";
 import { Joining, OWN_TAB } from "../peers/guests";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
 import { Apart } from "../peers/rejoin";
-import { isRecalled, mayHost, type Signal, type Status, type Welcome } from "../protocol/frames";
+import {
+  isRecalled,
+  mayHost,
+  type Resign,
+  type Signal,
+  type Status,
+  type Welcome,
+} from "../protocol/frames";
 import type { Readiness } from "../protocol/page-status";
 import type { FromRtc, HttpAccess, NetToNode, NetToPage } from "../protocol/workers";
-import { NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
+import { CHANNELS_OF_MEMBERS, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
 import { Invitation } from "./invitation";
 import { NodeKeeper, type NodeEvents, type NodeNews, type NodeWorker } from "./node";
 
@@ -27,6 +34,11 @@ const BARRED = {
     "Tabs of this device crashed while they held a replica, perhaps for lack of memory. This one " +
     "takes part without one. Pages loaded an hour from now will try again.",
 };
+
+/** Whether a consensus frame is one of ftweb/rejoin/tab_epochs.py, which no relay passes on. */
+function isAboutTabEpoch(text: string): boolean {
+  return /^[^{]*\{[^{]*"kind":"(?:stranded|begun)"/.test(text);
+}
 
 /** Supplied by the rest of the runtime. */
 export interface Page {
@@ -38,6 +50,8 @@ export interface Page {
   readonly runtime: string;
   /** The browser can make peer connections. */
   readonly rtc: boolean;
+  /** What an earlier load of this tab has stored (farewells.ts). */
+  readonly positions: string;
   readonly visible: boolean;
   /** This device has crashed too often to run a node (crashes.ts). */
   readonly barred: boolean;
@@ -82,15 +96,17 @@ export class Standby {
         this.report();
       },
       gaveUp: () => page.tell({ kind: "barred" }),
+      store: (positions) => page.tell({ kind: "positions", positions }),
     };
     const home = { origin: new URL(page.runtime).origin, runtime: page.runtime };
-    this.nodes = new NodeKeeper(spawn, home, clock, events, access);
+    this.nodes = new NodeKeeper(spawn, home, clock, events, access, page.positions);
     this.apart = new Apart(clock, this.nodes);
     this.peers = new Peers(clock, page.rtc, {
       order: (order) => page.tell(order),
       signal: (frame) => socket.send(frame),
       forNode: (text) => {
-        if (this.direct) this.nodes.deliver(text);
+        const heard = isAboutTabEpoch(text) ? !this.bridgeless.bridgeIsThere : this.direct;
+        if (heard) this.nodes.deliver(text);
       },
       lost: (nodeId) => this.suspect(nodeId),
       changed: () => this.channelsChanged(),
@@ -141,6 +157,10 @@ export class Standby {
   // --- the page ----------------------------------------------------------------------------------
 
   show(visible: boolean): void {
+    // A hidden phone may stop at any moment. Without a bridge its vote is still worth more than its
+    // resignation, which only a bridge can use.
+    const local = this.page.status.known.welcome?.local === true;
+    if (!visible && !local && !this.direct) this.nodes.resign();
     this.invitation.show(visible);
     this.nodes.show(visible);
   }
@@ -186,6 +206,10 @@ export class Standby {
     this.admit();
   }
 
+  askedToResign(frame: Resign): void {
+    if (!this.direct) this.nodes.resign(frame);
+  }
+
   lost(): void {
     this.nodes.disconnect();
     this.invitation.disconnect();
@@ -218,6 +242,8 @@ export class Standby {
     // A node cannot go back to an earlier epoch, so replace it (see node.ts).
     if (first && !this.apart.holds && epoch > 0 && this.nodes.epoch > epoch) this.nodes.renew();
     this.peers.learn({ epoch: this.nodes.epoch || epoch, successors: this.tabs(status), helpers });
+    if (!status.quorum || status.provisional) this.nodes.missed();
+    this.tellReach();
     this.bridgeless.stayTogether();
     this.bridgeless.fetchGuests(status);
   }
@@ -274,9 +300,10 @@ export class Standby {
       socket.sendText(text); // for the bridge only, whatever the backlog
       return;
     }
+    this.nodes.bypass(this.direct);
     const sent = this.direct && this.peers.sendRaft(text);
     const { via } = status.known;
-    if (via === OWN_TAB || (sent && isTab(via))) return;
+    if (via === OWN_TAB || (sent && isTab(via)) || isAboutTabEpoch(text)) return;
     if (socket.backlog <= NODE_BACKLOG_BYTES) socket.sendText(text);
   }
 
@@ -314,8 +341,16 @@ export class Standby {
 
   private channelsChanged(): void {
     this.page.status.learn({ channels: this.peers.open.length });
+    this.tellReach();
     this.joining.changed();
     this.bridgeless.reconsider();
+  }
+
+  /** Tell the bridge whom this tab could go on with (ftweb/relay/cover.py). */
+  private tellReach(): void {
+    const successors = this.page.status.known.status?.successors ?? [];
+    const reached = new Set(this.peers.open.map(({ node }) => node));
+    this.nodes.reach(successors.filter((node) => reached.has(node)).slice(0, CHANNELS_OF_MEMBERS));
   }
 
   /** The successors that are tabs. Bridges have no data channels. */

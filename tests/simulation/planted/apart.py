@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from ftweb.rejoin.meeting import Meeting
+
 from ftweb.app import lineage as lineages
 from ftweb.app import sessions
 from ftweb.app.lineage import Lineage, Rest
@@ -12,7 +14,6 @@ from ftweb.epochs import Summary, Verdict
 from ftweb.epochs import judge as real_judge
 from ftweb.protocol import frames
 from ftweb.rejoin import meeting as meetings
-from ftweb.rejoin.meeting import Meeting
 from ftweb.rejoin.recall import Recalling
 from ftweb.replica.storage import Switching
 from ftweb.simulation.actors.page import Page

@@ -1,0 +1,550 @@
+"""The life of an epoch at a bridge: one state machine, with clock and storage passed in.
+
+=============  ===================================================================================
+phase          what it waits for
+=============  ===================================================================================
+``Listening``  After a restart: a group that went on without this bridge. If the replica has not
+               caught up with one in LISTEN_SECONDS, a new epoch begins.
+``Running``    Nothing.
+``NoQuorum``   The voters. A new epoch begins if they are silent and the app wants to continue, if a
+               presenter says so, or if another epoch waits to join this one.
+``Joining``    Another epoch survives (:func:`ftweb.epochs.judge`). A new replica catches up with it
+               in memory, while the old one stays on disk. Then one transaction replaces the old one
+               with the new one and the old epoch's journal. If the other epoch cannot be reached
+               for ARRIVE_SECONDS, a new epoch begins from the old replica.
+``Replaying``  The requests of epochs that were given up (:mod:`ftweb.rejoin.replay`). Newer
+               requests of the same clients wait, so that an old vote does not replace a newer one.
+=============  ===================================================================================
+
+A new epoch begins from this bridge's saved replica, with the bridge as the only voter. No request
+that it acknowledged is lost, since it saves first. The epoch is provisional while others may be
+running without it (:mod:`ftweb.app.lineage`). Besides the cases above, one begins:
+
+1. At once, when resignations prove that the old one is over (:mod:`ftweb.rejoin.resignation`) and
+   the voters that are left do not answer. Those that do are asked to resign if that completes the
+   proof. The same happens when three voters must shrink to one: two would survive no loss.
+2. To *overrule* a leader that has sent a forged request or a disputed result. The tabs' claims for
+   that epoch are ignored from then on. They follow the bridge, and their signed requests are
+   replayed (:mod:`ftweb.rejoin.recall`).
+
+Of several linked bridges only one begins (:func:`ftweb.epochs.begins`), and the others join it.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Final, Protocol
+
+import msgspec
+
+from ftweb.app import Effect, Replied, Sent
+from ftweb.app.asked import Verifier
+from ftweb.app.lineage import Replayable
+from ftweb.epochs import Summary, Verdict, begins, common_ancestor, is_awaited, judge, may_be
+from ftweb.errors import FtwebError, StorageError
+from ftweb.limits import ARRIVE_SECONDS, LATE_SECONDS, LISTEN_SECONDS, QUORUM_LOSS_SECONDS
+from ftweb.protocol import frames
+from ftweb.rejoin import resignation
+from ftweb.rejoin.genesis import unreleased
+from ftweb.rejoin.leavers import Leavers
+from ftweb.rejoin.recall import Connection
+from ftweb.rejoin.replay import Replay
+from ftweb.rejoin.restart import Records, Start
+from ftweb.replica.replica import Replica
+from ftweb.replica.storage import Saved, Switching
+
+_log = logging.getLogger(__name__)
+
+REVIEW_SECONDS: Final = 0.1
+"""How often a phase that waits is reviewed, if no event comes sooner."""
+
+FIRM_SECONDS: Final = 2.0
+"""How long requests wait for a new epoch to become firm, if the app wants final replies. Nodes that
+can be reached report within a few round trips."""
+
+_LEAVES: Final = (Verdict.JOIN, Verdict.ASIDE)
+
+
+@dataclass(frozen=True, slots=True)
+class Listening:
+    since: float
+
+
+@dataclass(frozen=True, slots=True)
+class Running:
+    pass
+
+
+@dataclass(frozen=True, slots=True)
+class NoQuorum:
+    since: float
+
+
+@dataclass(frozen=True, slots=True)
+class Joining:
+    goal: Summary
+    claimed: bool
+    """Only a tab has reported that history."""
+    since: float
+    seen: float
+    """When the goal was last reachable."""
+
+
+@dataclass(frozen=True, slots=True)
+class Replaying:
+    pass
+
+
+type Phase = Listening | Running | NoQuorum | Joining | Replaying
+
+
+class Voters(Protocol):
+    """What a relay knows of the nodes (:class:`ftweb.relay.reach.Reach`)."""
+
+    def host(self) -> str | None: ...
+    def has_quorum(self) -> bool: ...
+    def majority_is_silent(self) -> bool: ...
+    def answering(self) -> list[str]: ...
+    def awake_devices(self) -> int: ...
+    def voters_in_words(self) -> str: ...
+    def ask_to_resign(self, node_id: str) -> None: ...
+
+
+class Relaying(Protocol):
+    """What a :class:`ftweb.relay.relay.Relay` does for the state machine."""
+
+    @property
+    def reach(self) -> Voters: ...
+
+    @property
+    def leavers(self) -> Leavers: ...
+
+    def histories(self) -> Sequence[Summary]:
+        """The histories of the other reachable bridges, nearest first."""
+
+    def claims(self) -> Sequence[Summary]:
+        """The histories claimed by connected tabs that lead."""
+
+    def forget_claims(self) -> None:
+        """Drop those claims. A tab that has gone silent would never withdraw its own."""
+
+    def replay(self, forward: frames.Forward) -> None:
+        """Send a request to the present host."""
+
+    def tell(self) -> None:
+        """Send this bridge's updated state to the others."""
+
+    def replace_nodes(self) -> None:
+        """Make tabs start new nodes, unless theirs are already in this epoch."""
+
+    def release(self, messages: Sequence[Sent] = ()) -> None:
+        """Forward the requests that were held back, and send these messages."""
+
+    def withhold_state(self, behind: bool) -> None:
+        """Set whether the replica's state is known to lack acknowledged requests."""
+
+
+def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
+    """Summarize a replica's history. ``bridge`` is the reporting bridge, or a tab's node."""
+    node, lineage = replica.node, replica.machine.lineage
+    return Summary(
+        bridge=bridge,
+        epoch=replica.epoch,
+        lineage=list(lineage.forks),
+        since=lineage.since,
+        term=node.last_term,
+        index=node.last_index,
+        applied=node.applied_index,
+        quorum=quorum,
+    )
+
+
+class NoEpochLife:
+    """Stands in at a tab's relay, which neither joins other epochs nor replays."""
+
+    replaying = False
+
+    def attach(self, relay: Relaying) -> None: ...
+
+    def notice(self) -> None: ...
+
+    def applied(self, effects: Sequence[Effect]) -> None: ...
+
+    def overrule(self) -> None: ...
+
+    def stop_waiting(self) -> None: ...
+
+    def close(self) -> None: ...
+
+    def holds(self, client_id: str) -> bool:
+        return False
+
+    def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
+        return False
+
+    def summary(self) -> None:
+        return None
+
+
+class EpochLife:
+    """Runs once a relay has called :meth:`attach`.
+
+    Args:
+        bridge: this bridge's own id.
+        start: from :func:`ftweb.rejoin.restart.prepare`.
+        storage: the replica's storage.
+        verifier: checks who has sent the requests.
+        loop: the clock and the timer.
+        continues: the app wants to continue without a quorum.
+    """
+
+    _relay: Relaying
+
+    def __init__(
+        self,
+        *,
+        bridge: str,
+        start: Start,
+        storage: Switching,
+        records: Records,
+        replica: Replica,
+        verifier: Verifier,
+        loop: asyncio.AbstractEventLoop,
+        continues: bool,
+    ) -> None:
+        self._bridge = bridge
+        self._start = start
+        self._storage = storage
+        self._records = records
+        self._replica = replica
+        self._loop = loop
+        self._continues = continues
+        self._replay = Replay(storage.durable, replica, verifier)
+        self.phase: Phase = Listening(loop.time()) if start.listens else Running()
+        self._overruled: set[int] = set()
+        self._forced = 0
+        """The epoch in which a presenter has ended the wait."""
+        self._misled = False
+        """A tab's claim led nowhere, so further claims are ignored."""
+        self._firm_by: float | None = None
+        self._told = (False, False)
+        """Whether there is a quorum and a replay, as the other bridges know it."""
+        self._timer: asyncio.TimerHandle | None = None
+        self._due = 0.0
+
+    def attach(self, relay: Relaying) -> None:
+        """Attach the relay and schedule the first review."""
+        self._relay = relay
+        if self._start.before is not None:
+            earlier = [one for one in self._records.own_nodes() if one != self._start.node_id]
+            relay.leavers.ended(earlier, self._start.before)
+        self._enter(self.phase)
+        self.notice()
+
+    def close(self) -> None:
+        """Stop the timer."""
+        if self._timer is not None:
+            self._timer.cancel()
+
+    # --- what the relay asks ------------------------------------------------------------------
+
+    @property
+    def replaying(self) -> bool:
+        """Whether this bridge is joining an epoch or has requests left to replay."""
+        return isinstance(self.phase, Joining) or bool(self._replay.backlog)
+
+    def holds(self, client_id: str) -> bool:
+        """Whether a client's new requests have to wait."""
+        if self._firm_by is not None and self._replica.machine.lineage.provisional:
+            return True
+        return type(self.phase) is Joining or self._replay.backlog.has_some_of(client_id)
+
+    def summary(self) -> Summary:
+        """This bridge's history, now."""
+        has_history = isinstance(self.phase, Listening) or self._replica.machine.guid
+        if isinstance(self.phase, Joining) or not has_history:
+            return Summary(bridge=self._bridge, epoch=0)
+        return summary_of(self._replica, bridge=self._bridge, quorum=self._has_quorum())
+
+    # --- events -------------------------------------------------------------------------------
+
+    def notice(self) -> None:
+        """Schedule a review after a change in the other bridges, the nodes or the replica.
+
+        A review may restart the replica, so it must not run during the replica's turn.
+        """
+        self._wake(0.0)
+
+    def applied(self, effects: Sequence[Effect]) -> None:
+        """The replica has applied an entry."""
+        if self.replaying:
+            self._replay.applied(effects)
+            if Replied in map(type, effects):
+                self.notice()
+
+    def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
+        """Queue requests that a tab recalls. False if they must be recalled again."""
+        caught_up = not isinstance(self.phase, Joining)
+        saved = self._replay.add_recalled(connection, items, caught_up=caught_up)
+        self._enter(self.phase)
+        self.notice()
+        return saved
+
+    def overrule(self) -> None:
+        """Leave the present epoch, whose leader cannot be believed."""
+        self._overruled.add(self._replica.epoch)
+        self.notice()
+
+    def stop_waiting(self) -> None:
+        """A presenter wants to continue without the voters that cannot be reached."""
+        if not self._relay.reach.has_quorum():
+            self._forced = self._replica.epoch
+            self.notice()
+
+    # --- transitions --------------------------------------------------------------------------
+
+    def _wake(self, seconds: float) -> None:
+        due = self._loop.time() + seconds
+        if self._timer is not None:
+            if self._due <= due:
+                return
+            self._timer.cancel()
+        self._due = due
+        self._timer = self._loop.call_later(seconds, self._review)
+
+    def _review(self) -> None:
+        self._timer = None
+        if self._replica.status.failed:
+            return
+        now = self._loop.time()
+        if now - self._due > LATE_SECONDS and not isinstance(self.phase, Running | Replaying):
+            # This process has stalled, so the others' frames are still unread.
+            self.phase = replace(self.phase, since=now)
+        try:
+            self._enter(self._next(self.phase, now))
+        except FtwebError as error:
+            _log.error("Could not change the epoch: %s", error)
+            self.close()
+            self._timer = None
+            self._wake(QUORUM_LOSS_SECONDS)
+            return
+        if not isinstance(self.phase, Running) or self._firm_by is not None:
+            self._wake(REVIEW_SECONDS)
+
+    def _next(self, phase: Phase, now: float) -> Phase:
+        if self._firm_by is not None and not isinstance(phase, Joining):
+            self._review_hold(self._firm_by, now)
+        if isinstance(phase, Joining):
+            return self._join(phase, now)
+        mine = self.summary()
+        if not mine.epoch:
+            return Running()  # a newcomer joins the first leader that contacts it
+        if mine.epoch in self._overruled:
+            self._replica.turn()  # it takes the entries that came before the refused one
+            return self._begin(hold=True)
+        others = self._others(mine)
+        if (goal := _best_goal(mine, others)) is not None and self._leave(mine, goal):
+            claimed = goal not in self._relay.histories()
+            return Joining(goal, claimed, since=now, seen=now)
+        if (resigned := self._proof(mine, others)) is not None:
+            _log.info("Enough voters have resigned; continuing in a new epoch.")
+            return self._begin(resigned, hold=True)
+        if self._waits_in_vain(phase, mine, others, now):
+            return self._begin()
+        self._continue_replay(now)
+        if isinstance(phase, Listening) and not (mine.quorum and self._replica.node.is_current):
+            return phase
+        if not mine.quorum:
+            return phase if isinstance(phase, NoQuorum) else NoQuorum(now)
+        self._forced = 0
+        return Replaying() if self._replay.backlog else Running()
+
+    def _enter(self, phase: Phase) -> None:
+        self.phase = phase
+        self._relay.withhold_state(isinstance(phase, Listening) or self.replaying)
+        before, self._told = self._told, (self._has_quorum(), self.replaying)
+        if before != self._told:
+            self._relay.tell()  # others may be waiting for this change
+        if before[1] and not self.replaying:
+            self._relay.release()
+
+    def _has_quorum(self) -> bool:
+        """Whether a majority is reachable and has a leader. Reachability alone is not enough: a
+        bridge that missed membership changes may be counting former voters."""
+        return self._relay.reach.has_quorum() and self._replica.status.quorum
+
+    def _others(self, mine: Summary) -> list[Summary]:
+        """The histories of other bridges, and those of tabs that can be believed."""
+        claims = [
+            claim
+            for claim in (() if self._misled else self._relay.claims())
+            if may_be(claim, mine)
+            and (claim.epoch == mine.epoch or common_ancestor(mine, claim) not in self._overruled)
+        ]
+        return [*self._relay.histories(), *claims]
+
+    def _continue_replay(self, now: float) -> None:
+        if self._replay.backlog:
+            for forward in self._replay.advance(self._relay.reach.host(), now):
+                self._relay.replay(forward)
+
+    def _review_hold(self, deadline: float, now: float) -> None:
+        if now >= deadline or not self._replica.machine.lineage.provisional:
+            self._firm_by = None
+            self._relay.release()
+
+    # --- beginning an epoch -------------------------------------------------------------------
+
+    def _proof(self, mine: Summary, others: list[Summary]) -> list[frames.Left] | None:
+        """The resignations on which an epoch may begin now. Asks for more if that would help."""
+        reach, own = self._relay.reach, self._replica.position()
+        resigned = self._relay.leavers.resigned(own.epoch)
+        if not any(left.node in own.voters for left in resigned):
+            return None
+        present = reach.answering()
+        if 2 * len(present) > len(own.voters):
+            shrinks = len(own.voters) == 3 and reach.awake_devices() < 2
+            alone = self._replica.machine.lineage.bridges == [self._bridge]
+            return resignation.proof(own, resigned) if shrinks and alone else None
+        known = {self._bridge, *(other.bridge for other in self._relay.histories())}
+        firm = known.issuperset(self._replica.machine.lineage.bridges)
+        if not (firm or self._continues) or not self._is_to_begin(mine, others):
+            return None
+        found = resignation.proof(own, resigned)
+        if found is None and resignation.would_prove(own, resigned, present):
+            for node_id in present:
+                reach.ask_to_resign(node_id)
+            self._wake(REVIEW_SECONDS)
+        return found
+
+    def _waits_in_vain(
+        self, phase: Phase, mine: Summary, others: list[Summary], now: float
+    ) -> bool:
+        """Whether to begin an epoch although the voters may be continuing elsewhere."""
+        reach = self._relay.reach
+        if mine.quorum or not isinstance(phase, Listening | NoQuorum):
+            return False
+        if isinstance(phase, Listening):
+            late = now - phase.since >= LISTEN_SECONDS and not self._replica.status.quorum
+            # Tabs that have begun an epoch which does not survive will never make it a member.
+            found = any(judge(mine, one) is Verdict.STAY and one.quorum for one in others)
+            return late or found or mine.epoch == self._forced
+        if mine.epoch != self._forced:
+            if not (reach.majority_is_silent() or now - phase.since >= QUORUM_LOSS_SECONDS):
+                return False
+            if not (self._continues or is_awaited(mine, self._relay.histories())):
+                return False
+            if not self._is_to_begin(mine, others):
+                return False
+        _log.warning(
+            "Most voters have gone; continuing without them, in a new epoch. %s",
+            reach.voters_in_words(),
+        )
+        return True
+
+    def _is_to_begin(self, mine: Summary, others: list[Summary]) -> bool:
+        """Whether no other bridge or group goes first. A member that still claims to lead with a
+        quorum does not count: it notices the loss later than this bridge."""
+        members = self._replica.status.members
+        rivals = [one for one in others if one.bridge not in members or one.epoch != mine.epoch]
+        return begins(msgspec.structs.replace(mine, quorum=False), rivals)
+
+    def _begin(self, left: Sequence[frames.Left] | None = None, *, hold: bool = False) -> Phase:
+        """Begin an epoch from the saved replica.
+
+        Args:
+            left: the nodes that have left; by default all that are known.
+            hold: the epoch should become firm at once, so requests may wait for that.
+        """
+        replica, restarted = self._replica, isinstance(self.phase, Listening | Joining)
+        node_id = self._records.new_node_id() if restarted else replica.node_id
+        epoch = replica.epoch
+        earlier = [one for one in self._relay.leavers.said if left is None or one.epoch != epoch]
+        first = self._records.next_epoch(node_id, [*earlier, *(left or ())])
+        messages = [] if restarted else unreleased(replica)
+        if hold and not self._continues and not replica.machine.lineage.provisional:
+            self._firm_by = self._loop.time() + FIRM_SECONDS
+        self.phase = Running()
+        replica.begin(first, node_id=node_id)
+        if not restarted:
+            self._relay.forget_claims()
+        self._relay.release(messages)
+        return NoQuorum(self._loop.time())  # until it has elected itself, in its next turn
+
+    # --- joining another epoch ----------------------------------------------------------------
+
+    def _leave(self, mine: Summary, goal: Summary) -> bool:
+        """Start a new replica in the other epoch, with a new node id: the old node has voted
+        elsewhere. Returns False if this bridge must stay apart."""
+        if judge(mine, goal) is Verdict.ASIDE:
+            _log.warning(
+                "Others continued without this bridge, and its requests cannot be replayed there,"
+                " so its saved data is set aside."
+            )
+            try:
+                self._records.keep_aside()
+            except StorageError as error:
+                _log.error("%s This bridge stays apart.", error.message)
+                return False
+        node_id, backlog = self._records.new_node_id(), self._replay.backlog
+        backlog.add(self._replica.machine.lineage.journal)
+        _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
+        self._replay.start_over()
+        self._overruled.discard(goal.epoch)  # another bridge vouches for it
+        self._enter(Joining(goal, claimed=False, since=0.0, seen=0.0))
+        self._storage.leave()
+        self._replica.begin(Saved(epoch=goal.epoch), node_id=node_id)
+        if goal.epoch <= mine.epoch:
+            self._relay.replace_nodes()
+        self._relay.tell()
+        return True
+
+    def _join(self, phase: Joining, now: float) -> Phase:
+        replica, goal = self._replica, phase.goal
+        if goal.epoch in self._overruled:
+            return self._go_back(phase)
+        if replica.machine.guid and replica.epoch == goal.epoch and replica.node.is_current:
+            if phase.claimed and self._replay.has_forgery(replica.machine.lineage.journal):
+                return self._go_back(phase)  # it came in a snapshot, past the relay's check
+            return self._arrive(phase, now)
+        if any(other.epoch == goal.epoch for other in self._others(self.summary())):
+            phase = replace(phase, seen=now)
+        patience = ARRIVE_SECONDS * (1 if phase.claimed else 4)
+        if now - phase.since > patience or now - phase.seen > ARRIVE_SECONDS:
+            return self._go_back(phase)
+        return phase
+
+    def _arrive(self, phase: Joining, now: float) -> Phase:
+        try:
+            self._storage.arrive(self._replay.as_json())
+        except StorageError as error:
+            _log.error("%s", error.message)
+            return phase  # the old replica stays until a later attempt succeeds
+        if not (self._continues or self._replay.backlog or self._replica.machine.lineage.rests):
+            self._firm_by = now + FIRM_SECONDS
+        self.phase = Replaying()
+        self._relay.tell()
+        self.notice()
+        return self.phase
+
+    def _go_back(self, phase: Joining) -> Phase:
+        """Tabs that continued without this bridge follow it after a while, and hand in what they
+        have."""
+        _log.warning("The others cannot be joined; continuing from this bridge's own data.")
+        self._storage.give_up()
+        self._misled |= phase.claimed
+        self._replay.reload()  # the restored machine has the requests of its own journal
+        following = self._begin()
+        self._relay.replace_nodes()
+        self._relay.tell()
+        return following
+
+
+def _best_goal(mine: Summary, others: Sequence[Summary]) -> Summary | None:
+    """The history to join, if any. One that will itself be given up is the last choice."""
+    goals = [other for other in others if judge(mine, other) in _LEAVES]
+    best = [goal for goal in goals if not any(judge(goal, other) in _LEAVES for other in goals)]
+    return next(iter(best or goals), None)

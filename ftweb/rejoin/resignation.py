@@ -1,0 +1,46 @@
+"""Decides whether the voters that have resigned prove that an epoch is over.
+
+A voter *resigns* when its page is closed, hidden or frozen, or when its bridge asks it to. It then
+accepts nothing more in that epoch, and says where its log ended.
+
+1. A resignation counts like a vote in an election: only for a bridge whose log is at least as long.
+   If the bridge and such voters are a majority, nothing that the bridge lacks was committed, or
+   ever will be (:class:`ftweb.app.lineage.Rest`). So the next epoch is firm and loses nothing.
+2. A longer log counts for nothing, and neither do the voters that it names. So a voter that lies
+   has no more weight than its one vote.
+3. If every voter has resigned, nobody is left to wait for, even if their logs are longer. What the
+   bridge lacks is recalled from the pages that still have it (:mod:`ftweb.rejoin.recall`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from functools import reduce
+
+from ftweb.app.lineage import Rest
+from ftweb.protocol.frames import Left
+
+
+def proof(own: Left, resigned: Sequence[Left]) -> list[Left] | None:
+    """The resignations that end the epoch for a bridge whose log ends at ``own``; None if they are
+    not enough."""
+    behind = _not_longer(own, resigned)
+    if not _after(own, behind).lives:
+        return behind
+    everybody = {own.node, *(left.node for left in resigned)}.issuperset(own.voters)
+    return list(resigned) if everybody and not _after(own, resigned).lives else None
+
+
+def would_prove(own: Left, resigned: Sequence[Left], present: Collection[str]) -> bool:
+    """Whether the epoch would be over if the ``present`` voters resigned as well."""
+    theirs = [Left(node=node, epoch=own.epoch, term=own.term, index=own.index) for node in present]
+    return proof(own, [*resigned, *theirs]) is not None
+
+
+def _not_longer(own: Left, resigned: Sequence[Left]) -> list[Left]:
+    return [left for left in resigned if (left.term, left.index) <= (own.term, own.index)]
+
+
+def _after(own: Left, resigned: Sequence[Left]) -> Rest:
+    rest = Rest(epoch=own.epoch, term=own.term, index=own.index, voters=own.voters, gone=[own.node])
+    return reduce(Rest.without, resigned, rest)

@@ -1,0 +1,191 @@
+"""Lets tabs begin a provisional epoch when no bridge is left and most voters are gone.
+
+Hidden phones are no voters, so a laptop that dies during a lull takes the quorum with it. An app
+with ``on_quorum_loss="continue"`` then goes on like this:
+
+1. A member without a leader tells the other members where its log ends (``stranded``). These frames
+   travel over data channels only, which are used only while the bridge is silent.
+2. The one with the longest log begins an epoch from it, if those that it hears could not elect a
+   leader. It must hear another device: a phone that is alone has usually left the room.
+3. It tells the others where it left the old epoch (``begun``). They follow unless their log is
+   longer. Such a node stays behind and keeps its entries for a bridge, since a tab cannot replay.
+   Its page takes part all the same.
+4. The epoch misses every bridge, so it is provisional and keeps a journal. When a bridge returns,
+   one of them joins the other (:mod:`ftweb.epochs`).
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Callable
+from typing import Final
+
+import msgspec
+
+from ftweb.epochs import LEAP, SALTS, generation_of, next_epoch
+from ftweb.limits import QUORUM_LOSS_SECONDS
+from ftweb.protocol import frames
+from ftweb.raft import Role, quorum
+from ftweb.rejoin.genesis import Genesis, beginning
+from ftweb.replica.replica import Replica
+from ftweb.replica.storage import Saved, Storage
+
+_log = logging.getLogger(__name__)
+
+STRANDED: Final = "stranded"
+BEGUN: Final = "begun"
+KINDS: Final = (STRANDED, BEGUN)
+"""The kinds of ``raft`` frames that are meant for this module. Relays drop them."""
+
+TELL_SECONDS: Final = 0.25
+
+HEAR_SECONDS: Final = 3 * TELL_SECONDS
+"""How long a report counts, and how long a node gathers reports before it acts on them."""
+
+LEADERLESS_SECONDS: Final = 1.5
+"""Longer than an election takes, if one can be won."""
+
+
+class Report(msgspec.Struct, frozen=True, kw_only=True):
+    """The body of both kinds of frames."""
+
+    term: frames.Count
+    index: frames.Count
+    """The sender's last entry of the frame's epoch."""
+    device_id: frames.Id
+    next_epoch: frames.Count = 0
+    """``begun`` only."""
+
+
+class TabEpochs:
+    """One tab's part. ``build`` is :func:`ftweb.rejoin.genesis.beginning`, or a simulator's."""
+
+    def __init__(
+        self,
+        *,
+        replica: Replica,
+        storage: Storage,
+        loop: asyncio.AbstractEventLoop,
+        device_id: str,
+        build: Callable[..., Saved] = beginning,
+    ) -> None:
+        self._replica = replica
+        self._storage = storage
+        self._loop = loop
+        self._device_id = device_id
+        self._build = build
+        self._timer: asyncio.TimerHandle | None = None
+        self._leaderless_since: float | None = None
+        self._heard: dict[str, tuple[Report, float]] = {}
+        self._heard_since = 0.0
+        self._begun: tuple[int, tuple[str, ...], Report] | None = None
+        """The epoch that this node has left for its own, the members there, and what to tell."""
+
+    def changed(self) -> None:
+        """The replica's status has changed."""
+        status = self._replica.status
+        if status.quorum or status.role is Role.OBSERVER or status.failed:
+            self._leaderless_since = None
+            self._heard.clear()
+        elif self._leaderless_since is None:
+            self._leaderless_since = self._loop.time()
+            self._wake()
+
+    def hear(self, frame: frames.Raft) -> None:
+        """Handle a frame of one of the :data:`KINDS`."""
+        replica, now = self._replica, self._loop.time()
+        if self._leaderless_since is None or frame.epoch != replica.epoch:
+            return
+        if frame.sender not in replica.status.members:
+            return
+        try:
+            report = msgspec.json.decode(frame.body, type=Report)
+        except msgspec.MsgspecError as error:
+            _log.warning("Dropped a frame: %s", error)
+            return
+        if frame.kind == STRANDED:
+            if not self._present(now):
+                self._heard_since = now
+            self._heard[frame.sender] = report, now
+            return
+        has_it_all = (report.term, report.index) >= (
+            replica.node.last_term,
+            replica.node.last_index,
+        )
+        if has_it_all and generation_of(report.next_epoch) <= generation_of(replica.epoch) + LEAP:
+            replica.receive(frames.Enter(epoch=report.next_epoch))
+
+    def _wake(self) -> None:
+        if self._timer is None:
+            self._timer = self._loop.call_later(TELL_SECONDS, self._tick)
+
+    def _tick(self) -> None:
+        replica, now = self._replica, self._loop.time()
+        self._timer = None
+        if self._leaderless_since is not None:
+            if self._is_to_begin(now - self._leaderless_since, now):
+                self._begin()
+            else:
+                self._tell(STRANDED, replica.epoch, replica.status.members, self._report())
+        if self._begun is not None:
+            epoch, members, report = self._begun
+            if report.next_epoch == replica.epoch and replica.machine.lineage.unheard:
+                self._tell(BEGUN, epoch, members, report)
+            else:
+                self._begun = None
+        if self._leaderless_since is not None or self._begun is not None:
+            self._wake()
+
+    def _present(self, now: float) -> dict[str, Report]:
+        return {node: one for node, (one, at) in self._heard.items() if now - at <= HEAR_SECONDS}
+
+    def _is_to_begin(self, leaderless: float, now: float) -> bool:
+        present, node = self._present(now), self._replica.node
+        if all(report.device_id == self._device_id for report in present.values()):
+            return False
+        could_elect = quorum.holds(node.configuration.voters, {node.id, *present})
+        if leaderless < (QUORUM_LOSS_SECONDS if could_elect else LEADERLESS_SECONDS):
+            return False
+        best = max((report.term, report.index, other) for other, report in present.items())
+        gathered = now - self._heard_since >= HEAR_SECONDS
+        return gathered and (node.last_term, node.last_index, node.id) > best
+
+    def _begin(self) -> None:
+        replica, machine = self._replica, self._replica.machine
+        if not machine.guid:
+            return
+        _log.warning("No bridge is left, and most voters have gone; continuing in a new epoch.")
+        epoch = next_epoch(replica.epoch, int(replica.clock.jitter() * SALTS))
+        self._begun = replica.epoch, replica.status.members, self._report(epoch)
+        genesis = Genesis(
+            guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
+        )
+        # A phone's own clock may be wrong, and must not count as a long pause.
+        first = self._build(
+            self._storage.load(),
+            genesis,
+            epoch=epoch,
+            node_id=replica.node_id,
+            at=machine.clock,
+            own=[replica.node_id],
+        )
+        self._leaderless_since = None
+        self._heard.clear()
+        replica.begin(first, retain=True)
+
+    def _report(self, following: int = 0) -> Report:
+        node = self._replica.node
+        return Report(
+            term=node.last_term,
+            index=node.last_index,
+            device_id=self._device_id,
+            next_epoch=following,
+        )
+
+    def _tell(self, kind: str, epoch: int, members: tuple[str, ...], report: Report) -> None:
+        own, body = self._replica.node_id, msgspec.Raw(msgspec.json.encode(report))
+        for member in dict.fromkeys(members):
+            if member != own:
+                frame = frames.Raft(epoch=epoch, sender=own, to=member, kind=kind, body=body)
+                self._replica.listener.send(frame)

@@ -1,0 +1,60 @@
+"""Checks the senders' proofs of requests that others pass on, to stop forgeries.
+
+1. Only a bridge can check proofs. It forwards no request without one, and no log entry that holds
+   such a request, whoever leads and whatever the tabs have committed without it.
+2. An entry that the bridge's own log has is not checked again.
+3. Entries that come over a link were checked by the other bridge.
+"""
+
+from __future__ import annotations
+
+import msgspec
+
+from ftweb.app.asked import Verifier, check_forwarded, is_forged
+from ftweb.protocol import codec, frames
+from ftweb.raft.messages import AppendEntries
+from ftweb.replica.replica import Replica
+
+
+class ProofFilter:
+    """A tab has no ``verifier``, and checks nothing."""
+
+    def __init__(self, replica: Replica, verifier: Verifier | None) -> None:
+        self._replica = replica
+        self._verifier = verifier
+        self._checked = b""
+        """The entries that passed last, as JSON: a leader sends the same to every member."""
+
+    def before_forgery(self, frame: frames.Raft) -> frames.Raft | None:
+        """If a frame holds a forged request, return the entries before it, for the own replica.
+
+        Raises:
+            FrameError: the frame is malformed.
+        """
+        if self._verifier is None or frame.kind != "append_entries":
+            return None
+        message = codec.decode_message(frame)
+        assert type(message) is AppendEntries
+        entries = message.entries
+        if not entries or (encoded := msgspec.json.encode(entries)) == self._checked:
+            return None
+        own = {
+            entry.index: entry for entry in self._replica.node.entries_after(entries[0].index - 1)
+        }
+        for place, entry in enumerate(entries):
+            if own.get(entry.index) != entry and is_forged(entry, self._verifier):
+                signed = msgspec.structs.replace(
+                    message, to=self._replica.node_id, entries=entries[:place]
+                )
+                return codec.encode_message(signed, epoch=frame.epoch)
+        self._checked = encoded
+        return None
+
+    def check_request(self, forward: frames.Forward) -> None:
+        """Check a request that another bridge has forwarded.
+
+        Raises:
+            FrameError: ``bad_proof``.
+        """
+        if self._verifier is not None:
+            check_forwarded(forward, self._verifier)

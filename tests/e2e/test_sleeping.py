@@ -1,0 +1,106 @@
+"""Phones sleep and leave together. ``benchmarks/sleeping.py`` times the same scenes."""
+
+from __future__ import annotations
+
+import asyncio
+from pathlib import Path
+
+from tests.e2e import sleeping
+from tests.e2e.classroom import APPS, Classroom, Tab, classroom
+from tests.e2e.sleeping import awake, ledger_app
+
+FINAL = {"connected", "taking-over"}
+"""The states that a page may see if no reply was provisional, and no quorum missing for long."""
+
+
+async def announced_departures_cost_no_final_reply(made: Classroom) -> None:
+    await awake(made)
+    assert (await sleeping.close_together(made)).states <= FINAL
+    for last_frames in (4, 1):
+        await awake(made)
+        assert (await sleeping.lock_together(made, last_frames=last_frames)).states <= FINAL
+
+
+async def test_four_of_five_phones_leave_an_app_that_continues() -> None:
+    async with classroom(APPS / "ledger", phones=5) as made:
+        await announced_departures_cost_no_final_reply(made)
+        await awake(made)
+        gone = await sleeping.leavers(made)
+        (student,) = (tab for tab in made.phone_tabs if tab not in gone)
+        async with sleeping.out_of_range(gone) as leave:
+            waited = await sleeping.while_gone(made, gone, leave)
+            assert waited.states - FINAL == {"provisional"}
+            assert (await student.status())["text"] == "Connected."
+            assert not (await made.presenter.status())["text"].startswith("Connected.")
+        await made.presenter.until("s.state === 'connected'", 60)
+        assert made.problems() == []
+
+
+async def stalled_vote(made: Classroom, number: int) -> asyncio.Task[object]:
+    await made.presenter.until("s.state === 'no-quorum'")
+    vote = asyncio.create_task(made.presenter.send({"type": "vote", "n": number, "voter": "kept"}))
+    await made.presenter.until("s.pending === 1")
+    return vote
+
+
+async def reload_out_of_range(made: Classroom, tab: Tab) -> None:
+    """The page ends where nobody hears it, and the tab is loaded again in the room."""
+    await tab.page.goto("about:blank")
+    # Otherwise the kernel would deliver the old page's goodbye once the link is back.
+    await asyncio.to_thread(tab.device.host.run, "ss", "--kill", "dport", str(made.bridge.port))
+    tab.device.host.plug()
+    await tab.page.goto(made.bridge.join_url)
+
+
+async def test_four_of_five_phones_leave_an_app_that_waits(tmp_path: Path) -> None:
+    async with classroom(ledger_app(tmp_path, "wait"), phones=5) as made:
+        presenter = made.presenter
+        await announced_departures_cost_no_final_reply(made)
+
+        await awake(made)
+        await presenter.evaluate(sleeping.WATCH)
+        gone = await sleeping.leavers(made)
+        async with sleeping.out_of_range(gone) as leave:
+            await leave()
+            vote = await stalled_vote(made, 1)
+            assert "out of range" in (await presenter.status())["text"]
+        assert await vote == {"accepted": True}
+
+        await awake(made)
+        gone = await sleeping.leavers(made)
+        async with sleeping.out_of_range(gone) as leave:
+            await leave()
+            vote = await stalled_vote(made, 2)
+            await reload_out_of_range(made, gone[0])
+            assert await asyncio.wait_for(vote, 30) == {"accepted": True}
+        assert "provisional" not in await presenter.evaluate("[...seen]")
+
+        await awake(made)
+        gone = await sleeping.leavers(made)
+        (student,) = (tab for tab in made.phone_tabs if tab not in gone)
+        async with sleeping.out_of_range(gone) as leave:
+            await leave()
+            vote = await stalled_vote(made, 3)
+            await student.evaluate("connection.continueWithoutThem()")
+            await student.until("s.state === 'no-quorum'")
+            assert not vote.done()
+            await presenter.evaluate("connection.continueWithoutThem()")
+            assert await asyncio.wait_for(vote, 30) == {"accepted": True}
+            await presenter.until("s.state === 'provisional'")
+        await presenter.until("s.state === 'connected'", 60)
+        assert made.problems() == []
+
+
+async def test_the_laptop_dies_in_a_lull_and_restarts() -> None:
+    async with classroom(APPS / "ledger") as made:
+        for hidden in (2, 3):
+            await awake(made)
+            await sleeping.laptop_dies_in_a_lull(made, hidden=hidden)
+        await awake(made)
+        await sleeping.newcomer_after_a_restart(made)
+        assert made.problems() == []
+
+
+async def test_one_of_two_phones_is_put_away_and_then_the_host_is_lost(tmp_path: Path) -> None:
+    async with classroom(ledger_app(tmp_path, "wait"), phones=2) as made:
+        assert (await sleeping.one_put_away_then_the_host_is_lost(made)).states <= FINAL
