@@ -344,13 +344,24 @@ class Classroom:
     async def settled(self, timeout: float = 60.0) -> None:
         """Wait until the laptop's tab hosts, and every tab lists all tabs as successors."""
         await self.presenter.until("s.hosting && s.quorum", timeout)
-        statuses = await asyncio.gather(*(tab.status() for tab in self.tabs.values()))
-        mine = (await self.presenter.status())["nodeId"]
-        nodes = [status["nodeId"] for status in statuses]
-        condition = "s.ready && s.hostId === x[0] && x[1].every(n => s.successors.includes(n))"
-        await asyncio.gather(
-            *(tab.until(condition, timeout, [mine, nodes]) for tab in self.tabs.values())
-        )
+        statuses: dict[str, dict[str, Any]] = {}
+
+        async def agreed() -> bool:
+            """Reads the ids anew each time, since a tab may come back as a new node."""
+            got = await asyncio.gather(*(tab.status() for tab in self.tabs.values()))
+            statuses.update(zip(self.tabs, got, strict=True))
+            host, nodes = statuses["laptop"].get("nodeId"), {one.get("nodeId") for one in got}
+            return all(
+                one.get("ready") and one["hostId"] == host and nodes <= set(one["successors"])
+                for one in got
+            )
+
+        try:
+            await until(agreed, timeout)
+        except TimeoutError as error:
+            for name, status in statuses.items():
+                error.add_note(f"{name}: {status}")
+            raise
 
     async def can_lose(self, voters: int) -> None:
         """Wait until the quorum would survive losing this many voters at once."""
