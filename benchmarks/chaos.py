@@ -1,10 +1,12 @@
 """Chaos: faults in random order for a while, then the ledger must be exact.
 
-Three phones cast numbered votes all the time. Each round begins with everybody back, then one or
+Four phones cast numbered votes all the time. Each round begins with everybody back, then one or
 two faults strike, mostly the host: browsers killed, paused or cut off, tabs closed, reloaded or
-frozen, the bridge killed, paused or stopped. Sometimes the second strikes while the first is still
-being dealt with. After each round the phones must get votes through again, and a newcomer reads the
-ledger: each acknowledged vote once, none doubled, none that nobody cast.
+frozen, the bridge killed, paused or stopped. Or two or three phones leave together: closed, killed,
+locked or cut off. Sometimes the second fault strikes while the first is still being dealt with.
+
+After each round the phones that are left must get votes through again, and then those that return.
+A newcomer reads the ledger: each acknowledged vote once, none doubled, none that nobody cast.
 
 ``--seed`` chooses the faults; their effect still depends on timing, so a failure may not recur. The
 output lists its faults.
@@ -20,19 +22,28 @@ import os
 import random
 import signal
 import time
+import traceback
 from collections import Counter
 from typing import Any
 
 from _common import finish, machine, say, summary
+from playwright.async_api import TimeoutError as PlaywrightTimeout
 
+from tests.e2e import sleep
 from tests.e2e.classroom import APPS, Classroom, Tab, classroom
 from tests.e2e.ledger import voting
+
+PHONES = 4
+"""With the laptop, the five tabs that can be members. Three are voters, and can leave together."""
+
+STALLED_SECONDS = 60.0
 
 SETTLED_SECONDS = 1.5
 """The pause before a round's first fault, long enough to have five voters again."""
 
 OF_TABS = ("kill", "close", "reload", "freeze", "unplug", "pause browser")
 OF_BRIDGES = ("kill bridge", "stop bridge", "pause bridge")
+OF_GROUPS = ("close group", "kill group", "lock group", "unplug group")
 
 
 class Round:
@@ -44,17 +55,31 @@ class Round:
         self.done: list[str] = []
         self.silenced: set[str] = set()
         """Phones whose page, and with it the record of its votes, is gone."""
+        self.locked: list[Tab] = []
+        self.unplugged: list[Tab] = []
+
+    def present(self) -> list[Tab]:
+        """The open tabs, without those of a group that is away."""
+        return [tab for tab in self.made.tabs.values() if tab not in self.locked + self.unplugged]
+
+    def voters(self) -> list[Tab]:
+        """The phones that are present and still cast votes."""
+        return [tab for tab in self.present() if tab.device.name not in {"laptop", *self.silenced}]
 
     async def strike(self) -> None:
-        """One fault, mostly to the host."""
+        """One fault, mostly to the host. One phone always stays, visible and voting."""
         made, chooser = self.made, self.chooser
-        tabs = list(made.tabs.values())
+        tabs = self.present()
+        awake = [tab for tab in self.voters() if not await tab.is_hidden()]
         hosts = [tab for tab in tabs if (await tab.status()).get("hosting")]
         victim = hosts[0] if hosts and chooser.random() < 0.7 else chooser.choice(tabs)
-        fault = chooser.choice(OF_TABS + OF_BRIDGES)
+        fault = chooser.choice(OF_TABS + OF_BRIDGES + (OF_GROUPS if len(awake) > 2 else ()))
+        if fault in OF_GROUPS:
+            await self.to_group(fault, chooser.sample(awake, chooser.randint(2, len(awake) - 1)))
+            return
         if victim is made.tabs.get("laptop") and fault == "unplug":
             fault = "kill"  # the laptop's cable is the bridge's: that is "pause bridge"
-        if fault in ("kill", "close") and len(tabs) <= 2:
+        if fault in ("kill", "close", "reload", "freeze") and awake == [victim]:
             fault = "stop bridge"
         name = victim.device.name if fault in OF_TABS else "laptop"
         self.done.append(f"{fault}: {name}" if fault in OF_TABS else fault)
@@ -84,6 +109,46 @@ class Round:
                 assert device.process is not None
                 await self.pause(device.process.pid)
 
+    async def to_group(self, fault: str, tabs: list[Tab]) -> None:
+        names = [tab.device.name for tab in tabs]
+        self.done.append(f"{fault}: {', '.join(names)}")
+        say(f"  {self.done[-1]}")
+        match fault:
+            case "close group" | "kill group":
+                end = self.made.close_tab if fault == "close group" else self.made.kill_browser
+                await asyncio.gather(*(end(tab) for tab in tabs))
+                self.silenced.update(names)
+                return
+            case "lock group":
+                self.locked += await sleep.hide_and_stop(tabs)
+            case "unplug group":
+                await asyncio.gather(*(asyncio.to_thread(tab.device.host.unplug) for tab in tabs))
+                self.unplugged += tabs
+        # Otherwise they stay away until the rest have shown that they can do without them.
+        if self.chooser.random() < 0.5:
+            await asyncio.sleep(self.chooser.uniform(0.2, 8))
+            await self.bring_back()
+
+    async def bring_back(self) -> None:
+        for tab in self.unplugged:
+            tab.device.host.plug()
+        sleep.resume(self.locked)
+        await sleep.show(self.locked)
+        self.locked, self.unplugged = [], []
+
+    async def votes_pass(self) -> bool:
+        """Whether every phone that is present gets votes through again."""
+        try:
+            for tab in self.voters():
+                # What tabs acknowledge among themselves reaches the ledger only with a bridge.
+                await tab.until("s.bridge", STALLED_SECONDS)
+                had = await tab.page.evaluate("votes.acknowledged.length")
+                await tab.until("votes.acknowledged.length >= x", STALLED_SECONDS, had + 3)
+        except PlaywrightTimeout:
+            traceback.print_exc()
+            return False
+        return True
+
     async def to_bridge(self, fault: str) -> None:
         bridge = self.made.bridge
         assert bridge.process is not None
@@ -103,12 +168,13 @@ class Round:
         os.killpg(group, signal.SIGCONT)
 
 
-async def one_round(made: Classroom, chooser: random.Random) -> dict[str, Any]:
+async def one_round(here: Round) -> dict[str, Any]:
+    made, chooser = here.made, here.chooser
     await made.restore()
     await made.script({"type": "clear"})
     for tab in made.phone_tabs:
+        await tab.until("globalThis.votes !== undefined")  # only once the page has its state
         await tab.page.evaluate("Object.assign(votes, {next: 1, acknowledged: [], refused: []})")
-    here = Round(made, chooser)
     phones = made.phone_tabs
     async with voting(made, phones, interval=chooser.choice((10, 25, 60))) as outcome:
         await asyncio.sleep(SETTLED_SECONDS)
@@ -119,10 +185,10 @@ async def one_round(made: Classroom, chooser: random.Random) -> dict[str, Any]:
         for phone in phones:
             if phone.device.name in here.silenced:
                 made.tabs.pop(phone.device.name, None)
-        left = [tab for tab in phones if tab in made.tabs.values()]
-        for tab in left:
-            had = await tab.page.evaluate("votes.acknowledged.length")
-            await tab.until("votes.acknowledged.length >= x", 60, had + 3)
+        passed = await here.votes_pass()
+        if here.locked or here.unplugged:
+            await here.bring_back()
+            passed &= await here.votes_pass()
     votes = [vote for report in outcome.reports for vote in report.acknowledged]
     for phone in phones:  # close reloaded pages too: the next round opens new ones
         if phone.device.name in here.silenced and phone.device.running:
@@ -132,6 +198,7 @@ async def one_round(made: Classroom, chooser: random.Random) -> dict[str, Any]:
         "quiet": [vote.done - vote.sent for vote in votes if vote.done < quiet_until],
         "longest": max(vote.done - vote.sent for vote in votes),
         "votes": len(votes),
+        "stalled": int(not passed),
         "lost": len(outcome.lost),
         "doubled": len(outcome.doubled),
         "invented": len(outcome.invented),
@@ -140,21 +207,28 @@ async def one_round(made: Classroom, chooser: random.Random) -> dict[str, Any]:
     }
 
 
-BAD = ("lost", "doubled", "invented", "refused", "unanswered")
+BAD = ("lost", "doubled", "invented", "refused", "unanswered", "stalled")
 
 
 async def measure(seconds: float, seed: int) -> tuple[dict[str, Any], bool]:
     before, chooser = machine(), random.Random(seed)
     done: list[dict[str, Any]] = []
     end = time.monotonic() + seconds
-    async with classroom(APPS / "ledger") as made:
+    broken = None
+    async with classroom(APPS / "ledger", phones=PHONES) as made:
         while time.monotonic() < end:
             say(f"round {len(done) + 1}")
-            done.append(await one_round(made, chooser))
+            here = Round(made, chooser)
+            try:
+                done.append(await one_round(here))
+            except Exception as error:  # the class is in an unknown state, so the run ends
+                traceback.print_exc()
+                broken = {"faults": here.done, "error": repr(error)}
+                break
         problems = made.problems()
     bad = {key: sum(one[key] for one in done) for key in BAD}
-    quiet = summary([value for one in done for value in one["quiet"]])
-    longest = summary([one["longest"] for one in done])
+    quiet = summary([value for one in done for value in one["quiet"]]) if done else None
+    longest = summary([one["longest"] for one in done]) if done else None
     result = {
         "benchmark": "chaos",
         "seed": seed,
@@ -163,13 +237,14 @@ async def measure(seconds: float, seed: int) -> tuple[dict[str, Any], bool]:
         "votes": sum(one["votes"] for one in done),
         **bad,
         "bad_rounds": [one["faults"] for one in done if any(one[key] for key in BAD)],
+        "broken_round": broken,
         "longest_wait_of_a_round_ms": longest,
         "baseline_vote_ms": quiet,
-        "ratio": round(longest["median"] / quiet["median"], 1),
+        "ratio": round(longest["median"] / quiet["median"], 1) if longest and quiet else None,
         "page_problems": problems,
         "machine": before,
     }
-    return result, not any(bad.values()) and not problems
+    return result, not any(bad.values()) and not problems and not broken
 
 
 if __name__ == "__main__":
