@@ -49,9 +49,6 @@ NOT_FOR_TABS = (
     "ftweb/cli/",
     "ftweb/client/",
     "ftweb/mdns/",
-    "ftweb/rejoin/genesis.py",
-    "ftweb/rejoin/quorum_loss.py",
-    "ftweb/rejoin/restart.py",
     "ftweb/simulation/",
     "ftweb/testing/",
 )

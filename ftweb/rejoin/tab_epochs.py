@@ -43,7 +43,7 @@ TELL_SECONDS: Final = 0.25
 HEAR_SECONDS: Final = 3 * TELL_SECONDS
 """How long a report counts, and how long a node gathers reports before it acts on them."""
 
-LEADERLESS_SECONDS: Final = 1.5
+LEADERLESS_SECONDS: Final = 1.0
 """Longer than an election takes, if one can be won."""
 
 

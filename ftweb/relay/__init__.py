@@ -14,13 +14,15 @@ In dependency order::
     routes       the cheapest path to each bridge
     links        links to other bridges
     signaling    signals that open data channels between tabs
+    silence      notices members that have gone silent
     reach        which nodes can be reached, and which of them hosts
+    cover        who could take over now, from the host and from the laptop
     requests     passes requests from clients to the host
     early        answers them before they are replicated, if the app wants that
     losses       tells nodes which others have just gone, the host among them
     directory    tells the leader which nodes can be reached
     trust        decides who may run a node
-    witness      checks the proofs of requests that others pass on
+    proof_filter checks the proofs of requests that others pass on
     invitations  decides which pages load Python and stand by
     nodes        the nodes at this relay's sockets
     referee      overrules a host whose results differ from the bridge's

@@ -495,7 +495,7 @@ class Relay(Listener, links.Listener):
                 provisional=self._provisional,
                 helpers=None if helpers is None else list(helpers),
                 standbys=self.reach.standbys() if self._here.standbys else 0,
-                awake=cover.awake_standbys(status, self.reach) if here.standbys else 0,
+                awake=cover.awake_standbys(status, self.reach),
                 covered=bool(here.bridge)
                 and cover.survives_laptop(
                     status, self.reach, self._registry, continues=here.continues

@@ -2,12 +2,14 @@
 
 The model has only terms, votes, logs and single-node configuration changes, which take effect when
 appended. Steps happen in any order that Raft allows, and nodes leave one by one. Once the rule says
-that the epoch is over, every committed entry must be in the log of a node that left.
+that the epoch is over, every committed entry must be in the log of a node that left. Once
+resignations prove that, every committed entry must be in the bridge's own log.
 """
 
 from __future__ import annotations
 
 import random
+from collections import Counter
 from dataclasses import dataclass, field
 
 import pytest
@@ -16,6 +18,7 @@ from hypothesis import strategies as st
 
 from ftweb.app.lineage import Rest
 from ftweb.protocol.frames import Left
+from ftweb.rejoin import resignation
 
 EPOCH = 7
 NODES = ["bridge", "a", "b", "c", "d", "e", "f"]
@@ -237,3 +240,72 @@ def test_a_bridge_that_was_the_only_voter_misses_nobody() -> None:
     assert not Rest(epoch=EPOCH, term=1, index=2, voters=["bridge"], gone=["bridge"]).lives
     assert Rest(epoch=EPOCH, term=1, index=2, voters=["x"], gone=["bridge"]).lives
     assert not Rest(epoch=EPOCH, term=0, index=0, voters=[]).lives
+
+
+# --- resignation ------------------------------------------------------------------------------
+
+
+def resign(seed: int, *, liar: bool, seen: Counter[str]) -> bool:
+    """Nodes resign one by one. Return whether the bridge lost nothing by acting on the proof.
+
+    The liar is a node that stays, and claims to have left with a longer log in which it is the only
+    voter. ``seen`` counts what has happened.
+    """
+    draw = random.Random(seed)
+    group = Group(draw, draw.randint(2, 5))
+    for _ in range(draw.randint(5, 120)):
+        group.step()
+    own = group.leave("bridge")
+    others = draw.sample(NODES[1:], len(NODES) - 1)
+    resigned = []
+    if liar:
+        name = others.pop()
+        resigned.append(Left(node=name, epoch=EPOCH, term=99, index=99, voters=[name]))
+    while (proof := resignation.proof(own, resigned)) is None:
+        if len(others) < 2:
+            seen["no proof"] += 1
+            return True
+        for _ in range(draw.choice((0, 0, 20))):
+            group.step()
+        resigned.append(group.leave(others.pop()))
+    longer = [left for left in resigned if (left.term, left.index) > (own.term, own.index)]
+    seen["a log was longer"] += len(longer) > liar
+    keepers = ["bridge"]
+    if any(left in proof for left in longer):
+        assert {"bridge", *(left.node for left in resigned)} >= set(own.voters)
+        if liar:
+            return True  # every voter's word is needed, and consensus tolerates no lying voter
+        keepers = list(group.gone)
+    seen["proof"] += 1
+    for _ in range(200):
+        group.step()
+    logs = [group.members[name].log for name in keepers]
+    return all(
+        any(len(log) >= index and log[index - 1] == record for log in logs)
+        for index, record in group.committed.items()
+    )
+
+
+@pytest.mark.parametrize("liar", [False, True])
+def test_a_proof_by_resignations_loses_nothing(liar: bool) -> None:
+    seen: Counter[str] = Counter()
+    assert all(resign(seed, liar=liar, seen=seen) for seed in range(600))
+    assert min(seen[what] for what in ("proof", "no proof", "a log was longer")) >= 10, seen
+
+
+@pytest.mark.parametrize("liar", [False, True])
+def test_a_longer_log_must_not_count(liar: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    def counted(own: Left, resigned: list[Left]) -> list[Left]:
+        return [Left(node=one.node, epoch=EPOCH, term=0, index=0) for one in resigned]
+
+    monkeypatch.setattr(resignation, "_not_longer", counted)
+    assert not all(resign(seed, liar=liar, seen=Counter()) for seed in range(600))
+
+
+def test_a_liar_has_one_vote() -> None:
+    own = Left(node="bridge", epoch=EPOCH, term=2, index=10, voters=["bridge", *"abcd"])
+    lie = Left(node="a", epoch=EPOCH, term=9, index=99, voters=["a"])
+    b, c = (Left(node=name, epoch=EPOCH, term=2, index=10) for name in "bc")
+    assert resignation.proof(own, [lie, b]) is None
+    assert resignation.proof(own, [lie, b, c]) == [b, c]
+    assert resignation.would_prove(own, [lie, b], ["c"])

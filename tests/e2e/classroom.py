@@ -29,6 +29,7 @@ from typing import Any, Self
 
 from playwright.async_api import Locator, Page, Playwright, async_playwright
 
+from ftweb.raft import Settings
 from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.device import AnyDevice, AnyPage
 from tests.lan.lan import Host, Lan
@@ -342,7 +343,7 @@ class Classroom:
         await self.settled()
 
     async def settled(self, timeout: float = 60.0) -> None:
-        """Wait until the laptop's tab hosts, and every tab lists all tabs as successors."""
+        """Wait until the laptop's tab hosts, and all tabs that have a place are successors."""
         await self.presenter.until("s.hosting && s.quorum", timeout)
         statuses: dict[str, dict[str, Any]] = {}
 
@@ -351,8 +352,11 @@ class Classroom:
             got = await asyncio.gather(*(tab.status() for tab in self.tabs.values()))
             statuses.update(zip(self.tabs, got, strict=True))
             host, nodes = statuses["laptop"].get("nodeId"), {one.get("nodeId") for one in got}
+            members = min(len(got), Settings().max_tabs)
             return all(
-                one.get("ready") and one["hostId"] == host and nodes <= set(one["successors"])
+                one.get("ready")
+                and one["hostId"] == host
+                and len(nodes & set(one["successors"])) >= members
                 for one in got
             )
 

@@ -12,11 +12,11 @@ from typing import Any
 
 import msgspec
 import pytest
-from ftweb.rejoin.meeting import Meeting
 
 from ftweb.errors import RequestError
 from ftweb.files.manifest import describe, find_manifests
 from ftweb.limits import STATE_BYTES
+from ftweb.rejoin.replay import Replay
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan
 from ftweb.simulation.schedule.run import run
@@ -286,9 +286,13 @@ def test_the_invariants_hold(draw: Callable[[int], Plan], presenters: int) -> No
 
 
 def test_replays_out_of_order_are_found(monkeypatch: pytest.MonkeyPatch) -> None:
-    original = Meeting._send
+    original = Replay.advance
     with monkeypatch.context() as patch:
-        patch.setattr(Meeting, "_send", lambda self, item, after: original(self, item, after=None))
+        patch.setattr(
+            Replay,
+            "advance",
+            lambda *given: [msgspec.structs.replace(one, after=None) for one in original(*given)],
+        )
         plan = next(
             plan
             for plan in partitions()

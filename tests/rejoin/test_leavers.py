@@ -51,3 +51,11 @@ def test_the_bridges_own_former_nodes_count_as_leavers(leavers: Leavers) -> None
     leavers.ended(["old"], Rest(epoch=7, term=3, index=8, voters=["old", "a", "b"]))
     (word,) = leavers.told()
     assert (word.node, word.term, word.index) == ("old", 3, 8)
+
+
+def test_invented_nodes_do_not_make_it_forget_where_members_run(leavers: Leavers) -> None:
+    assert leavers.runs_on("a", "phone", members=["a"])
+    for number in range(2 * LEAVERS):
+        leavers.runs_on(f"n{number}", "prankster", members=["a"])
+    assert not leavers.runs_on("a", "prankster", members=["a"])
+    assert leavers.runs_on("n0", "anybody", members=["a"])

@@ -80,7 +80,6 @@ def test_a_later_term_counts_more_than_a_higher_index(bridge: Bridge) -> None:
     [
         left("phone", index=40),
         left("phone", term=2, index=90),
-        left("somebody else", index=90),
     ],
 )
 def test_a_node_with_nothing_new_is_not_asked(bridge: Bridge, word: frames.Left) -> None:

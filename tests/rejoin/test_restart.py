@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-import asyncio
 from pathlib import Path
 
 import pytest
 
+from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId
 from ftweb.raft.configuration import to_data
-from ftweb.rejoin.restart import Returning, may_live_on, take_up
+from ftweb.rejoin.genesis import Genesis
+from ftweb.rejoin.restart import may_live_on, prepare
 from ftweb.replica.storage import Saved
 from tests.bridge.conftest import Bridge, Tab, eventually
 
@@ -46,37 +47,18 @@ def test_only_a_group_with_other_voters_can_have_continued(
     history: list[tuple[NodeId, ...]], expected: bool
 ) -> None:
     assert may_live_on(saved(*history)) is expected
-    assert not may_live_on(None)
 
 
 def test_a_restart_keeps_the_log_and_clears_the_vote(tmp_path: Path) -> None:
     with SqliteStorage(tmp_path / "replica.sqlite") as storage:
         before = saved((BRIDGE,), (BRIDGE, TAB))
         storage.save(before)
-        take_up(storage, before)
+        genesis = Genesis(guid="g", name="vote", bundle="b", initial_state={})
+        assert prepare(storage, RecordFiles(storage, genesis, tmp_path), has_app=True).listens
         after = storage.load()
         assert after is not None
         assert (after.epoch, after.entries) == (7, before.entries)
         assert after.hard_state == HardState(term=3, vote=None)
-
-
-async def test_without_a_host_a_new_epoch_begins() -> None:
-    begun = asyncio.Event()
-    returning = Returning(loop=asyncio.get_running_loop(), begin=begun.set, seconds=0.01)
-    assert returning.listening
-    async with asyncio.timeout(5):
-        await begun.wait()
-    assert not returning.listening
-
-
-async def test_hearing_of_a_host_ends_the_listening() -> None:
-    begun: list[bool] = []
-    loop = asyncio.get_running_loop()
-    returning = Returning(loop=loop, begin=lambda: begun.append(True), seconds=0.01)
-    returning.hosted()
-    assert not returning.listening
-    await asyncio.sleep(0.05)
-    assert begun == []
 
 
 async def test_a_bridge_that_finds_nobody_continues_from_its_saved_state(
@@ -88,7 +70,7 @@ async def test_a_bridge_that_finds_nobody_continues_from_its_saved_state(
     epoch = tab.replica.epoch
     await bridge.stop()
     # All these tabs are on the bridge's own machine, so it was the only voter.
-    monkeypatch.setattr("ftweb.bridge.member.may_live_on", lambda saved: True)
+    monkeypatch.setattr("ftweb.rejoin.restart.may_live_on", lambda saved: True)
     await bridge.start()
     client = await bridge.join()
     await eventually(lambda: client.state() == {"count": 3, "seen": []})

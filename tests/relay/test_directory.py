@@ -7,10 +7,9 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any, cast
 
-from ftweb.rejoin.meeting import NoMeeting
-
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.leavers import Leavers
+from ftweb.rejoin.life import NoEpochLife
 from ftweb.relay.connection import Connection, NodeHere, Registry
 from ftweb.relay.directory import DIRECTORY_SECONDS, NodeDirectory
 from ftweb.relay.routes import Routes
@@ -60,7 +59,7 @@ def make_directory(
         loop=asyncio.get_running_loop(),
         to_own_node=to_own_node,
         leavers=Leavers(wants=lambda left: True),
-        meeting=NoMeeting(),
+        life=NoEpochLife(),
     )
 
 

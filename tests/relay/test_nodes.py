@@ -8,9 +8,9 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
-from ftweb.rejoin.meeting import NoMeeting
 
 from ftweb.protocol import frames
+from ftweb.rejoin.life import NoEpochLife
 from ftweb.relay.connection import Registry
 from ftweb.relay.nodes import LEAVE_SECONDS, Nodes
 from tests.relay.test_directory import tab
@@ -80,7 +80,7 @@ class Bridge:
             links=cast(Any, SimpleNamespace(routes=routes, tell=lambda at_once: None)),
             loop=cast(Any, self.loop),
             requests=cast(Any, None),
-            meeting=NoMeeting(),
+            life=NoEpochLife(),
             to_own_node=lambda frame: None,
             changed=lambda: None,
         )
@@ -107,6 +107,21 @@ def test_nobody_can_report_the_end_of_another_connected_node(bridge: Bridge, whe
         bridge.elsewhere.add("gone")
     bridge.nodes.down(phone, DOWN)
     assert bridge.leavers.told() == []
+
+
+@pytest.mark.parametrize(
+    "ran_on, reported, resigned",
+    [("device-phone", True, True), ("another device", False, False), (None, True, False)],
+)
+def test_only_a_nodes_own_device_can_resign_for_it(
+    bridge: Bridge, ran_on: str | None, reported: bool, resigned: bool
+) -> None:
+    phone, _ = tab(bridge.registry, "phone", local=False)
+    if ran_on is not None:
+        bridge.leavers.runs_on("gone", ran_on, members=())
+    bridge.nodes.down(phone, DOWN)
+    assert bridge.leavers.told() == [LEFT] * reported
+    assert bridge.leavers.resigned(7) == [LEFT] * resigned
 
 
 def test_a_recall_is_postponed_until_the_bridge_has_a_state(bridge: Bridge) -> None:

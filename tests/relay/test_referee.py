@@ -69,7 +69,7 @@ class Class:
 
     @property
     def overruled(self) -> int:
-        return self.room.world.counts["overruled"]
+        return self.room.world.counts["epochs begun"]
 
     def wait(self, seconds: float) -> None:
         self.room.world.run(self.room.world.now + 1000 * seconds)

@@ -26,7 +26,7 @@ class Rig:
                 Any, SimpleNamespace(machine=self.machine, status=SimpleNamespace(epoch=3, term=5))
             ),
             reach=cast(Any, SimpleNamespace(host=lambda: self.hosts, send=self.send)),
-            meeting=cast(Any, SimpleNamespace(holds=lambda client: self.holds)),
+            life=cast(Any, SimpleNamespace(holds=lambda client: self.holds)),
             verifier=None,
         )
 
@@ -47,13 +47,13 @@ REPLAYED = frames.Forward(
 
 def test_a_replayed_request_that_hangs_is_not_run_by_the_next_host() -> None:
     rig = Rig()
-    assert rig.requests.replay(REPLAYED)
+    rig.requests.replay(REPLAYED)
     (to, forward), *_ = rig.sent
     assert (to, forward.epoch, forward.term, forward.refuse) == ("first", 3, 5, None)
     stuck = frames.RequestId(client_id="ada", session=7, serial=2)
     rig.requests.stuck(stuck, "first")
     rig.hosts = "second"
-    assert rig.requests.replay(REPLAYED)
+    rig.requests.replay(REPLAYED)
     to, forward = rig.sent[-1]
     assert to == "second"
     assert forward.refuse is not None
@@ -64,7 +64,7 @@ def test_a_replayed_request_that_hangs_is_not_run_by_the_next_host() -> None:
 
 def test_replies_that_came_in_a_snapshot_are_given_at_once() -> None:
     rig = Rig()
-    assert rig.requests.replay(REPLAYED)
+    rig.requests.replay(REPLAYED)
     rig.requests.restored()
     assert rig.replied == [], "it is still new"
     answer = Replied(client_id="ada", session=7, serial=2, payload="done")

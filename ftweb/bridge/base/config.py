@@ -79,7 +79,7 @@ class BridgeConfig:
     fronted: bool = False
     """A proxy on this machine may stand in front (:mod:`.security`)."""
     on_quorum_loss: Literal["wait", "continue"] = "wait"
-    """What to do when a majority of the voters is gone (:mod:`ftweb.rejoin.quorum_loss`)."""
+    """What to do when a majority of the voters is gone (:mod:`ftweb.rejoin.life`)."""
     ack: Literal["quorum", "leader"] = "quorum"
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     standbys: int = STANDBYS

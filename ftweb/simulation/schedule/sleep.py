@@ -54,8 +54,9 @@ def draw_sleep(seed: int) -> Plan:
     if sort == "rough":
         kind = draw.choice(("laptop dies", "laptop dies", "bridge cut off", "bridge killed"))
         faults.append(fault(kind, latest=second))
-        faults += [fault("forgery", faults[-1].at) for _ in range(draw.random() < 0.3)]
-        duration += draw.uniform(0.0, 2_000.0)
+        trouble = faults[-1]
+        duration = max(duration, trouble.at + min(trouble.lasts, 4_000.0))
+        faults += [fault("forgery", trouble.at, duration) for _ in range(draw.random() < 0.3)]
     if sort != "polite" and draw.random() < 0.3:
         faults.append(fault("presenter continues"))
     return Plan(
@@ -100,8 +101,8 @@ def _lock(room: Room, page: Page, tapped_at: float) -> None:
     if page.tapped_at != tapped_at or room.healed or not page.process.alive:
         return
     how = room.world.random.choice(POLITE if room.plan.lesson == "polite" else LOCKS)
-    if how == "frozen" and _tabs_may_hold_votes(room):
-        how = "hidden and stopped"
+    if room.plan.lesson == "rough" and how == "frozen":
+        how = "hidden"  # phones that run on can take over
     room.world.counts[f"lock: {how}"] += 1
     room.world.say(f"{page.client_id} locks: {how}")
     page.lock(hidden=how != "stopped", frozen=how == "frozen", stops=how != "hidden")

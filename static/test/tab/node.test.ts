@@ -93,6 +93,7 @@ function kept(): Kept {
       },
       toGuests: () => undefined,
       endGuest: () => undefined,
+      store: () => undefined,
     },
     access,
   );
@@ -402,6 +403,7 @@ test("a browser without nested workers is reported once and not retried", () => 
       failed: (failure) => failures.push(failure),
       toGuests: () => undefined,
       endGuest: () => undefined,
+      store: () => undefined,
     },
     access,
   );

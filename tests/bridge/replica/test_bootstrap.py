@@ -10,7 +10,7 @@ import msgspec
 import pytest
 
 from ftweb.app import Machine, commands
-from ftweb.bridge.replica.bootstrap import EPOCH_FILE, begin_epoch
+from ftweb.bridge.replica.bootstrap import EPOCH_FILE, RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import first_index, generation_of
 from ftweb.errors import LimitError, StorageError
@@ -28,6 +28,13 @@ CLIENT = "c" * 32
 def storage(tmp_path: Path) -> Iterator[SqliteStorage]:
     with SqliteStorage(tmp_path / "replica.sqlite3") as opened:
         yield opened
+
+
+def begin_epoch(storage: SqliteStorage, genesis: Genesis, *, data_dir: Path) -> NodeId:
+    records = RecordFiles(storage, genesis, data_dir)
+    node_id = records.new_node_id()
+    storage.save(records.next_epoch(node_id))
+    return node_id
 
 
 def load(storage: SqliteStorage) -> Saved:

@@ -5,15 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
-from ftweb.rejoin.meeting import Meeting
-
 from ftweb.app import lineage as lineages
 from ftweb.app import sessions
 from ftweb.app.lineage import Lineage, Rest
 from ftweb.epochs import Summary, Verdict
 from ftweb.epochs import judge as real_judge
 from ftweb.protocol import frames
-from ftweb.rejoin import meeting as meetings
+from ftweb.rejoin import life
+from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.recall import Recalling
 from ftweb.replica.storage import Switching
 from ftweb.simulation.actors.page import Page
@@ -63,13 +62,16 @@ def holes_forgotten(patch: Patch) -> None:
 
 @bug("election safety", within=20, aim=apart)
 def node_id_kept_in_the_other_epoch(patch: Patch) -> None:
-    original = Meeting.__init__
+    original = EpochLife._leave
 
-    def init(self: Meeting, **arguments: Any) -> None:
-        replica = arguments["replica"]
-        original(self, **{**arguments, "new_node_id": lambda: replica.node_id})
+    def leave(self: EpochLife, mine: Summary, goal: Summary) -> bool:
+        vars(self._records)["new_node_id"] = lambda: self._replica.node_id
+        try:
+            return original(self, mine, goal)
+        finally:
+            del vars(self._records)["new_node_id"]
 
-    patch.setattr(Meeting, "__init__", init)
+    patch.setattr(EpochLife, "_leave", leave)
 
 
 @bug("convergence", within=10, aim=apart)
@@ -78,7 +80,7 @@ def both_sides_keep(patch: Patch) -> None:
         verdict = real_judge(mine, theirs)
         return Verdict.STAY if verdict is Verdict.JOIN and mine.epoch else verdict
 
-    patch.setattr(meetings, "judge", judge)
+    patch.setattr(life, "judge", judge)
 
 
 @bug(*LOST, within=150, aim=killed_on_arrival)
@@ -90,13 +92,13 @@ def pending_replay_not_durable(patch: Patch) -> None:
 @bug(*LOST, within=20, aim=apart)
 def journal_dropped_on_leaving(patch: Patch) -> None:
     """It is written when the bridge leaves, and then forgotten when it goes back."""
-    original = Meeting._leave
+    original = EpochLife._leave
 
-    def leave(self: Meeting, mine: Summary, goal: Summary) -> None:
+    def leave(self: EpochLife, mine: Summary, goal: Summary) -> bool:
         self._replica.machine.lineage.journal.clear()
-        original(self, mine, goal)
+        return original(self, mine, goal)
 
-    patch.setattr(Meeting, "_leave", leave)
+    patch.setattr(EpochLife, "_leave", leave)
 
 
 @bug(*LOST, within=100, aim=apart)
@@ -115,7 +117,7 @@ def end_of_the_saved_log_not_journaled(patch: Patch) -> None:
 def nobody_is_waited_for(patch: Patch) -> None:
     """The journal is given up too early, and then the bridge's data on a tab's word. Either one of
     them alone loses nothing."""
-    patch.setattr(meetings, "may_be", lambda told, mine: True)
+    patch.setattr(life, "may_be", lambda told, mine: True)
     patch.setattr(Rest, "lives", property(lambda self: False))
 
 

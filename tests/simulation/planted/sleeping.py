@@ -1,0 +1,124 @@
+"""Bugs in the rules for phones that sleep, to be planted as :mod:`.bugs`."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import count
+from typing import Any
+
+from ftweb.app.lineage import Lineage
+from ftweb.protocol import frames
+from ftweb.rejoin import resignation
+from ftweb.rejoin.life import EpochLife
+from ftweb.rejoin.replay import Replay
+from ftweb.relay.proof_filter import ProofFilter
+from ftweb.relay.reach import Reach
+from ftweb.relay.relay import Relay
+from ftweb.relay.stream import Stream
+from ftweb.simulation.schedule.plan import Fault, Plan
+from ftweb.simulation.schedule.sleep import draw_sleep
+from tests.simulation.planted.bugs import Patch, bug
+
+
+def lesson(seed: int, sort: str, *, continues: bool, kind: str = "question") -> Plan:
+    """The first lesson of this sort that has such a fault, from the seed's own range."""
+    plans = map(draw_sleep, count(1_000 * seed))
+    plan = next(p for p in plans if p.lesson == sort and any(f.kind == kind for f in p.faults))
+    return replace(plan, continues=continues)
+
+
+def polite(plan: Plan) -> Plan:
+    return lesson(plan.seed, "polite", continues=False)
+
+
+def silent(plan: Plan) -> Plan:
+    return lesson(plan.seed, "silent", continues=True)
+
+
+def laptop_dies(plan: Plan) -> Plan:
+    return lesson(plan.seed, "rough", continues=True, kind="laptop dies")
+
+
+def forgery(plan: Plan) -> Plan:
+    return lesson(plan.seed, "rough", continues=True, kind="forgery")
+
+
+def cut_off(plan: Plan) -> Plan:
+    return replace(lesson(plan.seed, "rough", continues=True, kind="bridge cut off"), requests=40)
+
+
+def forgery_in_a_snapshot(plan: Plan) -> Plan:
+    """The tabs lose their bridge, a host forges a request, and then they lose their quorum too."""
+    faults = (
+        Fault(at=1_000.0, kind="laptop dies", lasts=9_000.0),
+        Fault(at=3_000.0, kind="forgery"),
+        Fault(at=3_500.0, kind="host crashes"),
+        Fault(at=3_500.0, kind="page crashes", x=plan.seed % 4 / 4),
+    )
+    return replace(forgery(plan), tabs=5, duration=10_500.0, faults=faults)
+
+
+@bug("answered in time", "convergence", within=10, aim=polite)
+def resignations_ignored(patch: Patch) -> None:
+    patch.setattr(resignation, "proof", lambda own, resigned: None)
+
+
+@bug("answered in time", "convergence", within=150, aim=polite)
+def nobody_is_asked_to_resign(patch: Patch) -> None:
+    patch.setattr(Reach, "ask_to_resign", lambda self, node_id: None)
+
+
+@bug("final reply", "exactly once", within=60, aim=cut_off)
+def silence_taken_for_resignation(patch: Patch) -> None:
+    original = EpochLife._begin
+
+    def begin(self: EpochLife, left: Any = None, *, hold: bool = False) -> Any:
+        own = self._replica.position()
+        gone = [frames.Left(node=one, epoch=own.epoch, term=0, index=0) for one in own.voters]
+        return original(self, gone, hold=hold)
+
+    patch.setattr(EpochLife, "_begin", begin)
+    patch.setattr("ftweb.rejoin.life.may_be", lambda told, mine: True)
+
+
+@bug("answered in time", within=30, aim=silent)
+def open_socket_taken_for_a_voter(patch: Patch) -> None:
+    patch.setattr(Reach, "check_silence", lambda self, now: None)
+
+
+@bug("answered in time", within=60, aim=silent)
+def claim_of_a_silent_leader_believed(patch: Patch) -> None:
+    patch.setattr(Relay, "forget_claims", lambda self: None)
+
+
+@bug("final reply", within=60, aim=cut_off)
+def replies_of_tabs_called_final(patch: Patch) -> None:
+    original = Stream.__init__
+    patch.setattr(Stream, "__init__", lambda self, unsure, **more: original(self, **more))
+
+
+@bug("exactly once", "final reply", within=60, aim=laptop_dies)
+def epoch_of_tabs_keeps_no_journal(patch: Patch) -> None:
+    original = Lineage.fork
+
+    def fork(self: Lineage, where: Any, bridge: str, rest: Any = None) -> None:
+        original(self, where, bridge, rest)
+        if not bridge:
+            self._settle()
+
+    patch.setattr(Lineage, "fork", fork)
+
+
+@bug("current state", within=20, aim=laptop_dies)
+def state_shown_while_listening(patch: Patch) -> None:
+    patch.setattr(Stream, "withhold", lambda self, behind: None)
+
+
+@bug("from nothing", within=20, aim=forgery)
+def leaders_believed(patch: Patch) -> None:
+    patch.setattr(ProofFilter, "before_forgery", lambda self, frame: None)
+
+
+@bug("from nothing", within=40, aim=forgery_in_a_snapshot)
+def journal_of_tabs_believed(patch: Patch) -> None:
+    patch.setattr(Replay, "has_forgery", lambda self, items: False)
