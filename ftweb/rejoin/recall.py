@@ -92,8 +92,8 @@ class Recalling:
             return
         term, index = had
         asked = self._asked.get(connection)
-        if asked is not None and asked.left == left:
-            return  # already asked
+        if asked is not None and (asked.left == left or asked.unasked):
+            return  # already asked, or in the middle of handing in
         self._asked[connection] = _Asked(left)
         connection.send(frames.Recall(epoch=left.epoch, term=term, index=index))
 

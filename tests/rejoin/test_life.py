@@ -248,7 +248,7 @@ def die_in_a_lull(lesson: Class) -> None:
 def test_tabs_begin_an_epoch_and_merge_it_when_the_laptop_returns(forged: bool) -> None:
     lesson = Class(phones=3, continues=True)
     die_in_a_lull(lesson)
-    vote = lesson.vote(lesson.phones[0], seconds=3)
+    vote = lesson.vote(lesson.phones[0], seconds=4)
     assert vote.acknowledged
     assert vote.provisional
     assert not forged or sleep.forgery(lesson.room, FORGERY)

@@ -5,6 +5,7 @@ import { test } from "node:test";
 
 import type { NodeToNet } from "../../src/protocol/workers";
 import type { Failure, Sent } from "../../src/protocol/frames";
+import { Farewells } from "../../src/tab/farewells";
 import { NodeKeeper, type NodeWorker } from "../../src/tab/node";
 import { PING } from "../../src/tab/watchdog";
 import {
@@ -616,4 +617,55 @@ test("at another bridge the page's own runtime is used, from its own origin", ()
   keeper.connect({ ...WELCOME, runtime: "/ftweb/runtime/other/" }, "http://192.0.2.8:8765");
   keeper.allow();
   assert.equal(last().url, `${HOME.runtime}node-worker.js`);
+});
+
+const POSITION = { node: "n1", epoch: 7, term: 2, index: 40, voters: ["b", "n1", "n2"] };
+const RESIGNED = { type: "node_down", node_id: "n1", reason: "leaving", left: [POSITION] };
+
+/** With a node that is a voter, whose log ends at POSITION. */
+function voting(): Kept {
+  const all = up();
+  const status = { role: "follower", epoch: 7, term: 2, hosting: false, quorum: true } as const;
+  all.last().say({ kind: "status", ...status, leaderId: "n2", successors: [], left: [] });
+  all.last().say({ kind: "position", left: POSITION });
+  all.sent.length = 0;
+  return all;
+}
+
+test("a node that resigns says so at once, sends nothing more, and keeps its worker", () => {
+  const { keeper, sent, last, workers, boots } = voting();
+  keeper.resign();
+  last().say({ kind: "position", left: { ...POSITION, index: 41 } });
+  last().say({ kind: "frame", text: "its answer to entry 41" });
+  assert.deepEqual(sent, [RESIGNED]);
+  const nodeId = String(last().heard.at(-1)?.["nodeId"]);
+  last().say({ kind: "up", nodeId });
+  assert.deepEqual(sent, [RESIGNED, { type: "node_up", node_id: nodeId, visible: true }]);
+  assert.notEqual(nodeId, "n1");
+  assert.deepEqual([workers.length, boots.length], [1, 1]);
+});
+
+test("a node that is asked resigns only if the bridge has its whole log", () => {
+  const { keeper, sent } = voting();
+  keeper.resign({ type: "resign", epoch: 7, term: 2, index: 39 });
+  keeper.resign({ type: "resign", epoch: 7, term: 1, index: 90 });
+  keeper.resign({ type: "resign", epoch: 8, term: 2, index: 40 });
+  assert.deepEqual(sent, []);
+  keeper.resign({ type: "resign", epoch: 7, term: 2, index: 40 });
+  assert.deepEqual(sent, [RESIGNED]);
+});
+
+test("a page that was frozen out of range resigns again when it is back", () => {
+  const { keeper, sent } = voting();
+  keeper.leave();
+  keeper.connect(WELCOME);
+  assert.deepEqual(sent, [RESIGNED, RESIGNED]);
+});
+
+test("the next load of the tab resigns for the node, once, if the bridge misses voters", () => {
+  const next = new Farewells(new Farewells("").toStore([POSITION]));
+  assert.deepEqual(next.forNewSocket(), []);
+  assert.deepEqual(next.forMissingVoters(), [RESIGNED]);
+  assert.deepEqual(next.forMissingVoters(), []);
+  assert.deepEqual(new Farewells("damaged").forMissingVoters(), []);
 });
