@@ -186,6 +186,19 @@ export const CHANNELS_OF_MEMBERS = 5;
  */
 export const CHANNELS_ACCEPTED = 96;
 
+/** How many spare connections a tab keeps: to four other members, and to as many former ones. */
+export const SPARES_KEPT = 8;
+
+/** The longest description of a spare, as for a signal (SIGNAL_CHARS in ftweb/limits.py). */
+export const SDP_CHARS = 16_384;
+
+/** How many of the other side's candidates a spare tries, and how many addresses for each. */
+export const SPARE_CANDIDATES = 8;
+export const SPARE_ADDRESSES = 4;
+
+/** How often a spare connection is tried. Chromium keeps trying for 15 s each time. */
+export const KNOCK_MS = 20_000;
+
 /**
  * How often members send a heartbeat on a channel while no bridge is heard. A loss is noticed after
  * three missed ones, in 1.2 s.

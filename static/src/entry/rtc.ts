@@ -8,13 +8,17 @@
  * 2. No STUN and no server: this is one LAN. All candidates are known within milliseconds and
  *    travel inside the description, without trickling.
  * 3. The worker's heartbeats detect a dead connection sooner than the browser does. This module
- *    reports only a definite end.
+ *    reports only a definite end. A connection that fails before it was ever made has not ended: a
+ *    spare one still connects when the other phone wakes (peers/spares.ts).
  */
 
 import type { FromRtc, ToRtc } from "../protocol/workers";
 import { CHANNEL_BACKLOG_BYTES, GATHER_MS } from "../timing";
 
 export type Tell = (message: FromRtc, transfer: Transferable[]) => void;
+
+/** Firefox ends a connection that has no candidates after 5 s, and logs an error. */
+const KEEPS_SPARES = !navigator.userAgent.includes("Firefox/");
 
 export class PeerConnections {
   private readonly all = new Map<string, RTCPeerConnection>();
@@ -23,6 +27,10 @@ export class PeerConnections {
 
   obey(order: ToRtc): void {
     const { link } = order;
+    if ("spare" in order && !KEEPS_SPARES) {
+      this.tell({ kind: "undone", link }, []);
+      return;
+    }
     switch (order.order) {
       case "offer":
         void this.attempt(link, (made) => this.offer(link, made));
@@ -34,6 +42,13 @@ export class PeerConnections {
         void this.attempt(link, (made) =>
           made.setRemoteDescription({ type: "answer", sdp: order.sdp }),
         );
+        break;
+      case "knock":
+        for (const candidate of order.candidates) {
+          // If the browser rejects one candidate, another may still work.
+          const added = this.all.get(link)?.addIceCandidate({ candidate, sdpMLineIndex: 0 });
+          added?.catch(() => undefined);
+        }
         break;
       case "hangup":
         this.end(link);
@@ -61,8 +76,11 @@ export class PeerConnections {
   private make(link: string): RTCPeerConnection {
     const made = new RTCPeerConnection({ iceServers: [] });
     this.all.set(link, made);
+    let wasConnected = false;
     made.onconnectionstatechange = () => {
-      if (made.connectionState === "failed" || made.connectionState === "closed") this.end(link);
+      const state = made.connectionState;
+      wasConnected ||= state === "connected";
+      if (state === "closed" || (state === "failed" && wasConnected)) this.end(link);
     };
     const channel = made.createDataChannel("ftweb", { negotiated: true, id: 0 });
     try {

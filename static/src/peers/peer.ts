@@ -8,6 +8,8 @@
  *    | `b` | a beat: {@link Beat} as JSON | tab ↔ tab |
  *    | `a` | the number of the beat that is answered | tab ↔ tab |
  *    | `q` | empty: goodbye | tab ↔ tab |
+ *    | `s` | the description of a spare connection (spares.ts) | member ↔ member |
+ *    | `k` | empty: the first message on a spare connection | member ↔ member |
  *    | `n` | a `raft` frame | node ↔ node |
  *    | `o` | empty: asks to join | client → relay |
  *    | `u` | a frame of the wire protocol | client → relay |
@@ -35,6 +37,7 @@ import {
   OPENING_TICK_MS,
   PIECE_CHARS,
   PIECES_CHARS,
+  SDP_CHARS,
 } from "../timing";
 
 export type Letter = "n" | "o" | "u" | "d" | "x";
@@ -66,6 +69,8 @@ export interface PeerEvents {
   /** Called on the first beat, and when the peer's node or hosting changes. */
   news(peer: Peer, before: { node: string | null; open: boolean }): void;
   received(peer: Peer, letter: Letter, text: string): void;
+  /** Its description of a spare connection has come. */
+  described(): void;
   /** It said goodbye, or broke the rules. */
   gone(peer: Peer): void;
 }
@@ -75,6 +80,8 @@ export class Peer {
   /** The peer relays for us, so it may send full states. */
   serves = false;
   heardAt: number;
+  /** Its description of a spare connection. Only the first counts. */
+  description: string | undefined;
   private said: Pick<Beat, "node" | "hosts">;
   /** The deadline for hearing from the peer. */
   private deadAt = Infinity;
@@ -136,6 +143,11 @@ export class Peer {
     this.write(letter, text);
   }
 
+  /** Send our description of a spare connection. */
+  describe(sdp: string): void {
+    this.write("s", sdp);
+  }
+
   /** Say goodbye and close. The goodbye may be lost. */
   close(): void {
     this.write("q", "");
@@ -182,6 +194,10 @@ export class Peer {
     }
     if (first === "b") this.heardBeat(text);
     else if (first === "q") this.events.gone(this);
+    else if (first === "s" && this.description === undefined && text.length <= SDP_CHARS) {
+      this.description = text;
+      this.events.described();
+    }
   }
 
   private heardBeat(text: string): void {

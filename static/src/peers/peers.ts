@@ -19,6 +19,7 @@
  *    node that is being removed counts while it is a member.
  * 7. Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
  *    the successors, or it calls again. Members beat as soon as their bridge falls silent.
+ * 8. A channel between members has a spare, which replaces it without a relay (spares.ts).
  */
 
 import * as v from "valibot";
@@ -28,8 +29,10 @@ import { Alarm, type Clock } from "../clock";
 import { mayHost, type Sent, type Signal, type Source, type Status } from "../protocol/frames";
 import { tryParse } from "../protocol/json";
 import { randomKey } from "../client/keys";
+import { addressesOf } from "./candidates";
 import { Peer, type Hosts, type Letter, type Pace } from "./peer";
 import { pipeOf } from "./pipe";
+import { Spares } from "./spares";
 import {
   BEAT_MS,
   CHANNELS_ACCEPTED,
@@ -85,6 +88,8 @@ interface Link {
   readonly since: number;
   source: Source | undefined;
   node: string | null;
+  /** Where the relay saw the other tab. */
+  addresses: readonly string[];
   peer: Peer | undefined;
 }
 
@@ -124,6 +129,7 @@ export class Peers {
   private readonly redials = new Map<string, Redial>();
   /** Channels whose peer is not identified yet, by link id. */
   private readonly channels = new Map<string, Channel>();
+  private readonly spares: Spares;
   private started = false;
   private readonly alarm: Alarm;
   private doubtUntil = 0;
@@ -145,6 +151,14 @@ export class Peers {
     private readonly events: PeersEvents,
   ) {
     this.alarm = new Alarm(clock, (late) => this.tick(late > BEAT_MS));
+    this.spares = new Spares(clock, {
+      order: (order) => events.order(order),
+      reaches: (clientId) => this.ofClient(clientId) !== undefined,
+      opened: (call, channel) => {
+        this.add(call);
+        this.hear({ kind: "channel", link: call.id, channel });
+      },
+    });
   }
 
   /** Open channels. */
@@ -195,16 +209,17 @@ export class Peers {
   signalled(frame: Signal): void {
     const { link: id, source } = frame;
     const link = this.links.get(id);
+    const addresses = addressesOf(frame.sdp);
     switch (frame.kind) {
       case "offer":
-        if (link !== undefined || source === null) break;
+        if (link !== undefined || this.spares.has(id) || source === null) break;
         this.forgetCallOf(source.client_id);
         if (!this.started || this.isFull() || this.ofClient(source.client_id) !== undefined) {
           this.doubt(this.ofClient(source.client_id));
           this.events.signal({ type: "signal", to: source.client_id, link: id, kind: "refuse" });
           break;
         }
-        this.add({ id, called: undefined, source, node: frame.node_id });
+        this.add({ id, called: undefined, source, node: frame.node_id, addresses });
         this.events.order({ kind: "rtc", order: "answer", link: id, sdp: frame.sdp });
         break;
       case "answer":
@@ -213,6 +228,7 @@ export class Peers {
         }
         link.source = source;
         link.node = frame.node_id;
+        link.addresses = addresses;
         this.events.order({ kind: "rtc", order: "accept", link: id, sdp: frame.sdp });
         this.meet(link);
         break;
@@ -223,6 +239,7 @@ export class Peers {
 
   /** Handle the page's report on a peer connection. */
   hear(message: FromRtc): void {
+    this.spares.hear(message);
     const link = this.links.get(message.link);
     if (link === undefined) return;
     switch (message.kind) {
@@ -247,10 +264,11 @@ export class Peers {
   /** Close all channels, because the page is leaving. */
   leave(): void {
     for (const link of this.links.values()) this.end(link, false);
+    this.spares.endAll();
     this.redials.clear();
   }
 
-  private add(more: Pick<Link, "id" | "called" | "source" | "node">): void {
+  private add(more: Omit<Link, "since" | "peer">): void {
     this.links.set(more.id, { ...more, since: this.clock.now(), peer: undefined });
     this.tickSoon();
   }
@@ -268,6 +286,7 @@ export class Peers {
       },
       news: (peer, before) => this.news(link, peer, before),
       received: (peer, letter, text) => this.received(peer, letter, text),
+      described: () => this.tickSoon(),
       gone: () => this.end(link, false),
     });
   }
@@ -331,7 +350,7 @@ export class Peers {
       if (member && nodeId > node && !this.redials.has(node)) continue;
       if (now < (this.redials.get(node)?.at ?? 0)) continue;
       const id = randomKey();
-      this.add({ id, called: node, source: undefined, node });
+      this.add({ id, called: node, source: undefined, node, addresses: [] });
       this.events.order({ kind: "rtc", order: "offer", link: id });
       return;
     }
@@ -340,6 +359,18 @@ export class Peers {
       const node = link.peer?.node ?? "";
       if (link.called !== undefined && !successors.includes(node)) this.end(link, false);
     }
+  }
+
+  /** Prepare spares for the channels between members, and use them if there is no bridge. */
+  private tendSpares(): void {
+    for (const { id, called, node, addresses, peer } of this.links.values()) {
+      if (peer?.open !== true || !this.areMembers(peer)) continue;
+      // A tab that only claims a member's node, or ours, gets none.
+      if (peer.node === this.self.nodeId || this.to(peer.node ?? "") !== peer) continue;
+      this.spares.prepare({ id, called, source: peer.source, node, addresses }, peer);
+    }
+    // A tab's relay is not enough: the others may not reach it.
+    if (!this.self.bridge) this.alarm.within(this.spares.knock());
   }
 
   /** Drop a client's unfinished calls: only its latest counts. */
@@ -353,7 +384,7 @@ export class Peers {
   }
 
   private isFull(): boolean {
-    let accepted = 0;
+    let accepted = this.spares.waiting;
     for (const { called } of this.links.values()) if (called === undefined) accepted += 1;
     return accepted >= CHANNELS_ACCEPTED;
   }
@@ -412,9 +443,15 @@ export class Peers {
     if (found.sender === peer.node && this.to(found.sender) === peer) this.events.forNode(text);
   }
 
+  /** Whether both ends of this channel are members. */
+  private areMembers(peer: Peer): boolean {
+    const { nodeId, successors } = this.self;
+    return [nodeId, peer.node].every((node) => successors.includes(node ?? ""));
+  }
+
   private paceFor(peer: Peer): Pace {
-    const { nodeId, hosts, successors, bridge, silent } = this.self;
-    const members = [nodeId, peer.node].every((node) => successors.includes(node ?? ""));
+    const { nodeId, hosts, bridge, silent } = this.self;
+    const members = this.areMembers(peer);
     const idle = bridge && !(members && silent);
     const every = idle ? IDLE_BEAT_MS : members ? BEAT_MS : STANDBY_BEAT_MS;
     return { every, idle, node: nodeId ?? null, hosts };
@@ -441,6 +478,7 @@ export class Peers {
       else this.alarm.within(next);
     }
     this.call();
+    this.tendSpares();
     for (const [node, { at }] of this.redials) {
       if (at > now) this.alarm.within(at - now);
       // Keep the backoff of a node that drops out of the successors only briefly.

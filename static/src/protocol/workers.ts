@@ -61,15 +61,28 @@ export type PageToNet =
 
 /**
  * Commands for the page, which owns the peer connections. `offer` starts a call, `answer` answers
- * one, and `accept` applies the answer to our offer.
+ * one, and `accept` applies the answer to our offer. `knock` adds the other side's candidates to a
+ * spare connection (peers/spares.ts).
  */
 export type ToRtc =
-  | { readonly kind: "rtc"; readonly order: "offer" | "hangup"; readonly link: string }
+  | {
+      readonly kind: "rtc";
+      readonly order: "offer" | "hangup";
+      readonly link: string;
+      readonly spare?: true;
+    }
   | {
       readonly kind: "rtc";
       readonly order: "answer" | "accept";
       readonly link: string;
       readonly sdp: string;
+      readonly spare?: true;
+    }
+  | {
+      readonly kind: "rtc";
+      readonly order: "knock";
+      readonly link: string;
+      readonly candidates: readonly string[];
     };
 
 /** The page's reports: the channel, our session description, or the end of the connection. */

@@ -16,11 +16,13 @@ import {
   CHANNELS_WANTED,
   CONNECT_MS,
   FRAME_CHARS,
+  KNOCK_MS,
   PIECE_CHARS,
   DOUBT_MS,
   PROBE_MS,
   REDIAL_BASE_MS,
   REDIAL_CAP_MS,
+  SPARES_KEPT,
   STANDBY_BEAT_MS,
 } from "../../src/timing";
 import { ManualClock } from "../support/clock";
@@ -50,6 +52,15 @@ class End {
   }
 }
 
+function candidate(address: string): string {
+  return `a=candidate:7 1 udp 99 ${address} 5000 typ host\r\n`;
+}
+
+/** Peers name a spare after its channel. */
+function isSpare(link: string): boolean {
+  return link.startsWith("-");
+}
+
 class Tab {
   readonly peers: Peers;
   readonly joining: Joining;
@@ -62,6 +73,8 @@ class Tab {
   /** Its peer connections never open. */
   deaf = false;
   calls = 0;
+  /** The candidates of each knock. */
+  readonly knocks: (readonly string[])[] = [];
   /** Sent over its channels. */
   messages = 0;
 
@@ -78,7 +91,8 @@ class Tab {
         room.clock.after(1, () => {
           if (this.dead) return;
           if (to?.dead === false) {
-            to.peers.signalled({ sdp: "", ...frame, source, node_id: `node-${name}` });
+            const sdp = `${frame.sdp ?? ""}${candidate(`address-of-${name}`)}`;
+            to.peers.signalled({ ...frame, sdp, source, node_id: `node-${name}` });
           } else if (frame.kind === "offer") {
             const { link } = frame;
             this.peers.signalled({
@@ -122,7 +136,13 @@ class Tab {
     return this.peers.open.map(({ source }) => source.client_id).sort();
   }
 
-  /** The page: an "sdp" is the name of the link. */
+  /** How many spare connections its page holds. */
+  get spares(): number {
+    const unused = [...this.ends].filter(([, end]) => !end.closed && end.other === undefined);
+    return unused.filter(([link]) => isSpare(link)).length;
+  }
+
+  /** The page. A connection is made as soon as one side has the other's candidates. */
   private obey(order: ToRtc): void {
     const { link } = order;
     if (order.order === "hangup") {
@@ -130,19 +150,26 @@ class Tab {
       if (end !== undefined) end.closed = true;
       return;
     }
-    if (order.order === "offer") this.calls += 1;
-    if (order.order !== "accept") {
+    if (order.order === "offer" && order.spare !== true) this.calls += 1;
+    if (order.order === "offer" || order.order === "answer") {
       const end = new End(this.room.clock, this);
       this.ends.set(link, end);
-      const other = this.room.tabs.find((tab) => tab !== this && tab.ends.has(link));
-      const far = other?.ends.get(link);
-      if (far !== undefined && !this.deaf && other?.deaf === false) {
-        end.other = far;
-        far.other = end;
-      }
       this.peers.hear({ kind: "channel", link, channel: end as unknown as Channel });
-      this.peers.hear({ kind: "described", link, sdp: link });
+      this.peers.hear({ kind: "described", link, sdp: candidate(`${this.name}.local`) });
     }
+    if (order.order === "knock") this.knocks.push(order.candidates);
+    if (order.order === "knock" || ("sdp" in order && order.sdp.includes("a=candidate:"))) {
+      this.connect(link);
+    }
+  }
+
+  private connect(link: string): void {
+    const other = this.room.tabs.find((tab) => tab !== this && tab.ends.has(link));
+    const [end, far] = [this.ends.get(link), other?.ends.get(link)];
+    if (end === undefined || far === undefined) return;
+    if ([this, other].some((tab) => tab?.deaf === true || tab?.dead === true)) return;
+    end.other = far;
+    far.other = end;
   }
 }
 
@@ -564,4 +591,163 @@ void test("when two calls cross, both ends keep the same channel", () => {
     b.peers.open.map((peer) => peer.link),
   );
   assert.deepEqual([a.lost, b.lost], [[], []]);
+});
+
+// --- spare connections ---------------------------------------------------------------------------
+
+/** The bridge is gone, and these tabs are out of reach until their channels have died. */
+function sleep(room: Room, ...sleepers: Tab[]): void {
+  for (const tab of sleepers) tab.dead = true;
+  for (const tab of room.tabs) tab.learn({ bridge: false, connected: false });
+  room.pass(3 * KNOCK_MS);
+  for (const tab of sleepers) {
+    assert.deepEqual(tab.open, []);
+    tab.dead = false;
+  }
+}
+
+test("only channels between members have a spare", () => {
+  const { room, a, b, c } = members();
+  const x = room.add("x");
+  room.pass(2_000);
+  assert.deepEqual([a.spares, b.spares, c.spares, x.spares], [2, 2, 2, 0]);
+  x.learn({ nodeId: "node-b" });
+  for (const peer of x.peers.open) peer.describe(candidate("x.local"));
+  room.pass(2_000);
+  assert.deepEqual([a.spares, b.spares, c.spares], [2, 2, 2], "a claim is not enough");
+});
+
+test("a spare is made even if one side learns late that both are members", () => {
+  const room = new Room(["node-a", "node-b"]);
+  const [a, b] = [room.add("a"), room.add("b")];
+  b.learn({ successors: [] });
+  room.pass(2_000);
+  assert.equal(b.spares, 0);
+  b.learn({});
+  room.pass(1_000);
+  sleep(room, b);
+  room.pass(KNOCK_MS);
+  assert.deepEqual(a.open, ["b"]);
+});
+
+test("members find each other without a relay, after every sleep", () => {
+  const { room, a, b, c } = served();
+  for (let round = 1; round <= 3; round++) {
+    sleep(room, a, b, c);
+    room.pass(KNOCK_MS);
+    assert.deepEqual([a.open, b.open, c.open].map(String), ["b,c", "a,c", "a,b"]);
+    a.peers.sendRaft(raft("node-a", "node-b"));
+    room.pass(10);
+    assert.equal(b.got.length, round);
+  }
+});
+
+test("a spare replaces a channel whose death one side has not noticed", () => {
+  const { room, a, c } = served();
+  for (const { link } of c.peers.open) {
+    const end = c.ends.get(link);
+    if (end !== undefined) end.other = undefined; // its goodbye is lost
+    c.peers.hear({ kind: "undone", link });
+  }
+  c.learn({ bridge: false, connected: false });
+  room.pass(2_000);
+  assert.deepEqual([a.open, c.open].map(String), ["b,c", "a,b"]);
+  assert.deepEqual(a.lost, []);
+});
+
+test("nobody knocks while there is a bridge", () => {
+  const { room, a, c } = served();
+  c.dead = true;
+  a.learn({ successors: ["node-a", "node-b"] });
+  room.pass(3 * KNOCK_MS);
+  assert.deepEqual([a.open, a.knocks, a.spares], [["b"], [], 2]);
+});
+
+test("each knock looks new, and names the address that the relay saw", () => {
+  const { room, a, b, c } = served();
+  sleep(room, b);
+  for (const tab of [a, c]) {
+    assert.deepEqual(
+      tab.knocks,
+      [1, 2, 3].map((knock) => [
+        `candidate:${knock} 1 udp 99 address-of-b 5000 typ host`,
+        `candidate:${knock} 1 udp 99 b.local 5000 typ host`,
+      ]),
+    );
+  }
+});
+
+test("a spare leads to the same client when that runs a new node", () => {
+  const { room, a, c } = served();
+  sleep(room, c);
+  a.learn({ connected: false, successors: ["node-a", "node-b"] });
+  c.learn({ connected: false, nodeId: "node-c2" });
+  room.pass(KNOCK_MS);
+  c.peers.sendRaft(raft("node-c2", "node-a"));
+  room.pass(10);
+  assert.deepEqual([a.open, a.got.length], [["b", "c"], 1]);
+});
+
+test("a spare does not let a tab claim a node that the relay has placed elsewhere", () => {
+  const { room, a, b, c } = served();
+  sleep(room, a, b, c);
+  a.dead = true; // so that the liar is there first
+  c.learn({ connected: false, nodeId: "node-a" });
+  room.pass(KNOCK_MS);
+  a.dead = false;
+  room.pass(2 * KNOCK_MS);
+  assert.ok(c.peers.sendRaft(raft("node-a", "node-b")));
+  room.pass(10);
+  assert.deepEqual(b.got, []);
+});
+
+test("a call cannot take over a spare by its name", () => {
+  const { room, a } = served();
+  const link = [...a.ends.keys()].find(isSpare) ?? "";
+  const end = a.ends.get(link);
+  const source: Source = { client_id: "x", device_id: "d", presenter: false };
+  a.peers.signalled({
+    type: "signal",
+    to: "a",
+    link,
+    kind: "offer",
+    sdp: "",
+    source,
+    node_id: null,
+  });
+  room.pass(10);
+  assert.ok(end !== undefined && a.ends.get(link) === end);
+});
+
+test("spares to former members make room for new ones", () => {
+  const room = new Room(["node-a"]);
+  const a = room.add("a");
+  for (let number = 0; number < SPARES_KEPT + 3; number++) {
+    room.successors.splice(1, 1, `node-m${number}`);
+    const member = room.add(`m${number}`);
+    a.learn({});
+    room.pass(2_000);
+    assert.equal(member.spares, 1);
+    member.peers.leave();
+    member.dead = true;
+    assert.equal(member.spares, 0);
+  }
+  assert.equal(
+    [...a.ends].filter(([link, end]) => isSpare(link) && !end.closed).length,
+    SPARES_KEPT,
+  );
+});
+
+test("a sleeping member keeps its place among the channels that a tab accepts", () => {
+  const room = new Room(["node-a", "node-b"]);
+  const [a, b] = [room.add("a"), room.add("b")];
+  room.pass(2_000);
+  sleep(room, a);
+  a.dead = true;
+  b.learn({});
+  for (let number = 0; number < CHANNELS_ACCEPTED; number++) room.add(`x${number}`);
+  room.pass(3_000);
+  a.dead = false;
+  room.pass(KNOCK_MS);
+  assert.deepEqual([b.open.length, b.open[0]], [CHANNELS_ACCEPTED, "a"]);
 });

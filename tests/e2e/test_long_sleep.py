@@ -1,0 +1,97 @@
+"""Phones whose data channels died in their sleep find each other again, with no bridge."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import signal
+import time
+
+import pytest
+from playwright.async_api import async_playwright
+
+from tests.e2e.classroom import APPS, Classroom, Tab, only_class, until
+from tests.e2e.ledger import voting
+from tests.lan.lan import Lan
+
+SLEEP = 60.0
+"""Seconds until the last phones wake. Chromium's connections fail within 30."""
+
+HEAD_START = 20.0
+"""How much sooner the first phone wakes. Chromium gives up on a new connection after 15 s."""
+
+COUNT_SPARES = """function () {
+    return this.filter(
+        one => one.remoteDescription && one.localDescription && one.connectionState === "new"
+    ).length;
+}"""
+
+
+async def _has_spares(tab: Tab, count: int) -> None:
+    """Wait until the page holds this many connections that are negotiated, but not yet tried."""
+    session = await tab.device.context.new_cdp_session(tab.page)
+    prototype = await session.send(
+        "Runtime.evaluate", {"expression": "RTCPeerConnection.prototype"}
+    )
+
+    async def enough() -> bool:
+        found = await session.send(
+            "Runtime.queryObjects", {"prototypeObjectId": prototype["result"]["objectId"]}
+        )
+        counted = await session.send(
+            "Runtime.callFunctionOn",
+            {"objectId": found["objects"]["objectId"], "functionDeclaration": COUNT_SPARES},
+        )
+        return bool(counted["result"]["value"] == count)
+
+    await until(enough)
+    await session.detach()
+
+
+def _signal(tab: Tab, number: int) -> None:
+    assert tab.device.process is not None
+    os.killpg(tab.device.process.pid, number)
+
+
+async def _sleep_and_vote_again(made: Classroom) -> None:
+    phones = made.phone_tabs
+    first, *others = phones
+    for tab in phones:
+        await tab.until("s.channels === 3")
+        await _has_spares(tab, 3)
+    await made.can_lose(2)
+    async with voting(made, phones, interval=250, reader=first) as outcome:
+        for tab in phones:
+            _signal(tab, signal.SIGSTOP)
+        made.bridge.kill()
+        await made.kill_browser(made.presenter)
+        # Otherwise the first phone's packets would wait for them in their sockets.
+        for tab in others:
+            tab.device.host.link_down()
+        await asyncio.sleep(SLEEP - HEAD_START)
+        _signal(first, signal.SIGCONT)
+        await asyncio.gather(first.until("s.channels === 0"), asyncio.sleep(HEAD_START))
+        woken = time.time() * 1000
+        for tab in others:
+            tab.device.host.link_up()
+            _signal(tab, signal.SIGCONT)
+        for tab in phones:
+            await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=woken)
+            await tab.until("s.state === 'no-bridge' && s.quorum && s.channels === 2")
+    outcome.demand_exactly_once()
+    for tab in phones:
+        await _has_spares(tab, 2)  # for the next sleep; the one to the laptop has been tried
+    assert made.problems() == []
+
+
+@pytest.mark.rare
+async def test_the_laptop_dies_while_all_phones_sleep() -> None:
+    """They wake at different times, on a network where no ``.local`` name resolves."""
+    with only_class(), Lan() as lan:
+        for name in ("laptop", "phone1", "phone2", "phone3"):
+            lan.host(name).block_multicast()
+        async with (
+            async_playwright() as playwright,
+            Classroom(lan, playwright, APPS / "ledger") as made,
+        ):
+            await _sleep_and_vote_again(made)
