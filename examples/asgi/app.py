@@ -4,7 +4,10 @@ from board import KEPT, Board, app
 
 import ftweb
 
-server = ftweb.init_server("notice-board", state={"count": 0, "notes": []})
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
+server = ftweb.init_server(
+    "notice-board", state={"count": 0, "notes": []}, on_quorum_loss="continue"
+)
 
 
 class KeptBoard(Board):

@@ -48,6 +48,7 @@ type Nonce = Annotated[str, Meta(pattern="^[0-9a-z]+$", max_length=12)]
 type Time = Annotated[float, Meta(ge=0, le=1e11)]
 type Sealed = Annotated[str, Meta(pattern="^[0-9a-f]+$", max_length=4096)]
 
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server(
     "classroom-chat",
     state={

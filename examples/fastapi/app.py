@@ -7,7 +7,8 @@ from pydantic import BaseModel, Field
 
 import ftweb
 
-server = ftweb.init_server("suggestion-box", state={"suggestions": []})
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
+server = ftweb.init_server("suggestion-box", state={"suggestions": []}, on_quorum_loss="continue")
 app = FastAPI(title="Suggestion box")
 
 CAPACITY = 500

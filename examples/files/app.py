@@ -41,6 +41,7 @@ FILES_EACH: Final = 10
 
 type Name = Annotated[str, Meta(max_length=40)]
 
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server(
     "classroom-files",
     state={"everybody": True, "files": {}},

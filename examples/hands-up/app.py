@@ -6,7 +6,8 @@ from msgspec import Meta
 
 import ftweb
 
-server = ftweb.init_server("hands-up", state={"hands": []})
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
+server = ftweb.init_server("hands-up", state={"hands": []}, on_quorum_loss="continue")
 
 type Name = Annotated[str, Meta(min_length=1, max_length=40)]
 

@@ -7,6 +7,8 @@ from msgspec import Meta
 import ftweb
 
 EMPTY = {"open": True, "queue": [], "called": None}
+
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server("office-hours", state=EMPTY, on_quorum_loss="continue")
 
 type Sealed = Annotated[str, Meta(min_length=1, max_length=1_500)]

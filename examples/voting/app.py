@@ -52,6 +52,7 @@ START: Final = {
     "settings": {"names": False, "board": True, "moderated": False},
 }
 
+# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue")
 
 

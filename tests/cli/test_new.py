@@ -8,6 +8,10 @@ import subprocess
 import sys
 from typing import Any
 
+import pytest
+
+from ftweb.cli.builtin import built_in_apps
+
 
 def test_it_can_be_run_and_its_handlers_pass_their_test(ftweb: Any) -> None:
     done = ftweb("new", "Fragen à gogo")
@@ -15,6 +19,7 @@ def test_it_can_be_run_and_its_handlers_pass_their_test(ftweb: Any) -> None:
     assert "ftweb dev 'Fragen à gogo' " in done.stdout
     facts = json.loads(ftweb("check", "Fragen à gogo", "--json").stdout)
     assert (facts["name"], facts["simulation"]) == ("Fragen à gogo", True)
+    assert facts["on_quorum_loss"] == "continue"
     command = [sys.executable, "-m", "pytest", "-k", "first_come", "-p", "no:cacheprovider"]
     tested = subprocess.run(
         [*command, "--disable-warnings", "-q"],
@@ -33,6 +38,13 @@ def test_with_typescript_only_the_pages_differ(ftweb: Any) -> None:
     plain, typed = (ftweb.home / template / "hands" for template in ("hands-up", "typescript"))
     for name in ("app.py", "simulation.py", "tests/test_app.py"):
         assert (plain / name).read_bytes() == (typed / name).read_bytes()
+
+
+@pytest.mark.parametrize("template", built_in_apps())
+def test_every_template_goes_on_without_sleeping_phones_and_says_why(template: str) -> None:
+    code = (built_in_apps()[template] / "app.py").read_text("utf-8")
+    assert 'on_quorum_loss="continue"' in code
+    assert '# "continue": phones that sleep' in code
 
 
 def test_it_never_overwrites_files(ftweb: Any) -> None:
