@@ -33,7 +33,7 @@ LIMIT = 45_000
 """Bytes that page, script and style may have together."""
 
 CHANNELS = ("/standby.js", "/rtc.js")
-BACKGROUND = (*CHANNELS, "/pyodide/", "/ftweb/bundle/", "node-worker")
+BACKGROUND = (*CHANNELS, "/pyodide/", "/ftweb/bundle/", "node-worker", "/awake.js")
 
 
 def fetch(host: Host, url: str) -> dict[str, Any]:

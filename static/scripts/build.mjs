@@ -5,9 +5,9 @@
  *
  * The build id names the folder that browsers cache for a year, so it must change with anything in
  * it: it is a hash over the built workers, and over FTWEB_RUNTIME_HASH, which stands for the
- * Pyodide folder (scripts/build_dist.py). client.js, files.js and helpers.js are revalidated on each
- * load and hold the id, so they are built last and are not part of it. The same inputs give the same
- * bytes.
+ * Pyodide folder (scripts/build_dist.py). client.js, files.js, kit.js and helpers.js are revalidated
+ * on each load and hold the id, so they are built last and are not part of it. The same inputs give
+ * the same bytes.
  */
 
 import { createHash } from "node:crypto";
@@ -84,6 +84,7 @@ const inFolder = await Promise.all(
     "standby.ts",
     "node-worker.ts",
     "files-worker.ts",
+    "awake.ts",
     "helpers.css",
     "code.css",
     "code.ts",
@@ -101,10 +102,9 @@ for (const { file, contents } of inFolder.flat()) {
 hash.update(process.env["FTWEB_RUNTIME_HASH"] ?? "");
 const id = hash.digest("hex").slice(0, 16);
 const entries = await Promise.all([
-  ...["client.ts", "files.ts", "helpers.ts", "math.ts"].map((name) =>
+  ...["client.ts", "files.ts", "helpers.ts", "kit.ts", "math.ts"].map((name) =>
     bundle(name, { FTWEB_BUILD: JSON.stringify(id) }),
   ),
-  bundle("kit.ts"),
   bundle("optimistic.ts"),
   bundle("kit.css"),
   bundle("page.css"),

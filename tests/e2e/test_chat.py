@@ -297,7 +297,7 @@ async def both_sides_register_one_name(made: Classroom, bridges: Sequence[Bridge
     for tab, text in ((far, "From the far side"), (near, "From the near side")):
         await register(tab, "Sam")
         await write(tab, text)
-    await expect(state_of(far, "far side")).to_have_text("Sent to this part of the network")
+    await expect(state_of(far, "far side")).to_have_text("Sent")
     await expect(message(made.presenter, "near side")).to_be_visible()
     await check_page(far.page, "chat-cut-off")
     made.lan.heal()

@@ -30,8 +30,8 @@ async def test_a_voter_is_told_when_a_provisional_vote_does_not_count() -> None:
         # A student changes a vote on the provisional side, while the presenter closes the poll on
         # the other.
         await away.option("2").click()
-        await away.page.get_by_text("Part of the class is cut off.").wait_for()
         await away.tally("2", 1).wait_for()
+        assert await away.get("status").inner_text() == "Connected", "students get no warning"
         await presenter.get("close-poll").click()
         await presenter.get("reopen-poll").wait_for()
         await presenter.tally("2", 0).wait_for()

@@ -18,6 +18,7 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import expect
 
+from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import VOTING, Classroom, Tab, until
 from tests.e2e.classroom import classroom as make_classroom
 
@@ -276,6 +277,27 @@ async def test_the_presenter_sees_who_is_there_and_how_to_join(classroom: Classr
     await expect(presenter.get("shown-code")).to_have_text(classroom.bridge.info["join_code"])
     assert await presenter.get("join-qr").locator("svg").count() == 1
     await expect(presenter.get("status")).to_have_attribute("data-state", "connected")
+
+
+async def test_a_volunteer_keeps_the_screen_on(classroom: Classroom) -> None:
+    """A phone has no Wake Lock, so it needs a video of the one kind that keeps an iPhone on."""
+    phone = classroom.phone_tabs[0]
+    await phone.get("stay-awake").check()
+    await create(classroom, "Still awake?", ["Yes", "No"])  # this moves the checkbox
+    video = phone.page.locator("video")
+    await expect(video).to_be_in_viewport()
+    await expect(video).not_to_have_js_property("currentTime", 0)
+    facts = """({ paused, muted, loop, videoWidth, srcObject }) =>
+        [paused, muted, loop, videoWidth > 0, srcObject.getAudioTracks().length]"""
+    assert await video.evaluate(facts) == [False, False, False, True, 1]
+    await check_page(phone.page, "stay-awake")
+
+    await video.evaluate("video => video.pause()")  # as a phone does when music starts
+    await expect(phone.get("stay-awake")).not_to_be_checked()
+    await phone.get("stay-awake").check()
+    await expect(video).to_have_js_property("paused", False)
+    await phone.get("stay-awake").uncheck()
+    await expect(video).to_have_count(0)
 
 
 async def test_a_phone_without_a_camera_types_the_join_code(classroom: Classroom) -> None:

@@ -166,7 +166,7 @@ startBoard(outbox.report, talkTo);
 if (connection.presenter) startModeration();
 connection.onState(draw);
 connection.onStatus((status) => {
-  showStatus(status, { provisional: "Some may be cut off" });
+  showStatus(status);
   draw();
 });
 connection.onOutcome(({ request, error }) => {

@@ -13,6 +13,7 @@ const REPLY_LEADS_MS = 3000;
 
 /** @type {{key: string, mine: Mine, ballot: ReturnType<typeof createBallot>} | undefined} */
 let shown;
+const stayAwake = byId("stay-awake");
 
 /** @param {string} poll_id @param {Poll} poll */
 function open(poll_id, poll) {
@@ -49,10 +50,13 @@ function render() {
     if (shown?.key !== key) shown = { key, ...open(id, poll) };
     const { mine, ballot } = shown;
     if (same(mine.recorded, poll.mine)) mine.recorded = undefined;
-    ballot.update(poll, { ...mine, recorded: mine.recorded ?? poll.mine }, connection.status().provisional);
+    ballot.update(poll, { ...mine, recorded: mine.recorded ?? poll.mine });
   } else shown = undefined;
   setChildren(byId("place"), shown ? [shown.ballot.element] : []);
   byId("waiting").hidden = !!shown;
+  // Above the receipt, so that the Send button does not move when the offer appears.
+  const above = shown?.ballot.element.querySelector(".receipt")?.previousElementSibling ?? byId("waiting");
+  if (above !== stayAwake && above.nextElementSibling !== stayAwake) above.after(stayAwake);
 }
 
 /** @param {string} text */
@@ -74,10 +78,7 @@ try {
   connection = await connect("classroom-vote", { words });
   wait(t("joined"), t("waiting"));
   connection.onState(render);
-  connection.onStatus((status) => {
-    showStatus(status, words);
-    render();
-  });
+  connection.onStatus((status) => showStatus(status, words));
   connection.onOutcome(({ request, error }) => {
     const { poll_id, choice, name } = Object(request);
     const poll = connection.state?.polls[poll_id];

@@ -1,12 +1,13 @@
 /**
  * `<ftweb-status>`: the status as one short sentence, for people and for screen readers.
  *
- * Style sheets can use its `data-state`, which has the status's `state`. Screen readers speak only
- * when the sentence changes.
+ * Style sheets can use its `data-state`, which has the state that is shown. Screen readers speak
+ * only when the sentence changes. A presenter also gets the button that ends `no-quorum`.
  */
 
 import type { FtwebStatus } from "../protocol/page-status";
 import type { Unsubscribe } from "./connection";
+import { mayContinue, showLine, shownState } from "./shown";
 
 export type Watch = (watcher: (status: FtwebStatus) => void) => Unsubscribe;
 
@@ -20,8 +21,8 @@ export function defineStatusElement(watch: Watch): void {
       this.setAttribute("aria-live", "polite");
       this.dataset["testid"] ??= "status";
       this.unsubscribe = watch((status) => {
-        this.dataset["state"] = status.state;
-        if (this.textContent !== status.text) this.textContent = status.text;
+        this.dataset["state"] = shownState(status);
+        showLine(this, status.text, mayContinue(status));
       });
     }
 

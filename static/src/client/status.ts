@@ -3,7 +3,7 @@
  *
  * 1. "offline": no bridge can be reached, because of this device or because of the bridge. Also if
  *    only a tab relays and there is no quorum: usually this device is cut off then.
- * 2. "no-quorum": there is a bridge, but too many replicas are missing.
+ * 2. "no-quorum": there is a bridge, but too many replicas are missing or silent.
  * 3. "taking-over": there is a bridge, but no host right now.
  * 4. "no-bridge": the tabs continue on their own, and nobody new can join.
  * 5. "provisional": all is well here, but part of the group is unreachable.
@@ -83,14 +83,11 @@ const WELL: ReadonlySet<Condition> = new Set(["connected", "provisional"]);
 
 const SENTENCES: Readonly<Record<Condition, string>> = {
   connected: "Connected.",
-  provisional:
-    "Connected, but part of the group is unreachable. What you send counts here, and may still " +
-    "change when they are back.",
+  provisional: "Connected. Some phones are out of reach; the class goes on.",
   "taking-over": "The hosting device has left; another one is taking over. Nothing is lost.",
   "no-bridge": "The laptop has gone. Nothing is lost. To let new people join, run ftweb again",
   offline: "This device cannot reach the server. Trying again; what you send is kept.",
-  "no-quorum":
-    "Too many devices have left at once. What you send is kept until enough of them are back.",
+  "no-quorum": "Too many phones are asleep or out of range. What you send is kept.",
 };
 
 const NOT_JOINED = "Connecting…";
@@ -155,6 +152,10 @@ function describe(facts: Facts, state: Condition): string {
   if (storage !== undefined) return storage.message;
   if (state === "offline" && facts.welcome === undefined) return NOT_JOINED;
   if (state === "taking-over" && !facts.hosted) return "Getting ready: no device hosts yet.";
+  // Only presenters are told; see shownState.
+  if (state === "provisional" && facts.welcome?.presenter !== true) {
+    return describe(facts, "connected");
+  }
   if (state === "connected" && facts.node?.hosting === true) return "Connected. This tab hosts.";
   if (state === "no-bridge") return `${SENTENCES[state]} (at ${facts.bridges.join(" or ")}).`;
   return SENTENCES[state];

@@ -1,5 +1,6 @@
 /** Connection, host and errors in plain words, for people who have never heard of a quorum. */
 
+import { shownState } from "../client/shown";
 import type { RequestError } from "../protocol/errors";
 import type { Condition, FtwebStatus } from "../protocol/page-status";
 
@@ -11,6 +12,10 @@ export type OwnWords = Partial<
     | "advice"
     | "cannotSave"
     | "cannotSaveAdvice"
+    | "noQuorumAdvice"
+    | "continueWithout"
+    | `laptop${"Covered" | "Needed"}`
+    | `awake${"" | "Why" | "Refused"}`
     | `host${"None" | "Other" | "Alone" | "Safe"}`
     | `join${"How" | "Closed" | "Other" | "Picture"}`
     | "close",
@@ -20,10 +25,10 @@ export type OwnWords = Partial<
 
 const STATES: Readonly<Record<Condition, string>> = {
   connected: "Connected",
-  provisional: "Part of the class is cut off",
+  provisional: "Some phones are away; the class goes on",
   "taking-over": "Switching host — nothing is lost",
   offline: "Can’t reach the class. Trying again…",
-  "no-quorum": "Waiting for the others",
+  "no-quorum": "Waiting for phones",
   "no-bridge": "Continuing without the laptop",
 };
 
@@ -52,29 +57,43 @@ export function stateInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (cannotSave(status)) return own.cannotSave ?? "The laptop cannot save";
   // There has been no host to take over from.
   if (status.state === "taking-over" && !status.hostSeen) return own.starting ?? "Getting ready…";
-  return own[status.state] ?? STATES[status.state];
+  const state = shownState(status);
+  return own[state] ?? STATES[state];
 }
 
-/** What someone in the room can do about the state; empty if it resolves itself. */
+/** What lies behind the state, or what to do about it; empty if it resolves itself. */
 export function adviceInWords(status: FtwebStatus, own: OwnWords = {}): string {
   if (cannotSave(status)) return own.cannotSaveAdvice ?? status.text;
+  if (status.state === "no-quorum") return own.noQuorumAdvice ?? status.text;
   return status.state === "no-bridge" ? (own.advice ?? status.text) : "";
+}
+
+/** In these states we cannot tell who could take over. */
+function inTheDark(status: FtwebStatus): boolean {
+  return status.state === "offline" || status.state === "no-quorum" || cannotSave(status);
 }
 
 /** Who hosts, and whether this tab may be closed. */
 export function hostInWords(status: FtwebStatus, own: OwnWords = {}): string {
-  // In these states we cannot tell who could take over.
-  if (status.state === "offline" || status.state === "no-quorum" || cannotSave(status)) return "";
+  if (inTheDark(status)) return "";
   if (status.hostId === null) return own.hostNone ?? "No host yet";
   if (!status.hosting) return own.hostOther ?? "Safe to close: another tab hosts";
-  // Bridges keep copies too, but run no handlers: they cannot take over for long.
-  const next = status.successors.filter(
-    (id) => id !== status.hostId && !status.bridges.includes(id),
-  ).length;
-  if (next === 0) return own.hostAlone ?? "Keep this tab open: nobody else can take over yet";
-  const others = Math.max(next, status.standbys);
+  // A locked phone stays on the list of successors, but cannot take over.
+  const others = status.awakeStandbys;
+  if (others === 0) return own.hostAlone ?? "Keep this tab open: nobody else can take over now";
   const safe = own.hostSafe ?? `Safe to close: {} device${others === 1 ? "" : "s"} can take over`;
   return safe.replace("{}", String(others));
+}
+
+/** For presenters: whether the class would survive the laptop now, and if not, what helps. */
+export function coverInWords(status: FtwebStatus, own: OwnWords = {}): string {
+  // Without a bridge the laptop is lost already.
+  if (!status.presenter || inTheDark(status) || status.state === "no-bridge") return "";
+  if (status.survivesLaptop) return own.laptopCovered ?? "The class can go on without the laptop";
+  return (
+    own.laptopNeeded ??
+    "The class needs the laptop. Backup: two phones kept awake, or a second laptop with “ftweb bridge”"
+  );
 }
 
 /** An error in words. An app's own refusals already are sentences. */

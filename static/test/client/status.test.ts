@@ -78,7 +78,9 @@ test("a split group is shown as provisional", () => {
   keeper.learn({ status: { ...HOSTED, epoch: 2, provisional: true } });
   assert.equal(last().state, "provisional");
   assert.equal(last().provisional, true);
-  assert.match(last().text, /is unreachable/);
+  assert.equal(last().text, "Connected.", "a student is not warned");
+  keeper.learn({ welcome: { ...WELCOME, presenter: true } });
+  assert.match(last().text, /out of reach; the class goes on/);
   keeper.learn({ status: { ...HOSTED, epoch: 2 } });
   assert.deepEqual(words(told), ["offline", "connected", "provisional", "connected"]);
 });
@@ -91,12 +93,15 @@ test("joining a healthy group goes straight to connected", () => {
     state: "connected",
     clientId: "c1",
     deviceId: "d1",
+    presenter: false,
     nodeId: null,
     role: "observer",
     hosting: false,
     ready: false,
     standby: "waiting",
     standbys: 0,
+    awakeStandbys: 0,
+    survivesLaptop: false,
     bootMilliseconds: null,
     epoch: 1,
     term: 3,

@@ -4,7 +4,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
-import { adviceInWords, errorInWords, hostInWords, stateInWords } from "../../src/kit/words";
+import {
+  adviceInWords,
+  coverInWords,
+  errorInWords,
+  hostInWords,
+  stateInWords,
+} from "../../src/kit/words";
 import type { Condition, FtwebStatus } from "../../src/protocol/page-status";
 
 const STATES: readonly Condition[] = [
@@ -21,13 +27,14 @@ function status(state: Condition, more: Partial<FtwebStatus> = {}): FtwebStatus 
 }
 
 test("every state has its own text, which the app can override", () => {
-  assert.equal(new Set(STATES.map((state) => stateInWords(status(state)))).size, STATES.length);
+  const texts = STATES.map((state) => stateInWords(status(state, { presenter: true })));
+  assert.equal(new Set(texts).size, STATES.length);
   const own = { "taking-over": "Your vote is kept" };
   assert.equal(stateInWords(status("taking-over"), own), "Your vote is kept");
   assert.equal(stateInWords(status("connected"), own), "Connected");
   assert.deepEqual(
     STATES.filter((state) => adviceInWords(status(state)) !== ""),
-    ["no-bridge"],
+    ["no-quorum", "no-bridge"],
   );
 });
 
@@ -43,18 +50,34 @@ test("a refusal replaces the state's text, but a failed replica does not", () =>
   assert.equal(stateInWords(status("connected", { error })), "Connected");
 });
 
-test("whether a tab may be closed", () => {
-  const hosting = { hosting: true, bridges: ["b1"] };
-  const words = (successors: string[]): string =>
-    hostInWords(status("connected", { ...hosting, successors }));
-  assert.match(words(["n1", "b1"]), /^Keep this tab open/, "a bridge runs no handlers");
-  assert.equal(words(["n1", "n2", "b1"]), "Safe to close: 1 device can take over");
-  assert.equal(words(["n1", "n2", "n3", "b1"]), "Safe to close: 2 devices can take over");
+test("only a presenter is told that the class is provisional", () => {
+  const own = { connected: "Verbunden", provisional: "Einige fehlen" };
+  assert.equal(stateInWords(status("provisional")), "Connected");
+  assert.equal(stateInWords(status("provisional"), own), "Verbunden");
+  assert.equal(stateInWords(status("provisional", { presenter: true }), own), "Einige fehlen");
+});
+
+test("a tab may be closed only if another one is awake", () => {
+  const hosting = { hosting: true, successors: ["n1", "n2", "n3"], standbys: 5 };
+  const words = (awakeStandbys: number, own = {}): string =>
+    hostInWords(status("connected", { ...hosting, awakeStandbys }), own);
+  assert.match(words(0), /^Keep this tab open/);
+  assert.equal(words(1), "Safe to close: 1 device can take over");
+  assert.equal(words(2), "Safe to close: 2 devices can take over");
+  assert.equal(words(2, { hostSafe: "Reserve: {}" }), "Reserve: 2");
   assert.match(hostInWords(status("connected")), /another tab hosts/);
-  const two = status("connected", { ...hosting, successors: ["n1", "n2", "n3"] });
-  assert.equal(hostInWords(two, { hostSafe: "Reserve: {}" }), "Reserve: 2");
-  assert.equal(hostInWords({ ...two, standbys: 11 }), "Safe to close: 11 devices can take over");
   assert.equal(hostInWords(status("offline", hosting)), "");
+});
+
+test("a presenter is told whether the laptop is needed, and what helps", () => {
+  const presenter = true;
+  assert.match(coverInWords(status("connected", { presenter })), /two phones.*ftweb bridge/);
+  const covered = status("provisional", { presenter, survivesLaptop: true });
+  assert.match(coverInWords(covered), /can go on without the laptop/);
+  assert.equal(coverInWords(status("connected")), "");
+  for (const state of ["offline", "no-quorum", "no-bridge"] as const) {
+    assert.equal(coverInWords(status(state, { presenter })), "", state);
+  }
 });
 
 test("errors: known ones in plain words, an app's refusals as they are", () => {

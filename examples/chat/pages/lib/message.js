@@ -26,7 +26,7 @@ function stateInWords({ progress, state, number = 0 }) {
   const delivered = others.filter(([, one]) => one.delivered >= number).length;
   if (read) return `Read by ${read} of ${others.length}`;
   if (delivered) return `Delivered to ${delivered} of ${others.length}`;
-  return connection.status().provisional ? "Sent to this part of the network" : "Sent";
+  return "Sent";
 }
 
 /** @param {import("/ftweb/files.js").Manifest} file */

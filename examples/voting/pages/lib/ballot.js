@@ -40,8 +40,8 @@ export function createBallot(poll, inputs) {
   let drawn = "";
   return {
     element,
-    /** @param {Poll} poll @param {Mine} mine @param {boolean} provisional */
-    update(poll, mine, provisional) {
+    /** @param {Poll} poll @param {Mine} mine */
+    update(poll, mine) {
       fields.disabled = poll.status !== "open";
       submit.hidden = fields.disabled || !inputs.send;
       inputs.update(poll, mine.sending ?? mine.recorded);
@@ -50,7 +50,7 @@ export function createBallot(poll, inputs) {
       drawn = text;
       const voted = listOf(mine.recorded).length > 0;
       const next = fields.disabled ? "ended" : !voted ? "notVoted" : poll.moderated ? "toApprove" : "canChange";
-      setText(hint, mine.problem || t(provisional && voted ? "cutOff" : next));
+      setText(hint, mine.problem || t(next));
       hint.className = mine.problem ? "problem" : "soft";
       setChildren(words, mine.sending ? [sending] : voted ? [recorded, hint] : [hint]);
       setAttribute(element, "data-recorded", voted && !mine.sending);

@@ -1,0 +1,34 @@
+/** What the status element and the kit show, and to whom. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { mayContinue, showLine, shownState } from "../../src/client/shown";
+import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
+import { playDocument } from "../support/elements";
+
+test("a student's page is not coloured as provisional", () => {
+  const status = toStatus(NOTHING_KNOWN, "provisional");
+  assert.equal(shownState(status), "connected");
+  assert.equal(shownState({ ...status, presenter: true }), "provisional");
+  assert.equal(shownState({ ...status, state: "no-quorum" }), "no-quorum");
+});
+
+test("only a presenter may continue, and only if devices are what is missing", () => {
+  const status = { ...toStatus(NOTHING_KNOWN, "no-quorum"), presenter: true };
+  assert.equal(mayContinue(status), true);
+  assert.equal(mayContinue({ ...status, presenter: false }), false);
+  assert.equal(mayContinue({ ...status, state: "taking-over" }), false);
+  assert.equal(mayContinue({ ...status, error: { code: "storage_failed", message: "" } }), false);
+});
+
+test("the button stays the same one while it is offered", () => {
+  const line = playDocument();
+  showLine(document.body, "Asleep.", true);
+  const [button] = line.all("button");
+  assert.equal(button?.getAttribute("data-testid"), "continue-without");
+  showLine(document.body, "Asleep.", true);
+  assert.equal(line.all("button")[0], button);
+  showLine(document.body, "Asleep.", false);
+  assert.equal(line.textContent, "Asleep.");
+});
