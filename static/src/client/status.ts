@@ -4,7 +4,7 @@
  * 1. "offline": no bridge can be reached, because of this device or because of the bridge. Also if
  *    only a tab relays and there is no quorum: usually this device is cut off then.
  * 2. "no-quorum": there is a bridge, but too many replicas are missing or silent.
- * 3. "taking-over": there is a bridge, but no host right now.
+ * 3. "taking-over": there is a bridge and a quorum, but no host right now.
  * 4. "no-bridge": the tabs continue on their own, and nobody new can join.
  * 5. "provisional": all is well here, but part of the group is unreachable.
  * 6. "connected": all is well.
@@ -194,7 +194,7 @@ export class StatusKeeper {
     this.since = {
       offline: lasts(!up, this.since.offline),
       "no-quorum": lasts(up && status?.quorum === false, this.since["no-quorum"]),
-      "taking-over": lasts(up && status?.host === null, this.since["taking-over"]),
+      "taking-over": lasts(up && status?.host === null && status.quorum, this.since["taking-over"]),
       "no-bridge": lasts(up && isTab(this.facts.via), this.since["no-bridge"]),
     };
     this.decide();
