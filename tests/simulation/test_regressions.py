@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 
-from ftweb.raft import NodeId
 from ftweb.raft.progress import Progress
 from ftweb.rejoin.recall import Recalling
 from ftweb.replica import retained_log
@@ -33,9 +33,9 @@ def test_the_violation_is_fixed(path: Path) -> None:
 def frames_are_left_over(patch: pytest.MonkeyPatch) -> None:
     begin = Replica.begin
 
-    def begin_with_them(self: Replica, beginning: Saved, *, node_id: NodeId | None = None) -> None:
+    def begin_with_them(self: Replica, beginning: Saved, **more: Any) -> None:
         inbox = list(self._inbox)
-        begin(self, beginning, node_id=node_id)
+        begin(self, beginning, **more)
         self._inbox = inbox
 
     patch.setattr(Replica, "begin", begin_with_them)

@@ -100,14 +100,8 @@ class Client(End):
         """Handle a received frame."""
         if type(frame) is frames.Reply and frame.serial in self._requests:
             self._requests[frame.serial].provisional = frame.provisional
-        elif type(frame) is frames.Outcome and self._is_promised(frame.serial):
-            self.setting.checks.revised(self.client_id, frame.serial, (frame.payload, frame.error))
         self.session.receive(frame, self._now())
         self._flush()
-
-    def _is_promised(self, serial: int) -> bool:
-        """Whether a final reply to this request binds the group."""
-        return True
 
     def welcomed(self) -> None:
         """Called when a relay has welcomed this client."""
@@ -181,6 +175,7 @@ class Client(End):
         world = self.setting.world
         request = self._requests.pop(event.serial)
         request.answered_at = world.now
+        request.watched_until = min(request.watched_until, world.now)
         request.reply, request.error = event.payload, event.error
         self.setting.checks.told(self.client_id, event)
         if world.narrate is not None:

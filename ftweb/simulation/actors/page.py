@@ -142,8 +142,6 @@ class Page(Client):
         self.tapped_at = 0.0
         self._frozen = False
         """The browser has frozen it, so its node and socket have ended."""
-        self._by_tabs: set[int] = set()
-        """The serials that a tab's relay has answered."""
         self._handed: list[str] = []
         """What its last nodes have handed in, for the next bridges too."""
         self._pages = pages
@@ -563,15 +561,12 @@ class Page(Client):
 
     def _replied(self, event: Replied) -> None:
         if isinstance(self.place, Guests):
-            self._by_tabs.add(event.serial)
+            # A teacher who restarts the bridge or ends the wait overrules the tabs' final replies.
+            self._requests[event.serial].provisional |= not self.setting.continues
             node = self.place.page.node
             if node is not None and len(node.replica.status.voters) == 1:
                 self.place.only_here.append(self._requests[event.serial])
         super()._replied(event)
-
-    def _is_promised(self, serial: int) -> bool:
-        """A teacher who restarts the bridge or ends the wait overrules the tabs' final replies."""
-        return self.setting.continues or serial not in self._by_tabs
 
     # --- sleep ------------------------------------------------------------------------------
 

@@ -26,7 +26,7 @@ class Request:
         asked_at, answered_at: virtual milliseconds; ``answered_at`` is infinite without an answer.
         reply: the answer, if ``error`` is None and there is one.
         provisional: the answer was marked as one that may change.
-        watched_until: when its page was locked or ended, if it was still waiting then.
+        watched_until: when it was first answered, or its page was locked or ended.
     """
 
     client: str

@@ -33,6 +33,7 @@ The checks read the replicas' state and never influence the code under simulatio
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Sequence
 from copy import deepcopy
@@ -43,6 +44,7 @@ import msgspec.json
 from ftweb.app import Effect, Machine, Replied, Sent
 from ftweb.app.effects import Changed
 from ftweb.client.events import Replied as Told
+from ftweb.epochs import Fork
 from ftweb.protocol.frames import Failure
 from ftweb.raft import Entry, EntryKind, Role
 from ftweb.raft.types import Json
@@ -395,15 +397,29 @@ class Checks:
                 f" committed was {known}",
             )
 
-    def revised(self, client: str, serial: int, answer: tuple[Any, Failure | None]) -> None:
-        """A client is told the answer that a request got when it was replayed."""
-        request = self.history.by_serial.get((client, serial))
-        if request is None or not request.answered or request.provisional:
-            return
-        if (request.reply, request.error) != answer:
-            raise Violation(
-                "final reply", f"the final reply to request {serial} of {client} changed"
+    def merged(self, epoch: int, forks: Sequence[Fork], now: float) -> None:
+        """Compare the clients' answers with those of the history that has survived.
+
+        A provisional answer is replaced by the surviving one, and counts as given only ``now``.
+        """
+        path = [*((fork.epoch, fork.index) for fork in forks), (epoch, math.inf)]
+        for request in self.history.requests:
+            if not request.answered or (request.error and request.error.ftweb_code in _LATE_CODES):
+                continue
+            known = (
+                answer[1:]
+                for branch, end in path
+                if (answer := self._answers.get((branch, request.client, request.serial)))
+                and answer[0] <= end
             )
+            given = request.reply, request.error
+            survivor = next(known, given)
+            if request.provisional:
+                request.reply, request.error = survivor
+                request.answered_at = now
+            elif survivor != given:
+                what = f"request {request.serial} of {request.client} was answered {given}"
+                raise Violation("final reply", f"{what}, and then {survivor}")
 
     def message(self, client: str, message: Json) -> None:
         """Check a handler's message that a client has received."""

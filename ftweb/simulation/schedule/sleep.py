@@ -192,7 +192,7 @@ def judge_waits(room: Room) -> None:
         if polite and request.provisional:
             what = f"request {request.serial} of {request.client} was answered provisionally"
             raise Violation("final reply", what)
-        waited = min(request.answered_at, request.watched_until) - request.asked_at
+        waited = request.watched_until - request.asked_at
         if request.asked_at >= BOOTED_MS and waited > bound:
             what = f"request {request.serial} of {request.client} waited {waited:.0f} ms"
             raise Violation("answered in time", f"{what}, from {request.asked_at:.0f} ms")

@@ -215,7 +215,8 @@ export class StatusKeeper {
     else if (lasting !== undefined) this.state = lasting.state;
     else if (!troubles.some(({ state }) => state === this.state)) {
       // The problem shown is over. If there is still no host, say so without another delay.
-      const hosted = this.since["taking-over"] === undefined;
+      const hostless = this.state === "offline" && this.facts.status?.host === null;
+      const hosted = this.since["taking-over"] === undefined && !hostless;
       if (!WELL.has(this.state)) this.state = hosted ? "connected" : "taking-over";
     }
     if (WELL.has(this.state)) {

@@ -144,7 +144,7 @@ test("a lost quorum is shown after a delay, until it returns", () => {
   const { clock, keeper, told, last } = connected();
   keeper.learn({ status: SPLIT });
   clock.pass(NO_QUORUM_MS - 1);
-  assert.equal(last().state, "taking-over");
+  assert.equal(last().state, "connected", "nobody is taking over, so that is not said");
   clock.pass(1);
   assert.equal(last().state, "no-quorum");
   keeper.learn({ status: HOSTLESS });
@@ -152,7 +152,6 @@ test("a lost quorum is shown after a delay, until it returns", () => {
   keeper.learn({ status: HOSTED });
   assert.deepEqual(words(told).slice(1), [
     "connected",
-    "taking-over",
     "no-quorum",
     "taking-over",
     "connected",

@@ -171,8 +171,8 @@ def outbox_released_again_with_a_new_host(patch: Patch) -> None:
         original(self, status)
         if self._leader == before or self._leader[2] is None:
             return
-        for position, (_, _, prepared, _) in enumerate(self._stream._messages):
-            message = codec.decode(prepared.text)
+        for position, kept in enumerate(self._stream._messages):
+            message = codec.decode(kept.frame.text)
             assert isinstance(message, frames.Message)
             again = msgspec.structs.replace(
                 message, index=self._replica.machine.applied_index, position=1_000 + position

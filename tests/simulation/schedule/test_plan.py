@@ -17,6 +17,7 @@ from ftweb.simulation.schedule.plan import (
     draw_cut_off,
     draw_plan,
 )
+from ftweb.simulation.schedule.sleep import draw_sleep
 
 
 def test_a_seed_gives_one_plan() -> None:
@@ -25,7 +26,8 @@ def test_a_seed_gives_one_plan() -> None:
 
 
 def test_every_kind_of_fault_is_drawn_and_known() -> None:
-    assert set(faults.KINDS) == {*KINDS, *AIMED, *APART}
+    sleeping = {fault.kind for seed in range(100) for fault in draw_sleep(seed).faults}
+    assert set(faults.KINDS) == {*KINDS, *AIMED, *APART, *sleeping}
     drawn = Counter(fault.kind for seed in range(1_000) for fault in draw_plan(seed).faults)
     assert set(drawn) == {*KINDS, *AIMED}
     assert min(drawn[kind] for kind in KINDS) >= 40
