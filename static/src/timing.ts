@@ -176,6 +176,12 @@ export const CONNECT_MS = 6_000;
 export const REDIAL_BASE_MS = 2_000;
 export const REDIAL_CAP_MS = 60_000;
 
+/**
+ * A channel to a tab that is no successor is kept until the list has been unchanged for this long.
+ * A new epoch begins with an empty list, and the same tabs are back in it within seconds.
+ */
+export const SETTLED_MS = 5_000;
+
 /** How many data channels a tab opens: to the first successors, one of whom will host next. */
 export const CHANNELS_WANTED = 3;
 

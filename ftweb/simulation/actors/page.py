@@ -218,8 +218,7 @@ class Page(Client):
             make_replica=self._make_replica,
             make_epoch=self._make_epoch,
         )
-        assert self.node is not None
-        self.node.listen(self.tab)
+        cast(Node, self.node).listen(self.tab)  # made by _make_replica
         self.welcomed()
 
     def _make_replica(self, **wiring: Any) -> Replica:

@@ -201,8 +201,8 @@ class Room:
             self.do_without_the_leader()
         self.converge()
         if plan.apart:
-            replica = self.bridge.node.replica
-            self.checks.merged(replica.epoch, replica.machine.lineage.forks, world.now)
+            last = self.bridge.node.replica
+            self.checks.merged(last.epoch, last.machine.lineage.forks, world.now)
         self.app.judge(self.bridge.state(), self.history)
 
     def _join_first(self, local: bool, replica: bool) -> None:

@@ -7,7 +7,7 @@
  * 2. A tab accepts at most CHANNELS_ACCEPTED, and no second one from the same client while the
  *    first is alive. If two calls cross, because one side did not know yet that both are members,
  *    both ends keep the channel with the lower name. Unneeded channels are closed once all wanted
- *    ones are open.
+ *    ones are open and the successors have settled, and never without a bridge.
  * 3. The relay that passed on the signals vouches for the client at the other end. The client
  *    itself says which node it runs, but cannot claim a node for which another client was vouched.
  * 4. A consensus frame is accepted only if it comes from the node that it names as its sender, is
@@ -46,6 +46,7 @@ import {
   PROBE_MS,
   REDIAL_BASE_MS,
   REDIAL_CAP_MS,
+  SETTLED_MS,
   STANDBY_BEAT_MS,
 } from "../timing";
 
@@ -133,6 +134,8 @@ export class Peers {
   private started = false;
   private readonly alarm: Alarm;
   private doubtUntil = 0;
+  /** When the list of successors will have been unchanged for SETTLED_MS. */
+  private settledAt = 0;
   private self: Self = {
     nodeId: undefined,
     epoch: 0,
@@ -199,6 +202,8 @@ export class Peers {
     const { nodeId, hosts, bridge, silent, successors } = this.self;
     const told = nodeId === before.nodeId && String(hosts) === String(before.hosts);
     if (!told || bridge !== before.bridge) this.beatAll();
+    if (successors.join() !== before.successors.join())
+      this.settledAt = this.clock.now() + SETTLED_MS;
     for (const node of before.successors) if (!successors.includes(node)) this.doubt(this.to(node));
     if (this.started && silent && !before.silent) this.alarm.within(0);
     this.tickSoon();
@@ -354,7 +359,11 @@ export class Peers {
       this.events.order({ kind: "rtc", order: "offer", link: id });
       return;
     }
-    if (!complete) return;
+    if (!complete || !this.self.bridge) return;
+    if (now < this.settledAt) {
+      this.alarm.within(this.settledAt - now);
+      return;
+    }
     for (const link of links) {
       const node = link.peer?.node ?? "";
       if (link.called !== undefined && !successors.includes(node)) this.end(link, false);

@@ -150,12 +150,7 @@ test("a lost quorum is shown after a delay, until it returns", () => {
   keeper.learn({ status: HOSTLESS });
   assert.equal(last().state, "taking-over");
   keeper.learn({ status: HOSTED });
-  assert.deepEqual(words(told).slice(1), [
-    "connected",
-    "no-quorum",
-    "taking-over",
-    "connected",
-  ]);
+  assert.deepEqual(words(told).slice(1), ["connected", "no-quorum", "taking-over", "connected"]);
 });
 
 test("reconnecting restarts the no-quorum delay", () => {
