@@ -34,6 +34,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Final, Protocol
@@ -64,6 +65,10 @@ REVIEW_SECONDS: Final = 0.1
 FIRM_SECONDS: Final = 2.0
 """How long requests wait for a new epoch to become firm, if the app wants final replies. Nodes that
 can be reached report within a few round trips."""
+
+WITHHOLD_SECONDS: Final = 10.0
+"""How long requests that tabs recall may keep the state from newcomers. Without a limit, one phone
+could keep them out by recalling its own requests without end."""
 
 _LEAVES: Final = (Verdict.JOIN, Verdict.ASIDE)
 
@@ -230,6 +235,7 @@ class EpochLife:
         self._misled = False
         """A tab's claim led nowhere, so further claims are ignored."""
         self._firm_by: float | None = None
+        self._withhold_until = math.inf
         self._told = (False, False)
         """Whether there is a quorum and a replay, as the other bridges know it."""
         self._timer: asyncio.TimerHandle | None = None
@@ -287,6 +293,8 @@ class EpochLife:
 
     def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
         """Queue requests that a tab recalls. False if they must be recalled again."""
+        if not self.replaying:
+            self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
         saved = self._replay.add_recalled(connection, items, caught_up=caught_up)
         self._enter(self.phase)
@@ -364,7 +372,10 @@ class EpochLife:
 
     def _enter(self, phase: Phase) -> None:
         self.phase = phase
-        self._relay.withhold_state(isinstance(phase, Listening) or self.replaying)
+        if isinstance(phase, Joining) or not self.replaying:
+            self._withhold_until = math.inf
+        replays = self.replaying and self._loop.time() < self._withhold_until
+        self._relay.withhold_state(isinstance(phase, Listening) or replays)
         before, self._told = self._told, (self._has_quorum(), self.replaying)
         if before != self._told:
             self._relay.tell()  # others may be waiting for this change

@@ -237,9 +237,9 @@ class Stream:
 
     def withhold(self, behind: bool) -> None:
         """Set whether the state is known to be behind (rule 8)."""
-        if self._withheld and not behind:
-            self._want_flush()
-        self._withheld = behind
+        before, self._withheld = self._withheld, behind
+        if before and not behind:
+            self._flush_now()
 
     def reply(self, replied: Replied) -> None:
         """Give a client its answer, if it is here; if not, it will ask again."""

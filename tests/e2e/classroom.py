@@ -64,6 +64,14 @@ def with_standbys(app: Path, standbys: int, folder: Path) -> Path:
     return copy
 
 
+def with_mode(app: Path, on_quorum_loss: str, folder: Path) -> Path:
+    """Copy an app into ``folder``, and set what it does without a quorum."""
+    copy = shutil.copytree(app, folder / on_quorum_loss / app.name)
+    with (copy / "app.py").open("a", encoding="utf-8") as code:
+        code.write(f"\nserver.on_quorum_loss = {on_quorum_loss!r}\n")
+    return copy
+
+
 class Bridge:
     """``ftweb run`` on a host, as a user starts it."""
 

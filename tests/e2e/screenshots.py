@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import asyncio
 import sys
+import tempfile
 from collections.abc import Awaitable, Callable, Sequence
+from pathlib import Path
 
 from tests.e2e.accessibility import check_page
-from tests.e2e.classroom import ROOT, Classroom, FurtherBridge, Tab, classroom
+from tests.e2e.classroom import ROOT, VOTING, Classroom, FurtherBridge, Tab, classroom, with_mode
 
 SIZES = {"phone": (390, 844), "projector": (1920, 1080)}
 """Typical screen sizes, in CSS pixels."""
@@ -65,13 +67,14 @@ async def connected(made: Classroom) -> None:
 
 
 async def no_quorum(made: Classroom) -> None:
-    """Three of five voters are killed at once. The app continues after five seconds."""
+    """Three of five voters are killed at once, in a copy of the app that waits for them."""
     for name in SEEN:
         stays = made.tabs[name]
         for tab in [tab for tab in made.tabs.values() if tab is not stays]:
             await made.kill_browser(tab)
         await stays.until("s.state === 'no-quorum'")
         await shoot("no-quorum", stays)
+        await made.bridge.stop()  # the others never come back
         await made.restore()
 
 
@@ -148,17 +151,21 @@ STATES: dict[str, Callable[[Classroom], Awaitable[None]]] = {
     "offline": offline,
     "provisional": provisional,
     "no-bridge": no_bridge,
-    "no-quorum": no_quorum,  # last: the class stays provisional after it
+    "no-quorum": no_quorum,
 }
 
 
 async def main(states: Sequence[str]) -> None:
     IMAGES.mkdir(parents=True, exist_ok=True)
-    async with classroom() as made:
-        await begin(made)
-        for state in states or STATES:
-            await STATES[state](made)
-            print(state)
+    chosen = list(states or STATES)
+    with tempfile.TemporaryDirectory() as folder:
+        for mode in ("continue", "wait"):
+            if scenes := [state for state in chosen if (state == "no-quorum") == (mode == "wait")]:
+                async with classroom(with_mode(VOTING, mode, Path(folder))) as made:
+                    await begin(made)
+                    for state in scenes:
+                        await STATES[state](made)
+                        print(state)
 
 
 if __name__ == "__main__":

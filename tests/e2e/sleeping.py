@@ -8,14 +8,13 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import shutil
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 from tests.e2e import sleep
-from tests.e2e.classroom import APPS, Classroom, Tab, until
+from tests.e2e.classroom import APPS, Classroom, Tab, until, with_mode
 from tests.e2e.ledger import voting
 
 WATCH = """() => {
@@ -34,12 +33,7 @@ class Waited(NamedTuple):
 
 def ledger_app(folder: Path, on_quorum_loss: str) -> Path:
     """A copy of the ledger app with this setting."""
-    app = shutil.copytree(APPS / "ledger", folder / on_quorum_loss)
-    code = (app / "app.py").read_text(encoding="utf-8")
-    assert 'on_quorum_loss="continue"' in code
-    code = code.replace('on_quorum_loss="continue"', f'on_quorum_loss="{on_quorum_loss}"')
-    (app / "app.py").write_text(code, encoding="utf-8")
-    return app
+    return with_mode(APPS / "ledger", on_quorum_loss, folder)
 
 
 def now() -> float:

@@ -17,8 +17,8 @@ from playwright.async_api import Playwright, async_playwright
 from tests.e2e import test_takeover as takeover
 from tests.e2e.classroom import APPS, Classroom, FurtherBridge, only_class
 from tests.e2e.ledger import voting
+from tests.e2e.sleeping import ledger_app
 from tests.e2e.test_partition import _counted
-from tests.e2e.test_quorum import _ledger
 from tests.lan.campus import SERVERS, Campus, NatsServer
 from tests.lan.device import AnyDevice
 from tests.lan.test_campus import connected
@@ -62,7 +62,7 @@ async def two_rooms(app: Path) -> AsyncIterator[Rooms]:
 
 
 async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path: Path) -> None:
-    async with two_rooms(_ledger(tmp_path, "wait")) as rooms:
+    async with two_rooms(ledger_app(tmp_path, "wait")) as rooms:
         near, far = rooms.presenter, rooms.phone_tabs[0]
         epoch = (await near.status())["epoch"]
         assert await near.send({"type": "vote", "n": 1, "voter": "near"}) == {"accepted": True}

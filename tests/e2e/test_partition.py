@@ -10,7 +10,7 @@ import pytest
 
 from ftweb.epochs import generation_of
 from tests.e2e.classroom import Classroom, FurtherBridge, Tab, two_laptops, until
-from tests.e2e.test_quorum import _ledger
+from tests.e2e.sleeping import ledger_app
 
 pytestmark = pytest.mark.asyncio
 
@@ -45,7 +45,7 @@ async def _counted(made: Classroom, second: FurtherBridge, tabs: list[Tab]) -> d
 
 
 async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> None:
-    async with two_laptops(_ledger(tmp_path, "continue"), phones=2) as (made, second):
+    async with two_laptops(ledger_app(tmp_path, "continue"), phones=2) as (made, second):
         before = (await made.presenter.status())["epoch"]
         near, far = await _fall_apart(made, second)
         vote = {"type": "vote", "n": 2}
@@ -66,7 +66,7 @@ async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> 
 
 
 async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path: Path) -> None:
-    async with two_laptops(_ledger(tmp_path, "wait"), phones=2) as (made, second):
+    async with two_laptops(ledger_app(tmp_path, "wait"), phones=2) as (made, second):
         epoch = (await made.presenter.status())["epoch"]
         near, far = await _fall_apart(made, second)
         vote = {"type": "vote", "n": 2}

@@ -31,7 +31,7 @@ async def test_four_of_five_phones_leave_an_app_that_continues() -> None:
             waited = await sleeping.while_gone(made, gone, leave)
             assert waited.states - FINAL == {"provisional"}
             assert (await student.status())["text"] == "Connected."
-            assert not (await made.presenter.status())["text"].startswith("Connected.")
+            assert "out of reach" in (await made.presenter.status())["text"]
         await made.presenter.until("s.state === 'connected'", 60)
         assert made.problems() == []
 

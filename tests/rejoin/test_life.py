@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 import pytest
@@ -294,3 +295,36 @@ def test_cover_counts_phones_that_are_awake_and_reach_one_another(
     lesson.stop(lesson.phones)
     lesson.wait(2.5)
     assert not lesson.status.covered
+
+
+@pytest.mark.parametrize(
+    "rule, wrong, scene",
+    [
+        (
+            "ftweb.relay.reach.Reach.ask_to_resign",
+            lambda *_: None,
+            partial(test_one_last_frame_is_enough, False),
+        ),
+        (
+            "ftweb.relay.reach.Reach.awake_devices",
+            lambda _: 9,
+            test_three_voters_become_one_without_a_moment_at_two,
+        ),
+        (
+            "ftweb.rejoin.leavers.Leavers.note_from",
+            lambda self, _, *said: self.note(*said),
+            test_another_phone_cannot_resign_for_the_silent_ones,
+        ),
+        (
+            "ftweb.rejoin.life.unreleased",
+            lambda _: [],
+            test_a_message_is_sent_once_if_only_the_new_epoch_commits_it,
+        ),
+    ],
+)
+def test_a_scene_fails_without_its_rule(
+    rule: str, wrong: Any, scene: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(rule, wrong)
+    with pytest.raises(AssertionError):
+        scene()

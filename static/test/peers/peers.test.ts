@@ -22,6 +22,7 @@ import {
   PROBE_MS,
   REDIAL_BASE_MS,
   REDIAL_CAP_MS,
+  SETTLED_MS,
   SPARES_KEPT,
   STANDBY_BEAT_MS,
 } from "../../src/timing";
@@ -750,4 +751,15 @@ test("a sleeping member keeps its place among the channels that a tab accepts", 
   a.dead = false;
   room.pass(KNOCK_MS);
   assert.deepEqual([b.open.length, b.open[0]], [CHANNELS_ACCEPTED, "a"]);
+});
+
+test("channels outlast the short list of a new epoch, and all stay while there is no bridge", () => {
+  for (const bridge of [true, false]) {
+    const { room, a } = served();
+    for (const tab of room.tabs) tab.learn({ successors: ["node-a"], bridge });
+    room.pass(SETTLED_MS - 1);
+    assert.deepEqual(a.open, ["b", "c"]);
+    room.pass(1_000);
+    assert.deepEqual(a.open, bridge ? [] : ["b", "c"]);
+  }
 });

@@ -1,4 +1,7 @@
-"""Bugs in the rules for phones that sleep, to be planted as :mod:`.bugs`."""
+"""Bugs in the rules for phones that sleep, to be planted as :mod:`.bugs`.
+
+Those that only a certain scene shows are at the end of ``tests/rejoin/test_life.py``.
+"""
 
 from __future__ import annotations
 
@@ -36,7 +39,20 @@ def silent(plan: Plan) -> Plan:
 
 
 def laptop_dies(plan: Plan) -> Plan:
-    return lesson(plan.seed, "rough", continues=True, kind="laptop dies")
+    """With snapshots, so that the restarted bridge has an old state to show."""
+    return replace(
+        lesson(plan.seed, "rough", continues=True, kind="laptop dies"), compact_entries=8
+    )
+
+
+def laptop_dies_in_a_lull(plan: Plan) -> Plan:
+    """The phones lock, the laptop dies, and questions keep them awake from then on."""
+    questions = [Fault(at=at, kind="question") for at in (1_000.0, *range(3_600, 9_000, 1_000))]
+    faults = sorted(
+        [*questions, Fault(at=3_500.0, kind="laptop dies", lasts=5_000.0)],
+        key=lambda fault: fault.at,
+    )
+    return replace(laptop_dies(plan), lock_after=1_500.0, duration=9_000.0, faults=tuple(faults))
 
 
 def forgery(plan: Plan) -> Plan:
@@ -61,11 +77,6 @@ def forgery_in_a_snapshot(plan: Plan) -> Plan:
 @bug("answered in time", "convergence", within=10, aim=polite)
 def resignations_ignored(patch: Patch) -> None:
     patch.setattr(resignation, "proof", lambda own, resigned: None)
-
-
-@bug("answered in time", "convergence", within=150, aim=polite)
-def nobody_is_asked_to_resign(patch: Patch) -> None:
-    patch.setattr(Reach, "ask_to_resign", lambda self, node_id: None)
 
 
 @bug("final reply", "exactly once", within=60, aim=cut_off)
@@ -97,7 +108,7 @@ def replies_of_tabs_called_final(patch: Patch) -> None:
     patch.setattr(Stream, "__init__", lambda self, unsure, **more: original(self, **more))
 
 
-@bug("exactly once", "final reply", within=60, aim=laptop_dies)
+@bug("exactly once", "final reply", within=20, aim=laptop_dies_in_a_lull)
 def epoch_of_tabs_keeps_no_journal(patch: Patch) -> None:
     original = Lineage.fork
 
