@@ -154,9 +154,10 @@ class Lineage:
 
     # --- in log order -------------------------------------------------------------------------
 
-    def start_journal(self, epoch: int) -> None:
-        """``epoch`` is about to be left; what is applied from here on may be missing elsewhere."""
-        self._tail = epoch, []
+    def start_journal(self, epoch: int, earlier: Sequence[Replayable] = ()) -> None:
+        """``epoch`` is about to be left. What is applied from here on may be missing elsewhere, and
+        so may these ``earlier`` requests."""
+        self._tail = epoch, list(earlier)
 
     def fork(self, fork: Fork, bridge: str, rest: Rest | None = None) -> None:
         """Record that a bridge begins a new epoch. ``rest`` describes the old one."""

@@ -22,14 +22,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
 import msgspec
 
 from ftweb.app import Machine, Sent, commands
-from ftweb.app.lineage import Rest
+from ftweb.app.lineage import Replayable, Rest
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
 from ftweb.limits import REST_SECONDS
@@ -66,6 +66,7 @@ def beginning(
     new_machine: Callable[[], Machine] = Machine,
     own: Collection[str] = (),
     left: Iterable[Left] = (),
+    earlier: Sequence[Replayable] = (),
 ) -> Saved:
     """Build a new epoch's initial replica (rules 1 to 6), without side effects.
 
@@ -78,13 +79,14 @@ def beginning(
         new_machine: makes an empty state machine.
         own: this bridge's earlier node ids.
         left: nodes that are known to have left an epoch.
+        earlier: requests from before the saved snapshot, to be journaled too.
 
     Raises:
         StorageError: the saved replica cannot be trusted.
         LimitError: the initial state is too large.
     """
     configuration = Configuration(voters=(node_id,), successors=(node_id,))
-    machine = replayed(saved, new_machine()) if saved else new_machine()
+    machine = replayed(saved, new_machine(), earlier) if saved else new_machine()
     snapshot: Snapshot | None = None
     entries: tuple[Entry, ...] = ()
     if machine.guid:
@@ -139,7 +141,7 @@ def _first(genesis: Genesis, configuration: Configuration, at: float) -> tuple[E
     )
 
 
-def replayed(saved: Saved, machine: Machine) -> Machine:
+def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ()) -> Machine:
     """Apply the whole saved log to an empty machine, and journal its requests.
 
     Raises:
@@ -148,7 +150,7 @@ def replayed(saved: Saved, machine: Machine) -> Machine:
     try:
         if saved.snapshot is not None:
             machine.restore(saved.snapshot.data)
-        machine.lineage.start_journal(saved.epoch)
+        machine.lineage.start_journal(saved.epoch, earlier)
         for entry in saved.entries:
             if entry.kind is EntryKind.COMMAND:
                 machine.apply(entry.index, entry.data)

@@ -10,7 +10,8 @@ with ``on_quorum_loss="continue"`` then goes on like this:
 3. It tells the others where it left the old epoch (``begun``). They follow unless their log is
    longer. Such a node stays behind and keeps its entries for a bridge, since a tab cannot replay.
    Its page takes part all the same.
-4. The epoch misses every bridge, so it is provisional and keeps a journal. When a bridge returns,
+4. The epoch misses every bridge, so it is provisional and keeps a journal. That reaches back to
+   before the bridge was lost, since the tabs may have gone on without it. When a bridge returns,
    one of them joins the other (:mod:`ftweb.epochs`).
 """
 
@@ -46,6 +47,9 @@ HEAR_SECONDS: Final = 3 * TELL_SECONDS
 LEADERLESS_SECONDS: Final = 1.0
 """Longer than an election takes, if one can be won."""
 
+UNNOTICED_ENTRIES: Final = 1_000
+"""How many entries the tabs may commit in the five seconds before they notice a silent bridge."""
+
 
 class Report(msgspec.Struct, frozen=True, kw_only=True):
     """The body of both kinds of frames."""
@@ -79,8 +83,17 @@ class TabEpochs:
         self._leaderless_since: float | None = None
         self._heard: dict[str, tuple[Report, float]] = {}
         self._heard_since = 0.0
+        self._unlinked_at: int | None = None
+        """The commit index when the bridge was lost."""
         self._begun: tuple[int, tuple[str, ...], Report] | None = None
         """The epoch that this node has left for its own, the members there, and what to tell."""
+
+    def linked(self, bridge: bool) -> None:
+        """The page has found or lost its bridge."""
+        if bridge:
+            self._unlinked_at = None
+        elif self._unlinked_at is None:
+            self._unlinked_at = self._replica.node.commit_index
 
     def changed(self) -> None:
         """The replica's status has changed."""
@@ -161,6 +174,7 @@ class TabEpochs:
         genesis = Genesis(
             guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
         )
+        lost_at = replica.node.commit_index if self._unlinked_at is None else self._unlinked_at
         # A phone's own clock may be wrong, and must not count as a long pause.
         first = self._build(
             self._storage.load(),
@@ -169,6 +183,7 @@ class TabEpochs:
             node_id=replica.node_id,
             at=machine.clock,
             own=[replica.node_id],
+            earlier=replica.compacted_requests(after=lost_at - UNNOTICED_ENTRIES),
         )
         self._leaderless_since = None
         self._heard.clear()

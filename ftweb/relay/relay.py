@@ -40,7 +40,7 @@ from ftweb.rejoin import tab_epochs
 from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay import cover, links, signaling
 from ftweb.relay.balance import Balance
-from ftweb.relay.connection import REPLACED, Connection, Registry
+from ftweb.relay.connection import CLOSE_CODES, REPLACED, Connection, Registry
 from ftweb.relay.early import EarlyReplies
 from ftweb.relay.identity import DEVICE_CHARS, Here, Hosting, bridges, participants, welcome
 from ftweb.relay.nodes import Nodes
@@ -265,16 +265,22 @@ class Relay(Listener, links.Listener):
         if frame.kind in tab_epochs.KINDS:
             return
         if (signed := self._proofs.before_forgery(frame)) is not None:
-            if self._may_lead(frame.sender):
-                self._to_own_node(signed)
-                self._life.overrule()
-            raise FrameError("An entry holds a request that was never made.", code="bad_proof")
-        if self._referee is not None and frame.kind == OBJECTION:
+            self._forged(connection, signed)
+        elif self._referee is not None and frame.kind == OBJECTION:
             self._referee.objection(frame.sender)
         elif frame.to == self._replica.node_id:
             self._to_own_node(frame)
         elif frame.kind not in LEADER_MESSAGES or self._may_lead(frame.sender):
             self.reach.send(frame.to, text)
+
+    def _forged(self, connection: Connection, signed: frames.Raft) -> None:
+        """Refuse entries with a forged request. Their sender may only have inherited it, so it gets
+        no error: that would fail its page's own requests."""
+        _log.warning("Node %a sent a request that was never made.", signed.sender[:8])
+        if self._may_lead(signed.sender):
+            self._to_own_node(signed)
+            self._life.overrule()
+        connection.wire.close(CLOSE_CODES["bad_proof"], "bad_proof")
 
     def _may_lead(self, node_id: str) -> bool:
         """A stopped replica's membership is out of date, so it lets any node lead."""

@@ -33,6 +33,7 @@ from typing import Any, Protocol
 import msgspec
 
 from ftweb.app import Effect, Host, Machine, Server, commands, trust
+from ftweb.app.lineage import Replayable
 from ftweb.errors import FrameError, FtwebError, NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, LEFT_EPOCHS, ROUND_MS_PER_BRIDGE
 from ftweb.protocol import codec, frames
@@ -290,6 +291,11 @@ class Replica:
     def _fail(self) -> None:
         self._failed = True
         self._stop_hosting()
+
+    def compacted_requests(self, after: int) -> list[Replayable]:
+        """The requests after an index that are in the snapshot, and so not in the saved log."""
+        log = self.node.entries_after(0)
+        return self._retained.requests(log, after=after, upto=self._compacted)
 
     def _branch(self) -> Branch:
         return branch(self.machine.lineage, self.node.entries_after(self.node.applied_index))

@@ -15,7 +15,7 @@ from __future__ import annotations
 import zlib
 from collections import deque
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import batched, chain
+from itertools import accumulate, batched, chain
 from typing import Final
 
 import msgspec
@@ -55,15 +55,27 @@ class RetainedLog:
 
     def left(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
         """Retain the log of the epoch just left, and start over for the next one."""
-        before = [
-            entry
-            for batch, _ in self._compacted
-            for entry in msgspec.json.decode(zlib.decompress(batch), type=list[Entry])
-        ]
+        before = self._entries()
         self._compacted.clear()
         self._chars = 0
         if epoch:
             self._past = epoch, [*before, *entries], own
+
+    def _entries(self) -> list[Entry]:
+        return [
+            entry
+            for batch, _ in self._compacted
+            for entry in msgspec.json.decode(zlib.decompress(batch), type=list[Entry])
+        ]
+
+    def requests(self, log: Sequence[Entry], *, after: int, upto: int) -> list[Replayable]:
+        """The requests between two indexes, from the retained entries and the present ``log``. If
+        they would fill more than half a journal, only the latest."""
+        between = [entry for entry in (*self._entries(), *log) if after < entry.index <= upto]
+        items = list(_requests(between))[-(JOURNAL_REQUESTS // 2) :]
+        weights = accumulate(item.weight for item in reversed(items))
+        fitting = sum(total <= JOURNAL_CHARS // 2 for total in weights)
+        return items[len(items) - fitting :]
 
     def answer(self, asked: frames.Recall) -> Iterator[frames.Recalled]:
         """Yield the requested entries in frame-sized pieces. Only the previous epoch is kept."""

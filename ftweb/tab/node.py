@@ -188,6 +188,8 @@ class TabNode(Listener):
                 self._frame(text)
             case messages.Linked(bridge=bridge):
                 self._linked = bridge
+                if self._epochs is not None:
+                    self._epochs.linked(bridge)
                 if not bridge:
                     self._whereabouts.of_bridge(NOBODY)
             case messages.WireOpen() as opened:

@@ -25,8 +25,10 @@ both_modes = pytest.mark.parametrize("continues", [False, True])
 class Class:
     """A laptop whose tab hosts, and phones."""
 
-    def __init__(self, phones: int = 4, *, continues: bool = False, own_tab: bool = True) -> None:
-        plan = Plan(seed=1, channels=True, continues=continues, faults=(FORGERY,))
+    def __init__(
+        self, phones: int = 4, *, continues: bool = False, own_tab: bool = True, **more: Any
+    ) -> None:
+        plan = Plan(seed=1, channels=True, continues=continues, faults=(FORGERY,), **more)
         self.room = Room(plan, Votes())
         self.bridge = self.room.bridge
         self.bridge.start()
@@ -257,6 +259,22 @@ def test_tabs_begin_an_epoch_and_merge_it_when_the_laptop_returns(forged: bool) 
     lesson.wait(15)
     assert is_final(lesson.vote(lesson.phones[1]))
     assert lesson.has_all_votes()
+
+
+def test_an_epoch_of_tabs_journals_what_they_ran_without_a_bridge_and_have_compacted() -> None:
+    lesson = Class(continues=True, compact_entries=8, trailing_entries=0)
+    lesson.bridge.crash()
+    lesson.wait(3)
+    for _ in range(20):
+        assert lesson.vote(lesson.phones[0]).acknowledged
+    pages = sorted([lesson.laptop, *lesson.phones], key=lambda page: not page.hosting)
+    for page in pages[:3]:
+        page.vanish()
+    lesson.wait(8)
+    assert lesson.vote(pages[-1], seconds=3).acknowledged
+    assert pages[-1].node is not None
+    journal = pages[-1].node.replica.machine.lineage.journal
+    assert [item.request["id"] for item in journal] == [f"v{n + 1}" for n in range(lesson.votes)]
 
 
 @pytest.mark.parametrize("phones, continues", [(3, False), (1, True)])

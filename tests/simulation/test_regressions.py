@@ -71,7 +71,7 @@ def test_the_violation_returns_without_its_fix(name: str, monkeypatch: pytest.Mo
     assert violation.invariant in ("exactly once", "convergence")
 
 
-@pytest.mark.parametrize("seed", [166, 873, 1157, 1214])
+@pytest.mark.parametrize("seed", [1214, 1471])
 def test_a_leader_that_stays_deaf_after_the_laptop_slept(
     monkeypatch: pytest.MonkeyPatch, seed: int
 ) -> None:

@@ -59,6 +59,7 @@ def draw_sleep(seed: int) -> Plan:
         faults += [fault("forgery", trouble.at, duration) for _ in range(draw.random() < 0.3)]
     if sort != "polite" and draw.random() < 0.3:
         faults.append(fault("presenter continues"))
+    forges = any(one.kind == "forgery" for one in faults)
     return Plan(
         seed=seed,
         tabs=draw.choice((3, 4, 4, 5, 6)),
@@ -68,6 +69,8 @@ def draw_sleep(seed: int) -> Plan:
         duration=duration,
         low=0.5,
         high=draw.choice((3.0, 10.0)),
+        # The state in a snapshot is the host's word, so a forgery must stay in the log.
+        compact_entries=draw.choice((8, 1_000)) if not forges else 1_000,
         careful=False,
         channels=True,
         continues=draw.random() < (0.5 if sort == "polite" else 0.75),

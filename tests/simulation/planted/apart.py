@@ -40,6 +40,18 @@ def killed_on_arrival(plan: Plan) -> Plan:
     return replace(drawn, faults=tuple(faults))
 
 
+def reloaded_apart(plan: Plan) -> Plan:
+    """All pages are reloaded just before the bridges meet, so only those have what they ran."""
+    drawn = draw_apart(plan.seed)
+    reloads = [
+        Fault(at=fault.at + fault.lasts - 10.0, kind="reload")
+        for fault in drawn.faults
+        if fault.kind == "bridges apart"
+    ]
+    faults = sorted([*drawn.faults, *reloads * drawn.tabs], key=lambda fault: fault.at)
+    return replace(drawn, faults=tuple(faults))
+
+
 def cut_off(plan: Plan) -> Plan:
     """One bridge, and tabs that go on without it."""
     return draw_cut_off(plan.seed)
@@ -89,7 +101,7 @@ def pending_replay_not_durable(patch: Patch) -> None:
     patch.setattr(Switching, "arrive", lambda self, replays: original(self, ()))
 
 
-@bug(*LOST, within=20, aim=apart)
+@bug(*LOST, within=20, aim=reloaded_apart)
 def journal_dropped_on_leaving(patch: Patch) -> None:
     """It is written when the bridge leaves, and then forgotten when it goes back."""
     original = EpochLife._leave
@@ -107,7 +119,7 @@ def end_of_the_saved_log_not_journaled(patch: Patch) -> None:
         def append(self, item: Any) -> None:
             pass
 
-    def start(self: Lineage, epoch: int) -> None:
+    def start(self: Lineage, epoch: int, earlier: Any = ()) -> None:
         self._tail = epoch, Forgetful()
 
     patch.setattr(lineages.Lineage, "start_journal", start)
