@@ -1,5 +1,7 @@
 """What people do and what must hold, for ``ftweb simulate``."""
 
+from itertools import pairwise
+
 from ftweb.simulation import invariant, requests
 
 
@@ -15,7 +17,8 @@ def ask(person, draw):
 @invariant
 def first_come_first_served(state):
     times = [one["since"] for one in state["queue"]]
-    assert times == sorted(times)
+    # The clock goes back only when it is corrected, by five minutes or more.
+    assert all(later >= earlier or later < earlier - 300 for earlier, later in pairwise(times))
     assert len({one["device"] for one in state["queue"]}) == len(times), "somebody waits twice"
 
 

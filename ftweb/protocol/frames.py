@@ -392,7 +392,7 @@ class Resign(_Frame, frozen=True, tag="resign"):
     epoch: Count
     term: Count
     index: Count
-    """The last entry of the bridge's log."""
+    """The last entry of the bridge's log; the largest numbers if any log will do."""
 
 
 class NewApp(_Frame, frozen=True, tag="new_app"):

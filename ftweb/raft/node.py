@@ -13,7 +13,6 @@ from collections.abc import Callable, Sequence
 
 from ftweb.errors import FrameError, NotLeaderError
 from ftweb.raft import configuration as configurations
-from ftweb.raft import snapshot as snapshots
 from ftweb.raft.election import Election
 from ftweb.raft.follower import Follower
 from ftweb.raft.leadership import Leadership
@@ -163,13 +162,8 @@ class Node:
 
     @property
     def is_current(self) -> bool:
-        """Whether it has applied all that was committed when it last heard the leader. A new leader
-        knows that only once an entry of its own term is committed."""
-        state = self._state
-        if state.log.term(state.applied_index) != state.term:
-            return False
-        known = state.commit_index if self._leadership is not None else state.leader_commit
-        return known is not None and state.applied_index >= known
+        """Whether it has applied all that was committed when it last heard the leader."""
+        return self._state.is_current()
 
     @property
     def transferring(self) -> bool:
@@ -270,15 +264,11 @@ class Node:
         return True
 
     def rename(self, node_id: NodeId, now: Milliseconds) -> None:
-        """End this node, and carry on with its log as a new one, which has not voted and is in no
-        configuration."""
-        self._enter(now)
-        state = self._state
-        self._follow(state.term)
-        state.node_id, state.vote, state.leader_id, state.outbox = node_id, None, None, []
-        state.role = state.standing()
-        self._election = Election(state, self._presence.lost_at)
-        self.membership = Membership(state, self._election)
+        """Carry on with this log as a new node, which has not voted and is in no configuration."""
+        self._follow(self._state.term)
+        self._state.rename(node_id, now)
+        self._election = Election(self._state, self._presence.lost_at)
+        self.membership = Membership(self._state, self._election)
 
     def peers(self, infos: Sequence[PeerInfo], now: Milliseconds) -> None:
         """Update the directory of reachable nodes, which includes this one."""
@@ -312,19 +302,7 @@ class Node:
         Raises:
             ValueError: ``index`` is not applied yet.
         """
-        state = self._state
-        if index > state.applied_index:
-            raise ValueError(f"entry {index} is not applied yet, only {state.applied_index} is")
-        if state.snapshot is not None and state.snapshot.last_index >= index:
-            return state.snapshot
-        state.snapshot = snapshots.build(
-            last_index=index,
-            last_term=state.log.term(index) or 0,
-            configuration=state.log.configuration_at(index),
-            data=data,
-        )
-        state.log.compact(max(state.log.offset, index - state.settings.trailing_entries))
-        return state.snapshot
+        return self._state.compact(index, data)
 
     def ready(self) -> Ready | None:
         """Take the pending work, if any. The caller must complete it (:class:`Ready`)."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Sequence
 
+from ftweb.raft import snapshot as snapshots
 from ftweb.raft.log import Log
 from ftweb.raft.messages import Message
 from ftweb.raft.settings import Settings
@@ -99,6 +100,33 @@ class State:
         if self.node_id in configuration.learners:
             return Role.LEARNER
         return Role.OBSERVER
+
+    def is_current(self) -> bool:
+        """Whether all that the leader has committed is applied. A new leader knows how much that is
+        only once an entry of its own term is committed."""
+        known = self.commit_index if self.role is Role.LEADER else self.leader_commit
+        own_term = self.log.term(self.applied_index) == self.term
+        return own_term and known is not None and self.applied_index >= known
+
+    def rename(self, node_id: NodeId, now: Milliseconds) -> None:
+        """Become a new node with the same log and term."""
+        self.node_id, self.vote, self.leader_id, self.outbox = node_id, None, None, []
+        self.role, self.now = self.standing(), max(now, self.now)
+
+    def compact(self, index: Index, data: str) -> Snapshot:
+        """Replace the entries up to ``index`` with a snapshot, apart from the trailing ones."""
+        if index > self.applied_index:
+            raise ValueError(f"entry {index} is not applied yet, only {self.applied_index} is")
+        if self.snapshot is not None and self.snapshot.last_index >= index:
+            return self.snapshot
+        self.snapshot = snapshots.build(
+            last_index=index,
+            last_term=self.log.term(index) or 0,
+            configuration=self.log.configuration_at(index),
+            data=data,
+        )
+        self.log.compact(max(self.log.offset, index - self.settings.trailing_entries))
+        return self.snapshot
 
     def adopt_election_timeout(self, value: Milliseconds) -> None:
         """Clamp the value, so that no message can disable elections or cause a storm of them."""

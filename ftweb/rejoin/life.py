@@ -115,7 +115,7 @@ class Voters(Protocol):
     def answering(self) -> list[str]: ...
     def awake_devices(self) -> int: ...
     def voters_in_words(self) -> str: ...
-    def ask_to_resign(self, node_id: str) -> None: ...
+    def ask_to_resign(self, node_id: str, request: frames.Resign) -> None: ...
 
 
 class Relaying(Protocol):
@@ -426,8 +426,9 @@ class EpochLife:
             return None
         found = resignation.proof(own, resigned)
         if found is None and resignation.would_prove(own, resigned, present):
+            request = resignation.request(own, resigned, present)
             for node_id in present:
-                reach.ask_to_resign(node_id)
+                reach.ask_to_resign(node_id, request)
             self._wake(REVIEW_SECONDS)
         return found
 
@@ -436,7 +437,7 @@ class EpochLife:
     ) -> bool:
         """Whether to begin an epoch although the voters may be continuing elsewhere."""
         reach = self._relay.reach
-        if mine.quorum or not isinstance(phase, Listening | NoQuorum):
+        if mine.quorum:
             return False
         if isinstance(phase, Listening):
             late = now - phase.since >= LISTEN_SECONDS and not self._replica.status.quorum
@@ -444,7 +445,8 @@ class EpochLife:
             found = any(judge(mine, one) is Verdict.STAY and one.quorum for one in others)
             return late or found or mine.epoch == self._forced
         if mine.epoch != self._forced:
-            if not (reach.majority_is_silent() or now - phase.since >= QUORUM_LOSS_SECONDS):
+            leaderless = isinstance(phase, NoQuorum) and now - phase.since >= QUORUM_LOSS_SECONDS
+            if not (leaderless or reach.majority_is_silent()):
                 return False
             if not (self._continues or is_awaited(mine, self._relay.histories())):
                 return False

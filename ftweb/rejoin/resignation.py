@@ -18,7 +18,8 @@ from collections.abc import Collection, Sequence
 from functools import reduce
 
 from ftweb.app.lineage import Rest
-from ftweb.protocol.frames import Left
+from ftweb.app.payload import SAFE_INTEGER
+from ftweb.protocol.frames import Left, Resign
 
 
 def proof(own: Left, resigned: Sequence[Left]) -> list[Left] | None:
@@ -35,6 +36,14 @@ def would_prove(own: Left, resigned: Sequence[Left], present: Collection[str]) -
     """Whether the epoch would be over if the ``present`` voters resigned as well."""
     theirs = [Left(node=node, epoch=own.epoch, term=own.term, index=own.index) for node in present]
     return proof(own, [*resigned, *theirs]) is not None
+
+
+def request(own: Left, resigned: Sequence[Left], present: Collection[str]) -> Resign:
+    """What to ask of the ``present`` voters. One with a longer log keeps its vote, since it may yet
+    win an election, unless no other voter is left to elect it (rule 3)."""
+    if {own.node, *present, *(left.node for left in resigned)}.issuperset(own.voters):
+        return Resign(epoch=own.epoch, term=SAFE_INTEGER, index=SAFE_INTEGER)
+    return Resign(epoch=own.epoch, term=own.term, index=own.index)
 
 
 def _not_longer(own: Left, resigned: Sequence[Left]) -> list[Left]:

@@ -13,6 +13,7 @@ import msgspec
 from ftweb.app.asked import Verifier, check_forwarded, is_forged
 from ftweb.protocol import codec, frames
 from ftweb.raft.messages import AppendEntries
+from ftweb.replica import admission
 from ftweb.replica.replica import Replica
 
 
@@ -43,6 +44,7 @@ class ProofFilter:
         }
         for place, entry in enumerate(entries):
             if own.get(entry.index) != entry and is_forged(entry, self._verifier):
+                admission.check_entries(entries)  # no honest leader could have inherited those
                 signed = msgspec.structs.replace(
                     message, to=self._replica.node_id, entries=entries[:place]
                 )

@@ -134,12 +134,11 @@ class Reach:
         voters, quiet = self._replica.status.voters, self.silence.quiet
         return [voter for voter in voters if self._is_connected(voter) and voter not in quiet]
 
-    def ask_to_resign(self, node_id: str) -> None:
+    def ask_to_resign(self, node_id: str, request: frames.Resign) -> None:
         """Ask a voter to resign, if it is a tab at this bridge."""
-        page, replica = self._registry.with_node(node_id), self._replica
+        page = self._registry.with_node(node_id)
         if page is not None:
-            term, index = replica.node.last_term, replica.node.last_index
-            page.send(frames.Resign(epoch=replica.epoch, term=term, index=index))
+            page.send(request)
 
     def voters_in_words(self) -> str:
         """Describe the voters and the leader, for the log."""

@@ -207,7 +207,10 @@ class Stream:
         self._patches.clear()
         self._patch_bytes = 0
         self._state_frame = None
-        self._want_flush()
+        if continues:
+            self._flush_now()  # first, so that a client's hello names the epoch of its last message
+        else:
+            self._want_flush()
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         """Send clients the effects of an applied entry."""
@@ -230,8 +233,6 @@ class Stream:
 
     def send_late(self, messages: Sequence[Sent]) -> None:
         """Send the messages of entries that only the start of this epoch has committed."""
-        if messages:
-            self._flush_now()  # a client forgets the messages that it has seen with the old state
         for message in messages:
             self._sent(message)
 
@@ -288,7 +289,7 @@ class Stream:
             return hello.epoch != self._epoch or message.index >= hello.message_index
         # With the state of a new epoch, a client forgets which messages it has seen.
         if message.epoch == hello.epoch:
-            return message.index > hello.message_index
+            return message.index > hello.message_index + 1  # it names the entry before its last
         return 0 < hello.epoch < message.epoch
 
     def resync(self, connection: Connection) -> None:

@@ -138,7 +138,7 @@ export const HOLD_MS = 10_000;
  * How long there may be no quorum before the page says so. An app that continues without one has
  * done so by then (SILENT_VOTER_SECONDS in ftweb/limits.py).
  */
-export const NO_QUORUM_MS = 2_200;
+export const NO_QUORUM_MS = 2_000;
 
 /** A node worker that has ended is replaced after this, doubled each time up to the cap. */
 export const REBOOT_BASE_MS = 500;

@@ -84,6 +84,11 @@ class Apart:
         """Whether the bridge reports another history."""
         return self._meeting is not None
 
+    @property
+    def ignored(self) -> frames.Status | None:
+        """That bridge's latest status."""
+        return self._meeting[1] if self._meeting else None
+
     def over(self) -> None:
         """End the meeting: the bridge has joined our history, or the tab has left it."""
         self._meeting = None

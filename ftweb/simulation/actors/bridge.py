@@ -232,7 +232,8 @@ class Bridge(Listener, Place, Records):
         before = max(self._epoch, saved.epoch if saved else 0)
         self._epoch = next_epoch(before, self._ids + 1_000 * self._number)
         self.world.say(f"{self.name} begins an epoch")
-        self.world.counts["epochs begun"] += self.process.alive
+        if self.process.alive:
+            self.world.counts["epochs begun"] += 1
         return checked_beginning(
             self._setting,
             saved,

@@ -534,11 +534,13 @@ class Page(Client):
             return frame.code == "epoch_over" and self._apart.holds
         if self.place is not self.bridge or self._heard:
             return False
-        met = self._apart.meets
+        met, ignored = self._apart.meets, self._apart.ignored
         foreign = self._apart.is_foreign(frame)
         self.setting.world.counts["bridge of another epoch met"] += self._apart.meets > met
-        if met and not foreign:
-            self.say(frames.Resync())  # the state was among the frames that it ignored
+        if met and not self._apart.meets:  # the bridge does not send again what was ignored
+            if ignored is not None and getattr(frame, "epoch", ignored.epoch) == ignored.epoch:
+                self.hear(ignored)
+            self.say(frames.Resync())
         return foreign
 
     def _come_over(self, status: frames.Status) -> None:

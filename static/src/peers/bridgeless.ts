@@ -42,8 +42,6 @@ export class Bridgeless {
   private readonly seeker: Dialer;
   /** The tab that we last tried to connect to. */
   private sought = "";
-  /** The bridge's state was among the frames that we have ignored. */
-  private missedState = false;
 
   constructor(private readonly around: Surroundings) {
     this.seeker = new Dialer(around.clock, {
@@ -64,7 +62,6 @@ export class Bridgeless {
 
   lost(): void {
     this.around.apart.over();
-    this.missedState = false;
     this.sought = "";
   }
 
@@ -119,10 +116,16 @@ export class Bridgeless {
   isForeign(frame: Payload): boolean {
     const { apart, known } = this.around;
     const { via, heard } = known();
-    const foreign = !isTab(via) && !heard && apart.isForeign(frame);
-    if (this.missedState && !foreign) this.around.resync();
-    this.missedState = foreign && (this.missedState || frame.type === "state");
-    return foreign;
+    if (isTab(via) || heard) return false;
+    const { meeting } = apart;
+    if (apart.isForeign(frame)) return true;
+    if (meeting !== undefined && apart.meeting === undefined) {
+      // The bridge does not send again what we have ignored. Its status holds unless it has joined us.
+      const joined = "epoch" in frame && frame.epoch !== meeting.status?.epoch;
+      if (meeting.status !== undefined && !joined) this.around.received(meeting.status);
+      this.around.resync();
+    }
+    return false;
   }
 
   /** Record progress made without a bridge, or follow the bridge's history. Called often. */
@@ -142,7 +145,6 @@ export class Bridgeless {
   /** Give in to the bridge: process the status that we ignored, and fetch its state. */
   private comeOver(status: Status): void {
     this.follow(status.epoch);
-    this.missedState = false;
     this.around.received(status);
     this.around.resync();
   }

@@ -25,7 +25,8 @@ export interface Node {
 
 export class Apart {
   private seen = { epoch: 0, at: -Infinity };
-  private meeting: { readonly since: number; readonly status: Status | undefined } | undefined;
+  /** Since when a bridge reports another history, and the last status that we have ignored. */
+  meeting: { readonly since: number; readonly status: Status | undefined } | undefined;
 
   constructor(
     private readonly clock: Clock,

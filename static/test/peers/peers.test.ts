@@ -755,11 +755,11 @@ test("a sleeping member keeps its place among the channels that a tab accepts", 
 
 test("channels outlast the short list of a new epoch, and all stay while there is no bridge", () => {
   for (const bridge of [true, false]) {
-    const { room, a } = served();
+    const { room, b } = served();
     for (const tab of room.tabs) tab.learn({ successors: ["node-a"], bridge });
     room.pass(SETTLED_MS - 1);
-    assert.deepEqual(a.open, ["b", "c"]);
+    assert.deepEqual(b.open, ["a", "c"]);
     room.pass(1_000);
-    assert.deepEqual(a.open, bridge ? [] : ["b", "c"]);
+    assert.deepEqual(b.open, bridge ? ["a"] : ["a", "c"]);
   }
 });

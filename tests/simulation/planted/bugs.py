@@ -459,8 +459,8 @@ def restart_forgets_what_is_not_in_the_snapshot(patch: Patch) -> None:
     """The log that was saved after the snapshot is not replayed."""
     original = genesis.replayed
 
-    def replay(saved: Any, machine: Any) -> Any:
-        return original(replace(saved, entries=saved.entries[: len(saved.entries) // 2]), machine)
+    def replay(saved: Any, *more: Any) -> Any:
+        return original(replace(saved, entries=saved.entries[: len(saved.entries) // 2]), *more)
 
     patch.setattr(genesis, "replayed", replay)
 
