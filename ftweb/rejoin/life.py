@@ -134,7 +134,7 @@ class Relaying(Protocol):
         """The histories claimed by connected tabs that lead."""
 
     def forget_claims(self) -> None:
-        """Drop those claims. A tab that has gone silent would never withdraw its own."""
+        """Ignore the present claims from now on. A leader notices late that its quorum is gone."""
 
     def replay(self, forward: frames.Forward) -> None:
         """Send a request to the present host."""

@@ -84,6 +84,13 @@ class NodeHere:
     """The members to which it has a data channel."""
     leaving: bool = False
     """Its device may not host any more (:mod:`ftweb.relay.trust`)."""
+    outdated: tuple[int, int, int] | None = None
+    """Its :attr:`claim` when the bridge began an epoch, which it may repeat until it notices."""
+
+    @property
+    def claim(self) -> tuple[int, int, int] | None:
+        """The epoch and term in which it says that it leads, and over which socket."""
+        return None if self.leads is None else (self.leads.epoch, self.leads.term, self.sockets)
 
 
 @dataclass(kw_only=True, slots=True, eq=False, weakref_slot=True)

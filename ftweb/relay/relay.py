@@ -309,13 +309,14 @@ class Relay(Listener, links.Listener):
     def claims(self) -> list[Summary]:
         if self._referee is not None:
             return []  # adopting the tabs' epoch would mean trusting their state
-        leading = [c.node.leads for c in self._registry.nodes() if c.node and c.node.leads]
+        nodes = (page.node for page in self._registry.nodes() if page.node is not None)
+        leading = [node.leads for node in nodes if node.leads and node.claim != node.outdated]
         return [leads.history for leads in leading if leads.history is not None]
 
     def forget_claims(self) -> None:
         for connection in self._registry.nodes():
             if connection.node is not None:
-                connection.node.leads = None
+                connection.node.outdated = connection.node.claim
 
     def replace_nodes(self) -> None:
         self._nodes.replace_all()

@@ -113,6 +113,17 @@ def test_an_app_that_continues_does_so_provisionally_until_a_phone_is_back() -> 
     assert is_final(lesson.vote())
 
 
+def test_a_leader_that_repeats_its_claim_does_not_lead_the_bridge_back() -> None:
+    lesson = Class(continues=True)
+    host = lesson.laptop
+    claim = frames.NodeUpdate(node_id=host.node_id, visible=True, **host._claim())
+    lesson.stop(lesson.phones)
+    while lesson.generation == 1:
+        lesson.wait(0.0001)
+    host.say(claim)
+    assert lesson.vote(seconds=1).acknowledged
+
+
 def test_an_app_that_waits_says_so_and_goes_on_when_a_phone_is_back() -> None:
     lesson = Class()
     voter = lesson.voting_phones[0]
