@@ -10,7 +10,7 @@ from ftweb.simulation.schedule.sleep import LOCK_MS, LOCKS, draw_sleep
 
 
 def test_lessons_lose_nothing_and_cover_the_expected_events() -> None:
-    summary = run_many(range(300), sleeping=True)
+    summary = run_many(range(500), jobs=2, sleeping=True)
     assert [f"seed {one.seed}: {one.violation}" for one in summary.violations] == []
     counted: Counter[str] = summary.counts
     expected = ["resignations", "group leaves", "laptop dies", "forgery", "epochs begun by tabs"]
