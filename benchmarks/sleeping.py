@@ -22,6 +22,8 @@ from tests.e2e.classroom import Classroom, classroom
 from tests.e2e.sleeping import awake, ledger_app
 from tests.lan.browsers import Device
 
+WARM_UP_SECONDS = 12.0
+
 
 async def presenter_continues(made: Classroom) -> float:
     """From the presenter's decision until a waiting vote is answered."""
@@ -54,6 +56,9 @@ async def measure(runs: int, folder: Path) -> dict[str, Any]:
     silent = {"continue": sleeping.fall_silent, "wait": presenter_continues}
     for mode, app in apps.items():
         async with classroom(app, phones=5) as made:
+            await awake(made)
+            # Six browsers optimize their WebAssembly on the same cores while the first votes run.
+            await sleeping.while_gone(made, [], lambda: asyncio.sleep(WARM_UP_SECONDS))
             for name, scene in [*scenes.items(), ("4 of 5 silent", silent[mode])] * runs:
                 await awake(made)
                 note(f"{name}, {mode}", await scene(made))

@@ -51,11 +51,9 @@ async def awake(made: Classroom) -> None:
 
 
 async def leavers(made: Classroom) -> list[Tab]:
-    """All phones but the last in the order of succession, so that every voting phone is there."""
-    order = (await made.presenter.status())["successors"]
-    places = {tab: (await tab.status())["nodeId"] for tab in made.phone_tabs}
-    ranked = sorted(places, key=lambda tab: [*order, places[tab]].index(places[tab]))
-    return ranked[:-1]
+    """All phones but one, voters first. Every voting phone is among them."""
+    roles = {tab: (await tab.status())["role"] for tab in made.phone_tabs}
+    return sorted(roles, key=lambda tab: roles[tab] != "follower")[:-1]
 
 
 async def while_gone(
