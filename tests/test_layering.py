@@ -11,7 +11,7 @@ import pytest
 ROOT = Path(__file__).parent.parent
 
 LAYERS: list[tuple[str, ...]] = [
-    ("ftweb.limits", "ftweb.errors"),
+    ("ftweb.limits", "ftweb.errors", "ftweb.alarm"),
     ("ftweb.raft", "ftweb.files", "ftweb.mdns", "ftweb.epochs"),
     ("ftweb.protocol", "ftweb.frames"),
     ("ftweb.app", "ftweb.client", "ftweb"),
