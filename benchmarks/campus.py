@@ -35,7 +35,7 @@ from _voter import Voter
 from load import Cpu
 from playwright.async_api import async_playwright
 
-from ftweb.bridge.base.capacity import make_room
+from ftweb.bridge.base.capacity import raise_client_capacity
 from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, only_class, until
 from tests.lan.browsers import Device
 from tests.lan.campus import SERVERS, Campus, NatsServer
@@ -249,7 +249,7 @@ def main() -> None:
     parser.add_argument("--sample", type=int, default=1_000, help="votes per later scene")
     parser.add_argument("--kills", type=int, default=5)
     experiment = CampusVote(parser.parse_args())
-    make_room()
+    raise_client_capacity()
     gc.disable()  # collecting among thousands of clients would be timed as their wait
     asyncio.run(experiment.run())
     experiment.finish(**vars(experiment.options), acknowledged=experiment.acknowledged)

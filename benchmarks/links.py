@@ -19,7 +19,7 @@ from websockets.asyncio.client import connect
 from websockets.asyncio.server import ServerConnection, serve
 
 from ftweb.bridge.group.links import DialedSocket
-from ftweb.bridge.group.sealed import SEALED_BYTES, Seal, SealedWire
+from ftweb.bridge.group.tls import TLS_MESSAGE_BYTES, TlsContexts, TlsWire
 from ftweb.relay.wire import Prepared
 
 SIZES = {"heartbeat": 300, "vote": 1_000, "snapshot": 200_000}
@@ -44,7 +44,7 @@ async def cost(
 
 async def measure(frames: int) -> dict[str, Any]:
     before = machine()
-    seal = Seal("a presenter's token")
+    contexts = TlsContexts("a presenter's token")
     answering = asyncio.Queue[ServerConnection]()
 
     async def accept(socket: ServerConnection) -> None:
@@ -53,19 +53,19 @@ async def measure(frames: int) -> dict[str, Any]:
 
     costs: dict[str, dict[str, float]] = {}
     async with (
-        serve(accept, "127.0.0.1", 0, max_size=SEALED_BYTES, compression=None) as server,
+        serve(accept, "127.0.0.1", 0, max_size=TLS_MESSAGE_BYTES, compression=None) as server,
         connect(
             f"ws://127.0.0.1:{server.sockets[0].getsockname()[1]}",
-            max_size=SEALED_BYTES,
+            max_size=TLS_MESSAGE_BYTES,
             compression=None,
             proxy=None,
         ) as caller,
     ):
         called = await answering.get()
         plain = DialedSocket(caller)
-        sealed = SealedWire(plain, caller.recv, seal.asking)
-        there = SealedWire(DialedSocket(called), called.recv, seal.answering)
-        await asyncio.gather(sealed.prove(), there.prove())
+        sealed = TlsWire(plain, caller.recv, contexts.client)
+        there = TlsWire(DialedSocket(called), called.recv, contexts.server)
+        await asyncio.gather(sealed.handshake(), there.handshake())
 
         async def read() -> str:
             return (await called.recv(decode=False)).decode()

@@ -5,8 +5,8 @@
    with the playground, since browsers may deny storage to frames of other sites.
 2. Every page of the app also loads :data:`SCRIPT`, which listens for new versions and errors, and
    reports the page's status to the playground.
-3. Sockets pass through :class:`Wire`. It logs requests, replies and messages, and holds all traffic
-   while a device is *cut off*. To both ends that looks like a Wi-Fi failure.
+3. Sockets pass through :class:`DeviceWire`. It logs requests, replies and messages, and holds all
+   traffic while a device is *cut off*. To both ends that looks like a Wi-Fi failure.
 4. There is no access control, so the bridge must listen only on the loopback interface.
 """
 
@@ -45,7 +45,7 @@ NAMES: Final = (SITE, *(f"{one}.{site}" for one in _DEVICES for site in (SITE, "
 
 SCRIPT: Final = b'<script type="module" src="/ftweb/dev-page.js"></script>'
 
-LOOK_SECONDS: Final = 0.1
+POLL_SECONDS: Final = 0.1
 """How often to poll the state, and whether a device is still cut off."""
 
 _SHOWN: Final = re.compile(r'\{"type":"(request|reply|message|outcome)"')
@@ -69,27 +69,29 @@ _POLICY: Final = f"default-src 'self'; frame-src http://*.{SITE}:*; frame-ancest
 type Event = dict[str, Any]
 
 
-class Device:
-    """One of the playground's devices. ``reached`` is False while it is cut off."""
+class VirtualDevice:
+    """One of the playground's devices. ``reachable`` is False while it is cut off."""
 
     def __init__(self) -> None:
-        self.reached = True
-        self.wires: set[Wire] = set()
+        self.reachable = True
+        self.wires: set[DeviceWire] = set()
 
     def cut(self, *, off: bool, dead: bool = False) -> None:
         """Hold or release the device's traffic. ``dead`` also ends its sockets, as a crash does."""
         if dead:
             for wire in self.wires:
                 wire.abort()
-        self.reached = not off
+        self.reachable = not off
         for wire in self.wires:
             wire.flush()
 
 
-class Wire:
+class DeviceWire:
     """Wraps a device's socket for rule 3. ``note`` gets each text frame sent to the device."""
 
-    def __init__(self, wire: SocketWire, device: Device, note: Callable[[str], None]) -> None:
+    def __init__(
+        self, wire: SocketWire, device: VirtualDevice, note: Callable[[str], None]
+    ) -> None:
         self._wire = wire
         self._device = device
         self._note = note
@@ -108,7 +110,7 @@ class Wire:
 
     def flush(self) -> None:
         """Send what is held, if the device can be reached."""
-        if self._device.reached:
+        if self._device.reachable:
             held, self._held = self._held, []
             for one in held:
                 if isinstance(one, bytes):
@@ -132,16 +134,16 @@ class Playground:
         self._stop = stop
         self._restart = restart
         self._run = secrets.token_hex(8)
-        self._devices: defaultdict[str, Device] = defaultdict(Device)
+        self._devices: defaultdict[str, VirtualDevice] = defaultdict(VirtualDevice)
         self._listeners: set[asyncio.Queue[Event]] = set()
-        self._mistake = ""
+        self._error = ""
         self._bundle: Bundle | None = None
         self._own = Starlette(
             routes=[
                 Route(PATH, self._page),
                 Route(f"{PATH}/news", self._news),
                 Route(f"{PATH}/cut", self._cut, methods=["POST"]),
-                Route(f"{PATH}/restart", self._start_anew, methods=["POST"]),
+                Route(f"{PATH}/restart", self._restart_fresh, methods=["POST"]),
             ]
         )
 
@@ -163,7 +165,7 @@ class Playground:
         }
         return replace(bundle, pages=pages)
 
-    def take_up(self, bundle: Bundle, saved: str) -> None:
+    def reload_app(self, bundle: Bundle, saved: str) -> None:
         """Serve and run a new version, keeping the state. ``saved`` names the changed files.
 
         Raises:
@@ -171,22 +173,22 @@ class Playground:
         """
         before = self._bundle
         assert before is not None
-        self._assets.take_up(self.prepare(bundle))
-        self._mistake = ""
+        self._assets.reload_app(self.prepare(bundle))
+        self._error = ""
         if server_part(before) != server_part(bundle):
             for device in self._devices.values():
                 for wire in device.wires:
-                    self._tell_node(wire)
+                    self._send_new_app(wire)
         names = before.pages.keys() | bundle.pages.keys()
         changed = [name for name in names if before.pages.get(name) != bundle.pages.get(name)]
-        self._tell({"event": "version", "saved": saved, "pages": sorted(changed)})
+        self._broadcast({"event": "version", "saved": saved, "pages": sorted(changed)})
 
-    def refuse(self, mistake: str) -> None:
+    def refuse(self, error: str) -> None:
         """Report an error in the saved version. The previous version keeps running."""
-        self._mistake = mistake
-        self._tell({"event": "mistake", "message": mistake})
+        self._error = error
+        self._broadcast({"event": "mistake", "message": error})
 
-    def _tell_node(self, wire: Wire) -> None:
+    def _send_new_app(self, wire: DeviceWire) -> None:
         assert self._bundle is not None
         wire.write(Prepared(codec.encode(frames.NewApp(bundle=self._bundle.sha256))))
 
@@ -199,14 +201,14 @@ class Playground:
         host = dict(scope["headers"])[b"host"].decode().lower()
         name = host.partition(":")[0]
         device = self._devices[name]
-        await self._reach(device)
+        await self._wait_until_reachable(device)
         if scope["type"] == "websocket":
             await self._socket(scope, receive, send, name.partition(".")[0], device)
             return
 
         async def send_framed(message: MutableMapping[str, Any]) -> None:
             """Let the playground, and nobody else, show the page in a frame."""
-            await self._reach(device)
+            await self._wait_until_reachable(device)
             if message["type"] == "http.response.start":
                 ours = f"frame-ancestors http://{SITE}:{host.partition(':')[2]}".encode()
                 message["headers"] = [
@@ -220,28 +222,28 @@ class Playground:
 
         await self._app(scope, receive, send_framed)
 
-    async def _reach(self, device: Device) -> None:
+    async def _wait_until_reachable(self, device: VirtualDevice) -> None:
         """Wait while a device is cut off, unless the bridge is stopping."""
-        while not (device.reached or self._stop.is_set()):  # noqa: ASYNC110 (two of them)
-            await asyncio.sleep(LOOK_SECONDS)
+        while not (device.reachable or self._stop.is_set()):  # noqa: ASYNC110 (two of them)
+            await asyncio.sleep(POLL_SECONDS)
 
     async def _socket(
-        self, scope: Scope, receive: Receive, send: Send, name: str, device: Device
+        self, scope: Scope, receive: Receive, send: Send, name: str, device: VirtualDevice
     ) -> None:
         def note(text: str) -> None:
             if _SHOWN.match(text):
-                self._tell({"event": "frame", "device": name, "frame": json.loads(text)})
+                self._broadcast({"event": "frame", "device": name, "frame": json.loads(text)})
 
         async def receive_noted() -> MutableMapping[str, Any]:
             message = await receive()
-            await self._reach(device)
+            await self._wait_until_reachable(device)
             text = message.get("text") or ""
             note(text)
             if text.startswith(_NODE_UP):
-                self._tell_node(wire)
+                self._send_new_app(wire)
             return message
 
-        wire = Wire(scope["extensions"][EXTENSION], device, note)
+        wire = DeviceWire(scope["extensions"][EXTENSION], device, note)
         scope["extensions"][EXTENSION] = wire
         device.wires.add(wire)
         try:
@@ -264,7 +266,7 @@ class Playground:
         self._devices[asked["device"]].cut(off=asked["off"], dead=asked["dead"])
         return Response(status_code=204)
 
-    async def _start_anew(self, request: Request) -> Response:
+    async def _restart_fresh(self, request: Request) -> Response:
         self._restart(await request.json())
         return Response(status_code=202)
 
@@ -282,13 +284,13 @@ class Playground:
         shown = -1
         try:
             yield _event({"event": "run", "run": self._run})
-            yield _event({"event": "mistake", "message": self._mistake})
+            yield _event({"event": "mistake", "message": self._error})
             while not self._stop.is_set():
                 if with_state and self._machine.applied_index != shown:
                     shown = self._machine.applied_index
                     yield _event({"event": "state", "index": shown, "state": self._machine.state})
                 try:
-                    async with asyncio.timeout(LOOK_SECONDS):
+                    async with asyncio.timeout(POLL_SECONDS):
                         news = await queue.get()
                 except TimeoutError:
                     continue
@@ -296,7 +298,7 @@ class Playground:
         finally:
             self._listeners.discard(queue)
 
-    def _tell(self, event: Event) -> None:
+    def _broadcast(self, event: Event) -> None:
         for queue in self._listeners:
             queue.put_nowait(event)
 

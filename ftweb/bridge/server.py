@@ -24,7 +24,7 @@ from typing import Any
 from ftweb.app import Machine
 from ftweb.bridge import health
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.bridge.base.capacity import make_room
+from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.security import AllowedHosts, App
@@ -37,7 +37,7 @@ from ftweb.bridge.pages.assets import Assets, find_runtime
 from ftweb.bridge.replica.archive import ArchivingStorage
 from ftweb.bridge.replica.bootstrap import next_start
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
-from ftweb.bridge.sockets.http_server import Server, listen, uvicorn_config
+from ftweb.bridge.sockets.http_server import HttpServer, listen, uvicorn_config
 from ftweb.bridge.web import Web
 from ftweb.client.sealing import KeyPair
 from ftweb.mdns.address_watch import AddressWatch
@@ -140,7 +140,7 @@ class _Bridge:
         self._config = config
         self._started = started
         self._storage = storage
-        self._registry = Registry(make_room())
+        self._registry = Registry(raise_client_capacity())
         self._hosts = AllowedHosts(
             port=started.port,
             names=[host_name(config.name).rstrip("."), *_names(config.host), *config.names],
@@ -209,7 +209,7 @@ class _Bridge:
             on_moved(self._started)
 
         addresses = AddressWatch(read=lambda: shown_addresses(self._config.host), moved=moved)
-        server = Server(uvicorn_config(self._web.app))
+        server = HttpServer(uvicorn_config(self._web.app))
         copier = Copier(self._storage, self._config)
         with _stop_on_signals(stop), contextlib.closing(copier):
             async with asyncio.TaskGroup() as tasks:

@@ -39,7 +39,7 @@ APP_FILE: Final = f"{ARCHIVE}/app"
 
 
 @dataclass(kw_only=True, slots=True)
-class Report:
+class AuditReport:
     """The findings of an audit."""
 
     confirmed: int = 0
@@ -75,10 +75,10 @@ def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
     return 1 if report.wrong else 3 if report.not_covered else 0
 
 
-async def audit(data_dir: Path, server: Server, bundle: str) -> Report:
+async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
     """Check the saved log against an app. ``bundle`` is the hash of the app's bundle."""
     verifier, current = _read(data_dir)
-    report, machine = Report(), Machine()
+    report, machine = AuditReport(), Machine()
     for part, following in pairwise(chain(archived(data_dir), [current, None])):
         if part is None:
             continue
@@ -123,7 +123,7 @@ def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:
     return Verifier(guid=identity.guid, presenter_token=identity.presenter_token), database.saved
 
 
-def _for_people(report: Report, app_dir: Path) -> Iterator[str]:
+def _for_people(report: AuditReport, app_dir: Path) -> Iterator[str]:
     yield from (f"WRONG        {line}" for line in report.wrong)
     yield from (f"not covered  {line}" for line in report.not_covered)
     yield (

@@ -12,7 +12,7 @@ import click
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup, write_backup
 from ftweb.bridge.data.check import DataLostError, data_lost, for_shell, load_keys
-from ftweb.bridge.data.database import in_words, is_in_use, read_database
+from ftweb.bridge.data.database import format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
 from ftweb.cli.adopt import find_data_dir
@@ -23,7 +23,7 @@ from ftweb.errors import StorageError
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Which:
+class DataOptions:
     """The options that select a data directory."""
 
     data: Path | None
@@ -43,13 +43,13 @@ class Which:
         return find_data_dir(app_dir, self.name or facts.name, facts.state)
 
 
-def back_up(file: Path, which: Which, *, force: bool) -> None:
+def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
     """Run ``ftweb backup``.
 
     Raises:
         StorageError: there is no data, it is damaged, or the file cannot be written.
     """
-    data_dir = which.directory() or _only_data_dir(which.name)
+    data_dir = options.directory() or _only_data_dir(options.name)
     if file.exists() and not force and not _agrees(f"{file} exists. Replace it?"):
         raise StorageError(f"{file} exists. Choose another name, or replace it with --force.")
     with read_database(data_dir) as database:
@@ -97,7 +97,7 @@ def _options(data_dir: Path, label: Label | None) -> str:
     return for_shell("--app", label.app, "--name", label.name)
 
 
-def restore_backup(file: Path, which: Which, *, force: bool) -> None:
+def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     """Run ``ftweb restore``.
 
     Raises:
@@ -106,10 +106,10 @@ def restore_backup(file: Path, which: Which, *, force: bool) -> None:
     with open_backup(file) as backup:
         about = backup.about
     label = about.label
-    if label is not None and which.data is None:
-        app_dir, name = _app_here(label, which.app), which.name or label.name
-        label, which = label_of(app_dir, name), Which(data=None, app=app_dir, name=name)
-    data_dir = which.directory()
+    if label is not None and options.data is None:
+        app_dir, name = _app_here(label, options.app), options.name or label.name
+        label, options = label_of(app_dir, name), DataOptions(data=None, app=app_dir, name=name)
+    data_dir = options.directory()
     if data_dir is None:
         raise click.UsageError("The backup does not name its app. Give --app or --data.")
     question = f"{data_dir} has data. Set it aside, and restore the backup?"
@@ -119,11 +119,11 @@ def restore_backup(file: Path, which: Which, *, force: bool) -> None:
             "or add --force, which sets that data aside."
         )
     aside = restore(file, data_dir, label=label)
-    click.echo(f"Restored the data of {in_words(about.taken)} into {data_dir}.")
+    click.echo(f"Restored the data of {format_time(about.taken)} into {data_dir}.")
     if aside is not None:
         click.echo(f"What was there is kept in {aside}.")
     if label is not None:
-        where = () if which.data is None else ("--data", data_dir)
+        where = () if options.data is None else ("--data", data_dir)
         click.echo(f"Start it: ftweb run {for_shell(label.app, '--name', label.name, *where)}")
 
 

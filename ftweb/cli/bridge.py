@@ -24,13 +24,13 @@ from ftweb.bridge.group.join import (
     join,
     keep_bridges,
     known_bridges,
+    load_joined,
     parse_presenter,
-    recall,
     remember_nats,
 )
 from ftweb.cli.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
-from ftweb.cli.run import check_nats, check_port, serve_and_tell, set_up_logs
+from ftweb.cli.run import check_nats, check_port, serve_and_print, set_up_logs
 from ftweb.errors import ConnectError
 from ftweb.mdns.browser import Found, browse
 
@@ -69,7 +69,7 @@ async def _run(options: BridgeOptions) -> None:
     if presenter is not None:
         data_dir = await _join(dataclasses.replace(presenter, nats=options.nats), data_dir)
     assert data_dir is not None, "either is known"
-    kept = recall(data_dir)
+    kept = load_joined(data_dir)
     assert kept is not None
     joined, bundle = kept
     nats = remember_nats(data_dir, options.nats)
@@ -92,7 +92,7 @@ async def _run(options: BridgeOptions) -> None:
         mdns=options.mdns,
         nats=nats,
     )
-    await serve_and_tell(
+    await serve_and_print(
         config, presenter_page=joined.presenter_page, as_json=options.as_json, open_browser=False
     )
 
@@ -102,7 +102,7 @@ async def _whom_to_join(options: BridgeOptions) -> tuple[Path | None, Presenter 
     data_dir = options.data.absolute() if options.data else None
     if options.address is not None:
         return data_dir, parse_presenter(options.address, token=options.token)
-    if data_dir is not None and recall(data_dir) is not None:
+    if data_dir is not None and load_joined(data_dir) is not None:
         return data_dir, None
     found = await _find() if options.mdns else []
     if not found:
@@ -125,7 +125,7 @@ async def _whom_to_join(options: BridgeOptions) -> tuple[Path | None, Presenter 
     server = found[0]
     known = data_dir or joined_data_dir(server.name, server.guid)
     origin = f"{server.addresses[0]}:{server.port}"
-    if recall(known) is not None:
+    if load_joined(known) is not None:
         return known, parse_presenter(origin, token=load_keys(known).presenter_token)
     return data_dir, parse_presenter(origin, token=options.token or _prompt(server.name))
 
@@ -180,6 +180,6 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
 
 def _known(presenter: Presenter, data_dir: Path | None) -> Path | None:
     for folder in [data_dir] if data_dir is not None else _kept_by_default():
-        if recall(folder) is not None and load_keys(folder).presenter_token == presenter.token:
+        if load_joined(folder) is not None and load_keys(folder).presenter_token == presenter.token:
             return folder
     return None

@@ -500,9 +500,9 @@ def backup(file: Path, app: Path | None, name: str | None, data: Path | None, fo
       ftweb backup physics.zip --app voting --name "Physics 101"
       ftweb backup term.zip --data ./saved
     """
-    from ftweb.cli.backup import Which, back_up
+    from ftweb.cli.backup import DataOptions, back_up
 
-    back_up(file, Which(data=data, app=app, name=name), force=force)
+    back_up(file, DataOptions(data=data, app=app, name=name), force=force)
 
 
 @cli.command()
@@ -521,9 +521,9 @@ def restore(file: Path, app: Path | None, name: str | None, data: Path | None, f
       ftweb restore term.zip --app my_app      the app is in another place here
       ftweb restore term.zip --data ./saved
     """
-    from ftweb.cli.backup import Which, restore_backup
+    from ftweb.cli.backup import DataOptions, restore_backup
 
-    restore_backup(file, Which(data=data, app=app, name=name), force=force)
+    restore_backup(file, DataOptions(data=data, app=app, name=name), force=force)
 
 
 def main(arguments: Sequence[str] | None = None) -> None:

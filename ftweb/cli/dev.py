@@ -48,7 +48,7 @@ class DevOptions:
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Start:
+class StartMode:
     """How the bridge starts."""
 
     first: bool = False
@@ -71,7 +71,7 @@ def develop(options: DevOptions) -> None:
         with socket.create_server((HOST, 0)) as free:
             options = replace(options, port=free.getsockname()[1])
     check_port(HOST, options.port)
-    start: Start | None = Start(first=True)
+    start: StartMode | None = StartMode(first=True)
     with contextlib.suppress(KeyboardInterrupt):
         while start is not None:
             start = asyncio.run(_Run(options).serve(start))
@@ -86,12 +86,12 @@ class _Run:
         self._options = options
         self._app_dir = options.app_dir.absolute()
         self._stop = asyncio.Event()
-        self._next: Start | None = None
+        self._next: StartMode | None = None
         self._playground = Playground(
-            stop=self._stop, restart=lambda state: self._restart(Start(fresh=True, state=state))
+            stop=self._stop, restart=lambda state: self._restart(StartMode(fresh=True, state=state))
         )
 
-    async def serve(self, start: Start) -> Start | None:
+    async def serve(self, start: StartMode) -> StartMode | None:
         """Serve until stopped. Return how to restart, or None to exit."""
         facts = await self._first_version()
         data_dir = self._options.data or data_dir_by_path(self._app_dir, "dev")
@@ -119,7 +119,7 @@ class _Run:
         )
 
         def ready(started: Started) -> None:
-            self._tell(started, first=start.first)
+            self._announce(started, first=start.first)
 
         watching = asyncio.create_task(self._watch(facts, bundle))
         try:
@@ -140,7 +140,7 @@ class _Run:
                 _say(f"{error.message} The app starts once you fix that.")
                 await anext(awatch(self._app_dir, watch_filter=_SOURCE))
 
-    def _tell(self, started: Started, *, first: bool) -> None:
+    def _announce(self, started: Started, *, first: bool) -> None:
         presenter = f"{presenter_page(self._app_dir)}#{started.presenter_url.partition('#')[2]}"
         join = started.join_url.removeprefix(started.urls[0].rstrip("/"))
         self._playground.room = {"name": started.name, "presenter": presenter, "join": join}
@@ -157,7 +157,7 @@ class _Run:
         if first and self._options.open_browser and os.environ.get("BROWSER", "").lower() != "none":
             open_page(page)
 
-    def _restart(self, start: Start) -> None:
+    def _restart(self, start: StartMode) -> None:
         self._next = start
         self._stop.set()
 
@@ -179,14 +179,14 @@ class _Run:
                     bundle = make_bundle(self._app_dir)  # with its packages
                     checked = server_part(bundle)
                 if _fixed(facts, bundle) == fixed:
-                    self._playground.take_up(bundle, names)
+                    self._playground.reload_app(bundle, names)
             except AppLoadError as error:
                 _say(error.message)
                 self._playground.refuse(error.message)
                 continue
             if _fixed(facts, bundle) != fixed:
                 _say(f"{names}: restarting the bridge.")
-                self._restart(Start())
+                self._restart(StartMode())
                 return
             _say(f"{names} taken up.")
 

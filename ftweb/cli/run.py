@@ -137,7 +137,7 @@ def _run(options: RunOptions) -> None:
             err=True,
         )
     asyncio.run(
-        serve_and_tell(
+        serve_and_print(
             config,
             presenter_page=presenter_page(app_dir),
             as_json=options.as_json,
@@ -154,7 +154,7 @@ def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
         return load_app(app_dir)
 
 
-async def serve_and_tell(
+async def serve_and_print(
     config: BridgeConfig, *, presenter_page: str, as_json: bool, open_browser: bool
 ) -> None:
     """Run a bridge, and print its address and events. ``presenter_page`` is a URL path."""

@@ -30,7 +30,7 @@ from zeroconf import (  # type: ignore[attr-defined]  # exported, but not in its
 from zeroconf.asyncio import AsyncServiceInfo
 
 from ftweb.app import Machine, commands, patch
-from ftweb.bridge.files.keepers import Told
+from ftweb.bridge.files.keepers import FileReport
 from ftweb.epochs import SALTS
 from ftweb.errors import CODES, FtwebError
 from ftweb.files.manifest import describe, parse_manifest
@@ -156,7 +156,7 @@ def read_manifest(data: bytes) -> None:
 
 
 def read_kept(data: bytes) -> None:
-    Told.parse(msgspec.json.decode(data))
+    FileReport.parse(msgspec.json.decode(data))
 
 
 def read_patch(data: bytes) -> None:

@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator
 import pytest
 
 import ftweb.flyweb
-from ftweb.bridge.base.places import Places
+from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.sockets import http_server
 from ftweb.limits import CONNECTIONS_PER_ADDRESS
 from tests.bridge.conftest import (
@@ -93,8 +93,8 @@ async def test_sockets_that_never_join_keep_nobody_out(bridge: Bridge) -> None:
 async def test_connections_that_ask_for_nothing_keep_nobody_out(
     bridge: Bridge, monkeypatch: pytest.MonkeyPatch, beginning: str
 ) -> None:
-    monkeypatch.setattr(http_server, "IDLE", Places(20))
-    monkeypatch.setattr(http_server, "ASKING", Places(20))
+    monkeypatch.setattr(http_server, "IDLE", Slots(20))
+    monkeypatch.setattr(http_server, "ACTIVE", Slots(20))
     here = await bridge.join()
     head = beginning and beginning.format(host=f"127.0.0.1:{bridge.port}") + "\r\n"
     async with flood(bridge, 50, head):

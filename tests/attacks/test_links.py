@@ -19,8 +19,8 @@ from websockets.asyncio.server import Server, ServerConnection, serve
 from websockets.exceptions import ConnectionClosed
 from websockets.http11 import Request, Response
 
-from ftweb.bridge.group.links import LINK_PATH, Dialed
-from ftweb.bridge.group.sealed import PROVING_MESSAGES, EndedError, Seal, SealedWire
+from ftweb.bridge.group.links import LINK_PATH, DialedLink
+from ftweb.bridge.group.tls import HANDSHAKE_MESSAGES, LinkEndedError, TlsContexts, TlsWire
 from ftweb.errors import ConnectError, FrameError
 from ftweb.limits import FRAME_BYTES
 from ftweb.mdns.publisher import Publisher, Record
@@ -28,13 +28,13 @@ from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 
-OTHER = Seal("x" * 22)
+OTHER = TlsContexts("x" * 22)
 """Another server's seal."""
 
 LOOPBACK = ("127.0.0.1",)
 
 
-def dial(bridge: Bridge, origin: str) -> Dialed:
+def dial(bridge: Bridge, origin: str) -> DialedLink:
     """Dial any origin as another bridge of the same server."""
     hello = frames.LinkHello(
         version=frames.PROTOCOL_VERSION,
@@ -42,7 +42,7 @@ def dial(bridge: Bridge, origin: str) -> Dialed:
         start=1,
         guid=bridge.config.guid,
     )
-    return Dialed(origin, Seal(bridge.config.identity.presenter_token), hello)
+    return DialedLink(origin, TlsContexts(bridge.config.identity.presenter_token), hello)
 
 
 def link_url(bridge: Bridge) -> str:
@@ -68,36 +68,36 @@ async def ended(socket: Connection) -> list[str | bytes]:
 def heard(monkeypatch: pytest.MonkeyPatch) -> list[frames.Frame]:
     """The frames that bridges read from incoming links."""
     came: list[frames.Frame] = []
-    read = SealedWire.read
+    read = TlsWire.read
 
-    async def note(self: SealedWire) -> str:
+    async def note(self: TlsWire) -> str:
         text = await read(self)
         if self._tls.server_side:
             came.append(codec.decode(text))
         return text
 
-    monkeypatch.setattr(SealedWire, "read", note)
+    monkeypatch.setattr(TlsWire, "read", note)
     return came
 
 
 # --- strangers --------------------------------------------------------------------------------
 
 
-def stranger(*, seal: Seal | None = None) -> ssl.SSLContext:
+def stranger(*, contexts: TlsContexts | None = None) -> ssl.SSLContext:
     """A TLS client that accepts any bridge and presents another server's key, or none."""
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if seal is None else seal.asking
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT) if contexts is None else contexts.client
     context.check_hostname = False
     context.verify_mode = ssl.CERT_NONE
     return context
 
 
-@pytest.mark.parametrize("seal", [None, Seal("y" * 22)])
+@pytest.mark.parametrize("contexts", [None, TlsContexts("y" * 22)])
 async def test_a_peer_without_the_token_is_never_heard(
-    bridge: Bridge, heard: list[frames.Frame], seal: Seal | None
+    bridge: Bridge, heard: list[frames.Frame], contexts: TlsContexts | None
 ) -> None:
     async with connect(link_url(bridge)) as socket:
         tls_in, tls_out = ssl.MemoryBIO(), ssl.MemoryBIO()
-        tls = stranger(seal=seal).wrap_bio(tls_in, tls_out)
+        tls = stranger(contexts=contexts).wrap_bio(tls_in, tls_out)
         with pytest.raises(ssl.SSLWantReadError):
             tls.do_handshake()
         await socket.send(tls_out.read())
@@ -148,7 +148,7 @@ async def test_tls_before_1_3_is_refused(bridge: Bridge) -> None:
 async def test_garbage_ends_a_link_and_nothing_else(
     bridge: Bridge, messages: list[str | bytes], code: int, caplog: pytest.LogCaptureFixture
 ) -> None:
-    assert len(messages) in (1, PROVING_MESSAGES + 1)
+    assert len(messages) in (1, HANDSHAKE_MESSAGES + 1)
     async with connect(link_url(bridge)) as socket:
         for message in messages:
             await socket.send(message)
@@ -171,16 +171,16 @@ async def test_a_silent_peer_times_out(bridge: Bridge, monkeypatch: pytest.Monke
 async def test_unfinished_links_hold_up_nobody_and_leave_nothing(
     bridge: Bridge, monkeypatch: pytest.MonkeyPatch, how: str
 ) -> None:
-    wires = weakref.WeakSet[SealedWire]()
+    wires = weakref.WeakSet[TlsWire]()
     proving = 0
-    prove = SealedWire.prove
+    handshake = TlsWire.handshake
 
-    async def note(self: SealedWire) -> None:
+    async def note(self: TlsWire) -> None:
         nonlocal proving
         wires.add(self)
         proving += 1
         try:
-            await prove(self)
+            await handshake(self)
         finally:
             proving -= 1
 
@@ -188,12 +188,12 @@ async def test_unfinished_links_hold_up_nobody_and_leave_nothing(
         gc.collect()
         return len(wires)
 
-    monkeypatch.setattr(SealedWire, "prove", note)
+    monkeypatch.setattr(TlsWire, "handshake", note)
     async with contextlib.AsyncExitStack() as stack:
         sockets = [await stack.enter_async_context(connect(link_url(bridge))) for _ in range(5)]
         for socket in sockets:
             tls_out = ssl.MemoryBIO()
-            tls = OTHER.asking.wrap_bio(ssl.MemoryBIO(), tls_out)
+            tls = OTHER.client.wrap_bio(ssl.MemoryBIO(), tls_out)
             with pytest.raises(ssl.SSLWantReadError):
                 tls.do_handshake()
             await socket.send(tls_out.read())
@@ -243,7 +243,7 @@ class Impostor:
 
     async def _talk(self, socket: ServerConnection) -> None:
         tls_in, tls_out = ssl.MemoryBIO(), ssl.MemoryBIO()
-        tls = OTHER.answering.wrap_bio(tls_in, tls_out, server_side=True)
+        tls = OTHER.server.wrap_bio(tls_in, tls_out, server_side=True)
         while True:
             message = await socket.recv()
             self.heard.append(message)
@@ -443,7 +443,7 @@ async def test_tampering_ends_a_link(
         await listen(until=1)
         middle.meddle[way] = MEDDLING[how]()
         ping(2, 3, 4)
-        with pytest.raises(EndedError if way == "up" else FrameError):
+        with pytest.raises(LinkEndedError if way == "up" else FrameError):
             await listen(until=4)
     asked = [frame.n for frame in heard if isinstance(frame, frames.Ping)]
     assert asked == [1, 2, 3, 4][: len(asked)]

@@ -7,7 +7,7 @@ import secrets
 from typing import cast
 
 from ftweb.bridge.group.links import Dialer
-from ftweb.bridge.group.sealed import Seal
+from ftweb.bridge.group.tls import TlsContexts
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.browser import browse
 from ftweb.mdns.publisher import Publisher, Record
@@ -39,7 +39,9 @@ async def test_fake_bridges_do_not_crowd_out_a_real_one() -> None:
 
     async with (
         await asyncio.start_server(bridge, "127.0.0.1", 0) as server,
-        Dialer(links=cast(Links, NoLinks()), seal=Seal("x" * 22), hello=HELLO, own=()) as dialer,
+        Dialer(
+            links=cast(Links, NoLinks()), contexts=TlsContexts("x" * 22), hello=HELLO, own=()
+        ) as dialer,
     ):
         for port in range(1, 4 * LINKED_BRIDGES):
             dialer.add([f"http://127.0.0.1:{port}"])

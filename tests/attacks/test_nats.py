@@ -15,7 +15,7 @@ from ftweb.bridge import BridgeConfig
 from ftweb.bridge.group.join import Presenter, ask
 from ftweb.bridge.nats.address import derive, parse
 from ftweb.bridge.nats.endpoint import Beacon, Endpoint
-from ftweb.bridge.nats.stream import Stream
+from ftweb.bridge.nats.stream import NatsStream
 from ftweb.errors import ConnectError
 from ftweb.protocol import frames
 from tests.attacks.test_links import secrets_in
@@ -169,7 +169,7 @@ async def test_a_server_that_reorders_and_drops_changes_nothing(
 
 
 async def test_a_recording_opens_no_stream(stranger: Stranger) -> None:
-    accepted: list[Stream] = []
+    accepted: list[NatsStream] = []
     beacons: list[Beacon] = []
     one, other, third = (
         Endpoint(
@@ -192,7 +192,7 @@ async def test_the_subject_and_the_login_do_not_let_anybody_join(
     bridge: Bridge, stranger: Stranger, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     token = bridge.config.identity.presenter_token
-    monkeypatch.setattr("ftweb.bridge.nats.links.FIND_SECONDS", 2)
+    monkeypatch.setattr("ftweb.bridge.group.nats_links.FIND_SECONDS", 2)
     monkeypatch.setattr(
         "ftweb.bridge.nats.endpoint.derive",
         lambda what, _: derive("login" if what == "key" else what, token),

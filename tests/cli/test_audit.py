@@ -15,7 +15,7 @@ import pytest
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig, member
 from ftweb.bridge.replica import archive
-from ftweb.cli.audit import Report, audit, note_app
+from ftweb.cli.audit import AuditReport, audit, note_app
 from ftweb.replica.replica import Replica
 from tests.bridge.conftest import Bridge, app_dir, config, runtime_dir
 
@@ -55,7 +55,7 @@ async def lesson(config: BridgeConfig, *, keep: bool = True, hosted: str = APP) 
         await bridge.stop()
 
 
-async def report_of(config: BridgeConfig) -> Report:
+async def report_of(config: BridgeConfig) -> AuditReport:
     assert config.app_dir is not None
     return await audit(config.data_dir, load_app(config.app_dir), "")
 
@@ -90,7 +90,7 @@ async def test_a_part_that_was_kept_twice_counts_once_and_a_missing_one_is_notic
     await lesson(config)
     folder = config.data_dir / archive.ARCHIVE
     shutil.copy(folder / "00000001.json", folder / "00000000.json")
-    assert await report_of(config) == Report(confirmed=25, other_version=True)
+    assert await report_of(config) == AuditReport(confirmed=25, other_version=True)
     (folder / "00000002.json").unlink()
     assert len((await report_of(config)).not_covered) == 1
 

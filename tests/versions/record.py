@@ -74,9 +74,9 @@ async def play(first: Bridge) -> dict[str, Any]:
     await client.wait(frames.Change)
     wire: dict[str, Any] = {"port": first.port}
     if frames.PROTOCOL_VERSION > 1:
-        from ftweb.bridge.group.sealed import Seal
+        from ftweb.bridge.group.tls import TlsContexts
 
-        wire["certificate"] = Seal(first.config.identity.presenter_token).certificate
+        wire["certificate"] = TlsContexts(first.config.identity.presenter_token).certificate
         wire["next_request"] = codec.encode(client.signed(2, {"add": 1}))
     else:
         wire["to_tls"] = await answers(first.socket_url.replace("socket", "link"), b"\x16\3\1")

@@ -21,8 +21,8 @@ from websockets.asyncio.server import ServerConnection, serve
 import ftweb
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.group.join import Presenter, ask
-from ftweb.bridge.group.links import Dialed
-from ftweb.bridge.group.sealed import Seal
+from ftweb.bridge.group.links import DialedLink
+from ftweb.bridge.group.tls import TlsContexts
 from ftweb.errors import ConnectError
 from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
@@ -139,11 +139,11 @@ async def test_a_late_client_resumes_its_session(
 async def test_a_late_bridge_links(upgraded: Bridge, old: str) -> None:
     """TLS cannot be replayed. So we show the old certificate, and send the old frames inside."""
     said = WIRE[old]["frames"]
-    seal = Seal(upgraded.config.identity.presenter_token)
-    assert seal.certificate == WIRE[old]["certificate"]
+    contexts = TlsContexts(upgraded.config.identity.presenter_token)
+    assert contexts.certificate == WIRE[old]["certificate"]
     hello = codec.decode(said["link_hello"])
     assert isinstance(hello, frames.LinkHello)
-    async with Dialed(upgraded.origin, seal, hello) as link, asyncio.timeout(PATIENCE):
+    async with DialedLink(upgraded.origin, contexts, hello) as link, asyncio.timeout(PATIENCE):
         for kind in ("link_state", "routed", "ping"):
             link.wire.write(Prepared(said[kind]))
         pong = frames.Pong(n=json.loads(said["ping"])["n"])

@@ -13,7 +13,7 @@ OTHER_FILES: Final = HTTP_CONCURRENCY + HTTP_IDLE + 2_000
 """File descriptors reserved for connections that have not joined, for links and for the disk."""
 
 
-def make_room() -> int:
+def raise_client_capacity() -> int:
     """Raise the limit of open files, which is often 1,024, and return how many clients may join."""
     if sys.platform == "win32":
         return CONNECTIONS

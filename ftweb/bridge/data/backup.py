@@ -35,7 +35,7 @@ _SHARED: Final = re.compile(r"files/manifests/[0-9a-f]+\.json|files/chunks/[0-9a
 _READ_BYTES: Final = 64 * 1024
 
 
-class About(msgspec.Struct, frozen=True, kw_only=True):
+class BackupInfo(msgspec.Struct, frozen=True, kw_only=True):
     format: int
     taken: int = 0
     """Seconds since 1970."""
@@ -54,7 +54,9 @@ def write_backup(target: Path, data_dir: Path, *, database: Path, saves: int, sh
     Raises:
         OSError: a file cannot be read or written.
     """
-    about = About(format=FORMAT, taken=int(time.time()), saves=saves, label=read_label(data_dir))
+    about = BackupInfo(
+        format=FORMAT, taken=int(time.time()), saves=saves, label=read_label(data_dir)
+    )
     with (
         writing_private(target) as file,
         zipfile.ZipFile(file, "w", compresslevel=1, strict_timestamps=False) as archive,
@@ -73,7 +75,7 @@ class Backup:
 
     def __init__(self, archive: zipfile.ZipFile) -> None:
         self._archive = archive
-        self.about = msgspec.json.decode(self.read(ABOUT_FILE), type=About)
+        self.about = msgspec.json.decode(self.read(ABOUT_FILE), type=BackupInfo)
 
     def read(self, name: str) -> bytes:
         """The content of a small member."""

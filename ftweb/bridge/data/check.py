@@ -22,7 +22,7 @@ from ftweb.bridge.base.config import (
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.copies import add_copy, newest_copy
-from ftweb.bridge.data.database import Database, in_words, read_database
+from ftweb.bridge.data.database import Database, format_time, read_database
 from ftweb.errors import StorageError
 
 _log = logging.getLogger(__name__)
@@ -76,7 +76,7 @@ def data_lost(data_dir: Path, database: Database) -> DataLostError:
     elif database.saved is not None and newest[1].saves == database.saves:
         offer = "The newest copy has all that is left."
     else:
-        offer = f"The newest copy is of {in_words(newest[1].taken)}."
+        offer = f"The newest copy is of {format_time(newest[1].taken)}."
     found = f"{data_dir / DATABASE_FILE} {database.loss}. Its files are kept as they are. {offer}"
     return DataLostError(found, data_dir=data_dir, copy=newest[0] if newest else None)
 

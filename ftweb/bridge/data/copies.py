@@ -18,7 +18,7 @@ from typing import Final
 
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE, FOLDER
-from ftweb.bridge.data.backup import About, open_backup, write_backup
+from ftweb.bridge.data.backup import BackupInfo, open_backup, write_backup
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import COPIES_DAYS, COPIES_RECENT, COPY_SECONDS
@@ -37,7 +37,7 @@ def dated_copies(data_dir: Path) -> list[Path]:
     return sorted((data_dir / COPIES).glob(_NAME), reverse=True)
 
 
-def newest_copy(data_dir: Path) -> tuple[Path, About] | None:
+def newest_copy(data_dir: Path) -> tuple[Path, BackupInfo] | None:
     """The newest copy that is not damaged."""
     for path in dated_copies(data_dir):
         with suppress(StorageError), open_backup(path) as backup:

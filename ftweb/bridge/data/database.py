@@ -64,7 +64,9 @@ def read_database(data_dir: Path) -> Iterator[Database]:
 def _read(path: Path, copy: Path) -> Database:
     expected = confirmed(path)  # first, since a running bridge only adds saves
     _copy_files(path, copy)
-    all_of_it = f", so all that was saved until {in_words(expected.at)} is gone" if expected else ""
+    all_of_it = (
+        f", so all that was saved until {format_time(expected.at)} is gone" if expected else ""
+    )
     if not _size(copy):
         used = _size(_wal(copy)) or (expected.saves if expected else own_nodes(path.parent))
         how = "is empty" if copy.exists() else "is missing"
@@ -87,7 +89,7 @@ def _read(path: Path, copy: Path) -> Database:
         if saves < expected.saves:
             loss = (
                 f"is short: the last {expected.saves - saves} of its {expected.saves} saves are "
-                f"missing, with the requests that they confirmed until {in_words(expected.at)}"
+                f"missing, with the requests that they confirmed until {format_time(expected.at)}"
             )
     elif saved is None and last_epoch(path.parent):
         loss = "is empty"
@@ -144,7 +146,7 @@ def is_in_use(data_dir: Path) -> bool:
     return False
 
 
-def in_words(at: float) -> str:
+def format_time(at: float) -> str:
     """A time for people, in this machine's time zone."""
     return time.strftime("%Y-%m-%d %H:%M", time.localtime(at))
 

@@ -40,7 +40,7 @@ _ID = re.compile(r"[0-9a-f]{64}")
 
 
 @dataclass(frozen=True, slots=True)
-class Told:
+class FileReport:
     """A tab's report.
 
     Args:
@@ -85,7 +85,7 @@ class Told:
 
 
 @dataclass(frozen=True, slots=True)
-class Answer:
+class Assignment:
     """What a tab is asked to do.
 
     Args:
@@ -104,13 +104,13 @@ class Answer:
 
 @dataclass(slots=True)
 class _Tab:
-    told: Told
-    near: bool
+    report: FileReport
+    local: bool
     until: float
 
 
 @dataclass(frozen=True, slots=True)
-class _Asked:
+class _Lease:
     browser: str
     tab: str
     until: float
@@ -130,8 +130,8 @@ class Keepers:
         self._tabs: dict[str, _Tab] = {}
         self._keepers: dict[str, Counter[str]] = {}
         """File → browser → how many of its tabs have the file."""
-        self._copying: dict[str, _Asked] = {}
-        self._giving: dict[str, _Asked] = {}
+        self._copying: dict[str, _Lease] = {}
+        self._giving: dict[str, _Lease] = {}
         self._failed: dict[tuple[str, str], float] = {}
         """(File, browser) → when the browser may be asked again after a failed copy."""
         self._since = 0.0
@@ -146,7 +146,9 @@ class Keepers:
         self._expire(self._clock())
         return {one: len(browsers) for one, browsers in self._keepers.items() if one in files}
 
-    def hear(self, told: Told, files: Mapping[str, Manifest], *, near: bool) -> Answer:
+    def record(
+        self, report: FileReport, files: Mapping[str, Manifest], *, local: bool
+    ) -> Assignment:
         """Record a tab's report, and decide what it should do.
 
         Args:
@@ -157,66 +159,67 @@ class Keepers:
         self._expire(now)
         if not self._tabs:
             self._since = now
-        if told.tab not in self._tabs and len(self._tabs) >= CONNECTIONS:
-            return Answer()
-        named = told.files & files.keys()
-        self._leave(told.tab)
-        told = Told(told.browser, told.tab, told.most, told.room, frozenset(named))
-        self._tabs[told.tab] = _Tab(told, near, now + FILES_TOLD_LEASE_SECONDS)
+        if report.tab not in self._tabs and len(self._tabs) >= CONNECTIONS:
+            return Assignment()
+        named = report.files & files.keys()
+        self._leave(report.tab)
+        report = FileReport(report.browser, report.tab, report.most, report.room, frozenset(named))
+        self._tabs[report.tab] = _Tab(report, local, now + FILES_TOLD_LEASE_SECONDS)
         for file_id in named:
-            self._keepers.setdefault(file_id, Counter())[told.browser] += 1
-        return Answer(
-            self._copy(told, files, now, near=near),
-            tuple(self._give(told, files, now)),
+            self._keepers.setdefault(file_id, Counter())[report.browser] += 1
+        return Assignment(
+            self._copy(report, files, now, local=local),
+            tuple(self._give(report, files, now)),
             tuple(sorted(named)),
         )
 
     def _copy(
-        self, told: Told, files: Mapping[str, Manifest], now: float, *, near: bool
+        self, report: FileReport, files: Mapping[str, Manifest], now: float, *, local: bool
     ) -> str | None:
         for file_id, asked in list(self._copying.items()):
-            if asked.tab != told.tab:
+            if asked.tab != report.tab:
                 continue
-            if file_id in files and file_id not in told.files and told.most > 0:
+            if file_id in files and file_id not in report.files and report.most > 0:
                 return file_id
             del self._copying[file_id]
-            if file_id not in told.files:
-                self._failed[file_id, told.browser] = now + FILE_COPY_SECONDS
+            if file_id not in report.files:
+                self._failed[file_id, report.browser] = now + FILE_COPY_SECONDS
         if now - self._since < GRACE_SECONDS:
             return None
         for file_id, manifest in files.items():
             if (
                 file_id not in self._copying
                 and len(self._keepers.get(file_id, ())) < FILE_BROWSERS
-                and self._can(told, file_id, manifest)
+                and self._can(report, file_id, manifest)
                 and not self._lacks(manifest)
-                and not (near and self._another_can(file_id, manifest))
+                and not (local and self._another_can(file_id, manifest))
             ):
                 until = now + FILE_COPY_SECONDS
-                self._copying[file_id] = _Asked(told.browser, told.tab, until)
+                self._copying[file_id] = _Lease(report.browser, report.tab, until)
                 return file_id
         return None
 
-    def _can(self, told: Told, file_id: str, manifest: Manifest) -> bool:
+    def _can(self, report: FileReport, file_id: str, manifest: Manifest) -> bool:
         return (
-            told.fits(manifest)
-            and told.browser not in self._keepers.get(file_id, ())
-            and (file_id, told.browser) not in self._failed
+            report.fits(manifest)
+            and report.browser not in self._keepers.get(file_id, ())
+            and (file_id, report.browser) not in self._failed
         )
 
     def _another_can(self, file_id: str, manifest: Manifest) -> bool:
         """Whether a browser on another machine could keep the file."""
         return any(
-            not tab.near and self._can(tab.told, file_id, manifest) for tab in self._tabs.values()
+            not tab.local and self._can(tab.report, file_id, manifest)
+            for tab in self._tabs.values()
         )
 
-    def _give(self, told: Told, files: Mapping[str, Manifest], now: float) -> list[str]:
+    def _give(self, report: FileReport, files: Mapping[str, Manifest], now: float) -> list[str]:
         wanted = []
-        for file_id in sorted(told.files):
+        for file_id in sorted(report.files):
             asked = self._giving.get(file_id)
-            if (asked is None or asked.tab == told.tab) and self._lacks(files[file_id]):
+            if (asked is None or asked.tab == report.tab) and self._lacks(files[file_id]):
                 until = now + FILES_TOLD_LEASE_SECONDS
-                self._giving[file_id] = asked or _Asked(told.browser, told.tab, until)
+                self._giving[file_id] = asked or _Lease(report.browser, report.tab, until)
                 wanted.append(file_id)
         return wanted
 
@@ -239,11 +242,11 @@ class Keepers:
         known = self._tabs.pop(tab, None)
         if known is None:
             return
-        for file_id in known.told.files:
+        for file_id in known.report.files:
             keepers = self._keepers[file_id]
-            keepers[known.told.browser] -= 1
-            if keepers[known.told.browser] == 0:
-                del keepers[known.told.browser]
+            keepers[known.report.browser] -= 1
+            if keepers[known.report.browser] == 0:
+                del keepers[known.report.browser]
             if not keepers:
                 del self._keepers[file_id]
 

@@ -7,7 +7,7 @@
 3. It first asks the others what they have of a file, so that a file that nobody has does not hold
    up the rest. After each failure it waits longer, up to RETRY_SECONDS_MOST, but tries again at
    once when a new bridge appears.
-4. A download is given up after PATIENCE seconds without a byte.
+4. A download is given up after STALL_SECONDS without a byte.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from ftweb.limits import FILES_KEPT
 
 MIRROR_SECONDS = 2.0
 RETRY_SECONDS_MOST = 60.0
-PATIENCE = 5.0
+STALL_SECONDS = 5.0
 STREAMS = 2
 SWEEP_SECONDS = 60.0
 
@@ -98,7 +98,7 @@ class Mirror:
         store = self._files.store
         missing = set(store.missing(manifest))
         asked = list(self._asked)  # all at once: on a campus, many may be behind a firewall
-        gives = await asyncio.gather(*(_gives(origin, manifest, missing) for origin in asked))
+        gives = await asyncio.gather(*(_has_missing(origin, manifest, missing) for origin in asked))
         holders = list(compress(asked, gives))
         if not holders:
             return False
@@ -106,14 +106,14 @@ class Mirror:
         transfer = Transfer(manifest, Holders(holders), have=have, streams=STREAMS)
         store.keep(manifest)
         loop = asyncio.get_running_loop()
-        limit = asyncio.timeout(PATIENCE)
+        limit = asyncio.timeout(STALL_SECONDS)
         seen = transfer.received
 
         def moved(received: int) -> None:
             nonlocal seen
             if received > seen:
                 seen = received
-                limit.reschedule(loop.time() + PATIENCE)
+                limit.reschedule(loop.time() + STALL_SECONDS)
 
         async def keep(index: int, data: bytes) -> None:
             if not store.has(manifest.chunks[index]):
@@ -127,7 +127,7 @@ class Mirror:
         return transfer.done
 
 
-async def _gives(origin: str, manifest: Manifest, missing: set[int]) -> bool:
+async def _has_missing(origin: str, manifest: Manifest, missing: set[int]) -> bool:
     """Whether another bridge has anything that is missing here."""
     try:
         return bool(missing & await get_chunks(origin, manifest))

@@ -29,7 +29,7 @@ _DIGITS = 18
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Answer:
+class RangeDecision:
     """How a GET or HEAD is to be answered."""
 
     status: Literal[200, 206, 304, 412, 416]
@@ -37,20 +37,20 @@ class Answer:
     """What to send: one for 200, one or more for 206."""
 
 
-def decide(headers: Mapping[str, str], *, etag: str, size: int) -> Answer:
+def decide(headers: Mapping[str, str], *, etag: str, size: int) -> RangeDecision:
     """Decide how to answer a GET or HEAD for ``size`` bytes of content.
 
     Args:
         headers: names in lower case; repeated ones joined by commas.
         etag: the content's strong ETag, with its quotes.
     """
-    whole = Answer(status=200, spans=((0, size),))
+    whole = RangeDecision(status=200, spans=((0, size),))
     if_match = headers.get("if-match")
     if if_match is not None and not _lists(if_match, etag, weak=False):
-        return Answer(status=412)
+        return RangeDecision(status=412)
     if_none_match = headers.get("if-none-match")
     if if_none_match is not None and _lists(if_none_match, etag, weak=True):
-        return Answer(status=304)
+        return RangeDecision(status=304)
     wanted = headers.get("range")
     if wanted is None:
         return whole
@@ -60,7 +60,7 @@ def decide(headers: Mapping[str, str], *, etag: str, size: int) -> Answer:
     spans = parse_range(wanted, size)
     if spans is None:
         return whole
-    return Answer(status=206, spans=spans) if spans else Answer(status=416)
+    return RangeDecision(status=206, spans=spans) if spans else RangeDecision(status=416)
 
 
 def parse_range(header: str, size: int) -> tuple[Span, ...] | None:
@@ -94,7 +94,7 @@ def parse_range(header: str, size: int) -> tuple[Span, ...] | None:
 
 
 def parts_of(
-    answer: Answer, spans: list[Span], *, size: int, media_type: str
+    answer: RangeDecision, spans: list[Span], *, size: int, media_type: str
 ) -> tuple[list[tuple[bytes, bytes]], list[tuple[bytes, Span]], bytes]:
     """Lay out a response: its content headers, each span with its prefix, and the closing bytes."""
     if len(spans) == 1:

@@ -16,9 +16,9 @@ type Headers = list[tuple[bytes, bytes]]
 
 
 class FileRequest:
-    """Wraps ASGI. The CORS headers in ``cross`` are added to the response."""
+    """Wraps ASGI. The CORS headers in ``cors`` are added to the response."""
 
-    def __init__(self, scope: Scope, receive: Receive, send: Send, *, cross: Headers) -> None:
+    def __init__(self, scope: Scope, receive: Receive, send: Send, *, cors: Headers) -> None:
         self.scope = scope
         self.headers: dict[str, str] = {}
         for name, value in scope["headers"]:
@@ -26,7 +26,7 @@ class FileRequest:
             self.headers[key] = f"{self.headers[key]}, {text}" if key in self.headers else text
         self._receive = receive
         self._send = send
-        self._cross = cross
+        self._cors = cors
 
     async def body(self) -> AsyncIterator[bytes]:
         """The pieces of the body.
@@ -80,7 +80,7 @@ class FileRequest:
             task.cancel()
 
     async def start(self, status: int, headers: Headers) -> None:
-        headers = [*headers, *self._cross]
+        headers = [*headers, *self._cors]
         await self._send({"type": "http.response.start", "status": status, "headers": headers})
 
     async def piece(self, data: bytes) -> None:

@@ -25,9 +25,9 @@ from urllib.parse import quote
 
 from ftweb.app import view
 from ftweb.bridge.base.config import Identity
-from ftweb.bridge.base.places import Places
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, may_join
-from ftweb.bridge.files.keepers import Keepers, Told
+from ftweb.bridge.base.slots import Slots
+from ftweb.bridge.files.keepers import FileReport, Keepers
 from ftweb.bridge.files.ranges import Span, decide, parts_of
 from ftweb.bridge.files.request import FileRequest, Headers
 from ftweb.bridge.files.store import READ_BYTES, FileStore
@@ -84,8 +84,8 @@ class Files:
         )
         self._named: dict[str, Manifest] = {}
         self._named_at = -NAMED_SECONDS
-        self._downloads = Places(FILE_DOWNLOADS, seconds=math.inf)
-        self._uploads = Places(FILE_UPLOADS, seconds=FILE_UPLOAD_SECONDS)
+        self._downloads = Slots(FILE_DOWNLOADS, seconds=math.inf)
+        self._uploads = Slots(FILE_UPLOADS, seconds=FILE_UPLOAD_SECONDS)
 
     def sweep(self) -> None:
         """Delete the files that the state no longer names."""
@@ -96,7 +96,7 @@ class Files:
             await receive()
             await send({"type": "websocket.close"})
             return
-        request = FileRequest(scope, receive, send, cross=self._cross(scope))
+        request = FileRequest(scope, receive, send, cors=self._cors_headers(scope))
         try:
             await self._answer(request)
         except _BrokenError:
@@ -112,7 +112,7 @@ class Files:
             body = f"{error.code}: {error.message}\n".encode()
             await request.send_all(_STATUS[error.code], body, b"text/plain; charset=utf-8", more)
 
-    def _cross(self, scope: Scope) -> Headers:
+    def _cors_headers(self, scope: Scope) -> Headers:
         origins = [value for name, value in scope["headers"] if name == b"origin"]
         if len(origins) == 1 and self._hosts.allows_page(origins[0]):
             return [
@@ -209,15 +209,15 @@ class Files:
     async def _put_kept(self, request: FileRequest) -> None:
         """Answer a tab's report of the files that it holds (:mod:`.keepers`)."""
         self._check_token(request)
-        told = Told.parse(await request.json())
+        report = FileReport.parse(await request.json())
         now = time.monotonic()
         if now - self._named_at >= NAMED_SECONDS:
             # Tabs are asked to fetch these, so only public files are included.
             self._named = {one.id: one for one in find_manifests(view.view(self.state()))}
             self._named_at = now
         client = request.scope.get("client")
-        near = client is not None and self._hosts.owns_ip(client[0])
-        answer = self.keepers.hear(told, self._named, near=near)
+        local = client is not None and self._hosts.owns_ip(client[0])
+        answer = self.keepers.record(report, self._named, local=local)
         counts = self.keepers.counts(self._named)
         await request.send_json(200, answer.to_dict() | {"browsers": counts})
 
@@ -241,7 +241,7 @@ class Files:
             await request.send_all(204, b"", None)
             return
         try:
-            async with _place(self._uploads, request):
+            async with _slot(self._uploads, request):
                 await self.write_chunk(manifest, index, request.body())
         except TimeoutError:
             raise FileError("Too many uploads; try again.", code="too_many_connections") from None
@@ -311,7 +311,7 @@ class Files:
             await request.end()
             return
         try:
-            async with _place(self._downloads, request):
+            async with _slot(self._downloads, request):
                 await request.start(answer.status, headers)
                 async with request.watched() as gone:
                     for head, span in parts:
@@ -332,13 +332,13 @@ class Files:
             for index in indexes:
                 sha256 = manifest.chunks[index]
                 if not self.store.has(sha256) or (
-                    index == indexes[0] and not await self._is_right(sha256)
+                    index == indexes[0] and not await self._is_intact(sha256)
                 ):
                     raise FileError(
                         "This bridge does not have all of that yet.", code="chunk_missing"
                     )
 
-    async def _is_right(self, sha256: str) -> bool:
+    async def _is_intact(self, sha256: str) -> bool:
         if not self.store.is_checked(sha256):
             self.store.checked(sha256, right=await asyncio.to_thread(self.store.check, sha256))
         return self.store.has(sha256)
@@ -356,7 +356,7 @@ class Files:
         while at < end:
             index, within = divmod(at, manifest.chunk_bytes)
             sha256 = manifest.chunks[index]
-            if not self.store.has(sha256) or not await self._is_right(sha256):
+            if not self.store.has(sha256) or not await self._is_intact(sha256):
                 raise _BrokenError
             try:
                 file = await asyncio.to_thread(self.store.path(sha256).open, "rb")
@@ -387,23 +387,23 @@ class _BrokenError(Exception):
 
 
 @contextlib.asynccontextmanager
-async def _place(places: Places, request: FileRequest) -> AsyncIterator[None]:
-    """Hold a place during the block.
+async def _slot(slots: Slots, request: FileRequest) -> AsyncIterator[None]:
+    """Hold a slot during the block.
 
     Raises:
         FileError: ``too_many_connections``: there is none.
         TimeoutError: a newcomer has taken it over.
     """
     async with asyncio.timeout(None) as held:
-        place = places.take(
+        slot = slots.take(
             str((request.scope["client"] or ("", 0))[0]), lambda: held.reschedule(0.0)
         )
-        if place is None:
+        if slot is None:
             raise FileError("Too many transfers at once; try again.", code="too_many_connections")
         try:
             yield
         finally:
-            place.leave()
+            slot.release()
 
 
 _PREFLIGHT: Final[Headers] = [

@@ -32,8 +32,8 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.group.join import keep_bridges, known_bridges
 from ftweb.bridge.group.links import Dialer, LinkEndpoint
-from ftweb.bridge.group.sealed import Seal
-from ftweb.bridge.nats.links import NatsLinks
+from ftweb.bridge.group.nats_links import NatsLinks
+from ftweb.bridge.group.tls import TlsContexts
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.addresses import lan_addresses, url
@@ -77,26 +77,26 @@ class Group:
         self._hosts = hosts
         self._relay = relay
         self._links = relay.links
-        seal = Seal(config.identity.presenter_token)
+        contexts = TlsContexts(config.identity.presenter_token)
         hello = frames.LinkHello(
             version=frames.PROTOCOL_VERSION,
             bridge=here.bridge,
             start=here.start,
             guid=config.guid,
         )
-        self._dialer = Dialer(links=relay.links, seal=seal, hello=hello, own=here.urls)
-        self._kept: tuple[str, ...] = ()
+        self._dialer = Dialer(links=relay.links, contexts=contexts, hello=hello, own=here.urls)
+        self._saved_origins: tuple[str, ...] = ()
         self._publisher: Publisher | None = None
         self._rivals: tuple[Rival, ...] = ()
         """Bridges that publish this server and are not linked."""
         self._asked_from: list[str] = []
         """This bridge's origins at the last search for rivals."""
-        self._doubt = asyncio.Event()
+        self._recheck_rivals = asyncio.Event()
         """Set when another bridge may have claimed or released the name."""
-        self._others = False
+        self._has_seen_others = False
         """Other bridges have been seen, so the name already belongs to this group."""
         self._changed = asyncio.Event()
-        self.endpoint = LinkEndpoint(links=relay.links, seal=seal, welcome=self._welcome)
+        self.endpoint = LinkEndpoint(links=relay.links, contexts=contexts, welcome=self._welcome)
         self._same_subnet: set[str] = set()
         """Ids of the bridges that were heard over mDNS."""
         self._nats: NatsLinks | None = None
@@ -104,7 +104,7 @@ class Group:
             self._nats = NatsLinks(
                 config=config,
                 relay=relay,
-                seal=seal,
+                contexts=contexts,
                 hello=hello,
                 answering=self.endpoint,
                 bundle=bundle,
@@ -142,10 +142,10 @@ class Group:
             self._dialer.add(state.urls, bridge=state.bridge)
         origins = [origin for state in known for origin in state.urls]
         self._hosts.set_linked(self._pages(origins))
-        self._others = self._others or bool(self._nearby(known))
+        self._has_seen_others = self._has_seen_others or bool(self._nearby(known))
         kept = tuple(origins[: 4 * LINKED_BRIDGES])
-        if kept and set(kept) != set(self._kept):
-            self._kept = kept
+        if kept and set(kept) != set(self._saved_origins):
+            self._saved_origins = kept
             keep_bridges(self._config.data_dir, kept)
         self._rivals = self._unlinked(self._rivals)
         self._changed.set()
@@ -223,8 +223,8 @@ class Group:
         while True:
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(RECHECK_SECONDS if self._rivals else None):
-                    await self._doubt.wait()
-            self._doubt.clear()
+                    await self._recheck_rivals.wait()
+            self._recheck_rivals.clear()
             addresses = self._config.mdns_interfaces or lan_addresses() or ("127.0.0.1",)
             found = await find_rivals(
                 self._config.name, self._config.guid, port=self._port, interfaces=addresses
@@ -259,7 +259,7 @@ class Group:
                     node=hosting.host or "",
                 ),
                 interfaces=self._config.mdns_interfaces,
-                ours=self._others,
+                ours=self._has_seen_others,
                 on_host_name=self._hosts.add_name,
             ) as self._publisher:
                 try:
@@ -283,7 +283,7 @@ class Group:
         if found.gone:
             if self._publisher is not None:
                 self._publisher.announce()
-            self._doubt.set()
+            self._recheck_rivals.set()
             return
         own = set(self._relay.urls)
         linked = {origin for state in self._links.routes.bridges for origin in state.urls}
@@ -292,4 +292,4 @@ class Group:
         if not origins & (own | linked):
             self._dial(sorted(origins))  # at once: whoever answers is dialled anyway
         if origins - own - linked:
-            self._doubt.set()
+            self._recheck_rivals.set()

@@ -1,7 +1,7 @@
 """Gets everything that the bridge of a second laptop needs.
 
 1. From the first bridge, over a link: the server's GUID, name and join token. Both sides have
-   proved by then that they know the presenter token (:mod:`ftweb.bridge.group.sealed`).
+   proved by then that they know the presenter token (:mod:`ftweb.bridge.group.tls`).
 2. From the same address, over HTTP: the app's bundle, checked by its hash.
 3. Both are saved in the data directory with the addresses of known bridges, so that the next start
    needs no other bridge. Only the owner can read the tokens. The replica follows by itself, since
@@ -28,10 +28,10 @@ from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, Identity, keep_identity, load_identity
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FOLDER, write_private
-from ftweb.bridge.group.links import Dialed, greet
-from ftweb.bridge.group.sealed import Seal, SealedWire
-from ftweb.bridge.nats.address import Address, parse
-from ftweb.bridge.nats.links import visit
+from ftweb.bridge.group.links import DialedLink, greet
+from ftweb.bridge.group.nats_links import visit
+from ftweb.bridge.group.tls import TlsContexts, TlsWire
+from ftweb.bridge.nats.address import NatsAddress, parse
 from ftweb.errors import AppLoadError, ConnectError, StorageError
 from ftweb.limits import BUNDLE_BYTES, LINKED_BRIDGES, STANDBYS
 from ftweb.protocol import frames
@@ -56,7 +56,7 @@ class Presenter:
     """As given to ``--nats``."""
 
     @property
-    def servers(self) -> list[Address]:
+    def servers(self) -> list[NatsAddress]:
         """The NATS servers to join over. Our own embedded one does not run yet."""
         return [server for server in parse(self.nats) if not server.embedded]
 
@@ -119,11 +119,11 @@ async def ask(presenter: Presenter) -> frames.LinkWelcome:
         start=0,
         guid="",
     )
-    seal = Seal(presenter.token)
+    contexts = TlsContexts(presenter.token)
     if servers := presenter.servers:
         async with visit(servers, presenter.token, "link", prefer=presenter.origin) as stream:
-            return await greet(SealedWire(stream, stream.receive, seal.asking), hello, "on NATS")
-    async with Dialed(presenter.origin, seal, hello) as dialed:
+            return await greet(TlsWire(stream, stream.receive, contexts.client), hello, "on NATS")
+    async with DialedLink(presenter.origin, contexts, hello) as dialed:
         return dialed.welcome
 
 
@@ -167,7 +167,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     return bundle
 
 
-def recall(data_dir: Path) -> tuple[Joined, Bundle] | None:
+def load_joined(data_dir: Path) -> tuple[Joined, Bundle] | None:
     """Load what an earlier :func:`join` saved; None if there was none.
 
     Raises:

@@ -1,11 +1,11 @@
 """Links to other bridges over WebSockets: ``/ftweb/link`` here, and the sockets opened to others.
 
-Links over NATS begin and are read by the same code (:mod:`ftweb.bridge.nats.links`).
+Links over NATS begin and are read by the same code (:mod:`ftweb.bridge.group.nats_links`).
 
 Rules:
 
 1. Both sides prove that they know the presenter token before anything else is said, and everything
-   after that is sealed (:mod:`ftweb.bridge.group.sealed`). Then the side that opened the link sends
+   after that is sealed (:mod:`ftweb.bridge.group.tls`). Then the side that opened the link sends
    ``link_hello``, and the other answers ``link_welcome``. All of this takes HELLO_SECONDS at most.
 2. Every known bridge that can be reached is linked directly. If two bridges learn of one another at
    the same time, the one with the lower id connects first.
@@ -34,7 +34,14 @@ from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidURI
 from websockets.protocol import State
 
 from ftweb.bridge.base.security import Receive, Scope, Send
-from ftweb.bridge.group.sealed import SEALED_BYTES, UNSEALED, EndedError, Seal, SealedWire, Socket
+from ftweb.bridge.group.tls import (
+    TLS_MESSAGE_BYTES,
+    UNENCRYPTED,
+    LinkEndedError,
+    LinkSocket,
+    TlsContexts,
+    TlsWire,
+)
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import ConnectError, FrameError, LimitError
 from ftweb.limits import (
@@ -78,10 +85,10 @@ class LinkEndpoint:
     """ASGI application for LINK_PATH. ``welcome`` makes the answer to a bridge's hello."""
 
     def __init__(
-        self, *, links: Links, seal: Seal, welcome: Callable[[], frames.LinkWelcome]
+        self, *, links: Links, contexts: TlsContexts, welcome: Callable[[], frames.LinkWelcome]
     ) -> None:
         self._links = links
-        self._seal = seal
+        self._contexts = contexts
         self._welcome = welcome
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -94,29 +101,29 @@ class LinkEndpoint:
             message = await receive()
             data: bytes | str | None = message.get("bytes", message.get("text"))
             if isinstance(data, str):
-                fail(socket, "bad_frame", UNSEALED)  # outside the seal, so that it can be read
+                fail(socket, "bad_frame", UNENCRYPTED)  # outside the seal, so that it can be read
             return data
 
-        await self.answer(socket, read, proven=lambda: socket.joined(size=SEALED_BYTES))
+        await self.answer(socket, read, proven=lambda: socket.joined(size=TLS_MESSAGE_BYTES))
 
     async def answer(
         self,
-        socket: Socket,
+        socket: LinkSocket,
         read: Callable[[], Awaitable[bytes | str | None]],
         proven: Callable[[], None] = lambda: None,
     ) -> None:
         """Carry a link that another bridge has opened, until it ends."""
-        wire = SealedWire(socket, read, self._seal.answering)
+        wire = TlsWire(socket, read, self._contexts.server)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
-                await wire.prove()
+                await wire.handshake()
                 proven()
                 hello = codec.decode(await wire.read())
             welcome = self._welcome()
             peer = _admit(hello, welcome)
             _write(wire, welcome)
             await _carry(self._links, peer, wire)
-        except EndedError:
+        except LinkEndedError:
             pass
         except TimeoutError:
             fail(wire, "hello_timeout", f"No proof came within {HELLO_SECONDS:g} seconds.")
@@ -157,7 +164,7 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
 # --- dialing ----------------------------------------------------------------------------------
 
 
-async def greet(wire: SealedWire, hello: frames.LinkHello, where: str) -> frames.LinkWelcome:
+async def greet(wire: TlsWire, hello: frames.LinkHello, where: str) -> frames.LinkWelcome:
     """Begin a link that we have opened (rule 1).
 
     Raises:
@@ -165,12 +172,12 @@ async def greet(wire: SealedWire, hello: frames.LinkHello, where: str) -> frames
     """
     try:
         async with asyncio.timeout(HELLO_SECONDS):
-            await wire.prove()
+            await wire.handshake()
             _write(wire, hello)
             answer = codec.decode(await wire.read())
     except FrameError as error:
         raise ConnectError(error.message, code=error.code) from None
-    except (EndedError, TimeoutError):
+    except (LinkEndedError, TimeoutError):
         raise ConnectError(f"The bridge {where} did not link up.") from None
     if isinstance(answer, frames.Error):
         raise ConnectError(answer.message, code=answer.code)
@@ -179,12 +186,12 @@ async def greet(wire: SealedWire, hello: frames.LinkHello, where: str) -> frames
     return answer
 
 
-async def carry_dialed(links: Links, there: frames.LinkWelcome, wire: SealedWire) -> None:
+async def carry_dialed(links: Links, there: frames.LinkWelcome, wire: TlsWire) -> None:
     """Carry a link after :func:`greet`, until it ends."""
     peer = Peer(bridge=there.bridge, start=there.start, initiator=links.bridge)
     try:
         await _carry(links, peer, wire)
-    except EndedError:
+    except LinkEndedError:
         pass
     except FrameError as error:
         _log.info("A link broke the protocol: %a", error.message)
@@ -197,7 +204,7 @@ class _Connect(connect):
         return exc
 
 
-class Dialed:
+class DialedLink:
     """A link to the bridge at ``http://ADDRESS:PORT``, as an async context manager.
 
     Raises (on entering):
@@ -205,19 +212,19 @@ class Dialed:
     """
 
     welcome: frames.LinkWelcome
-    wire: SealedWire
+    wire: TlsWire
 
-    def __init__(self, origin: str, seal: Seal, hello: frames.LinkHello) -> None:
+    def __init__(self, origin: str, contexts: TlsContexts, hello: frames.LinkHello) -> None:
         self._origin = origin
-        self._seal = seal
+        self._contexts = contexts
         self._hello = hello
 
-    async def __aenter__(self) -> Dialed:
+    async def __aenter__(self) -> DialedLink:
         url = "ws" + self._origin.removeprefix("http") + LINK_PATH
         try:
             self._socket = socket = await _Connect(
                 url,
-                max_size=SEALED_BYTES,
+                max_size=TLS_MESSAGE_BYTES,
                 open_timeout=DIAL_SECONDS,
                 close_timeout=1.0,
                 compression=None,
@@ -229,7 +236,7 @@ class Dialed:
                 f"No bridge answers at {self._origin} ({_reason(error)}). Is `ftweb run` running"
                 " there, and are both laptops on the same network?"
             ) from error
-        self.wire = SealedWire(DialedSocket(socket), self._read, self._seal.asking)
+        self.wire = TlsWire(DialedSocket(socket), self._read, self._contexts.client)
         try:
             self.welcome = await greet(self.wire, self._hello, f"at {self._origin}")
         except BaseException:
@@ -247,7 +254,7 @@ class Dialed:
             return None
 
 
-class DialedSocket(Socket):
+class DialedSocket(LinkSocket):
     """A WebSocket that we opened."""
 
     def __init__(self, socket: Connection) -> None:
@@ -294,10 +301,10 @@ class Dialer:
     """
 
     def __init__(
-        self, *, links: Links, seal: Seal, hello: frames.LinkHello, own: Iterable[str]
+        self, *, links: Links, contexts: TlsContexts, hello: frames.LinkHello, own: Iterable[str]
     ) -> None:
         self._links = links
-        self._seal = seal
+        self._contexts = contexts
         self._hello = hello
         self._own = frozenset(own)
         self._targets: list[_Target] = []
@@ -323,11 +330,11 @@ class Dialer:
             if bridge is None and set(wanted) <= set(target.origins):
                 return
         if len(self._targets) >= 2 * LINKED_BRIDGES:
-            hearsay = next((target for target in self._targets if target.bridge is None), None)
-            if hearsay is None or hearsay.task is None:
+            unproven = next((target for target in self._targets if target.bridge is None), None)
+            if unproven is None or unproven.task is None:
                 return
-            self._targets.remove(hearsay)
-            hearsay.task.cancel()
+            self._targets.remove(unproven)
+            unproven.task.cancel()
         target = _Target(origins=wanted, bridge=bridge)
         self._targets.append(target)
         target.task = asyncio.create_task(self._keep(target), name="link")
@@ -361,7 +368,7 @@ class Dialer:
             await asyncio.sleep(max(pause, wait))
 
     async def _dial(self, target: _Target, origin: str) -> None:
-        async with Dialed(origin, self._seal, self._hello) as dialed:
+        async with DialedLink(origin, self._contexts, self._hello) as dialed:
             target.bridge = dialed.welcome.bridge
             await carry_dialed(self._links, dialed.welcome, dialed.wire)
 
@@ -380,12 +387,12 @@ def _write(wire: Wire, frame: frames.Frame) -> None:
     wire.write(Prepared(codec.encode(frame)))
 
 
-async def _carry(links: Links, peer: Peer, wire: SealedWire) -> None:
+async def _carry(links: Links, peer: Peer, wire: TlsWire) -> None:
     """Read a link until it ends.
 
     Raises:
         FrameError: the peer broke the protocol.
-        EndedError: the link has ended.
+        LinkEndedError: the link has ended.
     """
     link = links.up(peer, wire)
     if link is None:
@@ -397,7 +404,7 @@ async def _carry(links: Links, peer: Peer, wire: SealedWire) -> None:
         links.down(link)
 
 
-async def _read_link(links: Links, link: Link, wire: SealedWire) -> None:
+async def _read_link(links: Links, link: Link, wire: TlsWire) -> None:
     clock = asyncio.get_running_loop().time
     bucket = TokenBucket(
         rate=LINK_FRAMES_PER_SECOND,

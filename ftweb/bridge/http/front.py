@@ -45,7 +45,7 @@ class Front:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if not (self._serves_http and self._for_app(scope)):
             await self._own(scope, receive, send)
-        elif origin := _apart(scope):
+        elif origin := _redirect_origin(scope):
             await redirect(scope, send, origin)
         else:
             await self._app(scope, receive, send)
@@ -58,7 +58,7 @@ class Front:
         return not (reads and self._is_page(path))
 
 
-def _apart(scope: Scope) -> str | None:
+def _redirect_origin(scope: Scope) -> str | None:
     """The origin to redirect a navigation to, if rule 4 applies."""
     headers = dict(scope["headers"])
     name, _, port = headers[b"host"].decode("ascii").partition(":")

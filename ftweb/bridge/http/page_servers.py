@@ -14,8 +14,8 @@ a tab's socket for HTTP.
    later one stands by, and hears ``published``, with the present state, when it is its turn. If the
    presenter decides who may host, only pages of the device that published the server stand by.
 5. When the last page has gone, so have the announcement, the port and all connections. All
-   addresses share the places for servers and for pages that stand by
-   (:mod:`ftweb.bridge.base.places`), so one device cannot take them all.
+   addresses share the slots for servers and for pages that stand by
+   (:mod:`ftweb.bridge.base.slots`), so one device cannot take them all.
 6. The bridge checks with ``ping`` that the page is still there. The page itself answers, since a
    frozen page still answers WebSocket pings. After PAGE_SILENCE_SECONDS of silence it counts as
    gone.
@@ -38,10 +38,10 @@ import msgspec
 from ftweb.app import payload
 from ftweb.app.server import check_name
 from ftweb.bridge.base.config import Identity
-from ftweb.bridge.base.places import Places
 from ftweb.bridge.base.security import AllowedHosts, App, Guard, Receive, Scope, Send, may_join
+from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.http.requests import Forwarder
-from ftweb.bridge.http.tabs import Channel, Stream
+from ftweb.bridge.http.tabs import Channel, TabStream
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError, LimitError
 from ftweb.flyweb.wire import Headers
@@ -79,7 +79,7 @@ class Publish(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     state: Any = None
 
 
-class Said(msgspec.Struct, frozen=True):
+class PageMessage(msgspec.Struct, frozen=True):
     """A page's later messages: a sign of life, or a new state."""
 
     state: Any = None
@@ -114,13 +114,13 @@ class _Pages:
     def open(self, port: int) -> None:
         """The server can be reached."""
         self._port = port
-        self._tell_first()
+        self._notify_first()
 
     def enter(self, page: Channel) -> None:
         """Another page stands by."""
         self._pages.append(page)
         if page is self._pages[0]:
-            self._tell_first()
+            self._notify_first()
 
     def leave(self, page: Channel) -> None:
         """A page has gone."""
@@ -128,7 +128,7 @@ class _Pages:
         self._pages.remove(page)
         page.close()
         if answered:
-            self._tell_first()
+            self._notify_first()
         self._changed.set()
 
     def change(self, page: Channel, state: Json) -> None:
@@ -147,10 +147,10 @@ class _Pages:
             page.socket.close(code, reason)
             page.close()
 
-    def _tell_first(self) -> None:
+    def _notify_first(self) -> None:
         if self._port and self._pages:
             said = {"type": "published", "name": self._name, "port": self._port}
-            _say(self._pages[0].socket, {**said, "state": self.state})
+            _send_json(self._pages[0].socket, {**said, "state": self.state})
 
     # --- for requests ---------------------------------------------------------------------------
 
@@ -160,7 +160,7 @@ class _Pages:
     async def host(self, seconds: float) -> Channel | None:
         return self._pages[0] if self._pages else None
 
-    def is_host(self, stream: Stream) -> bool:
+    def is_host(self, stream: TabStream) -> bool:
         return bool(self._pages) and stream.channel is self._pages[0]
 
     async def changes(self) -> None:
@@ -221,8 +221,8 @@ class PageServers:
         self._interfaces = interfaces
         self._trusted = trusted
         self._servers: dict[str, _Pages] = {}
-        self._places = Places(PAGE_SERVERS, seconds=math.inf)
-        self._standbys = Places(PAGE_STANDBYS, seconds=math.inf)
+        self._slots = Slots(PAGE_SERVERS, seconds=math.inf)
+        self._standbys = Slots(PAGE_STANDBYS, seconds=math.inf)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if (await receive())["type"] != "websocket.connect":
@@ -241,7 +241,7 @@ class PageServers:
             else:
                 await self._stand_by(pages, wanted, page, address, receive)
         except _Refused as refused:
-            _say(wire, {"type": "refused", "code": refused.code, "message": refused.message})
+            _send_json(wire, {"type": "refused", "code": refused.code, "message": refused.message})
             wire.close(REFUSED, refused.code)
 
     async def _publish(
@@ -249,8 +249,8 @@ class PageServers:
     ) -> None:
         """Serve until the last page has gone, which may be later than this one."""
         pages = _Pages(wanted.name, address, wanted.state)
-        place = self._places.take(address, lambda: pages.close(REFUSED, "too_many_servers"))
-        if place is None:
+        slot = self._slots.take(address, lambda: pages.close(REFUSED, "too_many_servers"))
+        if slot is None:
             text = f"At most {PAGE_SERVERS} servers may be published."
             raise _Refused("too_many_servers", text)
         self._servers[wanted.name] = pages
@@ -263,7 +263,7 @@ class PageServers:
                 # Free the name before the teardown: a reloaded page publishes again at once.
                 self._free(wanted.name, pages)
         finally:
-            place.leave()
+            slot.release()
             self._free(wanted.name, pages)
             pages.close(GOING_AWAY, "the server has ended")
 
@@ -277,8 +277,8 @@ class PageServers:
         if wanted.state is None or pages.state is None or (self._trusted and address != pages.home):
             text = f"A server called {wanted.name!r} is published already."
             raise _Refused("server_name_taken", text)
-        place = self._standbys.take(address, lambda: page.socket.close(REFUSED, "too_many_servers"))
-        if place is None:
+        slot = self._standbys.take(address, lambda: page.socket.close(REFUSED, "too_many_servers"))
+        if slot is None:
             text = f"At most {PAGE_STANDBYS} pages may stand by."
             raise _Refused("too_many_servers", text)
         page.socket.joined()
@@ -286,7 +286,7 @@ class PageServers:
         try:
             await self._carry(pages, page, receive)
         finally:
-            place.leave()
+            slot.release()
 
     def close(self) -> None:
         """The bridge is stopping."""
@@ -358,7 +358,7 @@ class PageServers:
             if loop.time() - heard_at >= PAGE_SILENCE_SECONDS:
                 wire.close(SILENT, "nothing heard")  # gives the reader its disconnect
                 return
-            _say(wire, {"type": "ping"})
+            _send_json(wire, {"type": "ping"})
             asking = loop.call_later(PAGE_PING_SECONDS, ask)
 
         asking = loop.call_later(PAGE_PING_SECONDS, ask)
@@ -384,11 +384,11 @@ def _state_in(text: str) -> Json:
         FrameError: it is neither.
     """
     try:
-        state = msgspec.json.decode(text, type=Said).state
+        state = msgspec.json.decode(text, type=PageMessage).state
         return payload.check(state, what="The state", limit=PAGE_STATE_BYTES)
     except (msgspec.MsgspecError, RecursionError, ValueError) as error:
         raise FrameError(str(error)) from None
 
 
-def _say(wire: SocketWire, message: dict[str, Any]) -> None:
+def _send_json(wire: SocketWire, message: dict[str, Any]) -> None:
     wire.write(Prepared(msgspec.json.encode(message).decode()))

@@ -31,8 +31,8 @@ from typing import Any, Final
 from ftweb.bridge.base.security import Receive, Scope, Send
 from ftweb.bridge.http.body import GONE, Upload, UploadError
 from ftweb.bridge.http.refusals import redirect, refuse
-from ftweb.bridge.http.resume import Progress
-from ftweb.bridge.http.tabs import LOST, Hosts, Stream, opening
+from ftweb.bridge.http.resume import DownloadProgress
+from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, opening
 from ftweb.bridge.http.websockets import serve_websocket
 from ftweb.bridge.sockets.http_server import ABORT
 from ftweb.flyweb import wire
@@ -123,7 +123,7 @@ class _Request:
                 self._has_body = True
             elif name == b"idempotency-key":
                 self._safe_again |= bool(value)
-        self._progress = Progress(scope)
+        self._progress = DownloadProgress(scope)
 
     async def answer(self) -> None:
         if self._too_large:
@@ -183,7 +183,7 @@ class _Request:
 
     # --- towards the tab --------------------------------------------------------------------
 
-    async def _pump(self, stream: Stream, *, asks: bool) -> None:
+    async def _pump(self, stream: TabStream, *, asks: bool) -> None:
         """Forward the body, then wait for the client to disconnect."""
         try:
             if asks:
@@ -199,7 +199,7 @@ class _Request:
 
     # --- from the tab -----------------------------------------------------------------------
 
-    async def _relay(self, stream: Stream) -> str | None:
+    async def _relay(self, stream: TabStream) -> str | None:
         """Pass the response on.
 
         Returns:
@@ -226,7 +226,7 @@ class _Request:
                     if not await self._body(body, more=not end):
                         stream.cancel()
                         return None
-                    stream.took(len(body))
+                    stream.consumed(len(body))
                     if end:
                         return None
                 case Kind.RESET:
@@ -241,7 +241,7 @@ class _Request:
                         await self._refuse(frame.flags)
                     return None
 
-    async def _next(self, stream: Stream, *, started: bool) -> wire.Frame:
+    async def _next(self, stream: TabStream, *, started: bool) -> wire.Frame:
         """The tab's next frame.
 
         Raises:
@@ -261,7 +261,7 @@ class _Request:
                         stream.cancel()
                         return LOST
 
-    async def _start(self, head: wire.Head, stream: Stream) -> bool:
+    async def _start(self, head: wire.Head, stream: TabStream) -> bool:
         """Forward the response's head, or only check it if the download is being resumed."""
         progress = self._progress
         if progress.begun:
@@ -285,7 +285,7 @@ class _Request:
             {"type": "http.response.body", "body": body, "more_body": more}, None
         )
 
-    async def _guarded(self, message: dict[str, Any], stream: Stream | None) -> bool:
+    async def _guarded(self, message: dict[str, Any], stream: TabStream | None) -> bool:
         """Send a message. If it is invalid HTTP, close the connection and return False."""
         try:
             await self._send(message)

@@ -20,7 +20,7 @@ from ftweb.flyweb import wire
 _CONTENT_RANGE: Final = re.compile(rb"bytes (\d+)-(\d+)/(\d+|\*)")
 
 
-class Progress:
+class DownloadProgress:
     """Tracks one response. ``sent`` counts the body bytes forwarded so far."""
 
     def __init__(self, scope: Scope) -> None:

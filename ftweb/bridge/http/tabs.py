@@ -43,7 +43,7 @@ LOST: Final = wire.Frame(kind=0, flags=0, stream=0, payload=b"")
 """In a stream's inbox: the tab is gone."""
 
 
-class Stream:
+class TabStream:
     """One request or WebSocket on its way to a tab.
 
     Attributes:
@@ -61,7 +61,7 @@ class Stream:
         self.receipts = Receipts(number, opened.window, channel.sender.send)
         self._room = opened.window
 
-    def came(self, frame: wire.Frame) -> None:
+    def received(self, frame: wire.Frame) -> None:
         """The tab sent a frame of this stream.
 
         Raises:
@@ -110,7 +110,7 @@ class Stream:
             size += len(frame.payload)
         return pieces[0] if len(pieces) == 1 else b"".join(pieces), end
 
-    def took(self, count: int) -> None:
+    def consumed(self, count: int) -> None:
         """The client has taken this many more bytes of the response."""
         self._room += count
         self.receipts.took(count)
@@ -139,14 +139,14 @@ class Channel:
         self.node_id = node_id
         self.socket = socket
         self.sender = Sender(socket.write_binary)
-        self._streams: dict[int, Stream] = {}
+        self._streams: dict[int, TabStream] = {}
         self._last = 0
         self.closed = False
 
-    def open(self, opened: wire.Open, *, ended: bool) -> Stream:
+    def open(self, opened: wire.Open, *, ended: bool) -> TabStream:
         """Open a stream for a request. ``ended`` means that it has no body."""
         self._last += 1
-        stream = self._streams[self._last] = Stream(self, self._last, opened)
+        stream = self._streams[self._last] = TabStream(self, self._last, opened)
         self.sender.send(
             wire.encode_part(Kind.OPEN, self._last, opened, wire.END if ended else 0), now=True
         )
@@ -167,7 +167,7 @@ class Channel:
         for frame in wire.split(message):
             stream = self._streams.get(frame.stream)
             if stream is not None:
-                stream.came(frame)
+                stream.received(frame)
 
     def close(self) -> None:
         """The tab is gone."""
@@ -220,7 +220,7 @@ class Channels:
             return None
         return channel
 
-    def is_host(self, stream: Stream) -> bool:
+    def is_host(self, stream: TabStream) -> bool:
         """Whether a stream leads to the tab that hosts now."""
         return stream.channel is self.hosting()
 
@@ -311,7 +311,7 @@ class Hosts(Protocol):
     async def host(self, seconds: float) -> Channel | None:
         """Wait for the host's channel; None if there is none in time, or it is elsewhere."""
 
-    def is_host(self, stream: Stream) -> bool:
+    def is_host(self, stream: TabStream) -> bool:
         """Whether a stream leads to the current host."""
 
     async def changes(self) -> None:

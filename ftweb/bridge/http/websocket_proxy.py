@@ -43,12 +43,12 @@ _HANDSHAKE: Final = frozenset({"host", "origin", "connection", "upgrade", "via"}
 _NO_CLOSE_FRAME: Final = (1005, 1006)
 
 
-def passed_on(scope: Scope) -> bool:
+def was_proxied(scope: Scope) -> bool:
     """Whether another bridge has passed this handshake on (rule 2)."""
     return any(name == b"via" and b"ftweb" in value for name, value in scope["headers"])
 
 
-async def pass_on(origin: str, scope: Scope, receive: Receive, send: Send) -> bool:
+async def proxy_to(origin: str, scope: Scope, receive: Receive, send: Send) -> bool:
     """Proxy a WebSocket that is not yet accepted to the bridge at ``origin``.
 
     Returns:

@@ -24,8 +24,8 @@ from websockets.exceptions import WebSocketException
 
 from ftweb.bridge.base.security import Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
-from ftweb.bridge.http.tabs import LOST, Hosts, Stream, opening
-from ftweb.bridge.http.websocket_proxy import SERVICE_RESTART, pass_on, passed_on
+from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, opening
+from ftweb.bridge.http.websocket_proxy import SERVICE_RESTART, proxy_to, was_proxied
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.wire import Kind
@@ -34,7 +34,7 @@ from ftweb.limits import HTTP_HEAD_SECONDS, HTTP_HOST_SECONDS, HTTP_MESSAGE_BYTE
 _log = logging.getLogger(__name__)
 
 TOO_BIG: Final = 1009
-ANOTHER_SECONDS: Final = 0.05
+RETRY_SECONDS: Final = 0.05
 """Pause before the next attempt, unless there is another host by then."""
 _CLIENT: Final = -1
 """A pseudo frame kind: the client has gone."""
@@ -53,11 +53,13 @@ async def serve_websocket(
     while True:
         channel = await channels.host(HTTP_HOST_SECONDS)
         late = asyncio.get_running_loop().time() > give_up_at
-        origin = None if channel is not None or passed_on(scope) else channels.elsewhere()
+        origin = None if channel is not None or was_proxied(scope) else channels.elsewhere()
         if origin is not None and not late:
-            if await pass_on(origin, scope, receive, send):
+            if await proxy_to(origin, scope, receive, send):
                 return
-            await _another(channels)  # that bridge is gone, but the relay has yet to notice
+            await _wait_for_new_host(
+                channels
+            )  # that bridge is gone, but the relay has yet to notice
             continue
         if channel is None or late:
             await refuse(scope, receive, send, 503)
@@ -99,10 +101,10 @@ class _Client:
         self._receive = receive
         self._held: MutableMapping[str, Any] | None = None
         """A message that has been read but not yet forwarded."""
-        self._told: Stream | None = None
+        self._closed_stream: TabStream | None = None
         """The stream that has been told of the client's disconnect."""
 
-    async def read(self, stream: Stream) -> None:
+    async def read(self, stream: TabStream) -> None:
         """Forward messages once the socket is accepted, and a disconnect at any time."""
         while True:
             if self._held is None:
@@ -114,25 +116,25 @@ class _Client:
             await _forward(message, stream)
             self._held = None
         stream.inbox.put(wire.Frame(kind=_CLIENT, flags=0, stream=0, payload=b""))
-        self._tell(message, stream)
+        self._forward_close(message, stream)
 
-    async def leave(self, stream: Stream) -> None:
+    async def leave(self, stream: TabStream) -> None:
         """Tell the host at once that the client has gone, dropping any unsent messages.
 
         Otherwise an app that sends but never receives would wait for credit for ever.
         """
         while (message := self._held or await self._receive())["type"] == "websocket.receive":
             self._held = None
-        self._tell(message, stream)
+        self._forward_close(message, stream)
 
-    def _tell(self, message: MutableMapping[str, Any], stream: Stream) -> None:
-        if self._told is not stream:
-            self._told = stream
+    def _forward_close(self, message: MutableMapping[str, Any], stream: TabStream) -> None:
+        if self._closed_stream is not stream:
+            self._closed_stream = stream
             code, reason = int(message.get("code") or 1005), str(message.get("reason") or "")
             stream.send_part(Kind.CLOSE, wire.Close(code=code, reason=reason))
 
 
-async def _answer(stream: Stream, channels: Hosts) -> wire.Frame | None:
+async def _answer(stream: TabStream, channels: Hosts) -> wire.Frame | None:
     """The tab's answer to the handshake; None to try the next host."""
     try:
         async with asyncio.timeout(HTTP_HEAD_SECONDS):
@@ -140,20 +142,20 @@ async def _answer(stream: Stream, channels: Hosts) -> wire.Frame | None:
     except TimeoutError:
         return wire.Frame(kind=_SILENT, flags=0, stream=0, payload=b"")
     if frame.kind == Kind.RESET and wire.decode_part(frame, wire.Reset).why == "refused":
-        await _another(channels)
+        await _wait_for_new_host(channels)
         return None
     return frame
 
 
-async def _another(channels: Hosts) -> None:
+async def _wait_for_new_host(channels: Hosts) -> None:
     """Wait briefly for a new host."""
     with contextlib.suppress(TimeoutError):
-        async with asyncio.timeout(ANOTHER_SECONDS):
+        async with asyncio.timeout(RETRY_SECONDS):
             await channels.changes()
 
 
 async def _accepted(
-    answer: wire.Frame, stream: Stream, scope: Scope, receive: Receive, send: Send
+    answer: wire.Frame, stream: TabStream, scope: Scope, receive: Receive, send: Send
 ) -> bool:
     """Forward the tab's answer to the handshake. Returns whether it accepted."""
     match answer.kind:
@@ -183,7 +185,7 @@ async def _accepted(
     return False
 
 
-async def _deny(head: wire.Head, stream: Stream, send: Send) -> None:
+async def _deny(head: wire.Head, stream: TabStream, send: Send) -> None:
     """Forward the app's own refusal. If it breaks off, the client gets none of it."""
     await send(
         {
@@ -198,12 +200,12 @@ async def _deny(head: wire.Head, stream: Stream, send: Send) -> None:
         if frame.kind != Kind.DATA:
             return
         more = not frame.flags & wire.END
-        stream.took(len(frame.payload))
+        stream.consumed(len(frame.payload))
         body = frame.payload
         await send({"type": "websocket.http.response.body", "body": body, "more_body": more})
 
 
-async def _forward(message: MutableMapping[str, Any], stream: Stream) -> None:
+async def _forward(message: MutableMapping[str, Any], stream: TabStream) -> None:
     text = message.get("text")
     if text is None:
         await stream.send_data(message.get("bytes") or b"", wire.END)
@@ -211,7 +213,7 @@ async def _forward(message: MutableMapping[str, Any], stream: Stream) -> None:
         await stream.send_data(text.encode(), wire.END | wire.TEXT)
 
 
-async def _write(stream: Stream, send: Send) -> None:
+async def _write(stream: TabStream, send: Send) -> None:
     """Forward the tab's messages until either side ends."""
     pieces = bytearray()
     while True:
@@ -224,7 +226,7 @@ async def _write(stream: Stream, send: Send) -> None:
                     await send({"type": "websocket.close", "code": TOO_BIG})
                     return
                 if not frame.flags & wire.END:
-                    stream.took(len(frame.payload))  # a message may be larger than the window
+                    stream.consumed(len(frame.payload))  # a message may be larger than the window
                     continue
                 data = bytes(pieces)
                 pieces.clear()
@@ -232,7 +234,7 @@ async def _write(stream: Stream, send: Send) -> None:
                     await send({"type": "websocket.send", "text": data.decode()})
                 else:
                     await send({"type": "websocket.send", "bytes": data})
-                stream.took(len(frame.payload))
+                stream.consumed(len(frame.payload))
             case Kind.CLOSE:
                 close = wire.decode_part(frame, wire.Close)
                 await send({"type": "websocket.close", "code": close.code, "reason": close.reason})

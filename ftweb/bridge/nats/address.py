@@ -14,7 +14,7 @@ EMBEDDED_PORT: Final = 4223
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Address:
+class NatsAddress:
     """One NATS server."""
 
     scheme: str
@@ -35,7 +35,7 @@ class Address:
         return f"{self.scheme}://{f'[{host}]' if ':' in host else host}:{self.port}"
 
 
-def parse(given: str) -> list[Address]:
+def parse(given: str) -> list[NatsAddress]:
     """The servers in a comma-separated list.
 
     Raises:
@@ -50,13 +50,13 @@ def parse(given: str) -> list[Address]:
         ) from None
 
 
-def _parse_one(given: str) -> Address:
+def _parse_one(given: str) -> NatsAddress:
     embedded = given.partition(":")[0] == "embedded"
     parts = urlsplit(f"nats://{given}" if embedded else given)
     rest = parts.path.strip("/") + parts.query + parts.fragment
     if parts.scheme not in ("nats", "tls") or not parts.hostname or rest:
         raise ValueError
-    return Address(
+    return NatsAddress(
         scheme=parts.scheme,
         host=parts.hostname,
         port=parts.port or (EMBEDDED_PORT if embedded else NATS_PORT),

@@ -19,7 +19,7 @@ import nats.aio.client
 import nats.errors
 from nats.protocol import parser
 
-from ftweb.bridge.nats.address import Address
+from ftweb.bridge.nats.address import NatsAddress
 from ftweb.bridge.nats.stream import PACKET_BYTES
 
 _log = logging.getLogger(__name__)
@@ -34,7 +34,7 @@ QUEUED_BYTES: Final = 4 * 1024 * 1024
 """The most that waits for one server."""
 
 
-class _Connection(nats.aio.client.Client):
+class _HardenedConnection(nats.aio.client.Client):
     """nats-py's client, hardened against other clients of the server.
 
     A server passes on any header and any reply subject, and nats-py stops reading at one that it
@@ -62,7 +62,7 @@ class _Connection(nats.aio.client.Client):
         self.failure = e
         self._wake()
 
-    async def open(self, url: str, address: Address, login: str) -> None:
+    async def open(self, url: str, address: NatsAddress, login: str) -> None:
         def token() -> str:
             return address.user or (login if self._server_info.get("auth_required") else "")
 
@@ -99,7 +99,7 @@ class _Connection(nats.aio.client.Client):
                 writer.transport.abort()
 
 
-class Client:
+class NatsClient:
     """See the module.
 
     Args:
@@ -113,7 +113,7 @@ class Client:
 
     def __init__(
         self,
-        address: Address,
+        address: NatsAddress,
         *,
         here: str,
         login: str,
@@ -129,19 +129,19 @@ class Client:
         self._received = received
         self._on_connected = on_connected
         self._queue: deque[tuple[str, bytes]] = deque()
-        self._news = asyncio.Event()
+        self._wake = asyncio.Event()
 
     def publish(self, subject: str, data: bytes) -> None:
         """Send a message, or drop it."""
         if self.connected:
             self._queue.append((subject, data))
-            self._news.set()
+            self._wake.set()
 
     async def run(self) -> None:
         """Connect and reconnect until cancelled."""
         failures = -2 if self._address.embedded else 0  # it needs a moment to start
         while True:
-            connection = _Connection(self._received, self._news.set)
+            connection = _HardenedConnection(self._received, self._wake.set)
             try:
                 await connection.open(self._url, self._address, self._login)
                 level = logging.INFO if failures > 0 else logging.DEBUG
@@ -157,16 +157,16 @@ class Client:
                 await connection.leave()
             await asyncio.sleep(random.uniform(RETRY_SECONDS / 2, RETRY_SECONDS))
 
-    async def _carry(self, connection: _Connection) -> None:
+    async def _carry(self, connection: _HardenedConnection) -> None:
         for subject in self._subjects:
             await connection.subscribe(subject)
         self.connected = True
         try:
             self._on_connected()
             while connection.failure is None:
-                self._news.clear()
+                self._wake.clear()
                 await self._flush(connection)
-                await self._news.wait()
+                await self._wake.wait()
             raise connection.failure
         finally:
             self.connected = False
@@ -175,7 +175,7 @@ class Client:
                     await self._flush(connection)  # the ends of our streams
             self._queue.clear()
 
-    async def _flush(self, connection: _Connection) -> None:
+    async def _flush(self, connection: _HardenedConnection) -> None:
         while self._queue:
             subject, data = self._queue.popleft()
             if connection.pending_data_size < QUEUED_BYTES:

@@ -21,8 +21,8 @@ import msgspec
 from nacl.exceptions import CryptoError
 from nacl.secret import SecretBox
 
-from ftweb.bridge.nats.address import Address, derive
-from ftweb.bridge.nats.stream import PACKET_BYTES, Stream
+from ftweb.bridge.nats.address import NatsAddress, derive
+from ftweb.bridge.nats.stream import PACKET_BYTES, NatsStream
 
 BEACON_SECONDS: Final = 1.0
 
@@ -70,16 +70,16 @@ class Endpoint:
 
     def __init__(
         self,
-        servers: Sequence[Address],
+        servers: Sequence[NatsAddress],
         presenter_token: str,
         *,
         heard: Callable[[Beacon], None],
-        accept: Callable[[Service, Stream], None] = lambda _, stream: stream.close(),
+        accept: Callable[[Service, NatsStream], None] = lambda _, stream: stream.close(),
         bridge: str = "",
         urls: Callable[[], Sequence[str]] = tuple,
         here: str = "127.0.0.1",
     ) -> None:
-        from ftweb.bridge.nats.client import Client  # needs the extra
+        from ftweb.bridge.nats.client import NatsClient  # needs the extra
 
         self.id = secrets.token_hex(12)
         self._heard = heard
@@ -90,12 +90,12 @@ class Endpoint:
         self._box = SecretBox(derive("key", presenter_token))
         self._decoder = msgspec.msgpack.Decoder(Beacon | Segment)
         self._numbers = itertools.count(1)
-        self._streams: dict[tuple[str, int], Stream] = {}
+        self._streams: dict[tuple[str, int], NatsStream] = {}
         self._latest: dict[tuple[str, str], int] = {}
         """The last beacon and stream of each endpoint. Strangers cannot add to it."""
         self._tasks: list[asyncio.Task[None]] = []
         self._clients = [
-            Client(
+            NatsClient(
                 server,
                 here=here,
                 login=derive("login", presenter_token).hex(),
@@ -129,7 +129,7 @@ class Endpoint:
         number, urls = next(self._numbers), self._urls()
         self._send(Beacon(sender=self.id, to=to, number=number, bridge=self._bridge, urls=urls))
 
-    def open(self, to: str, service: Service) -> Stream:
+    def open(self, to: str, service: Service) -> NatsStream:
         """A stream to another endpoint, which learns of it from the first bytes."""
         return self._add_stream(to, next(self._numbers), service)
 
@@ -161,7 +161,7 @@ class Endpoint:
         self._latest[sender, kind] = number
         return True
 
-    def _add_stream(self, to: str, stream: int, service: Service) -> Stream:
+    def _add_stream(self, to: str, stream: int, service: Service) -> NatsStream:
         def send(number: int, read: int, data: bytes) -> None:
             self._send(
                 Segment(
@@ -175,7 +175,7 @@ class Endpoint:
                 )
             )
 
-        made = self._streams[to, stream] = Stream(send, lambda: self._streams.pop((to, stream)))
+        made = self._streams[to, stream] = NatsStream(send, lambda: self._streams.pop((to, stream)))
         return made
 
     def _send(self, packet: Beacon | Segment) -> None:

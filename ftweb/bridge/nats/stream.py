@@ -17,7 +17,7 @@ from collections import deque
 from collections.abc import Callable
 from typing import Final
 
-from ftweb.bridge.group.sealed import Socket
+from ftweb.bridge.group.tls import LinkSocket
 
 PACKET_BYTES: Final = 16 * 1024
 """The largest NATS message. Servers allow 1 MiB by default."""
@@ -36,7 +36,7 @@ RESEND_SECONDS: Final = 0.5
 RESENDS: Final = 3
 
 
-class Stream(Socket):
+class NatsStream(LinkSocket):
     """See the rules above.
 
     Args:
@@ -53,8 +53,8 @@ class Stream(Socket):
         self._acknowledged = 0
         self._arrived: dict[int, bytes] = {}
         self._read = 0
-        self._read_told = 0
-        self._news = asyncio.Event()
+        self._read_acknowledged = 0
+        self._readable = asyncio.Event()
         self._flushing: asyncio.Handle | None = None
         self._acking: asyncio.Handle | None = None
         self._resending: asyncio.Handle | None = None
@@ -78,7 +78,7 @@ class Stream(Socket):
     def close(self, code: int = 0, reason: str = "") -> None:
         """Stop reading. What was written is still delivered."""
         self._closing = True
-        self._news.set()
+        self._readable.set()
         self._flush()
 
     def abort(self) -> None:
@@ -86,7 +86,7 @@ class Stream(Socket):
         if self._ended:
             return
         self._closing = self._sent_all = self._ended = True
-        self._news.set()
+        self._readable.set()
         for timer in (self._acking, self._resending):
             if timer is not None:
                 timer.cancel()
@@ -97,11 +97,11 @@ class Stream(Socket):
         while not self._closing:
             data = self._arrived.pop(self._read + 1, None)
             if data is None:
-                self._news.clear()
-                await self._news.wait()
+                self._readable.clear()
+                await self._readable.wait()
                 continue
             self._read += 1
-            if not data or self._read - self._read_told >= WINDOW // 4:
+            if not data or self._read - self._read_acknowledged >= WINDOW // 4:
                 self._transmit(0, b"")
             else:
                 self._ack_later()
@@ -116,7 +116,7 @@ class Stream(Socket):
             return
         if self._read < number <= self._read + WINDOW:
             self._arrived[number] = data
-            self._news.set()
+            self._readable.set()
         elif number:
             self._ack_later()  # our acknowledgement may have been lost
         if 0 < read - self._acknowledged <= len(self._unacknowledged):
@@ -158,5 +158,5 @@ class Stream(Socket):
         if self._acking is not None:
             self._acking.cancel()
             self._acking = None
-        self._read_told = self._read
+        self._read_acknowledged = self._read
         self._send(number, self._read, data)

@@ -164,7 +164,7 @@ class Assets:
         self._table |= _of_app(bundle)  # every tab begins with this version
         self._newest: dict[str, Asset] = {}
 
-    def take_up(self, bundle: Bundle) -> None:
+    def reload_app(self, bundle: Bundle) -> None:
         """Serve a new version of the app, for ``ftweb dev``.
 
         Raises:

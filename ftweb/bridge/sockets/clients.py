@@ -101,7 +101,7 @@ class Sockets:
                 return
             wire.joined()
             try:
-                await self._stay(wire, *joined, receive)
+                await self._serve(wire, *joined, receive)
             finally:
                 self._registry.release(address)
         finally:
@@ -150,7 +150,7 @@ class Sockets:
         )
         return connection, hello
 
-    async def _stay(
+    async def _serve(
         self, wire: SocketWire, connection: Connection, hello: frames.Hello, receive: Receive
     ) -> None:
         try:

@@ -14,8 +14,8 @@ import h11
 import uvicorn
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
-from ftweb.bridge.base.places import Place, Places
 from ftweb.bridge.base.security import App, Receive, Scope, Send
+from ftweb.bridge.base.slots import Slot, Slots
 from ftweb.bridge.sockets.websocket import SocketWire, is_handshake
 from ftweb.errors import FtwebError
 from ftweb.limits import (
@@ -35,13 +35,13 @@ _CONNECTION: Final = "ftweb.connection"
 STOP_SECONDS: Final = 5
 """How long downloads that are still under way may take once the bridge stops."""
 
-IDLE: Final = Places(HTTP_IDLE)
-ASKING: Final = Places(HTTP_CONCURRENCY)
-"""Places for connections that have not joined: idle ones, and those with a request or a WebSocket.
+IDLE: Final = Slots(HTTP_IDLE)
+ACTIVE: Final = Slots(HTTP_CONCURRENCY)
+"""Slots for connections that have not joined: idle ones, and those with a request or a WebSocket.
 All servers in this process share them, as they share its file descriptors."""
 
 
-class Connection(H11Protocol):
+class HttpConnection(H11Protocol):
     """Uvicorn's connection, plus timeouts for idle and stalled clients, and our own WebSockets.
 
     A request finds its connection in the scope's ``state``, which uvicorn copies from
@@ -55,14 +55,14 @@ class Connection(H11Protocol):
         self._timer: asyncio.TimerHandle | None = None
         self._lost = asyncio.Event()
         self._socket: SocketWire | None = None
-        self._place: Place | None = None
+        self._slot: Slot | None = None
 
     async def answer(self, app: App, scope: Scope, receive: Receive, send: Send) -> None:
         """Run the app for a request whose head has arrived."""
         self._answering += 1
         if is_handshake(scope):
-            self._socket = SocketWire(self.transport, on_joined=self._leave_place)
-        self._take_place(ASKING)
+            self._socket = SocketWire(self.transport, on_joined=self._release_slot)
+        self._take_slot(ACTIVE)
         self._set_timer()
 
         async def send_unless_closing(message: Any) -> None:
@@ -77,7 +77,7 @@ class Connection(H11Protocol):
                 await app(scope, receive, send_unless_closing)
         finally:
             self._answering -= 1
-            self._take_place(IDLE)
+            self._take_slot(IDLE)
             self._set_timer()
             if self._socket is not None or self.transport.is_closing():
                 await self._lost.wait()  # uvicorn would log that a response is not complete
@@ -89,14 +89,14 @@ class Connection(H11Protocol):
         else:  # in HTTP/1.0 a clean close may mark the end of the body
             self.transport.abort()
 
-    def _take_place(self, places: Places) -> None:
-        self._leave_place()
+    def _take_slot(self, slots: Slots) -> None:
+        self._release_slot()
         if not self._lost.is_set():
-            self._place = places.take(self.client[0] if self.client else "", self.transport.abort)
+            self._slot = slots.take(self.client[0] if self.client else "", self.transport.abort)
 
-    def _leave_place(self) -> None:
-        if self._place is not None:
-            self._place.leave()
+    def _release_slot(self) -> None:
+        if self._slot is not None:
+            self._slot.release()
 
     def _set_timer(self) -> None:
         if self._timer is not None:
@@ -110,7 +110,7 @@ class Connection(H11Protocol):
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)
-        self._take_place(IDLE)
+        self._take_slot(IDLE)
         self._set_timer()
 
     def pause_writing(self) -> None:
@@ -126,7 +126,7 @@ class Connection(H11Protocol):
     def connection_lost(self, exc: Exception | None) -> None:
         super().connection_lost(exc)
         self._lost.set()
-        self._leave_place()
+        self._release_slot()
         self._set_timer()
 
     @override
@@ -156,7 +156,7 @@ _HEAD_TOO_LARGE: Final = (
 )
 
 
-class Server(uvicorn.Server):
+class HttpServer(uvicorn.Server):
     """Leaves signals to us: uvicorn would raise them again, and the exit status would be wrong."""
 
     @contextlib.contextmanager
@@ -168,13 +168,13 @@ def uvicorn_config(app: App) -> uvicorn.Config:
     """The settings shared by all HTTP servers of a bridge."""
 
     async def answer(scope: Scope, receive: Receive, send: Send) -> None:
-        connection: Connection = scope["state"].pop(_CONNECTION)
+        connection: HttpConnection = scope["state"].pop(_CONNECTION)
         await connection.answer(app, scope, receive, send)
 
     return uvicorn.Config(
         answer,
-        http=Connection,
-        ws="none",  # Connection handles WebSocket handshakes itself
+        http=HttpConnection,
+        ws="none",  # HttpConnection handles WebSocket handshakes itself
         lifespan="off",
         log_config=None,
         log_level="error",  # it warns of every malformed request, and anybody may send those
@@ -223,7 +223,7 @@ def listen(host: str, port: int) -> Iterator[socket.socket]:
 @contextlib.asynccontextmanager
 async def serving(app: Any, listener: socket.socket) -> AsyncIterator[None]:
     """Serve an application on a listening socket while the context lasts; then cut it off."""
-    server = Server(uvicorn_config(app))
+    server = HttpServer(uvicorn_config(app))
     task = asyncio.get_running_loop().create_task(server.serve(sockets=[listener]))
     try:
         yield

@@ -142,7 +142,7 @@ class SocketWire(asyncio.Protocol):
         protocol.receive_data(data)
         for frame in protocol.events_received():
             if isinstance(frame, Frame) and not self._closing:
-                self._took(frame)
+                self._handle_frame(frame)
         if protocol.close_rcvd is not None:  # the peer's close, or its answer to ours
             if not self._closing:
                 self._end(protocol.close_rcvd.code, protocol.close_rcvd.reason)
@@ -152,7 +152,7 @@ class SocketWire(asyncio.Protocol):
         elif answers := protocol.data_to_send():
             self._transport.write(b"".join(answers))
 
-    def _took(self, frame: Frame) -> None:
+    def _handle_frame(self, frame: Frame) -> None:
         # Frames that cost time but bring no message are limited in rate. Larger fragments are not:
         # the message's size limits them, and a tab's download has thousands of them a second.
         small = frame.opcode is Opcode.CONT and len(frame.data) < FRAGMENT_BYTES

@@ -19,8 +19,8 @@ def test_the_open_file_limit_is_raised_and_sets_the_capacity(hard: int, places: 
     code = (
         "import resource\n"
         f"resource.setrlimit(resource.RLIMIT_NOFILE, (64, {hard}))\n"
-        "from ftweb.bridge.base.capacity import make_room\n"
-        "print(make_room(), resource.getrlimit(resource.RLIMIT_NOFILE)[0])\n"
+        "from ftweb.bridge.base.capacity import raise_client_capacity\n"
+        "print(raise_client_capacity(), resource.getrlimit(resource.RLIMIT_NOFILE)[0])\n"
     )
     said = subprocess.check_output([sys.executable, "-c", code], text=True)
     assert said.split() == [str(places), str(hard)]

@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from ftweb.bridge.files.keepers import GRACE_SECONDS, Answer, Keepers, Told
+from ftweb.bridge.files.keepers import GRACE_SECONDS, Assignment, FileReport, Keepers
 from ftweb.errors import FileError
 from ftweb.files import Manifest, describe
 from ftweb.limits import (
@@ -32,17 +32,17 @@ class Room:
         self.lacking: set[str] = set()
         self.keepers = Keepers(clock=lambda: self.now, lacks=lambda one: one.id in self.lacking)
 
-    def tell(
+    def report(
         self,
         browser: str,
         *held: Manifest,
         tab: str = "",
-        near: bool = False,
+        local: bool = False,
         most: int = FILE_COPY_BYTES,
         room: int = FILES_COPIED_BYTES,
-    ) -> Answer:
-        told = Told(browser, tab or browser, most, room, frozenset(one.id for one in held))
-        return self.keepers.hear(told, self.files, near=near)
+    ) -> Assignment:
+        report = FileReport(browser, tab or browser, most, room, frozenset(one.id for one in held))
+        return self.keepers.record(report, self.files, local=local)
 
     def after_grace(self) -> None:
         """Skip the grace period in which browsers report their files."""
@@ -53,7 +53,7 @@ class Room:
         end = self.now + seconds
         while self.now < end:
             for browser, files in held.items():
-                self.tell(browser, *files)
+                self.report(browser, *files)
             self.now = min(end, self.now + FILES_TOLD_SECONDS)
 
 
@@ -63,63 +63,63 @@ def room() -> Room:
 
 
 def test_one_more_browser_is_asked_and_no_third(room: Room) -> None:
-    room.tell("ada", SLIDES)
+    room.report("ada", SLIDES)
     room.after_grace()
-    assert room.tell("bob").copy == SLIDES.id
-    assert room.tell("eve").copy is None, "bob is at it"
-    assert room.tell("bob").copy == SLIDES.id, "still"
-    assert room.tell("bob", SLIDES) == Answer(None, (), (SLIDES.id,))
-    assert room.tell("eve").copy is None
+    assert room.report("bob").copy == SLIDES.id
+    assert room.report("eve").copy is None, "bob is at it"
+    assert room.report("bob").copy == SLIDES.id, "still"
+    assert room.report("bob", SLIDES) == Assignment(None, (), (SLIDES.id,))
+    assert room.report("eve").copy is None
     assert room.keepers.browsers(SLIDES.id) == 2
 
 
 def test_nobody_is_asked_before_all_have_had_time_to_report(room: Room) -> None:
     """After a restart of the bridge, enough browsers may already have the file."""
-    assert room.tell("eve").copy is None
-    room.tell("ada", SLIDES)
+    assert room.report("eve").copy is None
+    room.report("ada", SLIDES)
     room.now += GRACE_SECONDS - 1
-    room.tell("bob", SLIDES)
-    assert room.tell("eve").copy is None
+    room.report("bob", SLIDES)
+    assert room.report("eve").copy is None
     room.now += 1
-    assert room.tell("eve").copy is None
+    assert room.report("eve").copy is None
 
 
 def test_the_grace_period_restarts_after_a_long_silence(room: Room) -> None:
-    room.tell("ada", SLIDES)
+    room.report("ada", SLIDES)
     room.now += 100 * FILES_TOLD_LEASE_SECONDS
-    assert room.tell("eve").copy is None
+    assert room.report("eve").copy is None
     room.after_grace()
-    assert room.tell("eve").copy == SLIDES.id
+    assert room.report("eve").copy == SLIDES.id
 
 
 @pytest.mark.parametrize("fetching", [True, False])
 def test_a_browser_that_leaves_is_replaced(room: Room, fetching: bool) -> None:
-    room.tell("ada", SLIDES)
+    room.report("ada", SLIDES)
     room.after_grace()
-    assert room.tell("bob").copy == SLIDES.id
+    assert room.report("bob").copy == SLIDES.id
     if not fetching:
-        room.tell("bob", SLIDES)
+        room.report("bob", SLIDES)
     room.later(FILES_TOLD_LEASE_SECONDS - 1, ada=(SLIDES,))
-    assert room.tell("eve").copy is None
+    assert room.report("eve").copy is None
     room.now += 1
-    assert room.tell("eve").copy == SLIDES.id
+    assert room.report("eve").copy == SLIDES.id
 
 
 def test_tabs_of_one_browser_count_as_one(room: Room) -> None:
-    room.tell("ada", SLIDES)
-    room.tell("ada", SLIDES, tab="another")
+    room.report("ada", SLIDES)
+    room.report("ada", SLIDES, tab="another")
     room.after_grace()
     assert room.keepers.browsers(SLIDES.id) == 1
-    assert room.tell("ada", tab="third").copy is None, "its browser has it"
-    assert room.tell("bob", tab="one").copy == SLIDES.id
-    assert room.tell("bob", tab="other").copy is None, "its other tab is at it"
+    assert room.report("ada", tab="third").copy is None, "its browser has it"
+    assert room.report("bob", tab="one").copy == SLIDES.id
+    assert room.report("bob", tab="other").copy is None, "its other tab is at it"
 
 
 def test_a_browser_counts_while_any_of_its_tabs_is_open(room: Room) -> None:
     for tab in ("one", "two"):
-        room.tell("ada", SLIDES, tab=tab)
+        room.report("ada", SLIDES, tab=tab)
     room.now += FILES_TOLD_LEASE_SECONDS - 1
-    room.tell("ada", SLIDES, tab="two")
+    room.report("ada", SLIDES, tab="two")
     room.now += 1
     assert room.keepers.browsers(SLIDES.id) == 1
     room.now += FILES_TOLD_LEASE_SECONDS
@@ -131,81 +131,81 @@ def test_a_browser_counts_while_any_of_its_tabs_is_open(room: Room) -> None:
     [(SLIDES.size - 1, SLIDES.size), (SLIDES.size, SLIDES.size - 1), (0, SLIDES.size)],
 )
 def test_a_browser_without_room_is_not_asked(room: Room, most: int, space: int) -> None:
-    room.tell("ada", SLIDES)
+    room.report("ada", SLIDES)
     room.after_grace()
-    assert room.tell("bob", most=most, room=space).copy is None
-    assert room.tell("eve", most=SLIDES.size, room=SLIDES.size).copy == SLIDES.id
+    assert room.report("bob", most=most, room=space).copy is None
+    assert room.report("eve", most=SLIDES.size, room=SLIDES.size).copy == SLIDES.id
 
 
 def test_nobody_is_asked_for_two_at_a_time() -> None:
     room = Room(SLIDES, PHOTO)
-    room.tell("ada", SLIDES, PHOTO)
+    room.report("ada", SLIDES, PHOTO)
     room.after_grace()
-    first = room.tell("bob").copy
-    assert room.tell("bob").copy == first
-    second = room.tell("eve").copy
+    first = room.report("bob").copy
+    assert room.report("bob").copy == first
+    second = room.report("eve").copy
     assert {first, second} == {SLIDES.id, PHOTO.id}
 
 
 def test_a_browser_on_this_machine_is_asked_only_if_no_other_can_be(room: Room) -> None:
-    room.tell("ada", SLIDES)
-    room.tell("bob", most=0)
+    room.report("ada", SLIDES)
+    room.report("bob", most=0)
     room.after_grace()
-    room.tell("eve")
-    assert room.tell("laptop", near=True).copy is None, "eve can"
+    room.report("eve")
+    assert room.report("laptop", local=True).copy is None, "eve can"
     room.now += FILES_TOLD_LEASE_SECONDS
-    room.tell("ada", SLIDES)
-    room.tell("bob", most=0)
+    room.report("ada", SLIDES)
+    room.report("bob", most=0)
     room.now += GRACE_SECONDS
-    assert room.tell("laptop", near=True).copy == SLIDES.id, "eve has left"
+    assert room.report("laptop", local=True).copy == SLIDES.id, "eve has left"
 
 
 def test_a_browser_that_takes_too_long_is_replaced(room: Room) -> None:
-    room.tell("ada", SLIDES)
+    room.report("ada", SLIDES)
     room.after_grace()
-    assert room.tell("bob").copy == SLIDES.id
+    assert room.report("bob").copy == SLIDES.id
     room.later(FILE_COPY_SECONDS, ada=(SLIDES,), bob=())
-    assert room.tell("bob").copy is None
-    assert room.tell("eve").copy == SLIDES.id
+    assert room.report("bob").copy is None
+    assert room.report("eve").copy == SLIDES.id
 
 
 def test_a_browser_that_cannot_save_the_file_is_replaced_at_once(room: Room) -> None:
-    room.tell("ada", SLIDES)
+    room.report("ada", SLIDES)
     room.after_grace()
-    assert room.tell("bob").copy == SLIDES.id
-    assert room.tell("bob", most=0, room=0).copy is None
-    assert room.tell("bob").copy is None, "it is let alone for a while"
-    assert room.tell("eve").copy == SLIDES.id
+    assert room.report("bob").copy == SLIDES.id
+    assert room.report("bob", most=0, room=0).copy is None
+    assert room.report("bob").copy is None, "it is let alone for a while"
+    assert room.report("eve").copy == SLIDES.id
 
 
 def test_a_file_the_bridge_lacks_is_requested_from_one_tab_and_not_copied(room: Room) -> None:
     room.lacking.add(SLIDES.id)
-    assert room.tell("ada", SLIDES).give == (SLIDES.id,)
-    assert room.tell("bob", SLIDES).give == ()
-    assert room.tell("ada", SLIDES).give == (SLIDES.id,)
+    assert room.report("ada", SLIDES).give == (SLIDES.id,)
+    assert room.report("bob", SLIDES).give == ()
+    assert room.report("ada", SLIDES).give == (SLIDES.id,)
     room.after_grace()
-    assert room.tell("eve").copy is None
+    assert room.report("eve").copy is None
     room.now += FILES_TOLD_LEASE_SECONDS
-    assert room.tell("bob", SLIDES).give == (SLIDES.id,), "ada has left"
+    assert room.report("bob", SLIDES).give == (SLIDES.id,), "ada has left"
     room.lacking.clear()
-    assert room.tell("bob", SLIDES).give == ()
+    assert room.report("bob", SLIDES).give == ()
 
 
 def test_files_that_the_state_does_not_name_are_ignored(room: Room) -> None:
-    assert room.tell("ada", PHOTO, SLIDES).named == (SLIDES.id,)
+    assert room.report("ada", PHOTO, SLIDES).named == (SLIDES.id,)
     assert room.keepers.browsers(PHOTO.id) == 0
     room.after_grace()
-    assert room.tell("bob").copy == SLIDES.id
+    assert room.report("bob").copy == SLIDES.id
     room.files.clear()
-    assert room.tell("bob") == Answer()
+    assert room.report("bob") == Assignment()
 
 
 def test_the_number_of_tabs_is_bounded(room: Room) -> None:
     for number in range(CONNECTIONS):
-        room.tell(f"phone {number}")
-    assert room.tell("one more", SLIDES) == Answer()
+        room.report(f"phone {number}")
+    assert room.report("one more", SLIDES) == Assignment()
     assert room.keepers.browsers(SLIDES.id) == 0
-    assert room.tell("phone 0", SLIDES).named == (SLIDES.id,)
+    assert room.report("phone 0", SLIDES).named == (SLIDES.id,)
 
 
 GOOD: dict[str, Any] = {"browser": "0" * 32, "tab": "f" * 32, "most": 0, "room": 1, "files": []}
@@ -226,16 +226,16 @@ GOOD: dict[str, Any] = {"browser": "0" * 32, "tab": "f" * 32, "most": 0, "room":
     ],
 )
 def test_a_malformed_report_is_refused(change: dict[str, Any]) -> None:
-    assert Told.parse(GOOD).room == 1
+    assert FileReport.parse(GOOD).room == 1
     with pytest.raises(FileError) as refused:
-        Told.parse({**GOOD, **change})
+        FileReport.parse({**GOOD, **change})
     assert refused.value.code == "bad_manifest"
 
 
 def test_counts_leave_out_browsers_that_have_gone(room: Room) -> None:
-    room.tell("ada", SLIDES, PHOTO)
-    room.tell("ada", SLIDES, tab="second")
-    room.tell("bob", SLIDES)
+    room.report("ada", SLIDES, PHOTO)
+    room.report("ada", SLIDES, tab="second")
+    room.report("bob", SLIDES)
     assert room.keepers.counts(room.files) == {SLIDES.id: 2}
     assert room.keepers.counts({}) == {}, "the id of a hidden file is its key"
     room.later(FILES_TOLD_LEASE_SECONDS, bob=(SLIDES,))

@@ -54,7 +54,7 @@ async def test_files_named_in_the_state_are_fetched(remote: Remote, config: Brid
 async def test_missing_chunks_are_fetched_in_a_later_round(
     remote: Remote, config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("ftweb.bridge.files.mirror.PATIENCE", 0.5)
+    monkeypatch.setattr("ftweb.bridge.files.mirror.STALL_SECONDS", 0.5)
     await remote.put_manifest()
     for index in (0, 1, 3):
         await remote.put_chunk(index)

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ftweb.bridge.files.ranges import Answer, decide, parse_range
+from ftweb.bridge.files.ranges import RangeDecision, decide, parse_range
 
 ETAG = '"abc"'
 
@@ -48,7 +48,7 @@ def test_ranges(header: str, spans: tuple[tuple[int, int], ...] | None) -> None:
     assert parse_range(header, 10_000) == spans
 
 
-WHOLE = Answer(status=200, spans=((0, 10),))
+WHOLE = RangeDecision(status=200, spans=((0, 10),))
 
 
 @pytest.mark.parametrize(
@@ -58,27 +58,27 @@ WHOLE = Answer(status=200, spans=((0, 10),))
         ({"if-match": ETAG}, WHOLE),
         ({"if-match": '"x", "abc"'}, WHOLE),
         ({"if-match": "*"}, WHOLE),
-        ({"if-match": '"x"'}, Answer(status=412)),
-        ({"if-match": 'W/"abc"'}, Answer(status=412)),
-        ({"if-match": '"x"', "range": "bytes=0-1"}, Answer(status=412)),
-        ({"if-none-match": ETAG}, Answer(status=304)),
-        ({"if-none-match": 'W/"abc"'}, Answer(status=304)),
-        ({"if-none-match": "*"}, Answer(status=304)),
+        ({"if-match": '"x"'}, RangeDecision(status=412)),
+        ({"if-match": 'W/"abc"'}, RangeDecision(status=412)),
+        ({"if-match": '"x"', "range": "bytes=0-1"}, RangeDecision(status=412)),
+        ({"if-none-match": ETAG}, RangeDecision(status=304)),
+        ({"if-none-match": 'W/"abc"'}, RangeDecision(status=304)),
+        ({"if-none-match": "*"}, RangeDecision(status=304)),
         ({"if-none-match": '"x"'}, WHOLE),
-        ({"if-none-match": ETAG, "range": "bytes=0-1"}, Answer(status=304)),
-        ({"if-match": ETAG, "if-none-match": ETAG}, Answer(status=304)),
+        ({"if-none-match": ETAG, "range": "bytes=0-1"}, RangeDecision(status=304)),
+        ({"if-match": ETAG, "if-none-match": ETAG}, RangeDecision(status=304)),
         ({"if-modified-since": "Sat, 29 Oct 1994 19:43:31 GMT"}, WHOLE),
-        ({"range": "bytes=2-3"}, Answer(status=206, spans=((2, 4),))),
-        ({"range": "bytes=2-3", "if-range": ETAG}, Answer(status=206, spans=((2, 4),))),
+        ({"range": "bytes=2-3"}, RangeDecision(status=206, spans=((2, 4),))),
+        ({"range": "bytes=2-3", "if-range": ETAG}, RangeDecision(status=206, spans=((2, 4),))),
         ({"range": "bytes=2-3", "if-range": '"x"'}, WHOLE),
         ({"range": "bytes=2-3", "if-range": 'W/"abc"'}, WHOLE),
         ({"range": "bytes=2-3", "if-range": "Sat, 29 Oct 1994 19:43:31 GMT"}, WHOLE),
         ({"range": "bytes=10-", "if-range": '"x"'}, WHOLE),
-        ({"range": "bytes=10-"}, Answer(status=416)),
+        ({"range": "bytes=10-"}, RangeDecision(status=416)),
         ({"range": "nonsense"}, WHOLE),
     ],
 )
-def test_conditions(headers: dict[str, str], answer: Answer) -> None:
+def test_conditions(headers: dict[str, str], answer: RangeDecision) -> None:
     assert decide(headers, etag=ETAG, size=10) == answer
 
 

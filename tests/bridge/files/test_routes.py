@@ -14,8 +14,8 @@ import httpx
 import pytest
 
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.places import Places
 from ftweb.bridge.base.security import AllowedHosts
+from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.files import request
 from ftweb.bridge.files import routes as files_module
 from ftweb.files import Manifest, describe
@@ -345,7 +345,7 @@ async def test_pages_of_our_own_origins_may_read(full: Remote) -> None:
 async def test_excess_downloads_are_told_to_retry(
     full: Remote, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Places, "take", lambda *_: None)
+    monkeypatch.setattr(Slots, "take", lambda *_: None)
     refused = await full.get()
     assert (refused.status_code, refused.headers["retry-after"]) == (503, "1")
     assert refused.text.split(":")[0] == "too_many_connections"
@@ -446,16 +446,16 @@ async def test_a_tab_reports_its_files_and_is_counted(config: BridgeConfig) -> N
     token = {"authorization": f"Bearer {config.identity.join_token}"}
     base = "http://localhost/ftweb/files"
     held = [MANIFEST.id, hidden.id]
-    told = {"browser": "a" * 32, "tab": "b" * 32, "most": 0, "room": 0, "files": held}
+    report = {"browser": "a" * 32, "tab": "b" * 32, "most": 0, "room": 0, "files": held}
     async with httpx.AsyncClient(verify=False, transport=httpx.ASGITransport(files)) as http:
         url = f"{base}/{MANIFEST.id}"
         assert (await http.put(url, json=MANIFEST.to_dict(), headers=token)).is_success
-        assert (await http.put(f"{base}/kept", json=told)).status_code == 401
-        wrongs: list[Any] = [{**told, "tab": ""}, []]
+        assert (await http.put(f"{base}/kept", json=report)).status_code == 401
+        wrongs: list[Any] = [{**report, "tab": ""}, []]
         for wrong in wrongs:
             refused = await http.put(f"{base}/kept", json=wrong, headers=token)
             assert (refused.status_code, refused.text.split(":")[0]) == (422, "bad_manifest")
-        answer = await http.put(f"{base}/kept", json=told, headers=token)
+        answer = await http.put(f"{base}/kept", json=report, headers=token)
         assert answer.json() == {
             "copy": None,
             "give": [MANIFEST.id],

@@ -12,17 +12,17 @@ from typing import Any
 import pytest
 
 from ftweb.bridge import BridgeConfig
-from ftweb.bridge.group.links import Dialed, greet
-from ftweb.bridge.group.sealed import Seal, SealedWire
+from ftweb.bridge.group.links import DialedLink, greet
+from ftweb.bridge.group.nats_links import visit
+from ftweb.bridge.group.tls import TlsContexts, TlsWire
 from ftweb.bridge.nats.address import parse
-from ftweb.bridge.nats.links import visit
 from ftweb.errors import ConnectError
 from ftweb.limits import FRAME_BYTES
 from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
 from tests.bridge.conftest import Bridge
 
-type Opened = tuple[frames.LinkWelcome, SealedWire]
+type Opened = tuple[frames.LinkWelcome, TlsWire]
 
 
 @pytest.fixture
@@ -39,13 +39,13 @@ async def dial(at: Bridge, token: str = "", **changes: Any) -> AsyncIterator[Ope
         "guid": at.config.guid,
     }
     own = at.config.identity.presenter_token
-    seal, hello = Seal(token or own), frames.LinkHello(**fields | changes)
+    contexts, hello = TlsContexts(token or own), frames.LinkHello(**fields | changes)
     if at.config.nats:
         async with visit(parse(at.config.nats), own, "link", prefer=at.origin) as stream:
-            wire = SealedWire(stream, stream.receive, seal.asking)
+            wire = TlsWire(stream, stream.receive, contexts.client)
             yield await greet(wire, hello, "on NATS"), wire
     else:
-        async with Dialed(at.origin, seal, hello) as dialed:
+        async with DialedLink(at.origin, contexts, hello) as dialed:
             yield dialed.welcome, dialed.wire
 
 
@@ -98,7 +98,7 @@ async def test_frames_up_to_the_limit_pass_and_larger_ones_end_the_link(bridge: 
 
 def test_every_release_makes_the_same_certificate() -> None:
     """Otherwise laptops with different releases of ftweb, or of the library, could not link."""
-    certificate = Seal("A presenter's token").certificate
+    certificate = TlsContexts("A presenter's token").certificate
     assert hashlib.sha256(certificate.encode()).hexdigest() == (
         "7f151b9a206bf65d69399373b069e0123fb59a3d137a32578a8d1fbe955a47c9"
     )

@@ -6,7 +6,7 @@ from typing import cast
 
 import pytest
 
-from ftweb.bridge.http.tabs import JOINED_BYTES, Channel, Stream
+from ftweb.bridge.http.tabs import JOINED_BYTES, Channel, TabStream
 from ftweb.bridge.sockets.websocket import SocketWire
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
@@ -24,7 +24,7 @@ class Paper:
         self.written += wire.split(data)
 
 
-def opened() -> tuple[Channel, Stream, Paper]:
+def opened() -> tuple[Channel, TabStream, Paper]:
     paper = Paper()
     channel = Channel("node", cast(SocketWire, paper))
     asked = wire.Open(

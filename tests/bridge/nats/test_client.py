@@ -6,7 +6,7 @@ import asyncio
 import signal
 
 from ftweb.bridge.nats.address import parse
-from ftweb.bridge.nats.client import Client
+from ftweb.bridge.nats.client import NatsClient
 from tests.bridge.conftest import eventually
 from tests.lan.campus import NatsServer
 
@@ -14,7 +14,7 @@ from tests.lan.campus import NatsServer
 async def test_it_reconnects_after_a_reset_in_the_middle_of_sending() -> None:
     async with NatsServer() as server, asyncio.TaskGroup() as tasks:
         (address,) = parse(server.url)
-        client = Client(
+        client = NatsClient(
             address, here="", login="", subjects=(), received=print, on_connected=lambda: None
         )
         running = tasks.create_task(client.run())

@@ -8,7 +8,7 @@ from functools import partial
 
 import pytest
 
-from ftweb.bridge.nats.stream import RESENDS, SEGMENT_BYTES, WINDOW, Stream
+from ftweb.bridge.nats.stream import RESENDS, SEGMENT_BYTES, WINDOW, NatsStream
 from tests.bridge.conftest import PATIENCE
 
 
@@ -32,7 +32,7 @@ async def test_all_bytes_arrive_once_and_in_order(
         for _ in range(copies):
             loop.call_later(chance.random() / 200, ends[to].arrived, number, read, data)
 
-    writer, reader = ends = [Stream(partial(send, to), lambda: None) for to in (1, 0)]
+    writer, reader = ends = [NatsStream(partial(send, to), lambda: None) for to in (1, 0)]
     sent, received = chance.randbytes(3 * WINDOW * SEGMENT_BYTES + seed), bytearray()
     writer.write_binary(sent)
     writer.close()
@@ -45,7 +45,7 @@ async def test_all_bytes_arrive_once_and_in_order(
 async def test_a_peer_that_never_answers_gets_one_window_and_is_dropped() -> None:
     sent: list[int] = []
     ended = asyncio.Event()
-    stream = Stream(lambda number, *_: sent.append(number), ended.set)
+    stream = NatsStream(lambda number, *_: sent.append(number), ended.set)
     stream.write_binary(bytes(WINDOW * SEGMENT_BYTES + 7))
     assert await asyncio.wait_for(stream.receive(), PATIENCE) is None
     assert ended.is_set()
@@ -55,7 +55,7 @@ async def test_a_peer_that_never_answers_gets_one_window_and_is_dropped() -> Non
 
 async def test_writes_of_one_turn_travel_together() -> None:
     sent: list[tuple[int, int, bytes]] = []
-    stream = Stream(lambda number, read, data: sent.append((number, read, data)), lambda: None)
+    stream = NatsStream(lambda number, read, data: sent.append((number, read, data)), lambda: None)
     stream.write_binary(b"one")
     stream.write_binary(b"two")
     await asyncio.sleep(0)

@@ -299,7 +299,7 @@ async def test_too_many_sockets_from_one_address(
 
 async def test_too_many_sockets_in_all(bridge: Bridge, monkeypatch: pytest.MonkeyPatch) -> None:
     await bridge.stop()
-    monkeypatch.setattr("ftweb.bridge.server.make_room", lambda: 1)
+    monkeypatch.setattr("ftweb.bridge.server.raise_client_capacity", lambda: 1)
     await bridge.start()
     first = await bridge.join()
     async with raw(bridge) as late:

@@ -156,7 +156,7 @@ async def test_a_newcomer_is_told_why_a_server_is_of_no_use(
     settings: str, reason: str, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     caplog.set_level(logging.DEBUG)
-    monkeypatch.setattr("ftweb.bridge.nats.links.FIND_SECONDS", 2)
+    monkeypatch.setattr("ftweb.bridge.group.nats_links.FIND_SECONDS", 2)
     async with NatsServer(settings=settings) as server:
         with pytest.raises(ConnectError, match="No NATS server can be used"):
             await ask(Presenter(origin="", token="x", nats=server.url.replace("//", "//secret@")))

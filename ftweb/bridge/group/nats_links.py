@@ -17,11 +17,11 @@ from typing import Final
 
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.group.links import REFUSED_SECONDS, LinkEndpoint, carry_dialed, greet
-from ftweb.bridge.group.sealed import Seal, SealedWire
-from ftweb.bridge.nats.address import Address, derive, parse
+from ftweb.bridge.group.tls import TlsContexts, TlsWire
+from ftweb.bridge.nats.address import NatsAddress, derive, parse
 from ftweb.bridge.nats.embedded import run_server
 from ftweb.bridge.nats.endpoint import EVERYBODY, Beacon, Endpoint, Service
-from ftweb.bridge.nats.stream import Stream
+from ftweb.bridge.nats.stream import NatsStream
 from ftweb.errors import ConnectError
 from ftweb.protocol import frames
 from ftweb.relay.relay import Relay
@@ -43,14 +43,14 @@ class NatsLinks:
         *,
         config: BridgeConfig,
         relay: Relay,
-        seal: Seal,
+        contexts: TlsContexts,
         hello: frames.LinkHello,
         answering: LinkEndpoint,
         bundle: bytes,
     ) -> None:
         self._config = config
         self._links = relay.links
-        self._seal = seal
+        self._contexts = contexts
         self._hello = hello
         self._answering = answering
         self._bundle = bundle
@@ -102,7 +102,7 @@ class NatsLinks:
     async def _dial(self, beacon: Beacon) -> None:
         try:
             with contextlib.closing(self._endpoint.open(beacon.sender, "link")) as stream:
-                wire = SealedWire(stream, stream.receive, self._seal.asking)
+                wire = TlsWire(stream, stream.receive, self._contexts.client)
                 await carry_dialed(self._links, await greet(wire, self._hello, "on NATS"), wire)
         except ConnectError as error:
             if error.code != "connect_failed":
@@ -111,10 +111,10 @@ class NatsLinks:
         finally:
             self._dialed.discard(beacon.sender)
 
-    def _accept(self, service: Service, stream: Stream) -> None:
+    def _accept(self, service: Service, stream: NatsStream) -> None:
         self._start(self._answer(service, stream))
 
-    async def _answer(self, service: Service, stream: Stream) -> None:
+    async def _answer(self, service: Service, stream: NatsStream) -> None:
         with contextlib.closing(stream):
             if service == "link":
                 await self._answering.answer(stream, stream.receive)
@@ -124,8 +124,8 @@ class NatsLinks:
 
 @contextlib.asynccontextmanager
 async def visit(
-    servers: Sequence[Address], presenter_token: str, service: Service, *, prefer: str
-) -> AsyncIterator[Stream]:
+    servers: Sequence[NatsAddress], presenter_token: str, service: Service, *, prefer: str
+) -> AsyncIterator[NatsStream]:
     """A newcomer's stream to a bridge (rule 3).
 
     Raises:

@@ -37,14 +37,14 @@ from ftweb.limits import FRAME_BYTES
 from ftweb.protocol.keys import key_pair
 from ftweb.relay.wire import Prepared, Wire
 
-SEALED_BYTES: Final = FRAME_BYTES + 1024
+TLS_MESSAGE_BYTES: Final = FRAME_BYTES + 1024
 """Largest message: a frame with its length, and 22 bytes of TLS for every 16 KiB."""
 
-PROVING_MESSAGES: Final = 4
+HANDSHAKE_MESSAGES: Final = 4
 """Messages that the other side may send before it has proved itself. TLS needs two or three; more
 would only let a stranger keep us busy."""
 
-UNSEALED: Final = (
+UNENCRYPTED: Final = (
     "One of the two bridges does not encrypt its links, like early builds of ftweb 0.1. Use the"
     " same release of ftweb on both laptops."
 )
@@ -52,7 +52,7 @@ UNSEALED: Final = (
 _LENGTH_BYTES: Final = 4
 
 
-class Seal:
+class TlsContexts:
     """The TLS certificate and contexts derived from a presenter token (rule 1)."""
 
     def __init__(self, presenter_token: str) -> None:
@@ -66,9 +66,9 @@ class Seal:
         with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             path = Path(folder) / "link.pem"
             path.write_bytes(encrypted + self.certificate.encode())
-            self.asking = self._context(ssl.PROTOCOL_TLS_CLIENT, path, password)
-            self.answering = self._context(ssl.PROTOCOL_TLS_SERVER, path, password)
-        self.answering.num_tickets = 0  # no resumption: every link does a full handshake
+            self.client = self._context(ssl.PROTOCOL_TLS_CLIENT, path, password)
+            self.server = self._context(ssl.PROTOCOL_TLS_SERVER, path, password)
+        self.server.num_tickets = 0  # no resumption: every link does a full handshake
 
     def _context(self, protocol: ssl._SSLMethod, path: Path, password: bytes) -> ssl.SSLContext:
         context = ssl.SSLContext(protocol)
@@ -100,11 +100,11 @@ _UNPROVEN: Final = frozenset({"CERTIFICATE_VERIFY_FAILED", "PEER_DID_NOT_RETURN_
 """OpenSSL's error reasons for a peer that does not know the presenter token."""
 
 
-class EndedError(Exception):
+class LinkEndedError(Exception):
     """The other side has ended the link, or the network has."""
 
 
-class Socket(Protocol):
+class LinkSocket(Protocol):
     """What carries a link below the seal: a WebSocket, or a stream over NATS."""
 
     @property
@@ -118,12 +118,12 @@ class Socket(Protocol):
     def close(self, code: int, reason: str = "") -> None: ...
 
 
-class SealedWire(Wire):
+class TlsWire(Wire):
     """One end of a link. ``receive`` returns the socket's next message, or None at its end."""
 
     def __init__(
         self,
-        socket: Socket,
+        socket: LinkSocket,
         receive: Callable[[], Awaitable[bytes | str | None]],
         context: ssl.SSLContext,
     ) -> None:
@@ -155,21 +155,21 @@ class SealedWire(Wire):
     def close(self, code: int, reason: str = "") -> None:
         self._socket.close(code, reason)
 
-    async def prove(self) -> None:
+    async def handshake(self) -> None:
         """Have both sides prove that they know the presenter token.
 
         Raises:
             FrameError: ``bad_token``: the peer does not know it; ``bad_frame``: it sent no TLS.
-            EndedError: the link has ended.
+            LinkEndedError: the link has ended.
         """
-        await self._do(self._tls.do_handshake, most=PROVING_MESSAGES)
+        await self._do(self._tls.do_handshake, most=HANDSHAKE_MESSAGES)
 
     async def read(self) -> str:
         """The next frame's text.
 
         Raises:
             FrameError: the frame is too large, is not UTF-8, or was tampered with.
-            EndedError: the link has ended.
+            LinkEndedError: the link has ended.
         """
         length = int.from_bytes(await self._read(_LENGTH_BYTES))
         if length > FRAME_BYTES:
@@ -184,7 +184,7 @@ class SealedWire(Wire):
         while missing := count - len(found):
             piece = await self._do(partial(self._tls.read, missing))
             if not piece:
-                raise EndedError
+                raise LinkEndedError
             found += piece
         return found
 
@@ -202,9 +202,9 @@ class SealedWire(Wire):
             message = await self._receive() if most > 0 else b""
             most -= 1
             if message is None:
-                raise EndedError
+                raise LinkEndedError
             if isinstance(message, str):
-                raise FrameError(UNSEALED)
+                raise FrameError(UNENCRYPTED)
             if not message:
                 raise FrameError("A link carries TLS in binary messages, and nothing else.")
             self._incoming.write(message)
@@ -214,7 +214,7 @@ class SealedWire(Wire):
             self._socket.write_binary(self._outgoing.read())
 
 
-def _failure(error: ssl.SSLError) -> FrameError | EndedError:
+def _failure(error: ssl.SSLError) -> FrameError | LinkEndedError:
     """Why TLS has ended a link."""
     said = error.reason or ""
     if said in _UNPROVEN:
@@ -225,5 +225,5 @@ def _failure(error: ssl.SSLError) -> FrameError | EndedError:
             code="bad_token",
         )
     if "_ALERT_" in said:
-        return EndedError(said)  # the peer has given up
+        return LinkEndedError(said)  # the peer has given up
     return FrameError(f"What came over a link is not what a bridge of this server sent ({said}).")
