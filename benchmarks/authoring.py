@@ -23,8 +23,9 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from _common import ROOT, finish, machine, say, summary
 from playwright.sync_api import Browser, Error, sync_playwright
+from shared import ROOT
+from shared.results import finish, machine, say, summary
 
 from ftweb.testing.classroom import Classroom
 from tests.lan.browsers import find_chromium

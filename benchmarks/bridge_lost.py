@@ -6,7 +6,7 @@ down and frames silently vanish (``--mode down``). The clock runs until each pho
 acknowledgement for a vote cast after the fault. That includes finding the other bridge and electing
 a host. A newcomer then reads the ledger at the second bridge.
 
-``_losses.py`` explains ``--append``, ``--timeline`` and the baseline.
+``losses.py`` explains ``--append``, ``--timeline`` and the baseline.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ import statistics
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 
-from _losses import Run, kill_laptop, main, run_of, timeline, votes_while
+from shared.losses import Run, kill_laptop, main, run_of, timeline, votes_while
 
 from tests.e2e.classroom import APPS, two_laptops
 

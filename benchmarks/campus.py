@@ -1,8 +1,8 @@
 """A campus: 20 bridges over two NATS servers, 3,000 clients, and a host in Chromium.
 
-Each bridge has a subnet of its own, with its share of the clients (``_voter.py``). The subnets
-reach the NATS servers, but not one another. Votes are cast on a fixed schedule, and a wait counts
-from the scheduled moment. So it includes any delay of this script.
+Each bridge has a subnet of its own, with its share of the clients (``shared/light_client.py``). The
+subnets reach the NATS servers, but not one another. Votes are cast on a fixed schedule, and a wait
+counts from the scheduled moment. So it includes any delay of this script.
 
 All scenes run at 100 votes a second:
 
@@ -28,12 +28,12 @@ import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
-from _common import percentile, say
-from _figures import Figure
-from _scenes import Experiment
-from _voter import Voter
-from load import Cpu
 from playwright.async_api import async_playwright
+from shared.cpu import Cpu
+from shared.experiment import Experiment
+from shared.figures import Figure
+from shared.light_client import Voter
+from shared.results import percentile, say
 
 from ftweb.bridge.base.capacity import raise_client_capacity
 from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, only_class, until

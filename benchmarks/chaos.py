@@ -26,8 +26,8 @@ import traceback
 from collections import Counter
 from typing import Any
 
-from _common import finish, machine, say, summary
 from playwright.async_api import TimeoutError as PlaywrightTimeout
+from shared.results import finish, machine, say, summary
 
 from tests.e2e import sleep
 from tests.e2e.classroom import APPS, Classroom, Tab, classroom

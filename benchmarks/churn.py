@@ -17,8 +17,8 @@ import statistics
 import time
 
 import psutil  # type: ignore[import-untyped]  # it ships no types
-from _common import finish, machine
-from _figures import Figure, Measurements
+from shared.figures import Figure, Measurements
+from shared.results import finish, machine
 
 from tests.e2e.classroom import APPS, Classroom, classroom
 from tests.e2e.rooms import Room

@@ -19,9 +19,9 @@ from collections import Counter
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
 
-from _common import finish, machine, say
-from _figures import Figure, Measurements
-from _losses import FORGET
+from shared.figures import Figure, Measurements
+from shared.losses import FORGET
+from shared.results import finish, machine, say
 
 from tests.e2e.classroom import APPS, Classroom, Tab, classroom, until
 from tests.e2e.ledger import Report, compare, report_of

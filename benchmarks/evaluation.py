@@ -16,20 +16,13 @@ import time
 from pathlib import Path
 from typing import Any
 
-from _common import ROOT, say
-from _figures import Figure, Series
-from _plots import THEMES, draw, medians, number, table
+from shared import ROOT
+from shared.figures import Figure, Series
+from shared.plots import THEMES, draw, medians, number, table
+from shared.results import say
 
-PARTS = (
-    "traffic",
-    "raft_paper",
-    "raft_future",
-    "downloads",
-    "server_tree",
-    "two_faults",
-    "peers",
-    "campus",
-)
+PAPERS = ("traffic", "raft_paper", "raft_future", "downloads", "server_tree", "two_faults")
+PARTS = (*PAPERS, "peers", "campus")
 LONG_PARTS = ("endurance", "churn")
 """These take an hour each, so they run only when they are named."""
 
@@ -37,6 +30,14 @@ PAGE = ROOT / "docs" / "evaluation.md"
 PLOTS = ROOT / "docs" / "evaluation"
 DATA = PLOTS / "data"
 PLACE = re.compile(r"(<!-- figure: (\w+)\.(\w+) -->\n).*?(<!-- end -->)", re.DOTALL)
+
+
+def module_of(part: str) -> str:
+    return f"papers.{part}" if part in PAPERS else part
+
+
+def figures_of(part: str) -> dict[str, Figure]:
+    return importlib.import_module(module_of(part)).FIGURES
 
 
 def runs_of(part: str, data: Path = DATA) -> list[dict[str, Any]]:
@@ -56,8 +57,9 @@ def run(part: str) -> bool:
     """Run a part, and keep its result only if all its checks passed."""
     say(f"# {part}")
     began = time.monotonic()
-    command = [sys.executable, str(ROOT / "benchmarks" / f"{part}.py")]
-    done = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
+    command = [sys.executable, "-m", module_of(part)]
+    here = Path(__file__).parent
+    done = subprocess.run(command, cwd=here, stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode:
         say(done.stdout)
         return False
@@ -91,7 +93,7 @@ def figure_of(part: str, key: str) -> tuple[Figure, Series, Series]:
     """A figure, with its values in the latest run and in the one before."""
     runs: list[Series] = [run["figures"].get(key, {}) for run in runs_of(part)]
     runs += [{}, {}]
-    return importlib.import_module(part).FIGURES[key], runs[0], runs[1]
+    return figures_of(part)[key], runs[0], runs[1]
 
 
 def block(part: str, key: str) -> str:

@@ -21,8 +21,8 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, say
-from _files import Bridge, get, make, put, right
+from shared.files import Bridge, get, make, put, right
+from shared.results import finish, machine, say
 
 from tests.e2e.classroom import Tab, classroom
 from tests.e2e.files import FILES, past, saved, saving_to, share, shared

@@ -14,7 +14,7 @@ import asyncio
 import time
 from typing import Any
 
-from _common import finish, machine, summary
+from shared.results import finish, machine, summary
 
 from tests.e2e.classroom import classroom
 

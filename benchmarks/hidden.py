@@ -19,7 +19,7 @@ from collections.abc import Callable
 from operator import itemgetter
 from typing import Any
 
-from _common import finish, machine
+from shared.results import finish, machine
 
 from ftweb.app import Changed, Machine, patch
 from ftweb.protocol import frames

@@ -26,13 +26,15 @@ from collections.abc import AsyncIterator
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, percentile, say, summary
+from shared import ROOT
+from shared.results import finish, machine, percentile, say, summary
 
 from tests.e2e.classroom import Bridge, until
+from tests.flyweb.reference.odd import PATTERN
 from tests.lan.browsers import find_chromium
 from tests.lan.lan import Host, Lan
 
-REFERENCE = Path(__file__).resolve().parent.parent / "tests" / "flyweb" / "reference"
+REFERENCE = ROOT / "tests" / "flyweb" / "reference"
 
 SIZES = (223_000_000, 12_000_000, 49_000, 6_600)
 """The file sizes in the migrating-downloads paper."""
@@ -126,11 +128,7 @@ class Measuring:
 
     def content(self, size: int) -> bytes:
         """The expected body of ``/large/SIZE``."""
-        sys.path.insert(0, str(REFERENCE))
-        import odd  # type: ignore[import-not-found]
-
-        pattern: bytes = odd.PATTERN
-        return (pattern * (size // len(pattern) + 1))[:size]
+        return (PATTERN * (size // len(PATTERN) + 1))[:size]
 
     def start(self, port: int, size: int, *words: str) -> subprocess.Popen[str]:
         """Start a download."""

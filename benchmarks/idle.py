@@ -18,8 +18,8 @@ import random
 from pathlib import Path
 from typing import Any
 
-from _common import count, finish, machine, say
-from load import Cpu
+from shared.cpu import Cpu
+from shared.results import count, finish, machine, say
 
 from tests.e2e.classroom import APPS, Tab, classroom
 from tests.e2e.rooms import Room, close, fill

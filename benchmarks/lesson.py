@@ -1,7 +1,7 @@
 """A lesson with phones that lock, wake, roam and leave: how long do the awake ones wait?
 
 The ledger app (``on_quorum_loss="continue"``) runs on a laptop that is wired to the access point
-and never fails. Each phone is a Chromium on the busy Wi-Fi, and follows ``_lesson_script.py``.
+and never fails. Each phone is a Chromium on the busy Wi-Fi, and follows ``lesson_script.py``.
 
 1. Each tap sends one vote to ftweb and one to the baseline, from the same page.
 2. A wait runs from the tap to the answer, or to the end of the page or of the run if none came.
@@ -14,7 +14,7 @@ and never fails. Each phone is a Chromium on the busy Wi-Fi, and follows ``_less
 It fails if a ledger is wrong, a vote is refused or unanswered, a page reports an error, or ftweb's
 longest wait exceeds the baseline's by more than a second.
 
-Baseline: plain Starlette with SQLite and a client that reconnects (``_plain_ledger.py``).
+Baseline: plain Starlette with SQLite and a client that reconnects (``ledger_server.py``).
 """
 
 from __future__ import annotations
@@ -35,11 +35,11 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, percentile, say, summary
-from _lesson_script import Step, write
-from _plain_ledger import RECONNECTING_CLIENT
 from playwright.async_api import ConsoleMessage, async_playwright
-from traffic import PlainServer
+from shared.baselines import PlainServer
+from shared.lesson_script import Step, write
+from shared.programs.ledger_server import RECONNECTING_CLIENT
+from shared.results import finish, machine, percentile, say, summary
 
 from tests.e2e import sleep
 from tests.e2e.classroom import APPS, PATIENCE, Classroom, Tab, only_class, until

@@ -14,7 +14,7 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import Any
 
-from _common import finish, machine, say
+from shared.results import finish, machine, say
 from websockets.asyncio.client import connect
 from websockets.asyncio.server import ServerConnection, serve
 

@@ -21,18 +21,19 @@ import random
 import sys
 import time
 from collections.abc import AsyncIterator
-from pathlib import Path
 from typing import Any
 
 import psutil  # type: ignore[import-untyped]  # it ships no types
-from _common import count, finish, machine, say, summary
+from shared import PROGRAMS
+from shared.baselines import serving
+from shared.cpu import Cpu
+from shared.results import count, finish, machine, say, summary
 
 from tests.e2e.classroom import VOTING, Classroom, Tab, classroom, until
 from tests.e2e.rooms import Room, close, fill, memory
 from tests.lan.browsers import Device
 from tests.lan.lan import Host
 
-BASELINE_PORT = 9009
 VOTE_BYTES = 170
 """A ``request`` frame with a vote in it."""
 
@@ -40,7 +41,7 @@ POLL = {"type": "create_poll", "kind": "single", "question": "Load?", "options":
 
 
 async def run_clients(host: Host, **options: Any) -> dict[str, Any]:
-    script = Path(__file__).with_name("_clients.py")
+    script = PROGRAMS / "load_clients.py"
     said = await asyncio.to_thread(
         host.run, sys.executable, script, json.dumps(options), timeout=180.0
     )
@@ -78,70 +79,8 @@ async def tabs_vote(tabs: list[Tab], poll_id: str, chooser: random.Random) -> li
     return [value for value in took if value is not None]
 
 
-class Cpu:
-    """The processor seconds that groups of processes use inside the block, by thread name."""
-
-    def __init__(self, groups: dict[str, list[int]]) -> None:
-        self._groups = groups
-        self.used: dict[str, Any] = {}
-
-    def _read(self) -> dict[str, dict[str, float]]:
-        return {name: seconds_of(pids) for name, pids in self._groups.items()}
-
-    def __enter__(self) -> Cpu:
-        self._before, self._began = self._read(), time.perf_counter()
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        for name, after in self._read().items():
-            before = self._before[name]
-            used = {thread: now - before.get(thread, 0.0) for thread, now in after.items()}
-            most = dict(sorted(used.items(), key=lambda one: -one[1])[:THREADS])
-            most = {thread: round(seconds, 2) for thread, seconds in most.items()}
-            self.used[name] = {"all": round(sum(used.values()), 2), **most}
-        self.used["wall"] = round(time.perf_counter() - self._began, 2)
-
-
-THREADS = 6
-"""How many of each group's busiest threads are reported."""
-
-
-def seconds_of(pids: list[int]) -> dict[str, float]:
-    """Processor seconds by thread name. A tab's workers are called DedicatedWorker."""
-    found: dict[str, float] = {}
-    ticks = os.sysconf("SC_CLK_TCK")
-    for pid in pids:
-        for task in Path(f"/proc/{pid}/task").glob("*/stat"):
-            with contextlib.suppress(OSError):
-                name, _, rest = task.read_text().partition("(")[2].rpartition(")")
-                user, system = rest.split()[11:13]
-                found[name] = found.get(name, 0.0) + (int(user) + int(system)) / ticks
-    return found
-
-
-@contextlib.asynccontextmanager
-async def serving(made: Classroom, script: str, *more: str) -> AsyncIterator[tuple[int, str]]:
-    """Run a baseline server on the laptop. Yield its process id and address."""
-    laptop, crowd = made.bridge.host, made.lan.host("crowd")
-    server = laptop.popen(
-        sys.executable, Path(__file__).with_name(script), laptop.address, str(BASELINE_PORT), *more
-    )
-    try:
-        async with asyncio.timeout(20):
-            while True:
-                try:
-                    (await asyncio.to_thread(crowd.connect, laptop.address, BASELINE_PORT)).close()
-                    break
-                except OSError:
-                    await asyncio.sleep(0.05)
-        yield server.pid, f"{laptop.address}:{BASELINE_PORT}"
-    finally:
-        server.kill()
-        server.wait()
-
-
 async def baseline(made: Classroom, clients: int) -> dict[str, Any]:
-    async with serving(made, "_echo.py") as (_, address):
+    async with serving(made, "echo_server.py") as (_, address):
         crowd, url = made.lan.host("crowd"), f"ws://{address}/"
         return await run_clients(
             crowd, kind="echo", url=url, count=clients, text="v" * VOTE_BYTES, seed=1

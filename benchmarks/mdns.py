@@ -16,7 +16,7 @@ import json
 import time
 from typing import Any
 
-from _common import finish, machine, say, summary
+from shared.results import finish, machine, say, summary
 
 from tests.e2e.classroom import VOTING, Classroom, classroom
 

@@ -6,7 +6,7 @@ down (``--mode cut``). The phones elect a host over data channels. The clock sto
 acknowledgement of a vote cast after the fault. Nobody new can join, so a phone reads the ledger:
 every acknowledged vote must be there exactly once. The laptop restarts for the next run.
 
-``_losses.py`` explains ``--append``, ``--timeline`` and the baseline.
+``losses.py`` explains ``--append``, ``--timeline`` and the baseline.
 """
 
 from __future__ import annotations
@@ -17,7 +17,7 @@ import contextlib
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 
-from _losses import Run, kill_laptop, main, run_of, timeline, votes_while
+from shared.losses import Run, kill_laptop, main, run_of, timeline, votes_while
 
 from tests.e2e.classroom import APPS, Classroom, classroom
 

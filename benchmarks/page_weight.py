@@ -22,8 +22,8 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from _common import finish, machine
 from playwright.async_api import Request, async_playwright
+from shared.results import finish, machine
 
 from tests.e2e.classroom import VOTING, Bridge, Tab, with_standbys
 from tests.lan.browsers import LAPTOP, PHONE, Device

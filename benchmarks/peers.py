@@ -7,7 +7,7 @@ No app repeats a vote or filters duplicates: that is left to the libraries.
 The systems run one after another, ftweb in real browsers. A vote that a peer loses is a result; one
 that ftweb loses is an error.
 
-The first run installs the versions that ``_peers/`` pins into ``build/peers``.
+The first run installs the versions that ``shared/peers/`` pins into ``build/peers``.
 """
 
 from __future__ import annotations
@@ -26,13 +26,12 @@ import time
 from asyncio.subprocess import PIPE, Process
 from collections import Counter
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
-from _common import ROOT
-from _figures import Figure, Measurements
-from _losses import FORGET, kill_laptop
-from _scenes import Experiment
+from shared import ROOT
+from shared.experiment import Experiment
+from shared.figures import Figure, Measurements
+from shared.losses import FORGET, kill_laptop
 
 from tests.e2e.classroom import APPS, Classroom, classroom, until
 from tests.e2e.ledger import Acknowledged, Report, compare, report_of
@@ -52,7 +51,7 @@ PEERS = {
     "pysyncobj": "PySyncObj",
 }
 
-SOURCE = Path(__file__).with_name("_peers")
+SOURCE = ROOT / "benchmarks" / "shared" / "peers"
 INSTALLED = ROOT / "build" / "peers"
 
 VOTERS = 3

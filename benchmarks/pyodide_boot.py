@@ -18,22 +18,20 @@ import argparse
 import asyncio
 import os
 import shutil
-import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from _common import ROOT, finish, machine, say, summary
 from playwright.async_api import Playwright, async_playwright
+from shared import ROOT
+from shared.results import finish, machine, say, summary
 
+from scripts import build_pyodide
 from tests.e2e.classroom import VOTING, Bridge, Tab
 from tests.lan.browsers import PHONE, Device
 from tests.lan.device import AnyDevice
 from tests.lan.lan import Lan
-
-sys.path.insert(0, str(ROOT / "scripts"))
-import build_pyodide
 
 READY = """() => new Promise((resolve) => {
   const look = () => {

@@ -5,7 +5,7 @@ bridge``, and ``--clients`` Python clients connected to the first. Each run star
 kills everything on the first laptop. Each client is timed until the second bridge tells it of a
 host. Then all vote at once, and a newcomer reads the ledger.
 
-``_losses.py`` explains ``--append``. Baseline: all clients vote at once before the kill.
+``losses.py`` explains ``--append``. Baseline: all clients vote at once before the kill.
 """
 
 from __future__ import annotations
@@ -17,11 +17,11 @@ import json
 import statistics
 import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
-from pathlib import Path
 from typing import Any
 
-from _common import percentile
-from _losses import Run, kill_laptop, main
+from shared import PROGRAMS
+from shared.losses import Run, kill_laptop, main
+from shared.results import percentile
 
 from tests.e2e.classroom import APPS, Classroom, two_laptops
 
@@ -35,7 +35,7 @@ class Crowd:
         self.out = made.lan.directory / "crowd"
         with self.out.open("w") as out:
             self.process = made.lan.host("crowd").popen(
-                *(sys.executable, Path(__file__).with_name("_crowd.py")),
+                *(sys.executable, PROGRAMS / "reconnecting_clients.py"),
                 *(made.bridge.join_url, str(count)),
                 stdout=out.fileno(),
             )

@@ -15,7 +15,7 @@ from collections import defaultdict
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, say, summary
+from shared.results import finish, machine, say, summary
 
 from tests.e2e import sleeping
 from tests.e2e.classroom import Classroom, classroom

@@ -22,9 +22,9 @@ from collections import defaultdict
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, say, summary
 from playwright.async_api import Playwright, async_playwright
 from pyodide_boot import copy_tree, python_path, unexpected
+from shared.results import finish, machine, say, summary
 
 from tests.e2e.classroom import APPS, Classroom, Tab, until
 from tests.lan.browsers import Device

@@ -8,7 +8,7 @@ Two more times are reported: until every phone has such an acknowledgement, and 
 after the old host was certainly gone is acknowledged. A newcomer then reads the ledger: every
 acknowledged vote must be there exactly once. The laptop's tab hosts again before the next run.
 
-``_losses.py`` explains ``--append``, ``--timeline`` and the baseline.
+``losses.py`` explains ``--append``, ``--timeline`` and the baseline.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ import contextlib
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 
-from _losses import Run, main, run_of, timeline, votes_while
+from shared.losses import Run, main, run_of, timeline, votes_while
 
 from tests.e2e.classroom import APPS, Classroom, classroom
 from tests.lan.browsers import Device

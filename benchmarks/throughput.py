@@ -15,11 +15,12 @@ import json
 import statistics
 import sys
 from dataclasses import asdict, dataclass
-from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, say, summary
-from load import Cpu, serving
+from shared import PROGRAMS
+from shared.baselines import serving
+from shared.cpu import Cpu
+from shared.results import finish, machine, say, summary
 
 from tests.e2e.classroom import APPS, Classroom, classroom, until
 from tests.lan.browsers import Device
@@ -46,7 +47,7 @@ async def run(
     """One run of the clients. ``parts`` names the processes whose processor time is wanted."""
     gate = made.lan.directory / "gate"
     options = json.dumps({**asdict(load), "address": address, "token": token, "gate": str(gate)})
-    command = sys.executable, Path(__file__).with_name("_closed_loop.py"), options
+    command = sys.executable, PROGRAMS / "closed_loop_clients.py", options
     running = asyncio.create_task(
         asyncio.to_thread(made.lan.host("crowd").run, *command, timeout=180.0)
     )
@@ -94,7 +95,7 @@ async def compare(made: Classroom, load: Load, runs: int) -> dict[str, Any]:
     address, token = f"{bridge.host.address}:{bridge.port}", bridge.info["join_token"]
     database = bridge.directory / f"plain-{load.clients}.sqlite3"
     ours, plain = [], []
-    async with serving(made, "_plain.py", str(database)) as (pid, other):
+    async with serving(made, "sqlite_server.py", str(database)) as (pid, other):
         for _ in range(runs):
             ours.append(await run(made, load, parts, address=address, token=token))
             await check_and_clear(made, load.clients * load.votes)

@@ -28,7 +28,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, say, summary
+from shared.results import finish, machine, say, summary
 
 import ftweb
 from ftweb.errors import FtwebError

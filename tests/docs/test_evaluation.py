@@ -24,7 +24,7 @@ def test_the_tables_match_the_saved_runs(evaluation: ModuleType) -> None:
 def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
     page = evaluation.PAGE.read_text("utf-8")
     for part in (*evaluation.PARTS, *evaluation.LONG_PARTS):
-        for key in importlib.import_module(part).FIGURES:
+        for key in evaluation.figures_of(part):
             assert f"<!-- figure: {part}.{key} -->" in page
     for plot in re.findall(r"\(evaluation/([^#]+)#", page):
         assert (evaluation.PLOTS / plot).is_file()

@@ -6,10 +6,11 @@ import statistics
 from pathlib import Path
 
 import matplotlib as mpl
-from _figures import Figure, Series
 from matplotlib import figure as canvas
 from matplotlib import ticker
 from matplotlib.axes import Axes
+
+from shared.figures import Figure, Series
 
 type Medians = dict[str, dict[str, float]]
 

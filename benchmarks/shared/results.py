@@ -18,12 +18,9 @@ import statistics
 import subprocess
 import sys
 from collections.abc import Sequence
-from pathlib import Path
 from typing import Any
 
-ROOT = Path(__file__).resolve().parent.parent
-if str(ROOT) not in sys.path:  # so that `python benchmarks/x.py` finds tests.lan and tests.e2e
-    sys.path.insert(0, str(ROOT))
+from tests.lan.lan import MissingError, check_possible
 
 
 def summary(values: Sequence[float]) -> dict[str, float | int]:
@@ -62,8 +59,6 @@ def machine() -> dict[str, Any]:
 
 def has_namespaces() -> bool:
     """Without them all hosts are one (``tests/lan/one_machine.py``), and figures mean less."""
-    from tests.lan.lan import MissingError, check_possible  # needs sys.path as set above
-
     try:
         check_possible()
     except MissingError:

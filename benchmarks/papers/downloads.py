@@ -28,10 +28,10 @@ from collections import Counter
 from collections.abc import Awaitable, Callable, Sequence
 from pathlib import Path
 
-from _common import ROOT
-from _figures import Figure, Measurements
-from _files import make, put, right
-from _scenes import Experiment
+from shared import PROGRAMS, ROOT
+from shared.experiment import Experiment
+from shared.figures import Figure, Measurements
+from shared.files import make, put, right
 
 from ftweb.client.downloads import download
 from ftweb.client.fetch import PIECE_BYTES, fetch
@@ -76,7 +76,7 @@ class Plain(Bridge):
     """The baseline: uvicorn serves the folder ``app``, and is started and killed like a bridge."""
 
     async def start(self, patience: float = 30) -> None:
-        command = (ROOT / "benchmarks" / "_static.py", self.app, self.host.address, str(self.port))
+        command = (PROGRAMS / "static_server.py", self.app, self.host.address, str(self.port))
         self.process = self.host.popen(sys.executable, *command, stdout=subprocess.PIPE)
         assert self.process.stdout is not None
         with self.process.stdout as said:

@@ -17,11 +17,11 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from contextvars import ContextVar
 from typing import Any
 
-from _common import ROOT
-from _scenes import Experiment
 from playwright.async_api import Playwright, async_playwright
 
 import ftweb
+from shared import ROOT
+from shared.experiment import Experiment
 from tests.e2e.classroom import Bridge, FurtherBridge, Tab, until
 from tests.lan.browsers import LAPTOP, Device
 from tests.lan.lan import Host, Lan

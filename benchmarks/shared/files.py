@@ -13,9 +13,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from _common import ROOT
-
 from ftweb.files import Manifest, chunk_bytes_for, describe
+from shared import ROOT
 from tests.lan import memory
 
 

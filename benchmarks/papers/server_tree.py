@@ -14,9 +14,9 @@ import functools
 import time
 from collections.abc import Callable
 
-from _chat import PATIENCE, Chat, Server, absentee, register, run
-from _figures import Figure, Measurements
-from _scenes import Experiment
+from shared.chat import PATIENCE, Chat, Server, absentee, register, run
+from shared.experiment import Experiment
+from shared.figures import Figure, Measurements
 
 from tests.e2e.classroom import until
 

@@ -13,9 +13,9 @@ import argparse
 import asyncio
 import statistics
 
-from _cluster import REST_SECONDS, Cluster, Plan, Setup, now, run
-from _common import percentile
-from _figures import Figure, Measurements
+from shared.cluster import REST_SECONDS, Cluster, Plan, Setup, now, run
+from shared.figures import Figure, Measurements
+from shared.results import percentile
 
 from tests.lan.lan import Host
 

@@ -20,13 +20,14 @@ import time
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
-from _common import ROOT, finish, machine, say
-from _figures import Measurements
 from playwright.async_api import async_playwright
 
 from ftweb.raft.settings import Settings
+from shared.figures import Measurements
+from shared.results import finish, machine, say
 from tests.e2e.classroom import Classroom, Tab, until
 from tests.lan.browsers import Device
 from tests.lan.lan import Lan
@@ -215,7 +216,7 @@ async def running(setup: Setup, problems: list[str]) -> AsyncIterator[Cluster]:
     """A cluster at rest on a LAN of its own. Errors in its pages are added to the problems."""
     with Lan() as lan:
         lan.ftweb = (sys.executable, "-c", FTWEB_WITH_APP)
-        app = shutil.copytree(ROOT / "benchmarks" / "apps" / "lines", lan.directory / "lines")
+        app = shutil.copytree(Path(__file__).with_name("lines_app"), lan.directory / "lines")
         with (app / "app.py").open("a", encoding="utf-8") as code:
             code.write(f"\nuse_timeout({setup.timeout}, adaptive={setup.adaptive})\n")
         async with async_playwright() as playwright:

@@ -15,9 +15,9 @@ import time
 from pathlib import Path
 
 import psutil  # type: ignore[import-untyped]  # it ships no types
-from _chat import Chat, Server, absentee, run
-from _figures import Figure, Measurements
-from _scenes import Experiment
+from shared.chat import Chat, Server, absentee, run
+from shared.experiment import Experiment
+from shared.figures import Figure, Measurements
 
 CLIENTS = 8
 POSTS = 8

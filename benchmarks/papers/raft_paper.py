@@ -18,8 +18,8 @@ import asyncio
 from collections.abc import Mapping
 from signal import SIGKILL, SIGSTOP, Signals
 
-from _cluster import DEFAULT_TIMEOUT, REST_SECONDS, Cluster, Plan, Scene, Setup, now, run
-from _figures import Figure, Measurements
+from shared.cluster import DEFAULT_TIMEOUT, REST_SECONDS, Cluster, Plan, Scene, Setup, now, run
+from shared.figures import Figure, Measurements
 
 from ftweb.limits import CHANGES_PER_SECOND
 

@@ -8,8 +8,8 @@ import time
 import traceback
 from collections.abc import AsyncIterator
 
-from _common import finish, machine, say
-from _figures import Measurements
+from shared.figures import Measurements
+from shared.results import finish, machine, say
 
 
 class Experiment:

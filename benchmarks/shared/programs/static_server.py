@@ -1,6 +1,6 @@
 """The baseline of downloads.py: one folder under plain uvicorn.
 
-Usage: _static.py FOLDER ADDRESS PORT; prints a line when it listens.
+Usage: static_server.py FOLDER ADDRESS PORT; prints a line when it listens.
 """
 
 from __future__ import annotations

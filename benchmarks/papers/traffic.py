@@ -13,7 +13,7 @@ This is the evaluation that the FTCS paper proposes in section 4. A class grows 
 5. Every page must end up with every vote, exactly once. Only ``ack="leader"`` may lose some, and
    only with its host.
 
-Baseline: the same page at a plain Starlette server (``_plain_ledger.py``).
+Baseline: the same page at a plain Starlette server (``ledger_server.py``).
 """
 
 from __future__ import annotations
@@ -25,16 +25,16 @@ import itertools
 import shutil
 import socket
 import subprocess
-import sys
 import time
 from collections.abc import Awaitable, Sequence
 from pathlib import Path
 from typing import Any
 
-from _figures import Figure, Measurements
-from _losses import kill_laptop
-from _scenes import Experiment
 from playwright.async_api import Page, async_playwright
+from shared.baselines import PlainServer
+from shared.experiment import Experiment
+from shared.figures import Figure, Measurements
+from shared.losses import kill_laptop
 
 from tests.e2e.classroom import APPS, Bridge, Classroom, Tab, only_class, until
 from tests.e2e.ledger import Outcome, compare, report_of
@@ -133,25 +133,6 @@ class Meter:
         lines = Path(f"/proc/{self._resident.pid}/net/dev").read_text().splitlines()[2:]
         received = {row[0]: int(row[1]) for row in map(str.split, lines)}
         return (self._looped + sum(received[f"{one.host.port}:"] for one in devices)) / 1000
-
-
-class PlainServer(Bridge):
-    """The baseline, in place of the bridge."""
-
-    async def start(self, patience: float = 30) -> None:
-        program = Path(__file__).with_name("_plain_ledger.py")
-        arguments = str(self.port), self.app / "pages", self.data
-        self.process = self.host.popen(sys.executable, program, *arguments)
-        self.info = {"join_token": "", "presenter_url": f"http://localhost:{self.port}/"}
-
-        async def listens() -> bool:
-            try:
-                self.host.connect("127.0.0.1", self.port).close()
-            except ConnectionRefusedError:
-                return False
-            return True
-
-        await until(listens, patience)
 
 
 def server_for(system: str, lan: Lan) -> Bridge:

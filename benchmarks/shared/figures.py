@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
-from _common import say
+from shared.results import say
 
 type Series = dict[str, dict[str, list[float]]]
 """The raw values of one figure, by series and then by x."""

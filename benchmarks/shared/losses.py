@@ -25,8 +25,7 @@ from collections.abc import Awaitable, Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from _common import finish, machine, say, summary
-
+from shared.results import finish, machine, say, summary
 from tests.e2e.classroom import Classroom, Tab
 from tests.e2e.ledger import Outcome, voting
 

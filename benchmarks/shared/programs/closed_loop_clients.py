@@ -18,7 +18,7 @@ from collections import deque
 from pathlib import Path
 from typing import Any
 
-from _clients import pass_through
+from load_clients import pass_through
 from websockets.asyncio.client import ClientConnection, connect
 
 from ftweb.protocol import codec, frames

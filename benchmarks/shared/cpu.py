@@ -1,0 +1,50 @@
+"""Processor time of groups of processes, read from ``/proc``."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+from pathlib import Path
+from typing import Any
+
+
+class Cpu:
+    """The processor seconds that groups of processes use inside the block, by thread name."""
+
+    def __init__(self, groups: dict[str, list[int]]) -> None:
+        self._groups = groups
+        self.used: dict[str, Any] = {}
+
+    def _read(self) -> dict[str, dict[str, float]]:
+        return {name: seconds_of(pids) for name, pids in self._groups.items()}
+
+    def __enter__(self) -> Cpu:
+        self._before, self._began = self._read(), time.perf_counter()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        for name, after in self._read().items():
+            before = self._before[name]
+            used = {thread: now - before.get(thread, 0.0) for thread, now in after.items()}
+            most = dict(sorted(used.items(), key=lambda one: -one[1])[:THREADS])
+            most = {thread: round(seconds, 2) for thread, seconds in most.items()}
+            self.used[name] = {"all": round(sum(used.values()), 2), **most}
+        self.used["wall"] = round(time.perf_counter() - self._began, 2)
+
+
+THREADS = 6
+"""How many of each group's busiest threads are reported."""
+
+
+def seconds_of(pids: list[int]) -> dict[str, float]:
+    """Processor seconds by thread name. A tab's workers are called DedicatedWorker."""
+    found: dict[str, float] = {}
+    ticks = os.sysconf("SC_CLK_TCK")
+    for pid in pids:
+        for task in Path(f"/proc/{pid}/task").glob("*/stat"):
+            with contextlib.suppress(OSError):
+                name, _, rest = task.read_text().partition("(")[2].rpartition(")")
+                user, system = rest.split()[11:13]
+                found[name] = found.get(name, 0.0) + (int(user) + int(system)) / ticks
+    return found
