@@ -1,6 +1,9 @@
 /**
  * The part of msgpack that frames between a bridge and a page use: nil, booleans, integers, text,
  * bytes and arrays. Anything else is an error.
+ *
+ * `@msgpack/msgpack` would add 5 KB to flyweb.js, cannot refuse floats or deep nesting, and writes
+ * half a surrogate pair, as in a close reason that was cut short, as bytes that the bridge refuses.
  */
 
 export type Packed = null | boolean | number | string | Uint8Array | readonly Packed[];
