@@ -11,6 +11,7 @@ import type { FtwebStatus } from "../protocol/page-status";
 import { ConnectError, RequestError } from "../protocol/errors";
 import type { Failure, Welcome } from "../protocol/frames";
 import { toPayload, type Json } from "../protocol/json";
+import type { Addressee } from "./addressee";
 import type { Sealer } from "./sealing";
 import { StateCopy } from "./state";
 
@@ -73,12 +74,6 @@ function callSafely<T>(call: (value: T) => void, value: T): void {
       throw error;
     });
   }
-}
-
-/** A device and its sealing key. The key may come from anyone: it is checked against the id. */
-export interface Addressee {
-  readonly deviceId: string;
-  readonly key: string;
 }
 
 /** A request whose provisional reply has changed. */

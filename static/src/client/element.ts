@@ -7,11 +7,11 @@
 
 import type { FtwebStatus } from "../protocol/page-status";
 import type { Unsubscribe } from "./connection";
-import { mayContinue, showLine, shownState } from "./shown";
+import { mayContinue, showLine, shownState, type Connect } from "./shown";
 
 export type Watch = (watcher: (status: FtwebStatus) => void) => Unsubscribe;
 
-export function defineStatusElement(watch: Watch): void {
+export function defineStatusElement(watch: Watch, connect: Connect): void {
   if (customElements.get("ftweb-status") !== undefined) return;
   class StatusElement extends HTMLElement {
     private unsubscribe: Unsubscribe | undefined;
@@ -22,7 +22,7 @@ export function defineStatusElement(watch: Watch): void {
       this.dataset["testid"] ??= "status";
       this.unsubscribe = watch((status) => {
         this.dataset["state"] = shownState(status);
-        showLine(this, status.text, mayContinue(status));
+        showLine(this, status.text, mayContinue(status), connect);
       });
     }
 

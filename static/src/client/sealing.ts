@@ -19,7 +19,7 @@ import { CipherSuite } from "hpke";
 import type { RequestError } from "../protocol/errors";
 import type { Json } from "../protocol/json";
 import type { Secrets } from "../protocol/proof";
-import type { Addressee } from "./connection";
+import type { Addressee } from "./addressee";
 
 const SUITE = new CipherSuite(KEM_DHKEM_X25519_HKDF_SHA256, KDF_HKDF_SHA256, AEAD_ChaCha20Poly1305);
 const INFO = { info: utf8("ftweb sealed value") };

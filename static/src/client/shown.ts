@@ -1,6 +1,10 @@
 /** What `<ftweb-status>` and the kit's `showStatus` have in common. */
 
 import type { Condition, FtwebStatus } from "../protocol/page-status";
+import type { Connection } from "./connection";
+
+/** The page's `connect`, so that the button shares the page's own connection. */
+export type Connect = () => Promise<Connection>;
 
 /**
  * The state that people are shown. Sleeping phones can keep a class provisional for a whole lesson,
@@ -23,27 +27,25 @@ export function showLine(
   element: Element,
   text: string,
   withButton: boolean,
+  connect: Connect,
   label = "Continue without them",
 ): void {
   if (element.textContent === (withButton ? `${text} ${label}` : text)) return;
   element.textContent = text;
-  if (withButton) element.append(" ", continueButton(label));
+  if (withButton) element.append(" ", continueButton(label, connect));
 }
 
-function continueButton(label: string): HTMLButtonElement {
+function continueButton(label: string, connect: Connect): HTMLButtonElement {
   const button = document.createElement("button");
   button.type = "button";
   button.className = "plain";
   button.textContent = label;
   button.setAttribute("data-testid", "continue-without");
-  button.addEventListener("click", () => void goOn());
+  button.addEventListener("click", () => void goOn(connect));
   return button;
 }
 
-async function goOn(): Promise<void> {
-  // The URL that pages import, so that this shares the page's own connection.
-  // oxlint-disable-next-line import/no-absolute-path
-  const { connect } = await import("/ftweb/client.js");
+async function goOn(connect: Connect): Promise<void> {
   const connection = await connect();
   connection.continueWithoutThem();
   connection.close();

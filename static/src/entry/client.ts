@@ -436,4 +436,4 @@ export async function sha256(text: string): Promise<string> {
 }
 
 Object.assign(globalThis, { ftweb: Object.freeze({ status: (): FtwebStatus => status }) });
-defineStatusElement(watchStatus);
+defineStatusElement(watchStatus, connect);

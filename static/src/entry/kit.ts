@@ -3,6 +3,8 @@
  * makes the examples look alike; docs/javascript-api.md describes it.
  */
 
+// oxlint-disable-next-line import/no-absolute-path -- the page's own copy, with its connection
+import { connect } from "/ftweb/client.js";
 import type { FtwebStatus } from "../protocol/page-status";
 import { mayContinue, showLine, shownState } from "../client/shown";
 import type { StayAwake } from "../kit/awake";
@@ -36,8 +38,10 @@ declare const FTWEB_BUILD: string;
 export function showStatus(status: FtwebStatus, own: OwnWords = {}): void {
   const parts: Record<string, (element: Element) => void> = {
     status: (element) => setText(element, stateInWords(status, own)),
-    advice: (element) =>
-      showLine(element, adviceInWords(status, own), mayContinue(status), own.continueWithout),
+    advice: (element) => {
+      const advice = adviceInWords(status, own);
+      showLine(element, advice, mayContinue(status), connect, own.continueWithout);
+    },
     hosting: (element) => showHosting(element, status, own),
     "stay-awake": (element) => void offerToStayAwake(element, status.ready, own),
   };

@@ -2,10 +2,14 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 
+import type { Connection } from "../../src/client/connection";
 import { mayContinue, showLine, shownState } from "../../src/client/shown";
 import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
 import { playDocument } from "../support/elements";
+
+const connect = (): never => assert.fail("nothing was pressed");
 
 test("a student's page is not coloured as provisional", () => {
   const status = toStatus(NOTHING_KNOWN, "provisional");
@@ -24,11 +28,24 @@ test("only a presenter may continue, and only if devices are what is missing", (
 
 test("the button stays the same one while it is offered", () => {
   const line = playDocument();
-  showLine(document.body, "Asleep.", true);
+  showLine(document.body, "Asleep.", true, connect);
   const [button] = line.all("button");
   assert.equal(button?.getAttribute("data-testid"), "continue-without");
-  showLine(document.body, "Asleep.", true);
+  showLine(document.body, "Asleep.", true, connect);
   assert.equal(line.all("button")[0], button);
-  showLine(document.body, "Asleep.", false);
+  showLine(document.body, "Asleep.", false, connect);
   assert.equal(line.textContent, "Asleep.");
+});
+
+test("the button continues over a connection of its own, and closes it", async () => {
+  const calls: string[] = [];
+  const connection = {
+    continueWithoutThem: () => void calls.push("continue"),
+    close: () => void calls.push("close"),
+  } as Connection;
+  const line = playDocument();
+  showLine(document.body, "Asleep.", true, () => Promise.resolve(connection));
+  line.all("button")[0]?.dispatchEvent(new Event("click"));
+  await setImmediate();
+  assert.deepEqual(calls, ["continue", "close"]);
 });
