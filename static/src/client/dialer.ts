@@ -1,18 +1,18 @@
 /**
  * Opens a socket to one of several targets, and takes the first that opens.
  *
- * 1. Targets are tried in order, and each attempt starts before the previous one has ended (as in
- *    RFC 8305): a dead address stays silent for long, and must not hold up the others. If an
- *    attempt fails, the next one starts at once.
- * 2. The second target always waits for a jittered moment. The first is usually the lost bridge,
- *    and all its clients would arrive at the next one in the same instant.
- * 3. A socket counts only when it is open: then a process has answered, not just the kernel.
- * 4. `failed` is called when all are closed, or DIAL_MS after the last attempt began.
- * 5. A socket that is still connecting is kept for the next round, which opens no second one to the
- *    same target. On bad Wi-Fi, or at a busy bridge, a new attempt would start over what the old
- *    one had almost finished. The socket is taken whenever it opens.
- * 6. After KEEP_MS it is replaced. `afresh` replaces all but the newest, since the device may have
- *    slept, and a socket from before that never opens.
+ * - Targets are tried in order, and each attempt starts before the previous one has ended (as in
+ *   RFC 8305): a dead address stays silent for long, and must not hold up the others. If an
+ *   attempt fails, the next one starts at once.
+ * - The second target always waits for a jittered moment. The first is usually the lost bridge,
+ *   and all its clients would arrive at the next one in the same instant.
+ * - A socket counts only when it is open: then a process has answered, not just the kernel.
+ * - `failed` is called when all are closed, or DIAL_MS after the last attempt began.
+ * - A socket that is still connecting is kept for the next round, which opens no second one to the
+ *   same target. On bad Wi-Fi, or at a busy bridge, a new attempt would start over what the old
+ *   one had almost finished. The socket is taken whenever it opens.
+ * - After KEEP_MS it is replaced. `afresh` replaces all but the newest, since the device may have
+ *   slept, and a socket from before that never opens.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";
@@ -28,7 +28,7 @@ export interface Dialed {
 interface Attempt {
   readonly socket: Socket;
   readonly begun: number;
-  /** Cancels its KEEP_MS timer (rule 6). */
+  /** Cancels its KEEP_MS timer. */
   readonly cancel: Cancel;
 }
 
@@ -60,7 +60,7 @@ export class Dialer {
     this.next();
   }
 
-  /** Drop all but the most recent attempts (rule 6). */
+  /** Drop all but the most recent attempts. */
   afresh(): void {
     const now = this.clock.now();
     for (const [name, { begun }] of this.attempts) {
@@ -132,7 +132,7 @@ export class Dialer {
     }
   }
 
-  /** The remaining jitter delay (rule 2). */
+  /** The remaining jitter delay. */
   private spread(): number {
     return this.begun > 1 ? 0 : Math.max(0, this.spreadUntil - this.clock.now());
   }

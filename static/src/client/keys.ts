@@ -1,16 +1,16 @@
 /**
  * A page's identity and secrets: its device key and its tokens.
  *
- * 1. Each page load has its own random id. A duplicated tab copies sessionStorage, and two
- *    pages must never share an id, so it is stored there only with unanswered requests
- *    (unanswered.ts).
- * 2. The browser profile has one device key, in localStorage. It allows one ballot for each device.
- *    It is never sent, nor is the presenter token (protocol/proof.ts).
- * 3. The join token comes in the fragment of the address, which is never sent to a server. It is
- *    stored for the origin, so that a reload or the bare address works. A presenter token is stored
- *    only for its own page, so that the voters' page in the same browser has no more rights than
- *    others.
- * 4. Without storage (storage.ts) the secrets last as long as the page.
+ * - Each page load has its own random id. A duplicated tab copies sessionStorage, and two
+ *   pages must never share an id, so it is stored there only with unanswered requests
+ *   (unanswered.ts).
+ * - The browser profile has one device key, in localStorage. It allows one ballot for each device.
+ *   It is never sent, nor is the presenter token (protocol/proof.ts).
+ * - The join token comes in the fragment of the address, which is never sent to a server. It is
+ *   stored for the origin, so that a reload or the bare address works. A presenter token is stored
+ *   only for its own page, so that the voters' page in the same browser has no more rights than
+ *   others.
+ * - Without storage (storage.ts) the secrets last as long as the page.
  */
 
 import type { Store } from "./storage";

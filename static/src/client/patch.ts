@@ -1,14 +1,14 @@
 /**
  * JSON Patch (RFC 6902) on immutable values.
  *
- * 1. `applyPatch` copies only the containers on the paths to the changes, each once, and shares the
- *    rest. So the cost does not depend on the size of the state, which may be 4 MiB and change 20
- *    times a second on a phone. A frame with 50 votes copies the 500 ballots once, not 50 times.
- * 2. It is strict: if an operation does not fit, it throws, and the caller fetches the whole state.
- *    Otherwise a copy could drift unnoticed.
- * 3. Keys are data: `__proto__` and `constructor` are members like any other, as they are in
- *    Python. (Existing libraries either skip them or copy the whole document.)
- * 4. Results are frozen. Only new parts need it, since shared ones already are.
+ * - `applyPatch` copies only the containers on the paths to the changes, each once, and shares the
+ *   rest. So the cost does not depend on the size of the state, which may be 4 MiB and change 20
+ *   times a second on a phone. A frame with 50 votes copies the 500 ballots once, not 50 times.
+ * - It is strict: if an operation does not fit, it throws, and the caller fetches the whole state.
+ *   Otherwise a copy could drift unnoticed.
+ * - Keys are data: `__proto__` and `constructor` are members like any other, as they are in
+ *   Python. (Existing libraries either skip them or copy the whole document.)
+ * - Results are frozen. Only new parts need it, since shared ones already are.
  */
 
 import { isArray, isContainer, type Json, type JsonObject } from "../protocol/json";

@@ -2,23 +2,23 @@
  * Keeps a page connected: opens one socket to the group, checks that it works, and replaces it
  * (targets.ts says where, dialer.ts how).
  *
- * 1. A socket is usable once its `welcome` arrives. Without one it is dropped after WELCOME_MS.
- * 2. It is pinged every `ping_seconds`, and while an answer is `expected`, after QUIET_MS of
- *    silence. A socket that carries the host's heartbeats needs no pings.
- * 3. If a bridge is silent for SUSPECT_MS after a ping, the page tries another bridge, if there is
- *    one, and after ROAM_MS a tab as well. It keeps the socket until the new one is open. After
- *    PONG_MS the socket is given up, even if it claims to be open, as on a locked iPhone.
- * 4. If our own timer fired late, this device had stalled, and the bridge gets another ping. While
- *    a whole state may be on its way (from the welcome to the first status, and after a resync) the
- *    bridge gets LOADING_MS, since the pong waits behind it.
- * 5. `probe` pings at once, after the page was hidden or the clock leapt. The socket may be dead
- *    then, so a new one is opened after SUSPECT_MS even if there is no other bridge: a page must be
- *    up to date within two seconds of being shown.
- * 6. A socket that was given up is dropped at once, since its close handshake may never end.
- * 7. Retries have full jitter, since everybody notices the end of a bridge at the same moment. If
- *    there is another bridge, the first retry does not wait.
- * 8. `bad_token` and `version_mismatch` end the connection for good, since trying again cannot
- *    help. With the close code MOVE a bridge asks the page to go to another one.
+ * - A socket is usable once its `welcome` arrives. Without one it is dropped after WELCOME_MS.
+ * - It is pinged every `ping_seconds`, and while an answer is `expected`, after QUIET_MS of
+ *   silence. A socket that carries the host's heartbeats needs no pings.
+ * - If a bridge is silent for SUSPECT_MS after a ping, the page tries another bridge, if there is
+ *   one, and after ROAM_MS a tab as well. It keeps the socket until the new one is open. After
+ *   PONG_MS the socket is given up, even if it claims to be open, as on a locked iPhone.
+ * - If our own timer fired late, this device had stalled, and the bridge gets another ping. While
+ *   a whole state may be on its way (from the welcome to the first status, and after a resync) the
+ *   bridge gets LOADING_MS, since the pong waits behind it.
+ * - `probe` pings at once, after the page was hidden or the clock leapt. The socket may be dead
+ *   then, so a new one is opened after SUSPECT_MS even if there is no other bridge: a page must be
+ *   up to date within two seconds of being shown.
+ * - A socket that was given up is dropped at once, since its close handshake may never end.
+ * - Retries have full jitter, since everybody notices the end of a bridge at the same moment. If
+ *   there is another bridge, the first retry does not wait.
+ * - `bad_token` and `version_mismatch` end the connection for good, since trying again cannot
+ *   help. With the close code MOVE a bridge asks the page to go to another one.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";
@@ -103,7 +103,7 @@ export class ReconnectingSocket {
     this.dialer = new Dialer(clock, {
       opened: (socket, target) => this.opened(socket, target),
       failed: () => {
-        // No target answered. A silent socket may still recover (rule 3).
+        // No target answered. A silent socket may still recover.
         if (this.socket === undefined) this.retry();
       },
     });
@@ -113,7 +113,7 @@ export class ReconnectingSocket {
     return this.welcome !== undefined;
   }
 
-  /** Set whether a frame is expected soon (rule 2). */
+  /** Set whether a frame is expected soon. */
   expect(expected: boolean): void {
     if (expected === this.expects) return;
     this.expects = expected;
@@ -173,7 +173,7 @@ export class ReconnectingSocket {
     this.send({ type: "resync" });
   }
 
-  /** Check now whether the socket still works (rule 5). */
+  /** Check now whether the socket still works. */
   probe(): void {
     if (!this.running) return;
     if (this.connected) this.ping(true);
@@ -314,7 +314,7 @@ export class ReconnectingSocket {
     return this.loading !== undefined && now - this.loading.since < LOADING_MS;
   }
 
-  /** Rule 2. */
+  /** Schedule the next ping: the periodic one, or an earlier one if a frame is overdue. */
   private pingLater(): void {
     const now = this.clock.now();
     if (this.pingedAt !== undefined) this.nextPing = now + this.pingEvery;

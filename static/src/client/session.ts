@@ -2,26 +2,26 @@
  * Makes a request happen exactly once, whatever happens to sockets and hosts. No I/O: frames in,
  * frames and results out. Python follows the same rules (tests/vectors/sessions.json).
  *
- * 1. A client session is a number from the log, and outlives sockets and hosts. The client asks for
- *    it when there is a host (`open_session`), and again until it comes.
- * 2. Every request has the next serial, which is never reused, not even in a later session, since a
- *    late reply could be taken for another's. The request is kept until its reply arrives, and
- *    repeated unchanged. Replicas answer a serial that they know from their cache.
- * 3. Bridges do not queue requests, so the client keeps them while there is no host. When `status`
- *    names a new (epoch, term, host), and on each new socket, it sends all of them again in order.
- * 4. A frame may be lost without any other sign, so a request that has waited for REPEAT_MS is sent
- *    again on the next tick.
- * 5. `acknowledged` is the serial below the lowest one kept: replicas may drop the replies up to
- *    it.
- * 6. After `session_expired` nobody can tell whether a request of that session was run, so all that
- *    were sent fail with that code. Requests that were never sent go into the next session.
- * 7. If a bridge refuses the frames as malformed twice in a row, it would do so for ever and close
- *    the connection each time. So all requests that were sent fail with the bridge's code.
- * 8. A provisional reply may still change (`outcome`). The last PROVISIONAL_KEPT such requests are
- *    kept with their replies, so that the page can be told what has changed.
- * 9. A page may stop waiting (`abort`). An unsent request is dropped and the later ones are
- *    renumbered, since a host would wait for the missing serial. A request that was already sent
- *    stays, and its result is ignored.
+ * - A client session is a number from the log, and outlives sockets and hosts. The client asks for
+ *   it when there is a host (`open_session`), and again until it comes.
+ * - Every request has the next serial, which is never reused, not even in a later session, since a
+ *   late reply could be taken for another's. The request is kept until its reply arrives, and
+ *   repeated unchanged. Replicas answer a serial that they know from their cache.
+ * - Bridges do not queue requests, so the client keeps them while there is no host. When `status`
+ *   names a new (epoch, term, host), and on each new socket, it sends all of them again in order.
+ * - A frame may be lost without any other sign, so a request that has waited for REPEAT_MS is sent
+ *   again on the next tick.
+ * - `acknowledged` is the serial below the lowest one kept: replicas may drop the replies up to
+ *   it.
+ * - After `session_expired` nobody can tell whether a request of that session was run, so all that
+ *   were sent fail with that code. Requests that were never sent go into the next session.
+ * - If a bridge refuses the frames as malformed twice in a row, it would do so for ever and close
+ *   the connection each time. So all requests that were sent fail with the bridge's code.
+ * - A provisional reply may still change (`outcome`). The last PROVISIONAL_KEPT such requests are
+ *   kept with their replies, so that the page can be told what has changed.
+ * - A page may stop waiting (`abort`). An unsent request is dropped and the later ones are
+ *   renumbered, since a host would wait for the missing serial. A request that was already sent
+ *   stays, and its result is ignored.
  *
  * `drain` returns the new frames and results, and forgets them.
  */
@@ -138,7 +138,7 @@ export class Session {
     else this.send(serial, pending, now);
   }
 
-  /** Rule 9. */
+  /** Stop waiting for a request, and withdraw it if it has not been sent. */
   abort(id: number): void {
     const unsent = Array.from(this.pending).filter(([, { sentAt }]) => sentAt === undefined);
     const known = unsent.some(([, pending]) => pending.id === id);
@@ -192,7 +192,7 @@ export class Session {
     }
   }
 
-  /** Rule 8. Like messages, outcomes may be sent again, so duplicates are dropped. */
+  /** A provisional reply has changed. Outcomes may be sent again, so duplicates are dropped. */
   outcome(outcome: Outcome, now: number): void {
     if (outcome.index <= this.turnedAt) return;
     this.turnedAt = outcome.index;
@@ -287,7 +287,7 @@ export class Session {
     this.out.push({ type: "open_session" });
   }
 
-  /** Rule 6. */
+  /** Fail the requests that were sent in the expired session, and ask for a new one. */
   private expire(failure: Failure, now: number): void {
     this.expired = this.session ?? this.expired;
     this.session = undefined;

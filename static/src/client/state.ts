@@ -1,12 +1,12 @@
 /**
  * The page's copy of the app's state, kept up to date by the change stream.
  *
- * 1. A whole `state` replaces the copy if it is newer. After a reconnect a bridge whose replica
- *    lags may send an older one.
- * 2. A `change` applies only to the position that it names. Older ones are ignored. After any other
- *    gap the page asks for the whole state.
- * 3. Within an epoch the index grows. Another epoch is another history, whatever its number: it
- *    begins with a whole state, and earlier positions mean nothing in it.
+ * - A whole `state` replaces the copy if it is newer. After a reconnect a bridge whose replica
+ *   lags may send an older one.
+ * - A `change` applies only to the position that it names. Older ones are ignored. After any other
+ *   gap the page asks for the whole state.
+ * - Within an epoch the index grows. Another epoch is another history, whatever its number: it
+ *   begins with a whole state, and earlier positions mean nothing in it.
  *
  * The net worker follows the stream with only a `Position`, for `hello` and to notice gaps at once.
  * The page holds the value in a `StateCopy`, so only patches pass between the two.

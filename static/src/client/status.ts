@@ -1,13 +1,13 @@
 /**
  * Sums up the connection for the user, in one word and one sentence.
  *
- * 1. "offline": no bridge can be reached, because of this device or because of the bridge. Also if
- *    only a tab relays and there is no quorum: usually this device is cut off then.
- * 2. "no-quorum": there is a bridge, but too many replicas are missing or silent.
- * 3. "taking-over": there is a bridge and a quorum, but no host right now.
- * 4. "no-bridge": the tabs continue on their own, and nobody new can join.
- * 5. "provisional": all is well here, but part of the group is unreachable.
- * 6. "connected": all is well.
+ * - "offline": no bridge can be reached, because of this device or because of the bridge. Also if
+ *   only a tab relays and there is no quorum: usually this device is cut off then.
+ * - "no-quorum": there is a bridge, but too many replicas are missing or silent.
+ * - "taking-over": there is a bridge and a quorum, but no host right now.
+ * - "no-bridge": the tabs continue on their own, and nobody new can join.
+ * - "provisional": all is well here, but part of the group is unreachable.
+ * - "connected": all is well.
  *
  * Short interruptions are not shown: the first four appear only after a delay (see PATIENCE). Until
  * then the previous state stays.

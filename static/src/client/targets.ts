@@ -5,18 +5,18 @@
  * that carries the same frames, such as a data channel to a tab that relays. `Bridges.add` adds
  * those.
  *
- * 1. The page's own origin, its *home*, is always a target, since its bridge may come back.
- * 2. The others come from the last `status`. They are kept when the connection is lost, which is
- *    when they are needed.
- * 3. After a loss the last bridge is tried first, once, since usually only the socket was lost.
- *    Then come the others. A bridge that is silent, or asked the page to move, is tried last. The
- *    socket to a silent one is still open, in case it answers.
- * 4. A page that lost its bridge chooses at random, weighted so that all bridges get equally many
- *    clients: everybody who lost the same bridge chooses from the same list at the same moment.
- *    A page that is asked to move takes the one with the fewest: its bridge counts on that.
- * 5. A bridge may have several addresses; each round tries the next one of each.
- * 6. Extra targets (`add`) are a fallback, so they come after all bridges. They are left
- *    out as long as the bridge may only be silent because this phone roams.
+ * - The page's own origin, its *home*, is always a target, since its bridge may come back.
+ * - The others come from the last `status`. They are kept when the connection is lost, which is
+ *   when they are needed.
+ * - After a loss the last bridge is tried first, once, since usually only the socket was lost.
+ *   Then come the others. A bridge that is silent, or asked the page to move, is tried last. The
+ *   socket to a silent one is still open, in case it answers.
+ * - A page that lost its bridge chooses at random, weighted so that all bridges get equally many
+ *   clients: everybody who lost the same bridge chooses from the same list at the same moment.
+ *   A page that is asked to move takes the one with the fewest: its bridge counts on that.
+ * - A bridge may have several addresses; each round tries the next one of each.
+ * - Extra targets (`add`) are a fallback, so they come after all bridges. They are left
+ *   out as long as the bridge may only be silent because this phone roams.
  */
 
 import type { Clock } from "../clock";
@@ -198,7 +198,7 @@ export class Bridges implements Targets {
     return good.length === 0 ? [] : [good[this.rounds % good.length] ?? ""];
   }
 
-  /** The origins of all bridges except the one at `last`. Rule 4 picks the first. */
+  /** The origins of all bridges except the one at `last`. The first is chosen by load. */
   private others(last: string, occasion: Occasion): string[] {
     const is = ({ node_id, urls }: BridgeAddress): boolean =>
       node_id === this.met.get(last) || urls.includes(last);

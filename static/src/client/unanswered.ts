@@ -2,17 +2,17 @@
  * Repeats the unanswered requests of an earlier load of this tab. Phones discard hidden pages, tabs
  * crash, and people reload.
  *
- * 1. Each load leaves its requests in the tab's storage, with its page, session and serials
- *    ({@link Left}). The next load repeats them as that client, over a separate socket. So each
- *    takes effect exactly once, whether or not it did before.
- * 2. Nothing new is sent as that client. If it is still alive, as when a tab was duplicated with
- *    its storage, it takes its connection back and repeats the requests itself.
- * 3. Nobody gets the answers. Requests of the new page wait for them, so that an older vote does not
- *    replace a newer one; but only for ORDER_MS while there is a host.
- * 4. A bridge keeps the replica of a client that reconnects. The replica of the earlier load is
- *    gone, so the bridge is told at once. Otherwise a dead host would seem alive.
- * 5. If another server answers at the same address, it does not know that session, and the requests
- *    are dropped.
+ * - Each load leaves its requests in the tab's storage, with its page, session and serials
+ *   ({@link Left}). The next load repeats them as that client, over a separate socket. So each
+ *   takes effect exactly once, whether or not it did before.
+ * - Nothing new is sent as that client. If it is still alive, as when a tab was duplicated with
+ *   its storage, it takes its connection back and repeats the requests itself.
+ * - Nobody gets the answers. Requests of the new page wait for them, so that an older vote does not
+ *   replace a newer one; but only for ORDER_MS while there is a host.
+ * - A bridge keeps the replica of a client that reconnects. The replica of the earlier load is
+ *   gone, so the bridge is told at once. Otherwise a dead host would seem alive.
+ * - If another server answers at the same address, it does not know that session, and the requests
+ *   are dropped.
  */
 
 import * as v from "valibot";
@@ -71,7 +71,7 @@ export class Unanswered {
   private loads: readonly Left[];
   private readonly socket: ReconnectingSocket;
   private session = new Session();
-  /** Rule 3. */
+  /** Ends the wait of the current page's requests. */
   private readonly patience: Alarm;
   private waitedFor = true;
   private readonly noting: Alarm;
@@ -96,14 +96,15 @@ export class Unanswered {
         const node_id = this.loads[0]?.nodeId;
         if (guid !== this.loads[0]?.guid) this.end();
         else if (node_id !== undefined) {
-          this.socket.send({ type: "node_down", node_id, reason: "crashed" }); // rule 4
+          // Otherwise the bridge would take this socket for a sign that the node is alive.
+          this.socket.send({ type: "node_down", node_id, reason: "crashed" });
         }
       },
       received: (frame) => this.received(frame),
       forNode: () => undefined,
       lost: (code) => {
         this.session.disconnected();
-        if (code === REPLACED) this.end(); // rule 2
+        if (code === REPLACED) this.end(); // that page is alive, and repeats them itself
       },
       refused: (error, final) => {
         if (error.fatal) this.session.refused(error);
@@ -203,7 +204,7 @@ export class Unanswered {
     });
   }
 
-  /** Store all unanswered requests (rule 1). */
+  /** Store all unanswered requests. */
   note(): void {
     const [first, ...others] = this.loads;
     const own = this.events.own();

@@ -1,12 +1,12 @@
 /**
  * `/ftweb/flyweb.js`: FlyWeb's `navigator.publishServer` for pages of a bridge; docs/flyweb.md.
  *
- * 1. The page asks the user each time before it publishes.
- * 2. The promise resolves when the server runs and has been announced.
- * 3. A server ends with its page, or with a `close` event when its bridge is lost. The bridge
- *    checks that the page is still there. A frozen page, or one that is cut off, counts as gone.
- * 4. With a state several pages may publish the same server. The promise of each resolves when it is
- *    its turn to answer, and the state is then as the previous page left it.
+ * - The page asks the user each time before it publishes.
+ * - The promise resolves when the server runs and has been announced.
+ * - A server ends with its page, or with a `close` event when its bridge is lost. The bridge
+ *   checks that the page is still there. A frozen page, or one that is cut off, counts as gone.
+ * - With a state several pages may publish the same server. The promise of each resolves when it is
+ *   its turn to answer, and the state is then as the previous page left it.
  */
 
 import * as v from "valibot";

@@ -2,14 +2,14 @@
  * Makes peer connections for the net worker, since browsers allow them only on a page. Loaded when
  * the first one is needed, after the page itself is ready.
  *
- * 1. Each connection has one data channel, agreed on beforehand (`negotiated`), so there is nothing
- *    to wait for. The channel is transferred to the worker as soon as it is made, since no browser
- *    allows that later. Firefox does not allow it at all, so there the page forwards the messages.
- * 2. No STUN and no server: this is one LAN. All candidates are known within milliseconds and
- *    travel inside the description, without trickling.
- * 3. The worker's heartbeats detect a dead connection sooner than the browser does. This module
- *    reports only a definite end. A connection that fails before it was ever made has not ended: a
- *    spare one still connects when the other phone wakes (peers/spares.ts).
+ * - Each connection has one data channel, agreed on beforehand (`negotiated`), so there is nothing
+ *   to wait for. The channel is transferred to the worker as soon as it is made, since no browser
+ *   allows that later. Firefox does not allow it at all, so there the page forwards the messages.
+ * - No STUN and no server: this is one LAN. All candidates are known within milliseconds and
+ *   travel inside the description, without trickling.
+ * - The worker's heartbeats detect a dead connection sooner than the browser does. This module
+ *   reports only a definite end. A connection that fails before it was ever made has not ended: a
+ *   spare one still connects when the other phone wakes (peers/spares.ts).
  */
 
 import type { FromRtc, ToRtc } from "../protocol/workers";
@@ -92,7 +92,7 @@ export class PeerConnections {
     return made;
   }
 
-  /** Forward the channel's messages through a port (rule 1). */
+  /** Forward the channel's messages through a port. */
   private passOn(link: string, channel: RTCDataChannel): MessagePort {
     const { port1, port2 } = new MessageChannel();
     channel.onmessage = (event: MessageEvent<unknown>) => port1.postMessage(event.data);
@@ -116,7 +116,7 @@ export class PeerConnections {
     await this.describe(link, made);
   }
 
-  /** Report our description once it has all candidates (rule 2). */
+  /** Report our description once it has all candidates. */
   private async describe(link: string, made: RTCPeerConnection): Promise<void> {
     await new Promise<void>((resolve) => {
       const look = (): void => {

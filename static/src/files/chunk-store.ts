@@ -2,12 +2,12 @@
  * This folder is the files worker: uploads, downloads and copies. This file stores chunks in
  * IndexedDB, the only large storage on insecure origins (no OPFS, Cache API or showSaveFilePicker).
  *
- * 1. Chunks are stored as Blobs, which browsers keep on disk. A Blob made of such Blobs only refers
- *    to them, so a file of a gigabyte is saved without being in memory.
- * 2. A file is stored as its manifest. Its chunks are stored by their hashes, once for all files
- *    that contain them.
- * 3. The size is limited to FILES_KEPT_IN_TAB_BYTES. Copies that are kept only for others are
- *    deleted first (copies.ts), then the files used longest ago, and never a file in use.
+ * - Chunks are stored as Blobs, which browsers keep on disk. A Blob made of such Blobs only refers
+ *   to them, so a file of a gigabyte is saved without being in memory.
+ * - A file is stored as its manifest. Its chunks are stored by their hashes, once for all files
+ *   that contain them.
+ * - The size is limited to FILES_KEPT_IN_TAB_BYTES. Copies that are kept only for others are
+ *   deleted first (copies.ts), then the files used longest ago, and never a file in use.
  */
 
 import { FILES_KEPT_IN_TAB_BYTES } from "./limits";
@@ -120,7 +120,7 @@ export class ChunkStore {
   }
 }
 
-/** The files to evict to stay within the limit (rule 3). `id` is the file being used. */
+/** The files to evict to stay within the limit. `id` is the file being used. */
 export function tooMany(files: readonly Kept[], id: string, inUse: ReadonlySet<string>): string[] {
   const isCopy = ({ copy }: Kept): number => Number(copy === true);
   const kept = [...files].sort((a, b) => isCopy(a) - isCopy(b) || b.usedAt - a.usedAt);

@@ -3,15 +3,15 @@
  * counts them and chooses who keeps one more (ftweb/bridge/files/keepers.py has the other half of
  * these rules).
  *
- * 1. Every FILES_TOLD_SECONDS, and after each change, a tab tells a bridge which complete files it
- *    has. It takes the first bridge by address that answers, so usually all tabs tell the same one.
- *    The answer may name one file to fetch, and files that the bridge wants.
- * 2. One file is fetched at a time, with FILE_STREAMS chunks in memory, like any download. Copies
- *    have their own limits, for each file and in total. They never displace files that somebody
- *    here downloaded, but those may displace copies.
- * 3. A tab without room says so and is not asked: if it has no storage, if the browser's quota or a
- *    limit is reached, and for FULL_SECONDS after saving has failed.
- * 4. A copy is deleted when the app's state has not named the file for FILES_UNNAMED_SECONDS.
+ * - Every FILES_TOLD_SECONDS, and after each change, a tab tells a bridge which complete files it
+ *   has. It takes the first bridge by address that answers, so usually all tabs tell the same one.
+ *   The answer may name one file to fetch, and files that the bridge wants.
+ * - One file is fetched at a time, with FILE_STREAMS chunks in memory, like any download. Copies
+ *   have their own limits, for each file and in total. They never displace files that somebody
+ *   here downloaded, but those may displace copies.
+ * - A tab without room says so and is not asked: if it has no storage, if the browser's quota or a
+ *   limit is reached, and for FULL_SECONDS after saving has failed.
+ * - A copy is deleted when the app's state has not named the file for FILES_UNNAMED_SECONDS.
  */
 
 import * as v from "valibot";

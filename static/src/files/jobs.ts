@@ -1,14 +1,14 @@
 /**
  * The common part of downloads (download.ts) and uploads (upload.ts) in the files worker.
  *
- * 1. Each job has at most FILE_STREAMS chunks in memory. Chunks that arrive go to the chunk store
- *    at once, and chunks to send are slices of files on the disk.
- * 2. A job ends when it is done, cancelled, or refused for good. If holders fail, even all of them,
- *    it only waits.
- * 3. Pausing closes the connections and keeps every byte that has arrived.
- * 4. Slow requests continue; stalled ones are dropped when no byte has moved within the job's
- *    patience. The patience doubles each time, since the next request may use the same bad Wi-Fi,
- *    and returns to normal once a chunk has been downloaded.
+ * - Each job has at most FILE_STREAMS chunks in memory. Chunks that arrive go to the chunk store
+ *   at once, and chunks to send are slices of files on the disk.
+ * - A job ends when it is done, cancelled, or refused for good. If holders fail, even all of them,
+ *   it only waits.
+ * - Pausing closes the connections and keeps every byte that has arrived.
+ * - Slow requests continue; stalled ones are dropped when no byte has moved within the job's
+ *   patience. The patience doubles each time, since the next request may use the same bad Wi-Fi,
+ *   and returns to normal once a chunk has been downloaded.
  */
 
 import { FILE_STALL_SECONDS, FILE_STALL_SECONDS_MOST } from "./limits";

@@ -1,10 +1,10 @@
 /**
  * Uploads in the files worker. They follow the rules in jobs.ts, and these:
  *
- * 1. The worker asks a bridge what it lacks and sends only that. If a request breaks off, it asks
- *    again, perhaps another bridge, so that no chunk is sent twice.
- * 2. Up to FILE_STREAMS chunks are sent at once. Each stall halves their number, down to one, and
- *    each chunk that gets through adds one.
+ * - The worker asks a bridge what it lacks and sends only that. If a request breaks off, it asks
+ *   again, perhaps another bridge, so that no chunk is sent twice.
+ * - Up to FILE_STREAMS chunks are sent at once. Each stall halves their number, down to one, and
+ *   each chunk that gets through adds one.
  */
 
 import * as v from "valibot";

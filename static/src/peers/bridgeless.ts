@@ -2,11 +2,11 @@
  * This folder keeps the group running over data channels when no bridge is left. This file decides
  * when to connect to a relaying tab, and when to return to a bridge.
  *
- * 1. If another tab hosts and the bridge has said so, all is well. If the bridge has not, it must
- *    answer within PROBE_MS, or this page connects to that tab.
- * 2. While there is no bridge, the host keeps looking for one. When it has found one, it tells its
- *    guests where, and they follow.
- * 3. A bridge that was cut off may have begun its own epoch meanwhile: see rejoin.ts.
+ * - If another tab hosts and the bridge has said so, all is well. If the bridge has not, it must
+ *   answer within PROBE_MS, or this page connects to that tab.
+ * - While there is no bridge, the host keeps looking for one. When it has found one, it tells its
+ *   guests where, and they follow.
+ * - A bridge that was cut off may have begun its own epoch meanwhile: see rejoin.ts.
  */
 
 import type { Apart } from "./rejoin";
@@ -83,7 +83,7 @@ export class Bridgeless {
     this.reconsider();
   }
 
-  /** Another tab may host now (rule 1). */
+  /** Connect to the tab that hosts now, unless the bridge knows of it or answers a ping. */
   reconsider(): void {
     const { clock, socket, joining, known } = this.around;
     const { target, host } = joining;
@@ -104,7 +104,7 @@ export class Bridgeless {
     });
   }
 
-  /** Rule 2. Called periodically. */
+  /** While a tab relays, try the bridges' addresses. Called periodically. */
   lookForBridge(): void {
     const { bridges, socket, known } = this.around;
     const { via, status } = known();
@@ -112,7 +112,7 @@ export class Bridgeless {
     if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0) this.seeker.dial(bridges.origins);
   }
 
-  /** Whether to ignore a bridge's frame because it belongs to another history (rule 3). */
+  /** Whether to ignore a bridge's frame because it belongs to another history. */
   isForeign(frame: Payload): boolean {
     const { apart, known } = this.around;
     const { via, heard } = known();

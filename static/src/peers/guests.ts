@@ -1,14 +1,14 @@
 /**
  * Connects this page to another tab's relay, and guests to ours, over data channels.
  *
- * 1. A tab that hosts lets others use its node's relay (ftweb/tab/relay.py): `o` opens, `u` and
- *    `d` carry the frames, `x` ends it. Its own page joins the same way, with no channel between.
- *    A socket is open once `o` has been answered, by an empty `d`: until then the tab may be gone.
- * 2. Pages connect to the host with the highest known (epoch, term).
- * 3. A tab sees neither a guest's token nor its proof. The relay that passed on the signals has
- *    vouched for the page.
- * 4. A tab cannot check proofs of requests. So it ignores guests while a bridge serves, since the
- *    bridge would blame it for forged requests in the log.
+ * - A tab that hosts lets others use its node's relay (ftweb/tab/relay.py): `o` opens, `u` and
+ *   `d` carry the frames, `x` ends it. Its own page joins the same way, with no channel between.
+ *   A socket is open once `o` has been answered, by an empty `d`: until then the tab may be gone.
+ * - Pages connect to the host with the highest known (epoch, term).
+ * - A tab sees neither a guest's token nor its proof. The relay that passed on the signals has
+ *   vouched for the page.
+ * - A tab cannot check proofs of requests. So it ignores guests while a bridge serves, since the
+ *   bridge would blame it for forged requests in the log.
  */
 
 import type { Clock } from "../clock";
@@ -24,7 +24,7 @@ const GOING_AWAY = 1001;
 
 export interface JoiningEvents {
   toNode(message: NetToNode): void;
-  /** A bridge is there, and passes requests to the host (rule 4). */
+  /** A bridge is there, and passes requests to the host. */
   served(): boolean;
 }
 
@@ -49,7 +49,7 @@ export class Joining {
     return this.hosts !== null && isAfter(this.hosts, theirs) ? this.hosts : theirs;
   }
 
-  /** Where to join (rule 2). */
+  /** Where to join: the tab that hosts in the highest (epoch, term), which may be this one. */
   get target(): Target | undefined {
     const { host } = this.peers;
     if (this.hosts !== null && this.host === this.hosts) {

@@ -1,27 +1,27 @@
 /**
  * One data channel to another tab. It does no I/O: it is given a pipe and the time.
  *
- * 1. A message is a letter and a text. A capital letter means that more text follows.
+ * - A message is a letter and a text. A capital letter means that more text follows.
  *
- *    | letter | text | from → to |
- *    |---|---|---|
- *    | `b` | a beat: {@link Beat} as JSON | tab ↔ tab |
- *    | `a` | the number of the beat that is answered | tab ↔ tab |
- *    | `q` | empty: goodbye | tab ↔ tab |
- *    | `s` | the description of a spare connection (spares.ts) | member ↔ member |
- *    | `k` | empty: the first message on a spare connection | member ↔ member |
- *    | `n` | a `raft` frame | node ↔ node |
- *    | `o` | empty: asks to join | client → relay |
- *    | `u` | a frame of the wire protocol | client → relay |
- *    | `d` | the same; an empty one accepts an `o` | relay → client |
- *    | `x` | a close code: the connection has ended | both ways |
+ *   | letter | text | from → to |
+ *   |---|---|---|
+ *   | `b` | a beat: {@link Beat} as JSON | tab ↔ tab |
+ *   | `a` | the number of the beat that is answered | tab ↔ tab |
+ *   | `q` | empty: goodbye | tab ↔ tab |
+ *   | `s` | the description of a spare connection (spares.ts) | member ↔ member |
+ *   | `k` | empty: the first message on a spare connection | member ↔ member |
+ *   | `n` | a `raft` frame | node ↔ node |
+ *   | `o` | empty: asks to join | client → relay |
+ *   | `u` | a frame of the wire protocol | client → relay |
+ *   | `d` | the same; an empty one accepts an `o` | relay → client |
+ *   | `x` | a close code: the connection has ended | both ways |
  *
- * 2. A channel counts as open from the first beat on, and as dead after BEATS_MISSED beats without
- *    a word from the other side. Browsers would take 7 to 17 seconds to notice. That is soon enough
- *    for an idle channel, which has no beats once the last one is answered.
- * 3. Pieces are joined up to the size of a frame; only the tab that relays for us may send more. A
- *    guest that does not read is disconnected, as at a bridge, since it would miss messages.
- * 4. If our own timer fired late, this device had stalled, and the other side gets one more beat.
+ * - A channel counts as open from the first beat on, and as dead after BEATS_MISSED beats without
+ *   a word from the other side. Browsers would take 7 to 17 seconds to notice. That is soon enough
+ *   for an idle channel, which has no beats once the last one is answered.
+ * - Pieces are joined up to the size of a frame; only the tab that relays for us may send more. A
+ *   guest that does not read is disconnected, as at a bridge, since it would miss messages.
+ * - If our own timer fired late, this device had stalled, and the other side gets one more beat.
  */
 
 import * as v from "valibot";
@@ -117,7 +117,7 @@ export class Peer {
     return this.pipe.backlog;
   }
 
-  /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead (rule 2). */
+  /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead. */
   tick(pace: Pace, late: boolean): number {
     const now = this.now();
     if (!this.open) {

@@ -1,25 +1,25 @@
 /**
  * Data channels to other tabs, so that the group can continue without any bridge.
  *
- * 1. Every tab wants a channel to each of the first CHANNELS_WANTED successors, since one of them
- *    hosts next. Members want one to each other member. If both sides want one, the lower node id
- *    calls. Calls are made one at a time, and only while a relay can pass signals on.
- * 2. A tab accepts at most CHANNELS_ACCEPTED, and no second one from the same client while the
- *    first is alive. If two calls cross, because one side did not know yet that both are members,
- *    both ends keep the channel with the lower name. Unneeded channels are closed once all wanted
- *    ones are open and the successors have settled, and never without a bridge.
- * 3. The relay that passed on the signals vouches for the client at the other end. The client
- *    itself says which node it runs, but cannot claim a node for which another client was vouched.
- * 4. A consensus frame is accepted only if it comes from the node that it names as its sender, is
- *    for our own node, and belongs to our own epoch.
- * 5. A node is reported *lost* if its channel has died, or if it is still silent PROBE_MS after a
- *    probe. This is a hint, like a bridge's. The host is probed repeatedly for DOUBT_MS, since a
- *    laptop's bridge and tab end together, but not in the same instant.
- * 6. Where the presenter decides who may host, an untrusted tab's claim to run a node is ignored. A
- *    node that is being removed counts while it is a member.
- * 7. Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
- *    the successors, or it calls again. Members beat as soon as their bridge falls silent.
- * 8. A channel between members has a spare, which replaces it without a relay (spares.ts).
+ * - Every tab wants a channel to each of the first CHANNELS_WANTED successors, since one of them
+ *   hosts next. Members want one to each other member. If both sides want one, the lower node id
+ *   calls. Calls are made one at a time, and only while a relay can pass signals on.
+ * - A tab accepts at most CHANNELS_ACCEPTED, and no second one from the same client while the
+ *   first is alive. If two calls cross, because one side did not know yet that both are members,
+ *   both ends keep the channel with the lower name. Unneeded channels are closed once all wanted
+ *   ones are open and the successors have settled, and never without a bridge.
+ * - The relay that passed on the signals vouches for the client at the other end. The client
+ *   itself says which node it runs, but cannot claim a node for which another client was vouched.
+ * - A consensus frame is accepted only if it comes from the node that it names as its sender, is
+ *   for our own node, and belongs to our own epoch.
+ * - A node is reported *lost* if its channel has died, or if it is still silent PROBE_MS after a
+ *   probe. This is a hint, like a bridge's. The host is probed repeatedly for DOUBT_MS, since a
+ *   laptop's bridge and tab end together, but not in the same instant.
+ * - Where the presenter decides who may host, an untrusted tab's claim to run a node is ignored. A
+ *   node that is being removed counts while it is a member.
+ * - Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
+ *   the successors, or it calls again. Members beat as soon as their bridge falls silent.
+ * - A channel between members has a spare, which replaces it without a relay (spares.ts).
  */
 
 import * as v from "valibot";
@@ -308,7 +308,7 @@ export class Peers {
     this.events.changed();
   }
 
-  /** If two calls crossed, keep only one channel (rule 2). */
+  /** If two calls crossed, keep only one channel. */
   private keepOne(clientId: string): void {
     const same = [...this.links.values()].filter(
       ({ peer }) => peer?.open === true && peer.source.client_id === clientId,
@@ -336,7 +336,7 @@ export class Peers {
     this.events.changed();
   }
 
-  /** Call the next wanted node (rule 1), or close unneeded channels (rule 2). */
+  /** Call the next wanted node, or close unneeded channels. */
   private call(): void {
     const { connected, nodeId, successors } = this.self;
     if (!connected) return;
@@ -351,7 +351,7 @@ export class Peers {
     for (const node of wanted) {
       if (this.to(node) !== undefined) continue;
       complete = false;
-      // After a failure either side calls: the other one may not have noticed it (rule 7).
+      // After a failure either side calls: the other one may not have noticed it.
       if (member && nodeId > node && !this.redials.has(node)) continue;
       if (now < (this.redials.get(node)?.at ?? 0)) continue;
       const id = randomKey();
@@ -412,7 +412,7 @@ export class Peers {
     return peer !== undefined;
   }
 
-  /** Check now whether the peers are still there (rule 5). */
+  /** Check now whether the peers are still there. */
   probe(): void {
     this.doubtUntil = this.clock.now() + DOUBT_MS;
     this.ask(new Set(), () => true);
@@ -435,7 +435,7 @@ export class Peers {
     });
   }
 
-  /** The peer that runs a node (rule 3). */
+  /** The peer that runs a node. */
   private to(node: string): Peer | undefined {
     const there = this.open.filter((peer) => peer.node === node);
     return there.find(({ link }) => this.links.get(link)?.node === node) ?? there[0];
@@ -466,7 +466,7 @@ export class Peers {
     return { every, idle, node: nodeId ?? null, hosts };
   }
 
-  /** Send a beat; the channel closes soon unless the peer answers (rule 7). */
+  /** Send a beat; the channel closes soon unless the peer answers. */
   private doubt(peer: Peer | undefined): void {
     peer?.beat({ ...this.paceFor(peer), every: STANDBY_BEAT_MS });
     this.tickSoon();

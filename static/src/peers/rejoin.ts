@@ -2,13 +2,13 @@
  * Which history to keep when the group has continued without a bridge, and a bridge has begun
  * another one. Python follows the same rules (tests/vectors/apart.json).
  *
- * 1. A member does not leave its history for HOLD_MS after the group was last seen working,
- *    whatever a bridge says, or acknowledged requests would be lost. The host sees the group all
- *    the time; the others may be about to elect the next host.
- * 2. Such a bridge learns our history from `node_up`, and has MEET_MS to adopt it. Until then we
- *    ignore what it says about its own. If it does not, the host moves to the bridge's history, and
- *    the requests acknowledged here are run again there. The bridge asks the host's node for them,
- *    or the node hands them in and ends (tab/node.ts).
+ * - A member does not leave its history for HOLD_MS after the group was last seen working,
+ *   whatever a bridge says, or acknowledged requests would be lost. The host sees the group all
+ *   the time; the others may be about to elect the next host.
+ * - Such a bridge learns our history from `node_up`, and has MEET_MS to adopt it. Until then we
+ *   ignore what it says about its own. If it does not, the host moves to the bridge's history, and
+ *   the requests acknowledged here are run again there. The bridge asks the host's node for them,
+ *   or the node hands them in and ends (tab/node.ts).
  */
 
 import type { Clock } from "../clock";
@@ -38,14 +38,14 @@ export class Apart {
     this.seen = { epoch: this.node.epoch, at: this.clock.now() };
   }
 
-  /** Our node stays in its history, whatever a bridge says (rule 1). */
+  /** Our node stays in its history, whatever a bridge says. */
   get holds(): boolean {
     const { epoch, member } = this.node;
     const lately = this.clock.now() - this.seen.at < HOLD_MS;
     return member && epoch > 0 && epoch === this.seen.epoch && lately;
   }
 
-  /** Whether a frame from a newly reached bridge belongs to another history (rule 2). */
+  /** Whether a frame from a newly reached bridge belongs to another history. */
   isForeign(frame: Payload): boolean {
     if (!this.holds || !this.node.livesOn) {
       this.over();

@@ -2,16 +2,16 @@
  * Spare connections between members. A channel dies while a phone sleeps, and a new one needs
  * signals, which nobody may be left to pass on. A spare has had its signals already.
  *
- * 1. A channel between members gets one spare. The side that called offers it, and the descriptions
- *    travel over the channel itself. So the spare leads to the client that the relay vouched for.
- * 2. Both sides apply the description without its candidates. A connection that knows no address
- *    sends nothing and does not time out, except in Firefox, whose page makes no spares.
- * 3. If the channel is dead and there is no bridge, a tab *knocks*: it adds the candidates. One side
- *    is enough, since a browser answers a knock from any address. Browsers give up after a while,
- *    and the other phone may wake much later, so the knock is repeated.
- * 4. With its first message a spare becomes an ordinary channel, and gets a spare in turn.
- * 5. A spare belongs to a client, and outlasts its node and its membership: a sleeping phone loses
- *    both. Beyond SPARES_KEPT, the oldest one whose channel is dead makes room.
+ * - A channel between members gets one spare. The side that called offers it, and the descriptions
+ *   travel over the channel itself. So the spare leads to the client that the relay vouched for.
+ * - Both sides apply the description without its candidates. A connection that knows no address
+ *   sends nothing and does not time out, except in Firefox, whose page makes no spares.
+ * - If the channel is dead and there is no bridge, a tab *knocks*: it adds the candidates. One side
+ *   is enough, since a browser answers a knock from any address. Browsers give up after a while,
+ *   and the other phone may wake much later, so the knock is repeated.
+ * - With its first message a spare becomes an ordinary channel, and gets a spare in turn.
+ * - A spare belongs to a client, and outlasts its node and its membership: a sleeping phone loses
+ *   both. Beyond SPARES_KEPT, the oldest one whose channel is dead makes room.
  */
 
 import type { Clock } from "../clock";

@@ -2,15 +2,15 @@
  * This folder runs a node in the tab. This file stops a phone with too little memory from trying
  * for ever. Insecure origins have no `deviceMemory`, so it counts crashes.
  *
- * 1. While a replica boots or runs in a visible page, its tab has a mark. The page removes it when
- *    it leaves properly or is hidden, since systems end hidden pages for other reasons.
- * 2. If a page finds a mark when it loads, its tab has crashed.
- * 3. After two crashes within CRASHES_KEPT_MS, or if a replica keeps failing within one page, this
- *    device's pages run without one: they vote, but do not host. After that time they try again,
- *    since another program may have used the memory.
- * 4. A duplicated tab has a copy of the mark. So the page first asks the tab that set it. If that
- *    one answers, nothing has crashed.
- * 5. Without storage crashes are not remembered, and each page tries.
+ * - While a replica boots or runs in a visible page, its tab has a mark. The page removes it when
+ *   it leaves properly or is hidden, since systems end hidden pages for other reasons.
+ * - If a page finds a mark when it loads, its tab has crashed.
+ * - After two crashes within CRASHES_KEPT_MS, or if a replica keeps failing within one page, this
+ *   device's pages run without one: they vote, but do not host. After that time they try again,
+ *   since another program may have used the memory.
+ * - A duplicated tab has a copy of the mark. So the page first asks the tab that set it. If that
+ *   one answers, nothing has crashed.
+ * - Without storage crashes are not remembered, and each page tries.
  */
 
 import type { Store } from "../client/storage";
@@ -62,7 +62,7 @@ export class Crashes {
     this.mark();
   }
 
-  /** Rule 1. Another page's mark is left for `judge`. */
+  /** Mark the tab while a replica runs in a visible page. Another page's mark is left alone. */
   private mark(): void {
     const { session } = this.world;
     if (this.visible && this.running) session.setItem(MARK, this.id);

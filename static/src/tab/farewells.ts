@@ -2,12 +2,12 @@
  * What this tab has to say about its nodes that have ended. A voter's last position is its
  * resignation, without which a bridge may wait for it for ever (ftweb/rejoin/resignation.py).
  *
- * 1. The last few `node_down` frames are sent again on each socket to a bridge: the one that they
- *    were first sent on may have been dead.
- * 2. Positions are stored for the next load of this tab, also that of the running node, which may
- *    end without a word. It is stored whenever it has entries that a bridge may lack.
- * 3. Stored positions are told only when a bridge misses voters. A duplicated tab has a copy of
- *    them, though their node still runs.
+ * - The last few `node_down` frames are sent again on each socket to a bridge: the one that they
+ *   were first sent on may have been dead.
+ * - Positions are stored for the next load of this tab, also that of the running node, which may
+ *   end without a word. It is stored whenever it has entries that a bridge may lack.
+ * - Stored positions are told only when a bridge misses voters. A duplicated tab has a copy of
+ *   them, though their node still runs.
  */
 
 import { Left, readStored, type NodeDown } from "../protocol/frames";
@@ -35,13 +35,13 @@ export class Farewells {
     this.inherited = [];
   }
 
-  /** The frames for a new socket (rule 1). */
+  /** The frames for a new socket. */
   forNewSocket(): readonly NodeDown[] {
     this.told = false;
     return this.said;
   }
 
-  /** The frames for a bridge that misses voters, once for each socket (rule 3). */
+  /** The frames for a bridge that misses voters, once for each socket. */
   forMissingVoters(): NodeDown[] {
     if (this.told) return [];
     this.told = true;
@@ -53,7 +53,7 @@ export class Farewells {
     }));
   }
 
-  /** The text to store (rule 2). */
+  /** The text to store. */
   toStore(running: readonly Left[]): string {
     const ended = this.said.flatMap(({ left = [] }) => left);
     return JSON.stringify([...this.inherited, ...ended, ...running].slice(-2 * KEPT));

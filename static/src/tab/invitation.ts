@@ -1,11 +1,11 @@
 /**
  * Volunteers to stand by, and keeps the invitation (ftweb/relay/invitations.py decides).
  *
- * 1. The page volunteers at each bridge, and again when it is hidden or shown while it waits.
- * 2. An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
- *    does, since another page gets its place then.
- * 3. A page that one bridge has passed over waits for RETURN_MS at the next. The current standbys
- *    are on their way there too, and their places only seem free.
+ * - The page volunteers at each bridge, and again when it is hidden or shown while it waits.
+ * - An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
+ *   does, since another page gets its place then.
+ * - A page that one bridge has passed over waits for RETURN_MS at the next. The current standbys
+ *   are on their way there too, and their places only seem free.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";

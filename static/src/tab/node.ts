@@ -1,24 +1,24 @@
 /**
  * Starts and ends the node worker, and tells the bridge about it.
  *
- * 1. It starts after the page's first paint, since voting comes first, and only by invitation.
- * 2. `node_up` is sent when it has booted, and again on every new socket. So is `node_down` once it
- *    has ended (farewells.ts).
- * 3. A handler that hangs ends its worker (watchdog.ts); the bridge learns which request it was,
- *    so that no host runs it again. A new worker is a new node.
- * 4. Each restart waits longer than the last, until a worker has run for a while. After CRASHES
- *    crashes in CRASHES_MS it is not started again, and this tab votes but does not host. Hanging
- *    handlers do not count, or one bad request in each tab would leave no host. Nor does a worker
- *    that could not be loaded, as on bad Wi-Fi. Later loads of the page do not try either
- *    (`gaveUp`, crashes.ts), unless the app caused the crashes.
- * 5. The bridge may say that the node's epoch is over because another history has replaced it. A
- *    node id is never used in two histories, so a new worker starts at once. The old one first
- *    hands in what others may not know, to this bridge or the next.
- * 6. If a reconnect leads to another bundle or another server, the worker is replaced.
- * 7. It never starts where the presenter has not let this device in. One that is up when the
- *    presenter removes the device keeps running until the bridge says that it has been replaced.
- * 8. A member can *resign*: its `node_down` goes out at once, without waiting for Python, and none
- *    of its later frames does. The worker keeps its log, and comes up again as a new node.
+ * - It starts after the page's first paint, since voting comes first, and only by invitation.
+ * - `node_up` is sent when it has booted, and again on every new socket. So is `node_down` once it
+ *   has ended (farewells.ts).
+ * - A handler that hangs ends its worker (watchdog.ts); the bridge learns which request it was,
+ *   so that no host runs it again. A new worker is a new node.
+ * - Each restart waits longer than the last, until a worker has run for a while. After CRASHES
+ *   crashes in CRASHES_MS it is not started again, and this tab votes but does not host. Hanging
+ *   handlers do not count, or one bad request in each tab would leave no host. Nor does a worker
+ *   that could not be loaded, as on bad Wi-Fi. Later loads of the page do not try either
+ *   (`gaveUp`, crashes.ts), unless the app caused the crashes.
+ * - The bridge may say that the node's epoch is over because another history has replaced it. A
+ *   node id is never used in two histories, so a new worker starts at once. The old one first
+ *   hands in what others may not know, to this bridge or the next.
+ * - If a reconnect leads to another bundle or another server, the worker is replaced.
+ * - It never starts where the presenter has not let this device in. One that is up when the
+ *   presenter removes the device keeps running until the bridge says that it has been replaced.
+ * - A member can *resign*: its `node_down` goes out at once, without waiting for Python, and none
+ *   of its later frames does. The worker keeps its log, and comes up again as a new node.
  */
 
 import * as v from "valibot";
@@ -73,7 +73,7 @@ export interface NodeEvents {
   /** The node is up, and took this long to boot. */
   booted(milliseconds: number): void;
   failed(failure: Failure): void;
-  /** It crashed too often, and is not tried again in this page (rule 4). */
+  /** It crashed too often, and is not tried again in this page. */
   gaveUp(): void;
   /** Send a frame to clients of this tab's relay (peers/guests.ts). */
   toGuests(links: readonly string[], text: string): void;
@@ -102,13 +102,13 @@ export class NodeKeeper {
   private loads = false;
   private visible = true;
   private readonly farewells: Farewells;
-  /** The node has resigned, and is not up again yet (rule 8). */
+  /** The node has resigned, and is not up again yet. */
   private resigned = false;
   /** Consensus may bypass the bridge, which then lacks what the node accepts. */
   private bypassed = false;
   /** The members to which this tab has a data channel. */
   private reaches: readonly string[] = [];
-  /** The node is shutting down and has yet to hand in its requests (rule 5). */
+  /** The node is shutting down and has yet to hand in its requests. */
   private handsIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
   private recalled: string[] = [];
@@ -164,14 +164,14 @@ export class NodeKeeper {
     return this.status?.role === "leader" && this.status.quorum;
   }
 
-  /** The page is invited and may host. Repeated calls do not skip the backoff (rule 4). */
+  /** The page is invited and may host. Repeated calls do not skip the backoff. */
   allow(): void {
     if (this.allowed) return;
     this.allowed = true;
     this.boot();
   }
 
-  /** This device may not host, or not any more (rule 7). */
+  /** This device may not host, or not any more. */
   forbid(): void {
     this.allowed = false;
     if (this.nodeId === undefined) this.end();
@@ -230,7 +230,7 @@ export class NodeKeeper {
     this.update();
   }
 
-  /** Rule 8. If a bridge has `asked`, only with a log that is no longer than the bridge's. */
+  /** Give up membership, and come up as a new node. If a bridge has `asked`, only if it has our log. */
   resign(asked?: Resign): void {
     if (!this.member || this.handsIn || (asked && !isWithin(this.position, asked))) return;
     this.tell("leaving");
@@ -269,7 +269,7 @@ export class NodeKeeper {
     if (this.worker !== undefined) this.ended("crashed");
   }
 
-  /** Its epoch is over: rule 5. */
+  /** Its epoch is over: let the node hand in its requests, then start a new one. */
   renew(): void {
     // A node that is still booting has no epoch.
     if (this.nodeId === undefined || this.handsIn) return;

@@ -4,14 +4,14 @@
  *
  * Pyodide's own snapshot is a plain copy of the memory. That is not enough here:
  *
- * 1. msgspec is a shared library, and the memory points to its data and functions. So it is linked
- *    before Python starts, at the same place in the build and in every tab. Its pointers to Python's
- *    functions are pinned too, since WebKit would number them differently.
- * 2. Only what Python has changed is kept, as XOR with what was there before. A tab has the rest in
- *    Pyodide's binary. And what Pyodide chose for the device stays: iOS has no call trampoline.
- * 3. The time zone is read again.
- * 4. All this uses private parts of Pyodide. So the result is checked against a checksum before any
- *    Python runs, and the caller boots normally if anything throws.
+ * - msgspec is a shared library, and the memory points to its data and functions. So it is linked
+ *   before Python starts, at the same place in the build and in every tab. Its pointers to Python's
+ *   functions are pinned too, since WebKit would number them differently.
+ * - Only what Python has changed is kept, as XOR with what was there before. A tab has the rest in
+ *   Pyodide's binary. And what Pyodide chose for the device stays: iOS has no call trampoline.
+ * - The time zone is read again.
+ * - All this uses private parts of Pyodide. So the result is checked against a checksum before any
+ *   Python runs, and the caller boots normally if anything throws.
  *
  * The file is: length of the header (4 bytes), header (JSON), pages, contents of the files.
  */
@@ -75,7 +75,7 @@ export function write(module: Emscripten, path: string, data: Uint8Array): void 
   module.FS.writeFile(path, data);
 }
 
-/** Rule 1. */
+/** Link a shared library at the same place as in the build, with the same function pointers. */
 export function link(module: Emscripten, { path, pointers }: Library): void {
   const table = module.wasmTable;
   table.grow(TABLE_START + pointers.length - table.length);
