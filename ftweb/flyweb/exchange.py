@@ -68,7 +68,7 @@ class HttpExchange:
         self._opened = opened
         self._sender = sender
         self._credit = Credit(opened.window)
-        self._receipts = Receipts(stream, HTTP_UPLOAD_WINDOW, sender.send)
+        self._receipts = Receipts(stream, HTTP_UPLOAD_WINDOW, sender)
         self._body: Inbox[bytes] = Inbox()
         self._body_ended = ended
         self._asked = not opened.asks

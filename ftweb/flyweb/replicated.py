@@ -51,13 +51,13 @@ class Replicated:
     """The middleware around a server's ASGI app."""
 
     def __init__(self, server: Server, submitter: Submitter) -> None:
-        self.take_up(server)
+        self.reload_app(server)
         self._submitter = submitter
         self._lifespan_state: dict[str, Any] = {}
         self._responses: dict[tuple[str, int], dict[str, Any]] = {}
         """(client, serial) → response, for requests without a key that the host has run."""
 
-    def take_up(self, server: Server) -> None:
+    def reload_app(self, server: Server) -> None:
         """Switch to this server's app."""
         self._server = server
         self._app: App = server.web

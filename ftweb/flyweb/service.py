@@ -15,11 +15,14 @@ import logging
 from collections.abc import Callable
 from typing import Any
 
+from ftweb.app import Server
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.exchange import App, HttpExchange, Message
+from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.socket import WebSocketExchange
 from ftweb.flyweb.streams import Inbox, Sender
+from ftweb.flyweb.submitter import Submitter
 from ftweb.flyweb.wire import Kind
 from ftweb.limits import HTTP_STREAMS
 
@@ -29,20 +32,19 @@ _log = logging.getLogger(__name__)
 class Lifespan:
     """Starts and stops the app with ASGI's lifespan protocol, if the app supports it."""
 
-    def __init__(self, app: App) -> None:
+    def __init__(self) -> None:
         self.state: dict[str, Any] = {}
         self.failed = False
-        self._app = app
         self._events: Inbox[Message] = Inbox()
         self._started = asyncio.Event()
         self._stopped = asyncio.Event()
         self._task: asyncio.Task[None] | None = None
 
-    async def start(self) -> None:
+    async def start(self, app: App) -> None:
         """Start the app on the first call, and wait until it has started."""
         if self._task is None:
             self._events.put({"type": "lifespan.startup"})
-            self._task = asyncio.get_running_loop().create_task(self._run())
+            self._task = asyncio.get_running_loop().create_task(self._run(app))
         await self._started.wait()
 
     async def stop(self) -> None:
@@ -52,14 +54,14 @@ class Lifespan:
         self._events.put({"type": "lifespan.shutdown"})
         await self._stopped.wait()
 
-    async def _run(self) -> None:
+    async def _run(self, app: App) -> None:
         scope = {
             "type": "lifespan",
             "asgi": {"version": "3.0", "spec_version": "2.0"},
             "state": self.state,
         }
         try:
-            await self._app(scope, self._events.get, self._send)
+            await app(scope, self._events.get, self._send)
         except Exception as error:
             if self._started.is_set():
                 _log.exception("The app's lifespan failed.")
@@ -82,12 +84,12 @@ class Lifespan:
 
 
 class Service:
-    """Serves an ASGI app to bridges while ``hosting()`` is true."""
+    """Serves a server's ASGI app to bridges while this tab hosts."""
 
-    def __init__(self, app: App, *, hosting: Callable[[], bool]) -> None:
-        self._app = app
-        self._hosting = hosting
-        self._lifespan = Lifespan(app)
+    def __init__(self, server: Server, submitter: Submitter) -> None:
+        self._app = Replicated(server, submitter)
+        self._submitter = submitter
+        self._lifespan = Lifespan()
         self._tasks: set[asyncio.Task[None]] = set()
 
     def attach(self, post: Callable[[bytes], None]) -> Streams:
@@ -103,24 +105,25 @@ class Service:
             async with asyncio.timeout(1):
                 await self._lifespan.stop()
 
-    async def restart(self) -> None:
-        """Stop the app. The next request starts it again, possibly in a new version."""
+    async def reload_app(self, server: Server) -> None:
+        """Stop the app. The next request starts this server's app in its place."""
+        self._app.reload_app(server)
         await self.stop()
-        self._lifespan = Lifespan(self._app)
+        self._lifespan = Lifespan()
 
     # --- for the streams --------------------------------------------------------------------
 
     @property
     def ready(self) -> bool:
         """Whether new requests are accepted."""
-        return self._hosting() and not self._lifespan.failed
+        return self._submitter.is_hosting and not self._lifespan.failed
 
     def spawn(self, exchange: HttpExchange | WebSocketExchange, done: Callable[[], None]) -> None:
         """Run an exchange to its end."""
 
         async def run() -> None:
             try:
-                await self._lifespan.start()
+                await self._lifespan.start(self._app)
                 await exchange.run(self._app, self._lifespan.state)
             finally:
                 done()

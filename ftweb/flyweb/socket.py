@@ -55,7 +55,7 @@ class WebSocketExchange:
         self._opened = opened
         self._sender = sender
         self._credit = Credit(opened.window)
-        self._receipts = Receipts(stream, HTTP_UPLOAD_WINDOW, sender.send)
+        self._receipts = Receipts(stream, HTTP_UPLOAD_WINDOW, sender)
         self._events: Inbox[tuple[Message, int]] = Inbox()
         """Each event with its size in bytes, for flow control."""
         self._events.put(({"type": "websocket.connect"}, 0))

@@ -104,17 +104,17 @@ class Inbox[T]:
 class Receipts:
     """Counts the consumed bytes of one stream, and returns them as credit (rule 2)."""
 
-    def __init__(self, stream: int, window: int, send: Callable[[bytes], None]) -> None:
+    def __init__(self, stream: int, window: int, sender: Sender) -> None:
         self._stream = stream
         self._half = max(1, window // 2)
-        self._send = send
+        self._sender = sender
         self._taken = 0
 
     def took(self, count: int) -> None:
         """Record that ``count`` bytes were consumed."""
         self._taken += count
         if self._taken >= self._half:
-            self._send(wire.encode_credit(self._stream, self._taken))
+            self._sender.send(wire.encode_credit(self._stream, self._taken))
             self._taken = 0
 
 

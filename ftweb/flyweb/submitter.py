@@ -16,7 +16,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import Callable, Iterable
+from collections.abc import Iterable
 from typing import Any
 
 from ftweb.app import Effect, Replied, SessionOpened
@@ -37,11 +37,10 @@ class TooManyKeys(Exception):  # noqa: N818 - says what there is too much of
 
 
 class Submitter:
-    """Sends requests to the host in this same tab. ``clock`` returns monotonic seconds."""
+    """Sends requests to the host in this same tab."""
 
-    def __init__(self, replica: Replica, *, clock: Callable[[], float]) -> None:
+    def __init__(self, replica: Replica) -> None:
         self._replica = replica
-        self._clock = clock
         self._shared = f"{HTTP_CLIENT}{replica.node_id}"
         self._serial = 0
         self._done = 0
@@ -50,6 +49,11 @@ class Submitter:
         self._openings: dict[str, list[asyncio.Future[int]]] = {}
         self._requests: dict[tuple[str, int], list[asyncio.Future[Replied]]] = {}
         self._keys: deque[float] = deque()
+
+    @property
+    def is_hosting(self) -> bool:
+        """Whether this tab is the host."""
+        return self._replica.status.hosting
 
     # --- events from the replica --------------------------------------------------------------
 
@@ -122,7 +126,7 @@ class Submitter:
         return await self._send(client_id, session, 1, payload)
 
     def _count_key(self) -> None:
-        now = self._clock()
+        now = self._replica.clock.monotonic() / 1000
         while self._keys and self._keys[0] < now - 3600:
             self._keys.popleft()
         if len(self._keys) >= HTTP_KEYS_PER_HOUR:

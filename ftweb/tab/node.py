@@ -29,7 +29,6 @@ from ftweb.app import Effect, Server
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.port import HttpPort, OpenSocket
-from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.service import Service
 from ftweb.flyweb.submitter import Submitter
 from ftweb.protocol import codec, frames
@@ -143,7 +142,7 @@ class TabNode(Listener):
         self._task: asyncio.Task[None] | None = None
         self._port: HttpPort | None = None
         self._serving: asyncio.Task[None] | None = None
-        self._submitter = Submitter(self._replica, clock=lambda: clock.monotonic() / 1000)
+        self._submitter = Submitter(self._replica)
         self._server = server
         self._bundle = welcome.bundle
         self._load = load
@@ -153,8 +152,7 @@ class TabNode(Listener):
         self._access: asyncio.Future[messages.Access] | None = None
         """What :meth:`_greet` waits for."""
         if server.web is not None and open_socket is not None:
-            self._web = Replicated(server, self._submitter)
-            self._service = Service(self._web, hosting=lambda: self._replica.status.hosting)
+            self._service = Service(server, self._submitter)
             self._port = HttpPort(
                 service=self._service,
                 open_socket=open_socket,
@@ -272,8 +270,7 @@ class TabNode(Listener):
                 self._bundle = ""  # until loading has succeeded
                 server = await load(bundle)
                 if self._port is not None and server.web is not None:
-                    self._web.take_up(server)
-                    await self._service.restart()
+                    await self._service.reload_app(server)
                 self._replica.take_up(server)
                 self._server, self._bundle = server, bundle
         except Exception as error:  # the waiting requests must be answered in any case

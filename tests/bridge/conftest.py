@@ -30,7 +30,6 @@ from ftweb.bridge.base.config import load_bridge_id
 from ftweb.client.socket import ClientSocket, SocketClosedError
 from ftweb.flyweb import wire as http_wire
 from ftweb.flyweb.port import HttpPort
-from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.service import Service
 from ftweb.flyweb.submitter import Submitter
 from ftweb.protocol import codec, frames
@@ -250,14 +249,11 @@ class Tab(Client):
             settings=QUICK,
         )
         self.replica.listener = _Told(self)
-        self.submitter = Submitter(self.replica, clock=loop.time)
+        self.submitter = Submitter(self.replica)
         self.port: HttpPort | None = None
         if server.web is not None:
             self.port = HttpPort(
-                service=Service(
-                    Replicated(server, self.submitter),
-                    hosting=lambda: self.replica.status.hosting,
-                ),
+                service=Service(server, self.submitter),
                 open_socket=open_binary,
                 greet=self._greet,
             )

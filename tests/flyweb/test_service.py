@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 from collections.abc import AsyncIterator
+from types import SimpleNamespace
 
 import httpx
 from starlette.applications import Starlette
@@ -24,6 +25,10 @@ PIECE = 64 * 1024
 
 HELD_UP = 32 * 1024 * 1024
 """More than a stream's window, the bridge's buffer and those of two kernels' sockets together."""
+
+
+def hosted(app: Starlette) -> Service:
+    return Service(ftweb.flyweb.publish("test", app), SimpleNamespace(is_hosting=True))
 
 
 async def test_the_lifespan_starts_once_for_concurrent_requests(bridge: Bridge) -> None:
@@ -59,10 +64,10 @@ async def test_stopping_the_service_shuts_the_app_down() -> None:
         yield
         told.append("shutdown")
 
-    service = Service(Starlette(lifespan=lifespan), hosting=lambda: True)
+    service = hosted(Starlette(lifespan=lifespan))
     await service.stop()
     assert told == [], "what never started is not stopped"
-    await service._lifespan.start()
+    await service._lifespan.start(service._app)
     await service.stop()
     assert told == ["startup", "shutdown"]
 
@@ -74,9 +79,9 @@ async def test_a_service_whose_app_cannot_start_is_not_ready() -> None:
             raise RuntimeError("no database")
         yield
 
-    service = Service(Starlette(lifespan=lifespan), hosting=lambda: True)
+    service = hosted(Starlette(lifespan=lifespan))
     ready = [service.ready]
-    await service._lifespan.start()
+    await service._lifespan.start(service._app)
     ready.append(service.ready)
     assert ready == [True, False]
     await service.stop()

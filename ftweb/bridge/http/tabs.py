@@ -58,7 +58,7 @@ class TabStream:
         self.number = number
         self.inbox: Inbox[wire.Frame] = Inbox()
         self.credit = Credit(0 if opened.asks else HTTP_UPLOAD_WINDOW)
-        self.receipts = Receipts(number, opened.window, channel.sender.send)
+        self.receipts = Receipts(number, opened.window, channel.sender)
         self._room = opened.window
 
     def received(self, frame: wire.Frame) -> None:
