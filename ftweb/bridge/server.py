@@ -40,7 +40,7 @@ from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import HttpServer, listen, uvicorn_config
 from ftweb.bridge.web import Web
 from ftweb.client.sealing import KeyPair
-from ftweb.mdns.address_watch import AddressWatch
+from ftweb.mdns.address_watch import address_changes
 from ftweb.mdns.addresses import shown_addresses, url
 from ftweb.mdns.publisher import host_name
 from ftweb.protocol.proof import Verifier
@@ -204,11 +204,11 @@ class _Bridge:
     ) -> None:
         """Serve on a listening socket until told to stop."""
 
-        def moved(addresses: tuple[str, ...]) -> None:
-            self._move(addresses)
-            on_moved(self._started)
+        async def follow_addresses() -> None:
+            async for addresses in address_changes(self._config.host):
+                self._move(addresses)
+                on_moved(self._started)
 
-        addresses = AddressWatch(read=lambda: shown_addresses(self._config.host), moved=moved)
         server = HttpServer(uvicorn_config(self._web.app))
         copier = Copier(self._storage, self._config)
         with _stop_on_signals(stop), contextlib.closing(copier):
@@ -216,7 +216,7 @@ class _Bridge:
                 replica = tasks.create_task(self._member.run(), name="replica")
                 http = tasks.create_task(server.serve(sockets=[listener]), name="http")
                 web = tasks.create_task(self._web.run(), name="web")
-                moving = tasks.create_task(addresses.run(), name="watch addresses")
+                moving = tasks.create_task(follow_addresses(), name="watch addresses")
                 links = tasks.create_task(self._group.run_links(), name="links")
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
                 copying = tasks.create_task(copier.run(), name="dated copies")

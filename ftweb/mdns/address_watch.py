@@ -8,46 +8,21 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Sequence
+from collections.abc import AsyncIterator
 from typing import Final
 
-from ftweb.mdns.addresses import is_lan
+from ftweb.mdns.addresses import is_lan, shown_addresses
 
 ADDRESSES_SECONDS: Final = 3.0
 """Reading them takes a millisecond. This is soon enough for someone who has just switched Wi-Fi."""
 
 
-class AddressWatch:
-    """Polls the addresses and reports changes.
-
-    Args:
-        read: returns the addresses to show, best first.
-        moved: called with the new addresses.
-        every: seconds between polls; ADDRESSES_SECONDS if None.
-    """
-
-    def __init__(
-        self,
-        *,
-        read: Callable[[], Sequence[str]],
-        moved: Callable[[tuple[str, ...]], None],
-        every: float | None = None,
-    ) -> None:
-        self._read = read
-        self._moved = moved
-        self._every = ADDRESSES_SECONDS if every is None else every
-        self._shown = tuple(read())
-
-    async def run(self) -> None:
-        """Poll until cancelled."""
-        while True:
-            await asyncio.sleep(self._every)
-            self.look()
-
-    def look(self) -> None:
-        """Poll once."""
-        found = tuple(self._read())
-        if found == self._shown or not any(is_lan(address) for address in found):
-            return
-        self._shown = found
-        self._moved(found)
+async def address_changes(host: str) -> AsyncIterator[tuple[str, ...]]:
+    """Yield the addresses to show for a server that listens on ``host``, whenever they change."""
+    shown = shown_addresses(host)
+    while True:
+        await asyncio.sleep(ADDRESSES_SECONDS)
+        found = shown_addresses(host)
+        if found != shown and any(is_lan(address) for address in found):
+            shown = found
+            yield found

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 
 import pytest
 from websockets.asyncio.client import connect
@@ -10,41 +11,38 @@ from websockets.asyncio.client import connect
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge import server as server_module
 from ftweb.mdns import address_watch
-from ftweb.mdns.address_watch import AddressWatch
 from ftweb.protocol import frames
 from tests.bridge.conftest import Bridge, eventually
 
 HOME, CAFE = "192.0.2.7", "198.51.100.9"
 
 
-def test_a_change_is_reported_once() -> None:
-    has = [HOME]
+async def changes(monkeypatch: pytest.MonkeyPatch, *readings: list[str]) -> list[tuple[str, ...]]:
+    """What is reported if the machine has these addresses, one reading after the other."""
+    left = [tuple(reading) for reading in readings]
+    monkeypatch.setattr(address_watch, "shown_addresses", lambda _: left.pop(0))
+    monkeypatch.setattr(address_watch, "ADDRESSES_SECONDS", 0)
     told: list[tuple[str, ...]] = []
-    watch = AddressWatch(read=lambda: tuple(has), moved=told.append)
-    watch.look()
-    assert told == []
-    has[:] = [CAFE, HOME]
-    watch.look()
-    watch.look()
-    assert told == [(CAFE, HOME)]
+    with contextlib.suppress(IndexError):  # the readings are used up
+        async for addresses in address_watch.address_changes("0.0.0.0"):
+            told.append(addresses)
+    return told
 
 
-def test_turning_the_wifi_off_and_on_is_no_change() -> None:
-    has = [HOME]
-    told: list[tuple[str, ...]] = []
-    watch = AddressWatch(read=lambda: tuple(has), moved=told.append)
-    has[:] = ["127.0.0.1"]
-    watch.look()
-    has[:] = [HOME]
-    watch.look()
-    assert told == []
+async def test_a_change_is_reported_once(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert await changes(monkeypatch, [HOME], [HOME], [CAFE, HOME], [CAFE, HOME]) == [(CAFE, HOME)]
+
+
+async def test_turning_the_wifi_off_and_on_is_no_change(monkeypatch: pytest.MonkeyPatch) -> None:
+    assert await changes(monkeypatch, [HOME], ["127.0.0.1"], [HOME]) == []
 
 
 async def test_pages_and_the_terminal_are_told(
     config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     has = [HOME]
-    monkeypatch.setattr(server_module, "shown_addresses", lambda _: tuple(has))
+    for module in (server_module, address_watch):
+        monkeypatch.setattr(module, "shown_addresses", lambda _: tuple(has))
     monkeypatch.setattr(address_watch, "ADDRESSES_SECONDS", 0.01)
     ready: asyncio.Future[Started] = asyncio.get_running_loop().create_future()
     moves: list[Started] = []
