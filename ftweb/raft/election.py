@@ -88,6 +88,12 @@ class Election:
 
     # --- timers ---------------------------------------------------------------------------
 
+    def next_deadline(self) -> Milliseconds:
+        """When to campaign, or to ask the voters again."""
+        if self.campaign is None:
+            return self.deadline
+        return min(self.deadline, self.campaign.ask_again_at)
+
     def may_campaign(self) -> bool:
         """Rule 5."""
         state = self._state

@@ -17,7 +17,6 @@ Rules:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
 from itertools import dropwhile
 
 from ftweb.raft.messages import (
@@ -35,23 +34,23 @@ from ftweb.raft.types import Entry, Snapshot
 class Follower:
     """Changes the log and the commit index as a leader says, and answers it."""
 
-    __slots__ = ("_assembly", "_check_entries", "_check_snapshot", "_state")
+    __slots__ = ("_assembly", "_state")
 
-    def __init__(
-        self,
-        state: State,
-        check_snapshot: Callable[[Snapshot], None] = lambda snapshot: None,
-        check_entries: Callable[[Sequence[Entry]], None] | None = None,
-    ) -> None:
+    def __init__(self, state: State) -> None:
         self._state = state
-        self._check_snapshot = check_snapshot
-        self._check_entries = check_entries
         self._assembly = Assembly()
+
+    def new_entries(self, message: AppendEntries) -> tuple[Entry, ...]:
+        """The entries that :meth:`append` would write to the log."""
+        log, previous = self._state.log, message.prev_log_index
+        if previous >= log.offset and not log.matches(previous, message.prev_log_term):
+            return ()
+        entries = message.entries[max(0, log.offset - previous) :]
+        return tuple(dropwhile(lambda entry: log.term(entry.index) == entry.term, entries))
 
     def append(self, message: AppendEntries) -> None:
         """Accept entries from the current leader."""
         state, log = self._state, self._state.log
-        state.leader_commit = message.commit_index
         previous, entries = message.prev_log_index, message.entries
         if previous < log.offset:
             entries = entries[log.offset - previous :]
@@ -60,8 +59,6 @@ class Follower:
             self._refuse(message)
             return
         if entries:
-            if self._check_entries is not None:
-                self._check_new(entries, self._check_entries)
             log.merge(entries, state.commit_index)
         match = max(previous + len(entries), state.commit_index)
         state.commit_index = max(state.commit_index, min(message.commit_index, match))
@@ -76,13 +73,6 @@ class Follower:
                     sent_at=message.sent_at,
                 )
             )
-
-    def _check_new(
-        self, entries: Sequence[Entry], check: Callable[[Sequence[Entry]], None]
-    ) -> None:
-        log = self._state.log
-        if new := tuple(dropwhile(lambda entry: log.term(entry.index) == entry.term, entries)):
-            check(new)
 
     def _refuse(self, message: AppendEntries) -> None:
         """Rule 2."""
@@ -105,8 +95,9 @@ class Follower:
             )
         )
 
-    def install(self, message: InstallSnapshot) -> None:
-        """Accept a snapshot chunk from the current leader (rule 5)."""
+    def add_chunk(self, message: InstallSnapshot) -> Snapshot | None:
+        """Accept a snapshot chunk from the current leader, and answer it. If it completes a
+        snapshot that this log needs, return that instead, for :meth:`install`."""
         state = self._state
         wanted = message.total
         if message.last_index > state.commit_index:
@@ -115,11 +106,17 @@ class Follower:
             else:
                 wanted, snapshot = self._assembly.add(message)
                 if snapshot is not None:
-                    self._check_snapshot(snapshot)
-                    state.log.restore(snapshot)
-                    state.snapshot = state.received_snapshot = snapshot
-                    state.commit_index = state.applied_index = snapshot.last_index
+                    return snapshot
         self._answer_chunk(message, wanted)
+        return None
+
+    def install(self, snapshot: Snapshot, last_chunk: InstallSnapshot) -> None:
+        """Replace the log with the snapshot, and tell the leader."""
+        state = self._state
+        state.log.restore(snapshot)
+        state.snapshot = state.received_snapshot = snapshot
+        state.commit_index = state.applied_index = snapshot.last_index
+        self._answer_chunk(last_chunk, last_chunk.total)
 
     def _answer_chunk(self, message: InstallSnapshot, wanted: int) -> None:
         self._state.outbox.append(

@@ -89,7 +89,8 @@ class Node:
         self._state.role = self._state.standing()
         self._election = Election(self._state, self._presence.lost_at)
         self.membership = Membership(self._state, self._election)
-        self._follower = Follower(self._state, check_snapshot, check_entries)
+        self._follower = Follower(self._state)
+        self._check_snapshot, self._check_entries = check_snapshot, check_entries
         self._leadership: Leadership | None = None
         """Exists exactly while this node leads."""
         self._configuration = self._state.configuration
@@ -174,10 +175,7 @@ class Node:
         """When ``tick`` is next due; infinite if no timer is running."""
         if self._leadership is not None:
             return self._leadership.next_deadline()
-        election = self._election
-        if election.campaign is None:
-            return election.deadline
-        return min(election.deadline, election.campaign.ask_again_at)
+        return self._election.next_deadline()
 
     # --- events ---------------------------------------------------------------------------
 
@@ -338,9 +336,8 @@ class Node:
         )
 
     def _picture(self) -> tuple[object, ...]:
-        state, leadership = self._state, self._leadership
-        transferring = leadership is not None and leadership.transfer is not None
-        return state.role, state.term, state.leader_id, state.log.configuration, transferring
+        state = self._state
+        return state.role, state.term, state.leader_id, state.log.configuration, self.transferring
 
     # --- roles ----------------------------------------------------------------------------
 
@@ -415,11 +412,15 @@ class Node:
             raise FrameError(f"Node {message.sender} claims a term that this node leads.")
         if isinstance(message, AppendEntries):
             self._state.adopt_election_timeout(message.election_timeout)
+            self._state.leader_commit = message.commit_index
         self._election.heard_leader(message.sender, message.sent_at)
         if isinstance(message, AppendEntries):
+            if self._check_entries is not None and (new := self._follower.new_entries(message)):
+                self._check_entries(new)
             self._follower.append(message)
-        else:
-            self._follower.install(message)
+        elif (snapshot := self._follower.add_chunk(message)) is not None:
+            self._check_snapshot(snapshot)
+            self._follower.install(snapshot, message)
         self._fit_configuration()
 
     def _on_answer(self, message: AppendEntriesResponse | InstallSnapshotResponse) -> None:

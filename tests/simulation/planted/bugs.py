@@ -278,7 +278,7 @@ def _repeating(plan: Plan) -> Plan:
 def snapshot_over_newer_entries(patch: Patch) -> None:
     """A snapshot that comes late replaces what is newer."""
 
-    def install(self: Follower, message: Any) -> None:
+    def add_chunk(self: Follower, message: Any) -> None:
         state = self._state
         wanted, found = self._assembly.add(message)
         if found is not None:
@@ -287,7 +287,7 @@ def snapshot_over_newer_entries(patch: Patch) -> None:
             state.commit_index = state.applied_index = found.last_index
         self._answer_chunk(message, wanted)
 
-    patch.setattr(Follower, "install", install)
+    patch.setattr(Follower, "add_chunk", add_chunk)
 
 
 @bug("state machine safety", "exactly once")
