@@ -65,7 +65,6 @@ def connect(
         ValueError: ``device_key`` is not 32 hex digits.
     """
     # Imported late, since the sans-I/O modules also run where there are no sockets.
-    from ftweb.client.lookup import find_server
     from ftweb.client.reconnecting_socket import ReconnectingSocket
 
     target = parse_target(name_or_url, token=token, presenter_token=presenter_token)
@@ -73,6 +72,4 @@ def connect(
         device_key = secrets.token_hex(16)
     elif len(device_key) != 32 or set(device_key) - set("0123456789abcdef"):
         raise ValueError("device_key has to be 32 hex digits in lower case.")
-    return ReconnectingSocket(
-        target, device_key=device_key, open_timeout=open_timeout, find=find_server
-    )
+    return ReconnectingSocket(target, device_key=device_key, open_timeout=open_timeout)

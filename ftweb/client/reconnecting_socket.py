@@ -19,7 +19,6 @@ from __future__ import annotations
 import asyncio
 import logging
 import random
-from collections.abc import Awaitable, Callable
 from types import TracebackType
 from typing import Literal
 
@@ -27,6 +26,7 @@ from websockets.exceptions import InvalidStatus
 
 from ftweb.client.address import Target, origin_of, socket_url
 from ftweb.client.connection import Connection
+from ftweb.client.lookup import find_server
 from ftweb.client.sealing import KeyPair
 from ftweb.client.session import FATAL_CODES
 from ftweb.client.socket import ClientSocket, SocketClosedError
@@ -75,21 +75,12 @@ class ReconnectingSocket:
         target: the server and the token.
         device_key: 32 hex digits.
         open_timeout: seconds for entering the block.
-        find: looks up a server's name, returns its socket's URL or raises :class:`ConnectError`.
     """
 
-    def __init__(
-        self,
-        target: Target,
-        *,
-        device_key: str,
-        open_timeout: float,
-        find: Callable[[str], Awaitable[str]],
-    ) -> None:
+    def __init__(self, target: Target, *, device_key: str, open_timeout: float) -> None:
         self._target = target
         self._device_key = device_key
         self._open_timeout = open_timeout
-        self._find = find
         self._url = target.url
         self._left_because: Literal["silent", "move"] | None = None
         """Why we left the last bridge."""
@@ -176,7 +167,7 @@ class ReconnectingSocket:
             try:
                 if self._url is None or (self._target.name and failures >= LOOK_UP_AGAIN):
                     assert self._target.name is not None
-                    self._url = await self._find(self._target.name)
+                    self._url = await find_server(self._target.name)
                 self._url, socket = await _open_one(self._candidates(self._url))
                 try:
                     origin = origin_of(self._url)

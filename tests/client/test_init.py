@@ -13,9 +13,8 @@ import pytest
 
 import ftweb
 from ftweb.bridge import BridgeConfig
-from ftweb.client.address import Target
+from ftweb.client import reconnecting_socket
 from ftweb.client.lookup import find_server
-from ftweb.client.reconnecting_socket import ReconnectingSocket
 from ftweb.errors import ConnectError, RequestError
 from ftweb.mdns.browser import browse
 from tests.bridge.conftest import QUICK, Bridge, eventually, make_server
@@ -131,16 +130,17 @@ async def test_the_bridge_restarts(real: Bridge) -> None:
         assert await asyncio.wait_for(sending, 20) == {"count": 2}
 
 
-async def test_a_server_is_found_by_name_over_mdns(config: BridgeConfig) -> None:
+async def test_a_server_is_found_by_name_over_mdns(
+    config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
+) -> None:
     loopback = ("127.0.0.1",)
     bridge = Bridge(dataclasses.replace(config, mdns=True, mdns_interfaces=loopback))
     await bridge.start()
     try:
         find = functools.partial(find_server, browse=functools.partial(browse, interfaces=loopback))
-        target = Target(name="Client Tests", token=config.identity.join_token)
-        async with ReconnectingSocket(
-            target, device_key="0" * 32, open_timeout=10, find=find
-        ) as connection:
+        monkeypatch.setattr(reconnecting_socket, "find_server", find)
+        token = config.identity.join_token
+        async with ftweb.connect("Client Tests", token=token, open_timeout=10) as connection:
             assert connection.guid == config.guid
     finally:
         await bridge.stop()

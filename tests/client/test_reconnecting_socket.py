@@ -10,9 +10,8 @@ from typing import Any
 import msgspec
 import pytest
 
-from ftweb.client import connect
-from ftweb.client.address import Target
-from ftweb.client.reconnecting_socket import BUSY, MOVE, ReconnectingSocket
+from ftweb.client import connect, reconnecting_socket
+from ftweb.client.reconnecting_socket import BUSY, MOVE
 from ftweb.errors import ConnectError, RequestError
 from ftweb.protocol import codec, frames
 
@@ -169,16 +168,17 @@ async def test_another_server_at_the_same_address(bridge: Bridge) -> None:
         assert await connection.send("b", timeout=10) == "b"
 
 
-async def test_a_name_is_looked_up_and_looked_up_again(bridge: Bridge) -> None:
+async def test_a_name_is_looked_up_and_looked_up_again(
+    bridge: Bridge, monkeypatch: pytest.MonkeyPatch
+) -> None:
     looked_up: list[str] = []
 
     async def find(name: str) -> str:
         looked_up.append(name)
         return f"ws://127.0.0.1:{bridge.port}/ftweb/socket"
 
-    target = Target(name="vote", token="join-token")
-    reconnecting = ReconnectingSocket(target, device_key="0" * 32, open_timeout=5, find=find)
-    async with reconnecting as connection:
+    monkeypatch.setattr(reconnecting_socket, "find_server", find)
+    async with connect("vote", token="join-token", open_timeout=5) as connection:
         assert looked_up == ["vote"]
         await bridge.stop()
         await connection.wait_for_status(lambda status: status.state == "offline", timeout=5)
@@ -188,13 +188,13 @@ async def test_a_name_is_looked_up_and_looked_up_again(bridge: Bridge) -> None:
         assert len(looked_up) >= 2
 
 
-async def test_a_name_that_nobody_has() -> None:
+async def test_a_name_that_nobody_has(monkeypatch: pytest.MonkeyPatch) -> None:
     async def find(name: str) -> str:
         raise ConnectError("nobody", code="server_not_found")
 
-    target = Target(name="vote", token="T")
+    monkeypatch.setattr(reconnecting_socket, "find_server", find)
     with pytest.raises(ConnectError) as caught:
-        async with ReconnectingSocket(target, device_key="0" * 32, open_timeout=5, find=find):
+        async with connect("vote", token="T", open_timeout=5):
             pytest.fail("entered")
     assert caught.value.code == "server_not_found"
 
