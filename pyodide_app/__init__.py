@@ -3,8 +3,8 @@
 The worker's TypeScript loads Pyodide and calls :func:`pyodide_app.boot.start`. From there::
 
     boot        the app, its packages, randomness
-    mailbox     messages to and from JavaScript
-    scheduler   runs the callbacks and timers of asyncio
+    mailbox     posts the node's messages to JavaScript
+    scheduler   runs the callbacks and timers of asyncio, and delivers messages
     snapshot    what is imported at build time, and what a restore renews
     websocket   the browser's WebSocket, for HTTP from this tab
 

@@ -48,6 +48,7 @@ from ftweb.replica.replica import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
 from pyodide_app.mailbox import Mailbox
+from pyodide_app.scheduler import Scheduler
 from pyodide_app.websocket import SendBytes, open_socket
 
 APP_DIR = Path("/app")
@@ -99,6 +100,7 @@ async def start(
         jitter=random.random,
     )
     mailbox = Mailbox(post)
+    scheduler = Scheduler(asyncio.get_running_loop(), mailbox)
     node = TabNode(
         node_id=NodeId(secrets.token_hex(16)),
         server=server,
@@ -112,7 +114,7 @@ async def start(
         load=load if LOCAL.match(chosen.bundle_url) else None,
     )
     node.start()
-    return mailbox.receiver(node.receive)
+    return scheduler.receiver(node.receive)
 
 
 async def fetch_app(download: Download, url: str, sha256: str) -> Server:

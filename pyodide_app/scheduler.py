@@ -19,7 +19,14 @@ import itertools
 import math
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from typing import Any, Final
+
+import js
+from pyodide.ffi import create_proxy
+from pyodide.webloop import scheduleCallback
+
+from pyodide_app.mailbox import Mailbox
 
 SLICE_SECONDS: Final = 0.005
 """Short enough that a task that only ever yields does not delay consensus noticeably."""
@@ -27,27 +34,24 @@ SLICE_SECONDS: Final = 0.005
 QUEUED_SECONDS: Final = 0.0003
 """A message that comes this soon after the last callback has been waiting for it to end."""
 
+LONGEST_MS: Final = 2**31 - 1
+"""A browser fires a longer timer at once."""
+
 
 class Scheduler:
     """Replaces how a loop schedules. The loop keeps its tasks, its clock and its error handler.
 
     Args:
-        loop: Pyodide's event loop.
-        wake: sets the browser's timer to call :meth:`ring` after this many seconds. With 0 it
-            leaves the timer alone, and has :meth:`run` called in a task of its own.
-        after_each: called after each callback.
+        loop: Pyodide's event loop, taken over for the rest of the worker's life.
+        mailbox: flushed after each callback.
     """
 
-    def __init__(
-        self,
-        loop: asyncio.AbstractEventLoop,
-        *,
-        wake: Callable[[float], None],
-        after_each: Callable[[], None],
-    ) -> None:
+    def __init__(self, loop: Any, mailbox: Mailbox) -> None:
         self._loop = loop
-        self._wake = wake
-        self._after_each = after_each
+        self._mailbox = mailbox
+        self._run_proxy = create_proxy(partial(self._enter, self.run))
+        self._ring_proxy = create_proxy(partial(self._enter, self.ring))
+        self._browser_timer: Any = None
         self._ready: deque[asyncio.Handle] = deque()
         self._timers: list[tuple[float, int, asyncio.Handle]] = []
         self._order = itertools.count()
@@ -85,6 +89,10 @@ class Scheduler:
             self._plan()
         return handle
 
+    def receiver(self, receive: Callable[[str], None]) -> Callable[[str], None]:
+        """Wrap ``receive`` so that the worker can call it from JavaScript."""
+        return partial(self._enter, self.deliver, receive)
+
     def deliver(self, receive: Callable[[str], None], message: str) -> None:
         """Pass on a message from the browser (rule 3)."""
         if self._awake or self._loop.time() - self._ran_at < QUEUED_SECONDS:
@@ -114,7 +122,7 @@ class Scheduler:
                     handle = ready.popleft()
                     if not handle.cancelled():
                         handle._run()
-                        self._after_each()
+                        self._mailbox.flush()
                 self._ran_at = self._loop.time()
         finally:
             self._plan()
@@ -130,3 +138,18 @@ class Scheduler:
         elif due < self._alarm:
             self._alarm = due
             self._wake(due - now)
+
+    def _wake(self, seconds: float) -> None:
+        """Set the browser's timer. With 0, leave it alone and run in a task of its own."""
+        if not seconds:
+            scheduleCallback(self._run_proxy, 0)
+            return
+        js.clearTimeout(self._browser_timer)
+        delay = min(math.ceil(seconds * 1000), LONGEST_MS)
+        self._browser_timer = js.setTimeout(self._ring_proxy, delay)
+
+    def _enter(self, function: Callable[..., None], *args: Any) -> None:
+        # Python keeps both for each thread state, and Pyodide has several of those.
+        self._loop._install_running_loop()
+        self._loop._install_asyncgen_hooks()
+        function(*args)

@@ -4,11 +4,18 @@ from __future__ import annotations
 
 import asyncio
 import math
+import sys
 from collections.abc import Iterator
+from unittest import mock
 
 import pytest
 
-from pyodide_app.scheduler import SLICE_SECONDS, Scheduler
+from pyodide_app.mailbox import Mailbox
+
+ONLY_IN_PYODIDE = ("js", "pyodide.ffi", "pyodide.webloop")
+
+with mock.patch.dict(sys.modules, dict.fromkeys(ONLY_IN_PYODIDE, mock.Mock())):
+    from pyodide_app.scheduler import SLICE_SECONDS, Scheduler
 
 
 class Worker(asyncio.BaseEventLoop):
@@ -19,7 +26,8 @@ class Worker(asyncio.BaseEventLoop):
         self.now = 100.0
         self.wakes: list[float] = []
         self.ran: list[str] = []
-        self.scheduler = Scheduler(self, wake=self.wakes.append, after_each=lambda: None)
+        self.scheduler = Scheduler(self, Mailbox(self.ran.append))
+        self.scheduler._wake = self.wakes.append
 
     def time(self) -> float:
         return self.now
