@@ -1,4 +1,4 @@
-"""The browser's WebSocket as a :class:`ftweb.flyweb.port.Socket`."""
+"""The browser's WebSocket as a :class:`ftweb.flyweb.port.HttpSocket`."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from typing import Any, Final
 import js
 from pyodide.ffi import create_proxy, to_js
 
-from ftweb.flyweb.port import Socket
+from ftweb.flyweb.port import HttpSocket
 from ftweb.flyweb.streams import Inbox
 
 type SendBytes = Callable[[Any, bytes], None]
@@ -19,13 +19,13 @@ SMALL_BYTES: Final = 8192
 """Up to this size a copy is cheaper than a view of Python's memory (measured: 5 and 12 µs)."""
 
 
-class BrowserSocket(Socket):
+class BrowserSocket(HttpSocket):
     """An open WebSocket; made by :func:`open_socket`."""
 
     def __init__(self, socket: Any, send_bytes: SendBytes) -> None:
         self._socket = socket
         self._send_bytes = send_bytes
-        self._came: Inbox[bytes | None] = Inbox()
+        self._inbox: Inbox[bytes | None] = Inbox()
         self.opened: asyncio.Future[bool] = asyncio.get_running_loop().create_future()
         # Set all handlers now: a message may arrive before the task that awaits `opened` resumes.
         handlers = self._opened, self._message, self._closed
@@ -41,11 +41,11 @@ class BrowserSocket(Socket):
 
     def _message(self, event: Any) -> None:
         data = event.data
-        self._came.put(data.encode() if isinstance(data, str) else data.to_bytes())
+        self._inbox.put(data.encode() if isinstance(data, str) else data.to_bytes())
 
     def _closed(self, _event: Any) -> None:
         self._settle(False)
-        self._came.put(None)
+        self._inbox.put(None)
 
     def send(self, data: bytes | str) -> None:
         if self._socket.readyState != 1:
@@ -58,7 +58,7 @@ class BrowserSocket(Socket):
             self._send_bytes(self._socket, data)
 
     async def receive(self) -> bytes | None:
-        return await self._came.get()
+        return await self._inbox.get()
 
     def close(self) -> None:
         if self._proxies:
@@ -66,7 +66,7 @@ class BrowserSocket(Socket):
             for proxy in self._proxies:
                 proxy.destroy()
             self._proxies.clear()
-            self._came.put(None)
+            self._inbox.put(None)
         self._socket.close()
 
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from websockets.asyncio.client import connect
 
-from ftweb.client.events import Replied
+from ftweb.client.events import ReplyReceived
 from ftweb.client.session import ClientSession
 from ftweb.limits import PING_SECONDS, STREAM_BYTES
 from ftweb.protocol import codec, frames
@@ -30,7 +30,7 @@ class Voter:
     def __init__(self, token: str) -> None:
         self._prover = Prover(device_key=secrets.token_hex(16))
         self._session = _Session(prover=self._prover, token=token)
-        self._replies: dict[int, asyncio.Future[Replied]] = {}
+        self._replies: dict[int, asyncio.Future[ReplyReceived]] = {}
         self._hosting = b""
         self.votes = 0
 
@@ -82,7 +82,7 @@ class Voter:
                 return
         self._session.receive(codec.decode(data, limit=STREAM_BYTES), time.monotonic())
         for event in self._session.events():
-            if isinstance(event, Replied):
+            if isinstance(event, ReplyReceived):
                 self._replies.pop(event.serial).set_result(event)
         await self._flush()
 

@@ -43,7 +43,7 @@ class Connection:
         """The device's key pair, then the presenter's if we are one."""
         self._loop = asyncio.get_running_loop()
         self._send_frame: Callable[[frames.Frame], None] | None = None
-        self._replies: dict[int, asyncio.Future[events.Replied]] = {}
+        self._replies: dict[int, asyncio.Future[events.ReplyReceived]] = {}
         self._waiters: set[asyncio.Future[Any]] = set()
         self._inbox: deque[Any] = deque(maxlen=OUTBOX_REPLAY)
         self._arrived = asyncio.Event()
@@ -108,7 +108,7 @@ class Connection:
         self._check_open()
         serial = self.session.request(_encode_payload(payload), self._loop.time())
         self.flush()
-        future: asyncio.Future[events.Replied] = self._loop.create_future()
+        future: asyncio.Future[events.ReplyReceived] = self._loop.create_future()
         self._replies[serial] = future
         try:
             async with asyncio.timeout(timeout):
@@ -264,7 +264,7 @@ class Connection:
         failure = frames.Failure(code="closed", message=message)
         for serial, reply in self._replies.items():
             if not reply.done():
-                reply.set_result(events.Replied(serial=serial, error=failure))
+                reply.set_result(events.ReplyReceived(serial=serial, error=failure))
         for waiter in self._waiters:
             if not waiter.done():
                 waiter.set_exception(error or _closed_error())
@@ -276,7 +276,7 @@ class Connection:
         refused = None
         for event in self.session.events():
             match event:
-                case events.Replied():
+                case events.ReplyReceived():
                     future = self._replies.get(event.serial)
                     if future is not None and not future.done():
                         future.set_result(event)

@@ -17,7 +17,7 @@ class Welcomed:
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Replied:
+class ReplyReceived:
     """The one result of a request."""
 
     serial: int
@@ -68,4 +68,4 @@ class Refused:
     message: str
 
 
-type Event = Welcomed | Replied | Outcome | Received | StateChanged | StatusChanged | Refused
+type Event = Welcomed | ReplyReceived | Outcome | Received | StateChanged | StatusChanged | Refused

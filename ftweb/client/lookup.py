@@ -28,7 +28,7 @@ COLLECT_SECONDS = 0.5
 PROBE_SECONDS = 2.0
 
 
-class Service(Protocol):
+class FoundServer(Protocol):
     """The fields of ``ftweb.mdns.browser.Found`` that a lookup uses."""
 
     @property
@@ -47,7 +47,7 @@ class Service(Protocol):
     def gone(self) -> bool: ...
 
 
-type Browse = Callable[[float | None], AsyncIterator[Service]]
+type Browse = Callable[[float | None], AsyncIterator[FoundServer]]
 
 
 async def find_server(name: str, *, browse: Browse | None = None) -> str:
@@ -92,12 +92,12 @@ async def find_server(name: str, *, browse: Browse | None = None) -> str:
     )
 
 
-async def _collect(name: str, browse: Browse) -> list[Service]:
-    found: dict[str, Service] = {}
+async def _collect(name: str, browse: Browse) -> list[FoundServer]:
+    found: dict[str, FoundServer] = {}
     loop = asyncio.get_running_loop()
     with contextlib.suppress(TimeoutError):
         async with asyncio.timeout(LOOK_UP_SECONDS) as limit:
-            async with aclosing(cast(AsyncGenerator[Service], browse(None))) as services:
+            async with aclosing(cast(AsyncGenerator[FoundServer], browse(None))) as services:
                 async for service in services:
                     if name.casefold() not in (service.name.casefold(), service.guid):
                         continue

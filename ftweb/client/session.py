@@ -42,7 +42,7 @@ from ftweb.client.events import (
     Outcome,
     Received,
     Refused,
-    Replied,
+    ReplyReceived,
     StateChanged,
     StatusChanged,
     Welcomed,
@@ -73,14 +73,14 @@ PROVISIONAL_KEPT = 256
 """Rule 10: as many as a page keeps."""
 
 
-class Prover(Protocol):
+class RequestSigner(Protocol):
     """A :class:`ftweb.protocol.proof.Prover`, or the simulator's stand-in."""
 
     def request(self, *, guid: str, session: int, serial: int, payload: Any) -> str: ...
 
 
 @dataclass(kw_only=True, slots=True)
-class _Pending:
+class _PendingRequest:
     payload: Any
     sent_at: float | None = None
     """When it was last sent in the current session, on whatever socket; None: never."""
@@ -97,7 +97,7 @@ class ClientSession:
     def __init__(
         self,
         *,
-        prover: Prover,
+        prover: RequestSigner,
         token: str,
         resend_after: float = PING_SECONDS,
     ) -> None:
@@ -113,7 +113,7 @@ class ClientSession:
         self._prover = prover
         self._token = token
         self._resend_after = resend_after
-        self._pending: dict[int, _Pending] = {}
+        self._pending: dict[int, _PendingRequest] = {}
         self._last_serial = 0
         self._session: int | None = None
         self._expired_session = 0
@@ -173,7 +173,7 @@ class ClientSession:
         """Take a request, already checked to be JSON and within bounds.
 
         Returns:
-            Its serial; exactly one :class:`Replied` will carry it.
+            Its serial; exactly one :class:`ReplyReceived` will carry it.
 
         Raises:
             RequestError: ``too_many_pending``.
@@ -186,7 +186,7 @@ class ClientSession:
                 code="too_many_pending",
             )
         self._last_serial += 1
-        self._pending[self._last_serial] = pending = _Pending(payload=payload)
+        self._pending[self._last_serial] = pending = _PendingRequest(payload=payload)
         if self._route is not None and self._session is not None:
             self._send(self._last_serial, pending, now)
         elif self._route is not None:
@@ -302,7 +302,7 @@ class ClientSession:
     def _acknowledged(self) -> int:
         return next(iter(self._pending), self._last_serial + 1) - 1
 
-    def _send(self, serial: int, pending: _Pending, now: float) -> None:
+    def _send(self, serial: int, pending: _PendingRequest, now: float) -> None:
         assert self._session is not None
         assert self.welcome is not None
         pending.sent_at = now
@@ -373,7 +373,9 @@ class ClientSession:
         pending = self._pending.pop(reply.serial, None)
         if pending is None:
             return
-        self._events.append(Replied(serial=reply.serial, payload=reply.payload, error=reply.error))
+        self._events.append(
+            ReplyReceived(serial=reply.serial, payload=reply.payload, error=reply.error)
+        )
         if reply.provisional:
             self._provisional[reply.serial] = (pending.payload, reply)
             if len(self._provisional) > PROVISIONAL_KEPT:
@@ -435,7 +437,7 @@ class ClientSession:
         for serial, pending in list(self._pending.items()):
             if pending.sent_at is not None:
                 del self._pending[serial]
-                self._events.append(Replied(serial=serial, error=failure))
+                self._events.append(ReplyReceived(serial=serial, error=failure))
 
     def _changed(self, changed: bool | None) -> None:
         if changed:

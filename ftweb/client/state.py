@@ -69,13 +69,13 @@ def apply_patch(document: Any, patch: list[dict[str, Any]]) -> Any:
     Raises:
         PatchError: an operation is malformed, or its path does not exist.
     """
-    own = _Own()
+    own = _CopiedContainers()
     for operation in patch:
         document = _apply(document, operation, own)
     return document
 
 
-class _Own:
+class _CopiedContainers:
     """The containers that this patch has already copied, and may modify in place. Holding on to
     them prevents their ids from being reused."""
 
@@ -97,7 +97,7 @@ class _Own:
         self._copies = {}
 
 
-def _apply(document: Any, operation: dict[str, Any], own: _Own) -> Any:
+def _apply(document: Any, operation: dict[str, Any], own: _CopiedContainers) -> Any:
     try:
         op, path = operation["op"], _parse(operation["path"])
         if op in ("add", "replace", "test"):
@@ -124,7 +124,7 @@ def _apply(document: Any, operation: dict[str, Any], own: _Own) -> Any:
     return _edit(document, path, op if op in ("remove", "replace") else "add", value, own)
 
 
-def _edit(document: Any, path: list[str], op: str, value: Any, own: _Own) -> Any:
+def _edit(document: Any, path: list[str], op: str, value: Any, own: _CopiedContainers) -> Any:
     """``document`` with one place added, replaced or removed; copies only along ``path``."""
     if not path:
         return value

@@ -30,7 +30,7 @@ class Fetch:
 
 
 @dataclass(eq=False, kw_only=True, slots=True)
-class _Part:
+class _PartialChunk:
     data: bytearray = field(default_factory=bytearray)
     givers: set[str] = field(default_factory=set)
     last: str | None = None
@@ -61,7 +61,7 @@ class Transfer:
         self.holders = holders
         self._streams = streams
         self._have = set(have)
-        self._parts: dict[int, _Part] = {}
+        self._parts: dict[int, _PartialChunk] = {}
         self._under_way: dict[int, Fetch] = {}
 
     @property
@@ -81,7 +81,7 @@ class Transfer:
         index = self._next_index()
         if index is None:
             return None
-        part = self._parts.setdefault(index, _Part())
+        part = self._parts.setdefault(index, _PartialChunk())
         holder = self.holders.pick(now, besides=part.last)
         if holder is None:
             return None
@@ -112,7 +112,7 @@ class Transfer:
             or hashlib.sha256(part.data).hexdigest() != self.manifest.chunks[fetch.index]
         ):
             del self._under_way[fetch.index]
-            self._parts[fetch.index] = _Part(last=fetch.holder, alone=True)
+            self._parts[fetch.index] = _PartialChunk(last=fetch.holder, alone=True)
             self.holders.failed(fetch.holder, now)
             for giver in part.givers - {fetch.holder}:
                 self.holders.distrust(giver, now)

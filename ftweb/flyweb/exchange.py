@@ -34,14 +34,14 @@ type Send = Callable[[Message], Awaitable[None]]
 type App = Callable[[Scope, Receive, Send], Awaitable[None]]
 
 
-class Elsewhere(Exception):  # noqa: N818 - says where to go
+class RetryOnAnotherHostError(Exception):
     """This node cannot answer the request, and it is safe to retry it on another host."""
 
 
 ASGI: Final = {"version": "3.0", "spec_version": "2.3"}
 
 
-def http_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
+def http_scope(opened: wire.OpenStream, state: dict[str, Any]) -> Scope:
     """Build the ASGI scope of a request, with a copy of the lifespan's ``state``."""
     return {
         "type": "http",
@@ -63,7 +63,9 @@ def http_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
 class HttpExchange:
     """A request and its response. ``ended`` means that the request has no body."""
 
-    def __init__(self, *, stream: int, opened: wire.Open, ended: bool, sender: Sender) -> None:
+    def __init__(
+        self, *, stream: int, opened: wire.OpenStream, ended: bool, sender: Sender
+    ) -> None:
         self._stream = stream
         self._opened = opened
         self._sender = sender
@@ -110,7 +112,7 @@ class HttpExchange:
         """Run the app on the request. Raises only when cancelled."""
         try:
             await app(http_scope(self._opened, state), self.receive, self.send)
-        except Elsewhere:
+        except RetryOnAnotherHostError:
             self._complete = True
             self._reset("refused")
         except Exception:

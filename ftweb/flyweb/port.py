@@ -26,7 +26,7 @@ RETRY_BASE_SECONDS: Final = 0.1
 RETRY_CAP_SECONDS: Final = 3.0
 
 
-class Socket(Protocol):
+class HttpSocket(Protocol):
     """An open WebSocket."""
 
     def send(self, data: bytes | str) -> None:
@@ -39,7 +39,7 @@ class Socket(Protocol):
         """Close it."""
 
 
-type OpenSocket = Callable[[str], Awaitable[Socket]]
+type OpenSocket = Callable[[str], Awaitable[HttpSocket]]
 """Opens a WebSocket at an address.
 
 Raises:
@@ -47,7 +47,7 @@ Raises:
 """
 
 
-type Greet = Callable[[str], Awaitable[wire.Hello]]
+type Greet = Callable[[str], Awaitable[wire.HttpHello]]
 """Makes the hello for a socket with this nonce."""
 
 
@@ -61,21 +61,21 @@ class HttpPort:
         self._url = ""
         self._wanted = False
         self._changed = asyncio.Event()
-        self._socket: Socket | None = None
+        self._socket: HttpSocket | None = None
 
     def at(self, url: str) -> None:
         """Set the bridge's address."""
         if url != self._url:
             self._url = url
-            self._look_again()
+            self._reconnect()
 
     def want(self, wanted: bool) -> None:
         """Set whether a socket is needed (rule 1)."""
         if wanted != self._wanted:
             self._wanted = wanted
-            self._look_again()
+            self._reconnect()
 
-    def _look_again(self) -> None:
+    def _reconnect(self) -> None:
         self._changed.set()
         if self._socket is not None:
             self._socket.close()

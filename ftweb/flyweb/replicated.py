@@ -29,8 +29,8 @@ from typing import Any, Final
 from ftweb.app import Server, payload
 from ftweb.app.transaction import CURRENT
 from ftweb.errors import LimitError
-from ftweb.flyweb.exchange import ASGI, App, Elsewhere, Message, Receive, Scope, Send
-from ftweb.flyweb.submitter import GaveUp, Submitter, TooManyKeys
+from ftweb.flyweb.exchange import ASGI, App, Message, Receive, RetryOnAnotherHostError, Scope, Send
+from ftweb.flyweb.submitter import HostingEndedError, Submitter, TooManyKeysError
 from ftweb.limits import HTTP_REPLY_BYTES, HTTP_STREAMS, HTTP_WRITE_BYTES
 from ftweb.protocol.frames import Failure
 from ftweb.raft.types import Json
@@ -80,28 +80,30 @@ class Replicated:
             if key:
                 await _answer(send, _plain(413, "With an Idempotency-Key that is too large."))
             else:
-                await self._app(scope, _again(body, ended, receive), send)
+                await self._app(scope, _replay_body(body, ended, receive), send)
             return
-        response = await (self._once(scope, key, request) if key else self._now(request))
+        response = await (self._submit_keyed(scope, key, request) if key else self._submit(request))
         await _answer(send, response)
 
-    async def _now(self, request: dict[str, Any]) -> dict[str, Any]:
+    async def _submit(self, request: dict[str, Any]) -> dict[str, Any]:
         try:
             replied = await self._submitter.submit(request)
-        except GaveUp:
+        except HostingEndedError:
             return _plain(503, "The host has changed; nobody can tell whether this was done.")
         response = self._responses.pop((replied.client_id, replied.serial), None)
         if replied.error is not None or response is None:
             return _failed(replied.error)
         return response
 
-    async def _once(self, scope: Scope, key: bytes, request: dict[str, Any]) -> dict[str, Any]:
+    async def _submit_keyed(
+        self, scope: Scope, key: bytes, request: dict[str, Any]
+    ) -> dict[str, Any]:
         named = b"\0".join((scope["method"].encode(), scope["path"].encode(), key))
         try:
             replied = await self._submitter.submit_once(_digest(named), request)
-        except GaveUp:
-            raise Elsewhere from None
-        except TooManyKeys:
+        except HostingEndedError:
+            raise RetryOnAnotherHostError from None
+        except TooManyKeysError:
             return _plain(429, "Too many different keys; try again later.")
         if replied.error is not None:
             return _failed(replied.error)
@@ -249,7 +251,7 @@ async def _read(receive: Receive) -> tuple[bytes | None, bool]:
     return bytes(body), False
 
 
-def _again(body: bytes, ended: bool, receive: Receive) -> Receive:
+def _replay_body(body: bytes, ended: bool, receive: Receive) -> Receive:
     """Wrap ``receive`` so that it first returns the bytes already read."""
     waiting = [body]
 

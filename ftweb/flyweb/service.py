@@ -165,7 +165,7 @@ class Streams:
         stream = frame.stream
         if stream in self._open:
             raise FrameError(f"The HTTP stream {stream} is open already.")
-        opened = wire.decode_part(frame, wire.Open)
+        opened = wire.decode_part(frame, wire.OpenStream)
         if not self._service.ready or len(self._open) >= HTTP_STREAMS:
             refused = wire.Reset(why="refused")
             self._sender.send(wire.encode_part(Kind.RESET, stream, refused), now=True)

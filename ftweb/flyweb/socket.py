@@ -34,7 +34,7 @@ class ClientDisconnected(OSError):  # noqa: N818 - the name that servers give it
     """The app sent on a WebSocket that has ended (ASGI asks for an OSError)."""
 
 
-def websocket_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
+def websocket_scope(opened: wire.OpenStream, state: dict[str, Any]) -> Scope:
     """The scope of a WebSocket."""
     scope = http_scope(opened, state)
     del scope["method"]
@@ -50,7 +50,7 @@ def websocket_scope(opened: wire.Open, state: dict[str, Any]) -> Scope:
 class WebSocketExchange:
     """One WebSocket connection, from handshake to close."""
 
-    def __init__(self, *, stream: int, opened: wire.Open, sender: Sender) -> None:
+    def __init__(self, *, stream: int, opened: wire.OpenStream, sender: Sender) -> None:
         self._stream = stream
         self._opened = opened
         self._sender = sender

@@ -7,9 +7,9 @@ is only one way to use the head state, the log and the replies.
    not outlive this host.
 2. A request with an ``Idempotency-Key`` has its own session, named after the key. Its reply stays
    in the log, where any later host finds it.
-3. When this node stops hosting, requests that were not applied fail with :class:`GaveUp`, though
-   they may still take effect. With a key the client can ask the next host; without one nobody can
-   tell.
+3. When this node stops hosting, requests that were not applied fail with
+   :class:`HostingEndedError`, though they may still take effect. With a key the client can ask the
+   next host; without one nobody can tell.
 """
 
 from __future__ import annotations
@@ -28,11 +28,11 @@ from ftweb.raft.types import Json
 from ftweb.replica.replica import Replica
 
 
-class GaveUp(Exception):  # noqa: N818 - says what happened to the request
+class HostingEndedError(Exception):
     """This node no longer hosts; the request may or may not have been carried out."""
 
 
-class TooManyKeys(Exception):  # noqa: N818 - says what there is too much of
+class TooManyKeysError(Exception):
     """The hourly limit on new keys is reached. Each key takes up a session."""
 
 
@@ -84,7 +84,7 @@ class Submitter:
         self._requests.clear()
         for future in waiting:
             if not future.done():
-                future.set_exception(GaveUp())
+                future.set_exception(HostingEndedError())
 
     # --- submitting ---------------------------------------------------------------------------
 
@@ -92,7 +92,7 @@ class Submitter:
         """Have the host handle a request without a key, and wait until that is committed.
 
         Raises:
-            GaveUp: see rule 3.
+            HostingEndedError: see rule 3.
         """
         session = await self._session(self._shared)
         self._serial += 1
@@ -113,8 +113,8 @@ class Submitter:
             payload: the request.
 
         Raises:
-            GaveUp: see rule 3.
-            TooManyKeys: the hourly limit is reached.
+            HostingEndedError: see rule 3.
+            TooManyKeysError: the hourly limit is reached.
         """
         client_id = f"{HTTP_CLIENT}key-{key}"
         if self._replica.machine.session_of(client_id) is None:
@@ -130,7 +130,7 @@ class Submitter:
         while self._keys and self._keys[0] < now - 3600:
             self._keys.popleft()
         if len(self._keys) >= HTTP_KEYS_PER_HOUR:
-            raise TooManyKeys
+            raise TooManyKeysError
         self._keys.append(now)
 
     async def _session(self, client_id: str) -> int:

@@ -1,8 +1,8 @@
 """The frames of HTTP between a bridge and a tab: binary, many to a message.
 
 They have their own WebSocket (``/ftweb/http``), so that a download never blocks consensus. The
-bridge begins with a ``challenge``, and the tab answers with its :class:`Hello`, both as text; all
-other messages are binary::
+bridge begins with a ``challenge``, and the tab answers with its :class:`HttpHello`, both as text;
+all other messages are binary::
 
     message = frame, frame, …
     frame   = kind (1 byte), flags (1), stream (4), length of the payload (4), payload
@@ -10,7 +10,7 @@ other messages are binary::
 ==========  =============  =========================================================================
 kind        who → whom     what for
 ==========  =============  =========================================================================
-OPEN        bridge → tab   a request or WebSocket begins: :class:`Open`
+OPEN        bridge → tab   a request or WebSocket begins: :class:`OpenStream`
 HEAD        tab → bridge   status and headers of the response: :class:`Head`
 ACCEPT      tab → bridge   the WebSocket is accepted: :class:`Accept`
 DATA        both           a piece of a body, or of a WebSocket message; END: the last one
@@ -72,7 +72,7 @@ class Kind(IntEnum):
 type Headers = list[tuple[bytes, bytes]]
 
 
-class Hello(msgspec.Struct, frozen=True, kw_only=True):
+class HttpHello(msgspec.Struct, frozen=True, kw_only=True):
     """The tab's first message, as JSON text. It names and authenticates the node."""
 
     node_id: Id
@@ -81,11 +81,11 @@ class Hello(msgspec.Struct, frozen=True, kw_only=True):
     token: Annotated[str, msgspec.Meta(max_length=ID_CHARS)]
 
 
-class _Part(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
+class _PackedPayload(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
     """Base of the payloads that are not plain bytes: msgpack, fields in order."""
 
 
-class Open(_Part, frozen=True):
+class OpenStream(_PackedPayload, frozen=True):
     """A request as the bridge's HTTP server understood it: the fields of an ASGI scope."""
 
     kind: Literal["http", "websocket"]
@@ -105,28 +105,28 @@ class Open(_Part, frozen=True):
     """The client waits for ``100 Continue``, which the first CREDIT triggers."""
 
 
-class Head(_Part, frozen=True):
+class Head(_PackedPayload, frozen=True):
     """The start of a response."""
 
     status: int
     headers: Headers
 
 
-class Accept(_Part, frozen=True):
+class Accept(_PackedPayload, frozen=True):
     """The tab accepts a WebSocket."""
 
     subprotocol: str | None
     headers: Headers
 
 
-class Close(_Part, frozen=True):
+class Close(_PackedPayload, frozen=True):
     """The end of a WebSocket. Before ACCEPT, it refuses the handshake."""
 
     code: int
     reason: str
 
 
-class Reset(_Part, frozen=True):
+class Reset(_PackedPayload, frozen=True):
     """The end of a stream that is not finished."""
 
     why: Literal["refused", "failed", "gone"]
@@ -153,7 +153,7 @@ def encode_header(kind: Kind, stream: int, length: int, flags: int = 0) -> bytes
     return _HEADER.pack(kind, flags, stream, length)
 
 
-def encode_part(kind: Kind, stream: int, part: _Part, flags: int = 0) -> bytes:
+def encode_part(kind: Kind, stream: int, part: _PackedPayload, flags: int = 0) -> bytes:
     """One frame whose payload is a struct of this module."""
     return encode(kind, stream, _ENCODER.encode(part), flags)
 
@@ -185,7 +185,7 @@ def split(message: bytes) -> Iterator[Frame]:
             pieces.clear()
 
 
-def decode_part[P: _Part](frame: Frame, kind: type[P]) -> P:
+def decode_part[P: _PackedPayload](frame: Frame, kind: type[P]) -> P:
     """The struct that a frame carries.
 
     Raises:
@@ -209,17 +209,17 @@ def decode_credit(frame: Frame) -> int:
     return count
 
 
-def encode_hello(hello: Hello) -> str:
+def encode_hello(hello: HttpHello) -> str:
     return msgspec.json.encode(hello).decode()
 
 
-def decode_hello(text: str) -> Hello:
+def decode_hello(text: str) -> HttpHello:
     """Parse a tab's first message.
 
     Raises:
         FrameError: it is not a valid hello.
     """
     try:
-        return msgspec.json.decode(text, type=Hello)
+        return msgspec.json.decode(text, type=HttpHello)
     except (msgspec.MsgspecError, UnicodeError, RecursionError) as error:
         raise FrameError(f"The first message is no hello: {error}") from None

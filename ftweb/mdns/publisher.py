@@ -54,7 +54,7 @@ WATCH_SECONDS = 5.0
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Record:
+class TxtRecord:
     """The content of the TXT record."""
 
     guid: str
@@ -93,7 +93,7 @@ class Publisher:
         *,
         name: str,
         port: int,
-        record: Record,
+        record: TxtRecord,
         interfaces: Sequence[str] | None = None,
         ours: bool = False,
         on_host_name: Callable[[str], None] | None = None,
@@ -142,7 +142,7 @@ class Publisher:
         while True:
             try:
                 await self._publish()
-                await self._keep()
+                await self._announce_changes()
                 pause = 0.0
             except (OSError, NotRunningException, EventLoopBlocked) as error:
                 pause = WATCH_SECONDS
@@ -217,7 +217,7 @@ class Publisher:
             parsed_addresses=list(self._addresses),
         )
 
-    async def _keep(self) -> None:
+    async def _announce_changes(self) -> None:
         """Announce changes until the machine's addresses change."""
         zeroconf = self._zeroconf
         while True:

@@ -37,8 +37,8 @@ from dataclasses import dataclass, field
 
 from ftweb.raft import quorum
 from ftweb.raft.messages import RequestVote, RequestVoteResponse
-from ftweb.raft.quorum import Outcome
-from ftweb.raft.state import State
+from ftweb.raft.quorum import VoteResult
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import Milliseconds, NodeId, Role, Term
 
 
@@ -69,7 +69,7 @@ class Election:
         "deadline",
     )
 
-    def __init__(self, state: State, gone: Container[NodeId]) -> None:
+    def __init__(self, state: RaftState, gone: Container[NodeId]) -> None:
         self._state = state
         self._gone = gone
         """Nodes reported lost, which are skipped in the succession."""
@@ -128,7 +128,7 @@ class Election:
             self._lost_leader = None
         self.campaign = None
         self._way_given_since = None
-        state.role = state.standing()
+        state.role = state.passive_role()
         if state.leader_id != leader:
             state.leader_id = leader
             self.rearm()
@@ -145,12 +145,12 @@ class Election:
         state = self._state
         self._lost_leader = state.leader_id
         self._end_lease()
-        self.hurry()
+        self.shorten_wait()
         unanswered = list(self._unanswered.values())
         self._unanswered.clear()
         return unanswered
 
-    def hurry(self) -> None:
+    def shorten_wait(self) -> None:
         """Shorten the wait to match our place in the succession, after a node was lost."""
         state = self._state
         place = self.position()
@@ -178,13 +178,13 @@ class Election:
         """Whether a leader was heard from within the election timeout (rule 3)."""
         return self._state.now < self._lease_until
 
-    def is_forlorn(self) -> bool:
+    def is_long_without_leader(self) -> bool:
         """Whether there has been no leader for several elections."""
         return self._state.now - self._state.led_at > 4 * self._state.election_timeout
 
     # --- campaigning ----------------------------------------------------------------------
 
-    def start(self, *, pre_vote: bool, transfer: bool = False) -> Outcome:
+    def start(self, *, pre_vote: bool, transfer: bool = False) -> VoteResult:
         """Start a campaign (rule 2). The caller acts on the outcome."""
         state = self._state
         if pre_vote:
@@ -203,7 +203,7 @@ class Election:
         self.campaign.votes[state.node_id] = True
         self.rearm()
         outcome = self._count()
-        if outcome is Outcome.PENDING:
+        if outcome is VoteResult.PENDING:
             self._ask()
         return outcome
 
@@ -232,22 +232,22 @@ class Election:
                     )
                 )
 
-    def answered(self, message: RequestVoteResponse) -> Outcome:
+    def answered(self, message: RequestVoteResponse) -> VoteResult:
         """Count an answer, unless it belongs to another campaign. A refused pre-vote carries the
         voter's term; all other answers carry the campaign's."""
         campaign = self.campaign
         if campaign is None or message.pre_vote != campaign.pre_vote:
-            return Outcome.PENDING
+            return VoteResult.PENDING
         own_term = campaign.pre_vote and not message.granted
         if message.term != campaign.term and not own_term:
-            return Outcome.PENDING
+            return VoteResult.PENDING
         campaign.votes[message.sender] = message.granted
         return self._count()
 
-    def _count(self) -> Outcome:
+    def _count(self) -> VoteResult:
         campaign = self.campaign
         if campaign is None:
-            return Outcome.PENDING
+            return VoteResult.PENDING
         return quorum.tally(self._state.configuration.voters, campaign.votes)
 
     # --- voting ---------------------------------------------------------------------------
@@ -272,7 +272,7 @@ class Election:
         current = (message.last_log_term, message.last_log_index) >= (log.last_term, log.last_index)
         if message.pre_vote:
             granted = current and message.term > state.term
-            if granted and self._goes_first(message):
+            if granted and self._is_better_candidate(message):
                 self._give_way()
         else:
             free = state.vote is None or state.vote == message.sender
@@ -290,7 +290,7 @@ class Election:
             )
         )
 
-    def _goes_first(self, message: RequestVote) -> bool:
+    def _is_better_candidate(self, message: RequestVote) -> bool:
         """Rule 8: whether that node is a better candidate than this one."""
         state = self._state
         if message.sender not in state.configuration.members:
@@ -317,5 +317,5 @@ class Election:
             return
         if self.campaign is not None:
             self.campaign = None
-            state.role = state.standing()
+            state.role = state.passive_role()
         self.deadline = state.now + (self.position() + 2 + state.jitter() / 2) * state.stagger

@@ -27,7 +27,7 @@ from ftweb.raft.messages import (
     Message,
 )
 from ftweb.raft.snapshot import Assembly
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import Entry, Snapshot
 
 
@@ -36,7 +36,7 @@ class Follower:
 
     __slots__ = ("_assembly", "_state")
 
-    def __init__(self, state: State) -> None:
+    def __init__(self, state: RaftState) -> None:
         self._state = state
         self._assembly = Assembly()
 

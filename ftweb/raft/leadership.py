@@ -26,8 +26,8 @@ from ftweb.raft import configuration as configurations
 from ftweb.raft.messages import TimeoutNow
 from ftweb.raft.presence import Presence
 from ftweb.raft.replication import Replication
-from ftweb.raft.state import State
-from ftweb.raft.transfer import Transfer, better_host
+from ftweb.raft.state import RaftState
+from ftweb.raft.transfer import LeadershipTransfer, better_host
 from ftweb.raft.types import Configuration, EntryKind, Index, Milliseconds, NodeId
 from ftweb.raft.upkeep import Situation, next_configuration
 
@@ -36,7 +36,6 @@ class Leadership:
     """Exists as long as this node leads in this term."""
 
     __slots__ = (
-        "_considered",
         "_presence",
         "_present",
         "_probe_at",
@@ -44,15 +43,16 @@ class Leadership:
         "_seen_commit",
         "_state",
         "_tried",
+        "_upkeep_cache",
         "replication",
         "transfer",
     )
 
-    def __init__(self, state: State, presence: Presence) -> None:
+    def __init__(self, state: RaftState, presence: Presence) -> None:
         self._state = state
         self._presence = presence
         self.replication = Replication(state)
-        self.transfer: Transfer | None = None
+        self.transfer: LeadershipTransfer | None = None
         self._tried: dict[NodeId, Milliseconds] = {}
         """When a hand-over to each node was last attempted."""
         self._seen_commit: Index = state.commit_index
@@ -61,7 +61,7 @@ class Leadership:
         """When the pending roll call began."""
         self._present: set[NodeId] = set()
         """The nodes that had answered it at the last check."""
-        self._considered: deque[tuple[Situation, Configuration | None]] = deque(maxlen=2)
+        self._upkeep_cache: deque[tuple[Situation, Configuration | None]] = deque(maxlen=2)
         """Cached results of upkeep, a leader's most expensive computation. The situation rarely
         changes. There are two slots because a roll call evaluates a second situation."""
 
@@ -91,9 +91,9 @@ class Leadership:
         """Act on newly committed entries. Returns whether this node must step down (rule 2)."""
         state = self._state
         seen, self._seen_commit = self._seen_commit, state.commit_index
-        if not seen < self.replication.turning_point <= state.commit_index:
+        if not seen < self.replication.last_transition_index <= state.commit_index:
             return False
-        self.replication.say_goodbye()
+        self.replication.notify_removed()
         if state.node_id not in state.configuration.members:
             self.replication.flush()
             return True
@@ -129,7 +129,7 @@ class Leadership:
         if self.transfer is not None or to not in self.replication.peers:
             return False
         state = self._state
-        self.transfer = Transfer(target=to, deadline=state.now + state.election_timeout)
+        self.transfer = LeadershipTransfer(target=to, deadline=state.now + state.election_timeout)
         self._tried[to] = state.now
         self._continue_transfer(to)
         return True
@@ -178,24 +178,24 @@ class Leadership:
             alive=frozenset(node for node in members if replication.is_answering(node)),
             settings=state.settings,
         )
-        new = self._consider(situation)
+        new = self._next_configuration(situation)
         if new is None:
             return
         if set(new.voters) == set(old.voters):
             self.change(new)
         else:
-            self._stake(situation)
+            self._change_voters(situation)
 
-    def _consider(self, situation: Situation) -> Configuration | None:
+    def _next_configuration(self, situation: Situation) -> Configuration | None:
         """A cached :func:`next_configuration`."""
-        for known, wanted in self._considered:
+        for known, wanted in self._upkeep_cache:
             if known == situation:
                 return wanted
         wanted = next_configuration(situation)
-        self._considered.append((situation, wanted))
+        self._upkeep_cache.append((situation, wanted))
         return wanted
 
-    def _stake(self, situation: Situation) -> None:
+    def _change_voters(self, situation: Situation) -> None:
         """Call the roll, and change the voters once enough have answered (rule 4)."""
         state = self._state
         # Allow two heartbeats or two round trips, whichever is longer, so answers arrive in time.
@@ -207,7 +207,7 @@ class Leadership:
         present = {node for node in peers if peers[node].answered_at >= self._roll_call}
         self._present = present
         alive = frozenset(present | {state.node_id})
-        new = self._consider(msgspec.structs.replace(situation, alive=alive))
+        new = self._next_configuration(msgspec.structs.replace(situation, alive=alive))
         if new is None:
             return
         if set(new.voters) != set(situation.configuration.voters):

@@ -18,18 +18,18 @@ from ftweb.errors import FrameError
 from ftweb.limits import TERM_LEAP
 from ftweb.raft.election import Election
 from ftweb.raft.messages import AppendEntries, InstallSnapshot, Message, RequestVote
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import NodeId, Role
 
 
 class Membership:
     __slots__ = ("_election", "_state")
 
-    def __init__(self, state: State, election: Election) -> None:
+    def __init__(self, state: RaftState, election: Election) -> None:
         self._state = state
         self._election = election
 
-    def counts(self, message: Message) -> bool:
+    def accepts(self, message: Message) -> bool:
         """Whether to process a message.
 
         Raises:
@@ -38,7 +38,7 @@ class Membership:
         state = self._state
         if message.to != state.node_id or message.sender == state.node_id:
             return False
-        if not self._is_member(message.sender) and not self._is_believed(message):
+        if not self._is_member(message.sender) and not self._accepts_non_member(message):
             return False
         if message.term > state.term + TERM_LEAP and state.configuration.voters:
             raise FrameError(f"Term {message.term} is further on than any could be.")
@@ -62,13 +62,13 @@ class Membership:
         known = state.log.configurations_since(state.commit_index)
         return any(node in configuration.members for configuration in known)
 
-    def _is_believed(self, message: Message) -> bool:
+    def _accepts_non_member(self, message: Message) -> bool:
         """Whether to accept a message from an apparent non-member (rules 2 to 5)."""
         if type(message) is AppendEntries or type(message) is InstallSnapshot:
             return message.term < self._state.term or self.may_lead(message.sender)
         return (
             type(message) is RequestVote
-            and self._state.standing() is not Role.OBSERVER
-            and self._election.is_forlorn()
+            and self._state.passive_role() is not Role.OBSERVER
+            and self._election.is_long_without_leader()
             and self.may_lead(message.sender)
         )

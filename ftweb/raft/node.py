@@ -28,10 +28,10 @@ from ftweb.raft.messages import (
     RequestVoteResponse,
 )
 from ftweb.raft.presence import Presence
-from ftweb.raft.quorum import Outcome
+from ftweb.raft.quorum import VoteResult
 from ftweb.raft.ready import Ready
 from ftweb.raft.settings import Settings
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import (
     Configuration,
     Entry,
@@ -76,7 +76,7 @@ class Node:
         check_snapshot: Callable[[Snapshot], None] = lambda snapshot: None,
         check_entries: Callable[[Sequence[Entry]], None] | None = None,
     ) -> None:
-        self._state = State(
+        self._state = RaftState(
             node_id=node_id,
             settings=settings,
             jitter=jitter,
@@ -86,7 +86,7 @@ class Node:
             entries=entries,
         )
         self._presence = Presence(settings)
-        self._state.role = self._state.standing()
+        self._state.role = self._state.passive_role()
         self._election = Election(self._state, self._presence.lost_at)
         self.membership = Membership(self._state, self._election)
         self._follower = Follower(self._state)
@@ -95,8 +95,8 @@ class Node:
         """Exists exactly while this node leads."""
         self._configuration = self._state.configuration
         """The configuration from which the role was last derived."""
-        self._told_hard_state = hard_state
-        self._told = self._picture()
+        self._reported_hard_state = hard_state
+        self._reported = self._summary()
 
     # --- state ----------------------------------------------------------------------------
 
@@ -198,7 +198,7 @@ class Node:
         self._enter(now)
         state = self._state
         self._presence.heard(message.sender, state.now)
-        if not self.membership.counts(message):
+        if not self.membership.accepts(message):
             return
         # Compare types: ``isinstance`` is slow when it returns False for a msgspec class.
         if type(message) is RequestVote:
@@ -214,7 +214,7 @@ class Node:
                 self._on_leader(message)
             elif type(message) is AppendEntriesResponse or type(message) is InstallSnapshotResponse:
                 self._on_answer(message)
-            elif self._leadership is None and state.standing() is not Role.OBSERVER:
+            elif self._leadership is None and state.passive_role() is not Role.OBSERVER:
                 self._conclude(self._election.start(pre_vote=False, transfer=True))
 
     def propose(self, data: Json, now: Milliseconds) -> Index:
@@ -289,7 +289,7 @@ class Node:
             for message in election.leader_lost():
                 self._on_request_vote(message)
         elif state.leader_id is None and election.campaign is None and election.may_campaign():
-            election.hurry()
+            election.shorten_wait()
         if state.now >= election.deadline:
             self._seek_leader()
 
@@ -308,21 +308,21 @@ class Node:
         if leadership is not None:
             leadership.replication.flush(self._presence.tabs)
         hard_state: HardState | None = None
-        told = self._told_hard_state
-        if told is None or told.term != state.term or told.vote != state.vote:
-            hard_state = self._told_hard_state = HardState(term=state.term, vote=state.vote)
+        reported = self._reported_hard_state
+        if reported is None or reported.term != state.term or reported.vote != state.vote:
+            hard_state = self._reported_hard_state = HardState(term=state.term, vote=state.vote)
         entries = state.log.take_unsaved()
         committed: tuple[Entry, ...] = ()
         if state.commit_index > state.applied_index:
             committed = state.log.slice(state.applied_index + 1, state.commit_index)
             state.applied_index = state.commit_index
         snapshot, state.received_snapshot = state.received_snapshot, None
-        picture = self._picture()
-        changed = picture != self._told
+        summary = self._summary()
+        changed = summary != self._reported
         if not (state.outbox or entries or committed or changed or hard_state or snapshot):
             return None
         messages, state.outbox = tuple(state.outbox), []
-        self._told = picture
+        self._reported = summary
         if leadership is not None and entries:
             leadership.replication.advance_commit()  # its own log counts from now on
             self._after_commit(leadership)
@@ -335,7 +335,7 @@ class Node:
             changed=changed,
         )
 
-    def _picture(self) -> tuple[object, ...]:
+    def _summary(self) -> tuple[object, ...]:
         state = self._state
         return state.role, state.term, state.leader_id, state.log.configuration, self.transferring
 
@@ -359,7 +359,7 @@ class Node:
             state.term = term
             state.vote = None
             self._election.new_term()
-        state.role = state.standing()
+        state.role = state.passive_role()
         if state.leader_id == state.node_id:
             state.leader_id = None
         if active:
@@ -371,11 +371,11 @@ class Node:
         else:
             self._election.gave_up_leader()
 
-    def _conclude(self, outcome: Outcome) -> None:
+    def _conclude(self, outcome: VoteResult) -> None:
         campaign = self._election.campaign
-        if campaign is None or outcome is Outcome.PENDING:
+        if campaign is None or outcome is VoteResult.PENDING:
             return
-        if outcome is Outcome.LOST:
+        if outcome is VoteResult.LOST:
             self._follow(self._state.term)
         elif campaign.pre_vote:
             self._conclude(self._election.start(pre_vote=False))
@@ -440,7 +440,7 @@ class Node:
         if state.configuration is not self._configuration:
             self._configuration = state.configuration
             if self._election.campaign is None:
-                state.role = state.standing()
+                state.role = state.passive_role()
                 self._election.rearm()
 
     def _after_commit(self, leadership: Leadership) -> None:

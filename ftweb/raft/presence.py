@@ -47,7 +47,7 @@ def rank_class(info: PeerInfo, first_host: str = "") -> int:
     return PRESENTER if info.presenter else REMOTE_VISIBLE
 
 
-def _life(info: PeerInfo) -> tuple[Milliseconds, bool]:
+def _sign_of_life(info: PeerInfo) -> tuple[Milliseconds, bool]:
     return info.since, info.visible
 
 
@@ -79,7 +79,7 @@ class Presence:
             self.lost_at.pop(node, None)
         for node, life in list(self._shunned.items()):
             there = self.infos.get(node)
-            if there is None or _life(there) != life:
+            if there is None or _sign_of_life(there) != life:
                 del self._shunned[node]
 
     def lost(self, node: NodeId, now: Milliseconds) -> None:
@@ -95,7 +95,7 @@ class Presence:
         """A message shows that a node is alive, unless it was in flight when the hint arrived."""
         lost_at = self.lost_at.get(node)
         if lost_at is not None and now - lost_at >= self._settings.lost_grace / 2:
-            self._lives(node, now)
+            self._mark_alive(node, now)
         if node in self._shunned:
             del self._shunned[node]
 
@@ -103,9 +103,9 @@ class Presence:
         """Drop hints that the directory has not confirmed (rule 4)."""
         for node, lost_at in list(self.lost_at.items()):
             if node in self._listed and now - lost_at >= self._settings.silence:
-                self._lives(node, now)
+                self._mark_alive(node, now)
 
-    def _lives(self, node: NodeId, now: Milliseconds) -> None:
+    def _mark_alive(self, node: NodeId, now: Milliseconds) -> None:
         del self.lost_at[node]
         info = self._listed.get(node)
         if info is not None and node not in self.infos:
@@ -130,7 +130,7 @@ class Presence:
             elif silent(node):
                 found.add(node)
                 info = self.infos.get(node)
-                self._shunned.setdefault(node, _life(info) if info else None)
+                self._shunned.setdefault(node, _sign_of_life(info) if info else None)
         return found
 
     @property

@@ -11,7 +11,7 @@ from collections.abc import Collection, Iterable, Mapping
 from ftweb.raft.types import NodeId
 
 
-class Outcome(enum.Enum):
+class VoteResult(enum.Enum):
     """The state of a ballot."""
 
     PENDING = "pending"
@@ -38,7 +38,7 @@ def holds(voters: Collection[str], alive: Collection[str]) -> bool:
     return len([voter for voter in voters if voter in alive]) >= majority(len(voters))
 
 
-def tally(voters: Collection[NodeId], votes: Mapping[NodeId, bool]) -> Outcome:
+def tally(voters: Collection[NodeId], votes: Mapping[NodeId, bool]) -> VoteResult:
     """Count a ballot, ignoring non-voters. Nobody wins if there are no voters."""
     needed = majority(len(voters))
     granted = refused = 0
@@ -49,7 +49,7 @@ def tally(voters: Collection[NodeId], votes: Mapping[NodeId, bool]) -> Outcome:
         elif vote is False:
             refused += 1
     if granted >= needed:
-        return Outcome.WON
+        return VoteResult.WON
     if len(voters) - refused < needed:
-        return Outcome.LOST
-    return Outcome.PENDING
+        return VoteResult.LOST
+    return VoteResult.PENDING

@@ -30,7 +30,7 @@ from ftweb.raft.messages import (
 )
 from ftweb.raft.progress import Mode, Progress
 from ftweb.raft.snapshot import Sending
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import Entry, EntryKind, Index, Json, Milliseconds, NodeId
 
 
@@ -39,7 +39,7 @@ class Replication:
 
     __slots__ = ("_leaving", "_quorum_deadline", "_state", "heartbeat_at", "peers", "term_start")
 
-    def __init__(self, state: State) -> None:
+    def __init__(self, state: RaftState) -> None:
         self._state = state
         self.peers: dict[NodeId, Progress] = {}
         """Every other member."""
@@ -53,7 +53,7 @@ class Replication:
         """Committing it commits all before it, and permits configuration changes (4.1)."""
 
     @property
-    def turning_point(self) -> Index:
+    def last_transition_index(self) -> Index:
         """The last entry that began this term or changed the configuration."""
         return max(self.term_start, self._state.log.configuration_index)
 
@@ -78,7 +78,7 @@ class Replication:
                 self.peers[node] = Progress(next_index=next_index, now=state.now)
         self._quorum_deadline = state.now
 
-    def say_goodbye(self) -> None:
+    def notify_removed(self) -> None:
         """Send removed nodes their missing entries, now that the removal is committed (rule 5)."""
         for node, progress in self._leaving.items():
             if node not in self.peers and progress.mode is Mode.REPLICATE:
@@ -93,11 +93,11 @@ class Replication:
         sending: list[tuple[NodeId, Sending]] = []
         for node, progress in self.peers.items():
             if progress.mode is Mode.REPLICATE:
-                next_index, told = progress.next_index, progress.commit_sent
+                next_index, commit_sent = progress.next_index, progress.commit_sent
                 if next_index <= last or (
-                    told < commit
-                    and told < next_index - 1
-                    and (node not in tabs or told < self.turning_point)
+                    commit_sent < commit
+                    and commit_sent < next_index - 1
+                    and (node not in tabs or commit_sent < self.last_transition_index)
                 ):
                     self._replicate(node, progress)
             elif progress.mode is Mode.PROBE and not progress.waiting:

@@ -22,7 +22,7 @@ from ftweb.raft.types import (
 )
 
 
-class State:
+class RaftState:
     """Invariants: ``applied_index <= commit_index <= log.last_index``; ``term``, ``commit_index``
     and ``now`` never decrease; at most one vote per term."""
 
@@ -92,7 +92,7 @@ class State:
         """Grows with the election timeout, which grows with the round trips."""
         return self.settings.stagger * self.election_timeout / self.settings.election_timeout
 
-    def standing(self) -> Role:
+    def passive_role(self) -> Role:
         """The role of a node that neither leads nor campaigns."""
         configuration = self.log.configuration
         if self.node_id in configuration.voters:
@@ -111,7 +111,7 @@ class State:
     def rename(self, node_id: NodeId, now: Milliseconds) -> None:
         """Become a new node with the same log and term."""
         self.node_id, self.vote, self.leader_id, self.outbox = node_id, None, None, []
-        self.role, self.now = self.standing(), max(now, self.now)
+        self.role, self.now = self.passive_role(), max(now, self.now)
 
     def compact(self, index: Index, data: str) -> Snapshot:
         """Replace the entries up to ``index`` with a snapshot, apart from the trailing ones."""

@@ -24,7 +24,7 @@ from ftweb.raft.types import Milliseconds, NodeId
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Transfer:
+class LeadershipTransfer:
     """A hand-over under way."""
 
     target: NodeId

@@ -100,10 +100,10 @@ def _wanted_members(situation: Situation) -> list[NodeId]:
     bridges = [info.node_id for info in here if info.kind is NodeKind.BRIDGE]
     tabs = [info for info in here if info.kind is NodeKind.TAB]
     places = situation.settings.max_tabs - len(waiting)
-    return [*_spread(tabs, places), *waiting, *bridges]
+    return [*_one_per_device_first(tabs, places), *waiting, *bridges]
 
 
-def _spread(tabs: Iterable[PeerInfo], places: int) -> list[NodeId]:
+def _one_per_device_first(tabs: Iterable[PeerInfo], places: int) -> list[NodeId]:
     """Takes tabs in order, one per device first, then further ones of the same devices."""
     first: list[NodeId] = []
     further: list[NodeId] = []
@@ -145,7 +145,7 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
         may_wait = drops and len(voters) != 2
         if may_wait and len(wanted) != len(wanted_voters(situation, members, frozenset(members))):
             drops = []  # somebody is still catching up: do not shrink yet
-        drops.sort(key=lambda node: _staying_power(situation, node))
+        drops.sort(key=lambda node: _removal_order(situation, node))
     room = len(voters) < situation.settings.max_voters
     fuller = [(*voters, node) for node in adds[:1] if room and node in situation.alive]
     without_dead = [_without(voters, node) for node in dead]
@@ -160,7 +160,7 @@ def _next_voters(situation: Situation, members: Sequence[NodeId]) -> tuple[NodeI
     return voters
 
 
-def _staying_power(situation: Situation, node: NodeId) -> tuple[bool, bool, bool]:
+def _removal_order(situation: Situation, node: NodeId) -> tuple[bool, bool, bool]:
     """Sort key for removal: unresponsive nodes first, then hidden phones, and bridges last."""
     info = situation.infos[node]
     lasting = rank_class(info) != REMOTE_HIDDEN
@@ -195,7 +195,7 @@ def wanted_voters(
     mixed = [*bridges[:1], *tabs, *bridges[1:]]
     if len(devices) >= 3:
         for size in range(limit, 3, -2):
-            chosen = _choose(_spread_out(bridges, tabs), size, (size - 1) // 2)
+            chosen = _choose(_voter_order(bridges, tabs), size, (size - 1) // 2)
             if chosen:
                 return chosen
         grounded = {info.device_id for info in bridges}
@@ -210,7 +210,7 @@ def wanted_voters(
     return [info.node_id for info in mixed[:1]]
 
 
-def _spread_out(bridges: list[PeerInfo], tabs: list[PeerInfo]) -> list[PeerInfo]:
+def _voter_order(bridges: list[PeerInfo], tabs: list[PeerInfo]) -> list[PeerInfo]:
     """The order in which bridges and tabs become the five voters.
 
     A single bridge comes first, since all traffic passes through it. With several, no laptop is

@@ -215,11 +215,11 @@ class TabNode(Listener):
                 if self._access is not None and not self._access.done():
                     self._access.set_result(message)
 
-    async def _greet(self, nonce: str) -> wire.Hello:
+    async def _greet(self, nonce: str) -> wire.HttpHello:
         self._access = self._loop.create_future()
         self._tell(messages.Challenged(nonce=nonce))
         access = await self._access
-        return wire.Hello(node_id=self._replica.node_id, proof=access.proof, token=access.token)
+        return wire.HttpHello(node_id=self._replica.node_id, proof=access.proof, token=access.token)
 
     def _frame(self, text: str) -> None:
         try:

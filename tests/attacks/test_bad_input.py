@@ -145,7 +145,7 @@ def read_http(data: bytes) -> None:
     for frame in wire.split(data):
         if frame.kind == wire.Kind.CREDIT:
             wire.decode_credit(frame)
-        for part in (wire.Open, wire.Head, wire.Accept, wire.Close, wire.Reset):
+        for part in (wire.OpenStream, wire.Head, wire.Accept, wire.Close, wire.Reset):
             with suppress(FtwebError):
                 wire.decode_part(frame, part)
     wire.decode_hello(data.decode(errors="replace"))
@@ -180,7 +180,7 @@ def packet() -> bytes:
 
 
 def http_frames() -> bytes:
-    opened = wire.Open(
+    opened = wire.OpenStream(
         kind="http",
         http_version="1.1",
         scheme="http",

@@ -23,7 +23,7 @@ from ftweb.bridge.group.links import LINK_PATH, DialedLink
 from ftweb.bridge.group.tls import HANDSHAKE_MESSAGES, LinkEndedError, TlsContexts, TlsWire
 from ftweb.errors import ConnectError, FrameError
 from ftweb.limits import FRAME_BYTES
-from ftweb.mdns.publisher import Publisher, Record
+from ftweb.mdns.publisher import Publisher, TxtRecord
 from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
@@ -318,7 +318,7 @@ async def test_a_false_record_over_mdns_yields_nothing(bridge: Bridge) -> None:
     impostor = Impostor("another proof")
     async with serve(impostor, "127.0.0.1", 0) as server:
         port = server.sockets[0].getsockname()[1]
-        record = Record(guid=bridge.config.guid, epoch=10**14, term=9, node="")
+        record = TxtRecord(guid=bridge.config.guid, epoch=10**14, term=9, node="")
         async with Publisher(name="false", port=port, record=record, interfaces=LOOPBACK):
             await listening.start()
             try:

@@ -10,7 +10,7 @@ from ftweb.bridge.group.links import Dialer
 from ftweb.bridge.group.tls import TlsContexts
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.browser import browse
-from ftweb.mdns.publisher import Publisher, Record
+from ftweb.mdns.publisher import Publisher, TxtRecord
 from ftweb.protocol import frames
 from ftweb.relay.links import Links
 from tests.bridge.conftest import PATIENCE, eventually
@@ -59,7 +59,7 @@ async def test_a_false_record_of_a_high_epoch_hides_no_bridge() -> None:
             ports.add(found.port)
 
     def publisher(port: int, epoch: int) -> Publisher:
-        record = Record(guid=guid, epoch=epoch, term=1, node="")
+        record = TxtRecord(guid=guid, epoch=epoch, term=1, node="")
         return Publisher(name=f"class {port}", port=port, record=record, interfaces=LOOPBACK)
 
     listening = asyncio.create_task(listen())

@@ -60,7 +60,7 @@ async def refusal(bridge: Bridge, prove: Callable[[str], str]) -> int:
     return 0
 
 
-async def http_refusal(bridge: Bridge, hello: wire.Hello) -> str:
+async def http_refusal(bridge: Bridge, hello: wire.HttpHello) -> str:
     """Send this hello on a socket for HTTP, and return the close reason."""
     async with connect(bridge.socket_url.replace("/socket", "/http"), proxy=None) as socket:
         await socket.send(wire.encode_hello(hello))
@@ -200,7 +200,7 @@ async def test_an_overheard_hello_cannot_be_replayed(room: Room) -> None:
 
 async def test_an_overheard_hello_is_useless_at_the_other_endpoint(room: Room) -> None:
     bridge, host = room.bridge, room.host
-    read = wire.Hello(node_id=host.node_id, proof=host.said.proof, token=host.said.token)
+    read = wire.HttpHello(node_id=host.node_id, proof=host.said.proof, token=host.said.token)
     assert await http_refusal(bridge, read) == "bad_proof"
     assert await refusal(bridge, lambda n: host.prover.hello("http", host.address, n)) == 4400
     await room.stands()

@@ -1,6 +1,6 @@
 """A binary WebSocket for CPython, over which a node outside a browser serves HTTP.
 
-It is a :class:`ftweb.flyweb.port.Socket`. ``send`` never blocks: credit bounds what may wait.
+It is a :class:`ftweb.flyweb.port.HttpSocket`. ``send`` never blocks: credit bounds what may wait.
 """
 
 from __future__ import annotations
@@ -11,11 +11,11 @@ from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidURI
 
 from ftweb.client.socket import OPEN_SECONDS
-from ftweb.flyweb.port import Socket
+from ftweb.flyweb.port import HttpSocket
 from ftweb.limits import STREAM_BYTES
 
 
-class BinarySocket(Socket):
+class BinarySocket(HttpSocket):
     """An open WebSocket; made by :func:`open_binary`."""
 
     def __init__(self, socket: ClientConnection) -> None:

@@ -228,7 +228,7 @@ class Tab(Client):
         said_http: the hello that opened its socket for HTTP.
     """
 
-    said_http: http_wire.Hello
+    said_http: http_wire.HttpHello
 
     def __init__(self, url: str, hello: frames.Hello, prover: Prover, server: Server) -> None:
         super().__init__(url, hello, prover)
@@ -259,9 +259,11 @@ class Tab(Client):
             )
             self.port.at(url.replace("/ftweb/socket", "/ftweb/http"))
 
-    async def _greet(self, nonce: str) -> http_wire.Hello:
+    async def _greet(self, nonce: str) -> http_wire.HttpHello:
         proof = self.prover.hello("http", self.address, nonce)
-        self.said_http = http_wire.Hello(node_id=self.node_id, proof=proof, token=self.hello.token)
+        self.said_http = http_wire.HttpHello(
+            node_id=self.node_id, proof=proof, token=self.hello.token
+        )
         return self.said_http
 
     async def open(self) -> None:

@@ -16,7 +16,7 @@ from ftweb.client.events import (
     Event,
     Outcome,
     Refused,
-    Replied,
+    ReplyReceived,
     StatusChanged,
     Welcomed,
 )
@@ -219,7 +219,7 @@ class ExactlyOnce(RuleBasedStateMachine):
         self.to_server: list[frames.Frame] = []
         self.to_client: list[frames.Frame] = []
         self.sent: dict[int, str] = {}
-        self.results: dict[int, list[Replied]] = {}
+        self.results: dict[int, list[ReplyReceived]] = {}
 
     def pump(self) -> None:
         self.to_server += self.client.frames_to_send()
@@ -227,7 +227,7 @@ class ExactlyOnce(RuleBasedStateMachine):
             self.take(event)
 
     def take(self, event: Event) -> None:
-        if isinstance(event, Replied):
+        if isinstance(event, ReplyReceived):
             self.results.setdefault(event.serial, []).append(event)
 
     def connect(self) -> None:

@@ -9,7 +9,7 @@ from typing import Any
 import msgspec
 import pytest
 
-from ftweb.client.events import Event, Outcome, Received, Replied, StateChanged
+from ftweb.client.events import Event, Outcome, Received, ReplyReceived, StateChanged
 from ftweb.client.session import PROVISIONAL_KEPT, ClientSession
 from ftweb.errors import RequestError
 from ftweb.limits import PING_SECONDS
@@ -93,9 +93,9 @@ class Client:
 
     def brief(self, event: Event) -> dict[str, Any] | None:
         match event:
-            case Replied(serial=serial, payload=payload, error=None):
+            case ReplyReceived(serial=serial, payload=payload, error=None):
                 return {"reply": self.serials[serial], "payload": payload}
-            case Replied(serial=serial, error=frames.Failure(code=code)):
+            case ReplyReceived(serial=serial, error=frames.Failure(code=code)):
                 return {"reply": self.serials[serial], "error": code}
             case Received(payload=payload):
                 return {"message": payload}

@@ -36,7 +36,7 @@ def test_what_a_page_sends_is_read() -> None:
 
 
 def test_what_the_bridge_sends_is_what_the_page_reads() -> None:
-    opened = wire.decode_part(only(VECTORS["open"]), wire.Open)
+    opened = wire.decode_part(only(VECTORS["open"]), wire.OpenStream)
     assert (opened.raw_path, opened.window, opened.asks) == (b"/%C3%BC", 70_000, True)
     assert wire.encode_part(Kind.OPEN, 7, opened, wire.END).hex() == VECTORS["open"]
 
@@ -64,7 +64,7 @@ def test_half_a_frame_is_refused(cut: int) -> None:
 
 def test_a_payload_of_another_kind_is_refused() -> None:
     with pytest.raises(FrameError):
-        wire.decode_part(only(VECTORS["close"]), wire.Open)
+        wire.decode_part(only(VECTORS["close"]), wire.OpenStream)
     with pytest.raises(FrameError):
         wire.decode_credit(wire.Frame(Kind.CREDIT, 0, 1, b"abc"))
     with pytest.raises(FrameError):

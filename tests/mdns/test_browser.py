@@ -15,13 +15,13 @@ from zeroconf import (  # type: ignore[attr-defined]  # exported, but not in its
 )
 
 from ftweb.mdns.browser import Found, browse
-from ftweb.mdns.publisher import FLYWEB, MULTICAST, Publisher, Record
+from ftweb.mdns.publisher import FLYWEB, MULTICAST, Publisher, TxtRecord
 from ftweb.mdns.rivals import _socket
 from tests.bridge.conftest import PATIENCE, eventually
 
 LOOPBACK = ("127.0.0.1",)
-RECORD = Record(guid=secrets.token_hex(16), epoch=1, term=2, node="n" * 32)
-OTHER = Record(guid=secrets.token_hex(16), epoch=1, term=1, node="")
+RECORD = TxtRecord(guid=secrets.token_hex(16), epoch=1, term=2, node="n" * 32)
+OTHER = TxtRecord(guid=secrets.token_hex(16), epoch=1, term=1, node="")
 
 
 class Browser:
@@ -61,7 +61,7 @@ async def browsing() -> AsyncIterator[Browser]:
         await asyncio.gather(task, return_exceptions=True)
 
 
-def publisher(name: str, record: Record = RECORD, **rest: object) -> Publisher:
+def publisher(name: str, record: TxtRecord = RECORD, **rest: object) -> Publisher:
     return Publisher(name=name, port=8765, record=record, interfaces=LOOPBACK, **rest)  # type: ignore[arg-type]
 
 

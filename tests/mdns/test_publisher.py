@@ -11,13 +11,13 @@ from ftweb.mdns.publisher import (
     HTTP,
     LABEL_BYTES,
     Publisher,
-    Record,
+    TxtRecord,
     host_name,
     instance_label,
 )
 from tests.bridge.conftest import eventually
 
-RECORD = Record(guid="f" * 32, epoch=1, term=2, node="n" * 32)
+RECORD = TxtRecord(guid="f" * 32, epoch=1, term=2, node="n" * 32)
 
 
 async def test_without_multicast_there_is_one_warning(caplog: pytest.LogCaptureFixture) -> None:

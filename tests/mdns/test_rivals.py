@@ -8,7 +8,7 @@ from contextlib import AsyncExitStack
 
 import pytest
 
-from ftweb.mdns.publisher import MULTICAST, Publisher, Record
+from ftweb.mdns.publisher import MULTICAST, Publisher, TxtRecord
 from ftweb.mdns.rivals import Rival, _Answers, _socket, find_rivals, should_publish
 from tests.bridge.conftest import eventually
 
@@ -70,7 +70,7 @@ async def test_live_rivals_are_found_and_dead_ones_are_not() -> None:
     async with AsyncExitStack() as stack:
 
         async def publish(port: int, guid: str, epoch: int) -> Publisher:
-            record = Record(guid=guid, epoch=epoch, term=2, node="n" * 32)
+            record = TxtRecord(guid=guid, epoch=epoch, term=2, node="n" * 32)
             made = Publisher(
                 name="Rivals", port=port, record=record, interfaces=LOOPBACK, ours=True
             )
@@ -94,7 +94,7 @@ async def test_a_record_is_announced_again_on_demand() -> None:
     heard = _Answers(GUID)
     loop = asyncio.get_running_loop()
     transport, _ = await loop.create_datagram_endpoint(lambda: heard, sock=_socket(LOOPBACK[0]))
-    record = Record(guid=GUID, epoch=7, term=2, node="n" * 32)
+    record = TxtRecord(guid=GUID, epoch=7, term=2, node="n" * 32)
     try:
         async with Publisher(
             name="Again", port=8765, record=record, interfaces=LOOPBACK, ours=True

@@ -10,14 +10,14 @@ import pytest
 from ftweb.raft.election import Election
 from ftweb.raft.messages import RequestVote
 from ftweb.raft.settings import Settings
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import Entry, NodeId, Role
 
 A, B, C, D = (NodeId(name) for name in "abcd")
 
 
 @pytest.fixture
-def make(first_entry: Callable[..., Entry]) -> Callable[..., tuple[State, Election]]:
+def make(first_entry: Callable[..., Entry]) -> Callable[..., tuple[RaftState, Election]]:
     def made(
         voters: str = "abcd",
         successors: str = "abcd",
@@ -25,9 +25,9 @@ def make(first_entry: Callable[..., Entry]) -> Callable[..., tuple[State, Electi
         gone: set[NodeId] | None = None,
         jitter: float = 0.0,
         node: NodeId = A,
-    ) -> tuple[State, Election]:
+    ) -> tuple[RaftState, Election]:
         learners = [name for name in successors if name not in voters]
-        state = State(
+        state = RaftState(
             node_id=node,
             settings=Settings(),
             jitter=lambda: jitter,
@@ -36,20 +36,20 @@ def make(first_entry: Callable[..., Entry]) -> Callable[..., tuple[State, Electi
             snapshot=None,
             entries=[first_entry(list(voters), learners, list(successors))],
         )
-        state.role = state.standing()
+        state.role = state.passive_role()
         return state, Election(state, gone if gone is not None else set())
 
     return made
 
 
-def test_jitter_is_less_than_a_stagger(make: Callable[..., tuple[State, Election]]) -> None:
+def test_jitter_is_less_than_a_stagger(make: Callable[..., tuple[RaftState, Election]]) -> None:
     _, first = make(successors="abcd", jitter=0.999)
     _, second = make(successors="bacd", jitter=0.0)
     assert first.deadline < second.deadline
 
 
 def test_lost_nodes_and_the_leader_are_not_waited_for(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     gone: set[NodeId] = set()
     state, election = make(successors="bcda", gone=gone)
@@ -61,14 +61,14 @@ def test_lost_nodes_and_the_leader_are_not_waited_for(
 
 
 def test_the_only_voter_waits_for_nobody_when_it_starts(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     state, election = make("a", "a")
     assert election.deadline == state.now
 
 
 def test_a_node_that_may_not_campaign_only_forgets_the_leader(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     state, election = make("b", "b")
     assert not election.may_campaign()
@@ -81,7 +81,7 @@ def test_a_node_that_may_not_campaign_only_forgets_the_leader(
 
 @pytest.mark.parametrize("pre_vote, again", [(False, {B, D}), (True, {B, C, D})])
 def test_retries_ask_silent_voters_and_pre_vote_retries_ask_all(
-    make: Callable[..., tuple[State, Election]], pre_vote: bool, again: set[NodeId]
+    make: Callable[..., tuple[RaftState, Election]], pre_vote: bool, again: set[NodeId]
 ) -> None:
     state, election = make()
     election.start(pre_vote=pre_vote)
@@ -104,7 +104,7 @@ def pre_vote(sender: NodeId, *, term: int = 2, last: int = 1) -> RequestVote:
 
 
 def test_gives_way_to_a_better_candidate_for_an_election_timeout_at_most(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     state, election = make()
     election.leader_lost()
@@ -130,7 +130,7 @@ def test_gives_way_to_a_better_candidate_for_an_election_timeout_at_most(
     "ask", [pre_vote(D), pre_vote(B, last=0), pre_vote(B, term=1), pre_vote(NodeId("stranger"))]
 )
 def test_gives_way_to_nobody_else(
-    make: Callable[..., tuple[State, Election]], ask: RequestVote
+    make: Callable[..., tuple[RaftState, Election]], ask: RequestVote
 ) -> None:
     """Not to a later successor, a shorter log, an older term or a non-member."""
     _, election = make()
@@ -140,7 +140,7 @@ def test_gives_way_to_nobody_else(
 
 
 def test_does_not_give_way_during_an_election(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     _, election = make()
     election.start(pre_vote=False)
@@ -149,7 +149,7 @@ def test_does_not_give_way_during_an_election(
 
 
 def test_remembers_pre_votes_of_members_only(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     _, election = make()
     election.heard_leader(B, 1000.0)
@@ -162,7 +162,7 @@ def test_remembers_pre_votes_of_members_only(
     assert election.leader_lost() == []
 
 
-def test_the_leader_itself_may_ask(make: Callable[..., tuple[State, Election]]) -> None:
+def test_the_leader_itself_may_ask(make: Callable[..., tuple[RaftState, Election]]) -> None:
     """It stepped down, and nobody else knows yet: its own lease must not keep it out."""
     _, election = make()
     election.heard_leader(B, 1000.0)
@@ -171,7 +171,7 @@ def test_the_leader_itself_may_ask(make: Callable[..., tuple[State, Election]]) 
 
 
 def test_granting_a_vote_gives_the_candidate_time(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     state, election = make()
     election.leader_lost()
@@ -184,7 +184,7 @@ def test_granting_a_vote_gives_the_candidate_time(
 
 
 def test_a_pre_vote_gives_up_the_leader_but_no_vote(
-    make: Callable[..., tuple[State, Election]],
+    make: Callable[..., tuple[RaftState, Election]],
 ) -> None:
     state, election = make()
     election.heard_leader(B, 1000.0)

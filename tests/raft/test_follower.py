@@ -9,14 +9,14 @@ import pytest
 from ftweb.raft.follower import Follower
 from ftweb.raft.messages import AppendEntries, AppendEntriesResponse, TimeoutNow
 from ftweb.raft.settings import Settings
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import Entry, EntryKind, NodeId
 
 A, B = NodeId("a"), NodeId("b")
 
 
-def state() -> State:
-    return State(
+def state() -> RaftState:
+    return RaftState(
         node_id=A,
         settings=Settings(),
         jitter=lambda: 0.0,

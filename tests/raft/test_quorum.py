@@ -3,7 +3,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ftweb.raft.quorum import Outcome, holds, majority, reached, tally
+from ftweb.raft.quorum import VoteResult, holds, majority, reached, tally
 from ftweb.raft.types import NodeId
 
 VOTERS = [NodeId(name) for name in "abcde"]
@@ -35,16 +35,16 @@ def test_a_tally_is_won_lost_or_pending(count: int, votes: dict[NodeId, bool]) -
     voters = VOTERS[:count]
     granted = sum(votes.get(voter) is True for voter in voters)
     refused = sum(votes.get(voter) is False for voter in voters)
-    expected = Outcome.PENDING
+    expected = VoteResult.PENDING
     if granted > count / 2:
-        expected = Outcome.WON
+        expected = VoteResult.WON
     elif refused >= count / 2:
-        expected = Outcome.LOST
+        expected = VoteResult.LOST
     assert tally(voters, votes) is expected
 
 
 def test_nobody_wins_without_voters() -> None:
-    assert tally([], {NodeId("a"): True}) is not Outcome.WON
+    assert tally([], {NodeId("a"): True}) is not VoteResult.WON
 
 
 def test_only_voters_count_towards_a_quorum() -> None:

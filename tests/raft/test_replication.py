@@ -13,7 +13,7 @@ from ftweb.raft.messages import AppendEntries, AppendEntriesResponse, InstallSna
 from ftweb.raft.progress import Mode
 from ftweb.raft.replication import Replication
 from ftweb.raft.settings import Settings
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.raft.types import Configuration, Entry, EntryKind, HardState, NodeId, Role
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ class Leader:
     """Node A as leader. The test plays the others."""
 
     def __init__(self, first_entry: Callable[..., Entry], settings: Settings) -> None:
-        self.state = State(
+        self.state = RaftState(
             node_id=A,
             settings=settings,
             jitter=lambda: 0.0,

@@ -38,7 +38,7 @@ from ftweb.errors import CODES, FrameError
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.addresses import lan_addresses, url
 from ftweb.mdns.browser import Found, browse
-from ftweb.mdns.publisher import Publisher, Record, host_name
+from ftweb.mdns.publisher import Publisher, TxtRecord, host_name
 from ftweb.mdns.rivals import Rival, find_rivals, should_publish
 from ftweb.protocol import frames
 from ftweb.relay.identity import Here, Hosting
@@ -252,7 +252,7 @@ class Group:
             async with Publisher(
                 name=self._config.name,
                 port=self._port,
-                record=Record(
+                record=TxtRecord(
                     guid=self._config.guid,
                     epoch=hosting.epoch,
                     term=hosting.term,

@@ -54,7 +54,7 @@ from ftweb.limits import (
     PAGE_STANDBYS,
     PAGE_STATE_BYTES,
 )
-from ftweb.mdns.publisher import Publisher, Record, host_name
+from ftweb.mdns.publisher import Publisher, TxtRecord, host_name
 from ftweb.raft.types import Json
 from ftweb.relay.connection import CLOSE_CODES, GOING_AWAY, SILENT
 from ftweb.relay.wire import Prepared
@@ -86,7 +86,7 @@ class PageMessage(msgspec.Struct, frozen=True):
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class PageRecord(Record):
+class PageRecord(TxtRecord):
     """The TXT record of a page's server, with only FlyWeb's fields."""
 
     def properties(self) -> dict[str | bytes, str | bytes | None]:

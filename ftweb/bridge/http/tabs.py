@@ -53,7 +53,7 @@ class TabStream:
         receipts: counts what the client has taken.
     """
 
-    def __init__(self, channel: Channel, number: int, opened: wire.Open) -> None:
+    def __init__(self, channel: Channel, number: int, opened: wire.OpenStream) -> None:
         self.channel = channel
         self.number = number
         self.inbox: Inbox[wire.Frame] = Inbox()
@@ -143,7 +143,7 @@ class Channel:
         self._last = 0
         self.closed = False
 
-    def open(self, opened: wire.Open, *, ended: bool) -> TabStream:
+    def open(self, opened: wire.OpenStream, *, ended: bool) -> TabStream:
         """Open a stream for a request. ``ended`` means that it has no body."""
         self._last += 1
         stream = self._streams[self._last] = TabStream(self, self._last, opened)
@@ -318,10 +318,10 @@ class Hosts(Protocol):
         """Wait until the host may have changed."""
 
 
-def opening(scope: Scope, *, window: int, headers: wire.Headers | None = None) -> wire.Open:
+def opening(scope: Scope, *, window: int, headers: wire.Headers | None = None) -> wire.OpenStream:
     """Describe a request for the tab. ``headers``, if given, replace those of the scope."""
     sent: wire.Headers = list(scope["headers"]) if headers is None else headers
-    return wire.Open(
+    return wire.OpenStream(
         kind=scope["type"],
         http_version=scope["http_version"],
         scheme=scope["scheme"],

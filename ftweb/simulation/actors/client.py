@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Any, Final
 
-from ftweb.client.events import Received, Refused, Replied, Welcomed
+from ftweb.client.events import Received, Refused, ReplyReceived, Welcomed
 from ftweb.client.session import ClientSession
 from ftweb.errors import FrameError, RequestError
 from ftweb.limits import STREAM_BYTES
@@ -160,7 +160,7 @@ class Client(End):
             self.say(frame)
         for event in self.session.events():
             match event:
-                case Replied():
+                case ReplyReceived():
                     self._replied(event)
                 case Welcomed():
                     self.welcomed()
@@ -171,7 +171,7 @@ class Client(End):
                 case _:
                     pass
 
-    def _replied(self, event: Replied) -> None:
+    def _replied(self, event: ReplyReceived) -> None:
         world = self.setting.world
         request = self._requests.pop(event.serial)
         request.answered_at = world.now

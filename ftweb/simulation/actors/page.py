@@ -15,7 +15,7 @@ import math
 from functools import partial
 from typing import Any, Final, cast
 
-from ftweb.client.events import Replied
+from ftweb.client.events import ReplyReceived
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin import tab_epochs
@@ -560,7 +560,7 @@ class Page(Client):
 
     # --- replies ----------------------------------------------------------------------------
 
-    def _replied(self, event: Replied) -> None:
+    def _replied(self, event: ReplyReceived) -> None:
         if isinstance(self.place, Guests):
             # A teacher who restarts the bridge or ends the wait overrules the tabs' final replies.
             self._requests[event.serial].provisional |= not self.setting.continues

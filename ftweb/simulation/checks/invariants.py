@@ -43,7 +43,7 @@ import msgspec.json
 
 from ftweb.app import Effect, Machine, Replied, Sent
 from ftweb.app.effects import Changed
-from ftweb.client.events import Replied as Told
+from ftweb.client.events import ReplyReceived as Told
 from ftweb.epochs import Fork
 from ftweb.protocol.frames import Failure
 from ftweb.raft import Entry, EntryKind, Role

@@ -67,7 +67,7 @@ class Page:
                     continue
                 for frame in wire.split(message):
                     if frame.kind == Kind.OPEN:
-                        self.paths.append(wire.decode_part(frame, wire.Open).path)
+                        self.paths.append(wire.decode_part(frame, wire.OpenStream).path)
                         head = wire.Head(status=200, headers=[(b"x-page", name.encode())])
                         await self.socket.send(
                             wire.encode_part(Kind.HEAD, frame.stream, head)

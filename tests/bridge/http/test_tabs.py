@@ -27,7 +27,7 @@ class Paper:
 def opened() -> tuple[Channel, TabStream, Paper]:
     paper = Paper()
     channel = Channel("node", cast(SocketWire, paper))
-    asked = wire.Open(
+    asked = wire.OpenStream(
         kind="http",
         http_version="1.1",
         scheme="http",
@@ -62,7 +62,7 @@ async def test_tiny_pieces_of_a_body_are_merged_in_the_queue() -> None:
 @pytest.mark.parametrize("kind", [Kind.HEAD, Kind.DATA, Kind.CLOSE])
 async def test_an_overfull_stream_is_reset_and_others_continue(kind: Kind) -> None:
     channel, stream, paper = opened()
-    other = channel.open(wire.decode_part(paper.written[0], wire.Open), ended=True)
+    other = channel.open(wire.decode_part(paper.written[0], wire.OpenStream), ended=True)
     for _ in range(HTTP_STREAM_FRAMES + 10):
         channel.received(wire.encode(kind, stream.number, b"", wire.END))
     assert len(stream.inbox) == 1, "nothing is added after it has ended"

@@ -27,7 +27,7 @@ from ftweb.raft.leadership import Leadership
 from ftweb.raft.log import Log
 from ftweb.raft.messages import RequestVoteResponse
 from ftweb.raft.replication import Replication
-from ftweb.raft.state import State
+from ftweb.raft.state import RaftState
 from ftweb.rejoin import genesis
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
@@ -243,10 +243,10 @@ def several_changes_at_once(patch: Patch) -> None:
 def configuration_in_force_on_commit(patch: Patch) -> None:
     """A configuration counts from when it is committed, not from when it is appended."""
 
-    def configuration(self: State) -> Any:
+    def configuration(self: RaftState) -> Any:
         return self.log.configuration_at(max(self.commit_index, self.log.offset))
 
-    patch.setattr(State, "configuration", property(configuration))
+    patch.setattr(RaftState, "configuration", property(configuration))
 
 
 @bug("in order")
