@@ -118,7 +118,7 @@ async def start(
 
 
 async def fetch_app(download: Download, url: str, sha256: str) -> Server:
-    """Download a version of the app and import it (steps 2 to 4).
+    """Download a version of the app and import it.
 
     Raises:
         OSError, ValueError, BadZipFile: the download failed or is corrupt.
@@ -134,7 +134,7 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
 
 
 async def load_packages() -> None:
-    """Load the runtime's optional packages that the app needs (step 3)."""
+    """Load the runtime's optional packages that the app needs."""
     packages = use_packages(APP_DIR)
     if packages:
         # Third-party packages need more of the standard library than apps do.

@@ -4,10 +4,10 @@ Pyodide makes a browser task of each callback, and a browser timer of each timer
 if it was cancelled. One vote needs about twenty of them, and they cost more than the vote itself.
 So the queues are kept here, as in asyncio's own loop:
 
-1. One browser task runs callbacks until none is left. After SLICE_SECONDS the browser gets a turn.
-2. One browser timer is set, for the timer that is due first.
-3. A message's callbacks run in the task that delivers it. But if messages queue up, all of them
-   are taken first, so that they share one batch.
+- One browser task runs callbacks until none is left. After SLICE_SECONDS the browser gets a turn.
+- One browser timer is set, for the timer that is due first.
+- A message's callbacks run in the task that delivers it. But if messages queue up, all of them
+  are taken first, so that they share one batch.
 """
 
 from __future__ import annotations
@@ -94,7 +94,7 @@ class Scheduler:
         return partial(self._enter, self.deliver, receive)
 
     def deliver(self, receive: Callable[[str], None], message: str) -> None:
-        """Pass on a message from the browser (rule 3)."""
+        """Pass on a message from the browser, and run its callbacks unless more are queued."""
         if self._awake or self._loop.time() - self._ran_at < QUEUED_SECONDS:
             receive(message)
             return
@@ -110,7 +110,7 @@ class Scheduler:
         self.run()
 
     def run(self) -> None:
-        """Run what is due (rule 1)."""
+        """Run what is due, for SLICE_SECONDS at most."""
         self._awake = True
         ready, timers, started = self._ready, self._timers, self._loop.time()
         while timers and timers[0][0] <= started:

@@ -1,12 +1,12 @@
 """Parses the URL, address or name of a server.
 
-1. ``http://host:port/#join=TOKEN`` is what the QR code holds: the fragment carries the token
-   (``#presenter=TOKEN`` for the presenter's). ``ws://``, ``wss://``, ``https://`` and a bare
-   ``host:port`` work too.
-2. Anything else is a server's name, which is looked up by mDNS.
-3. The socket is always at ``/ftweb/socket`` of that origin.
-4. A presenter token wins over a join token, an argument over the fragment. The presenter token is
-   never sent.
+- ``http://host:port/#join=TOKEN`` is what the QR code holds: the fragment carries the token
+  (``#presenter=TOKEN`` for the presenter's). ``ws://``, ``wss://``, ``https://`` and a bare
+  ``host:port`` work too.
+- Anything else is a server's name, which is looked up by mDNS.
+- The socket is always at ``/ftweb/socket`` of that origin.
+- A presenter token wins over a join token, an argument over the fragment. The presenter token is
+  never sent.
 """
 
 from __future__ import annotations

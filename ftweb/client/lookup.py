@@ -1,10 +1,10 @@
 """Finds the URL of a server's socket by its name, over mDNS.
 
-1. mDNS is a hint, never a lock: several bridges may answer for one name. The one with the highest
-   (epoch, term) is taken, and the token shows whether it was the right one.
-2. Answers are collected only for a moment after the first one.
-3. If a bridge has several addresses, the first that accepts a connection is taken. A laptop also
-   announces networks that only its own containers can reach.
+- mDNS is a hint, never a lock: several bridges may answer for one name. The one with the highest
+  (epoch, term) is taken, and the token shows whether it was the right one.
+- Answers are collected only for a moment after the first one.
+- If a bridge has several addresses, the first that accepts a connection is taken. A laptop also
+  announces networks that only its own containers can reach.
 """
 
 from __future__ import annotations

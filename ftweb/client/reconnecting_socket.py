@@ -1,17 +1,17 @@
 """Keeps a client connected: one socket at a time, reopened for as long as needed.
 
-1. ``async with`` begins once a bridge has said welcome, or raises :class:`ConnectError`. Until then
-   nothing is tried twice, so a wrong address is reported at once.
-2. After that a lost socket is replaced, and requests wait meanwhile (:mod:`ftweb.client.session`).
-   Full jitter spreads the return of a whole lecture hall over seconds. The last bridge is tried
-   first, unless it was silent or asked the client to move. The others follow, one every
-   NEXT_SECONDS, and the first to answer is taken. If all stay silent, a server given by name is
-   looked up again, since another bridge may have its name. A client that was asked to move begins
-   with the bridge that has the fewest clients, as :mod:`ftweb.relay.balance` expects.
-3. An error that reconnecting cannot fix ends the connection. It cancels the body of the ``async
-   with``, as a task group would, and is raised from it as :class:`ConnectError`.
-4. Leaving the block says goodbye, closes the socket, fails the requests that still wait with
-   ``closed``, and leaves no task behind.
+- ``async with`` begins once a bridge has said welcome, or raises :class:`ConnectError`. Until then
+  nothing is tried twice, so a wrong address is reported at once.
+- After that a lost socket is replaced, and requests wait meanwhile (:mod:`ftweb.client.session`).
+  Full jitter spreads the return of a whole lecture hall over seconds. The last bridge is tried
+  first, unless it was silent or asked the client to move. The others follow, one every
+  NEXT_SECONDS, and the first to answer is taken. If all stay silent, a server given by name is
+  looked up again, since another bridge may have its name. A client that was asked to move begins
+  with the bridge that has the fewest clients, as :mod:`ftweb.relay.balance` expects.
+- An error that reconnecting cannot fix ends the connection. It cancels the body of the ``async
+  with``, as a task group would, and is raised from it as :class:`ConnectError`.
+- Leaving the block says goodbye, closes the socket, fails the requests that still wait with
+  ``closed``, and leaves no task behind.
 """
 
 from __future__ import annotations
@@ -149,7 +149,7 @@ class ReconnectingSocket:
         await asyncio.wait({self._task})
 
     def _ended(self, task: asyncio.Task[None]) -> None:
-        """Handle the end of the task. If it failed, interrupt the ``async with`` block (rule 3)."""
+        """Handle the end of the task. If it failed, interrupt the ``async with`` block."""
         failure = None if task.cancelled() else task.exception()
         self._connection.end(failure if isinstance(failure, ConnectError) else None)
         if failure is not None and self._inside:
@@ -199,7 +199,7 @@ class ReconnectingSocket:
             self._connection = self._new_connection()
 
     def _candidates(self, present: str) -> list[str]:
-        """Where to connect to, in order (rule 2)."""
+        """Where to connect to, in order: the last bridge first, unless we had to leave it."""
         bridges = self._connection.session.elsewhere
         if bridges and self._left_because != "move":
             # All clients of the lost bridge see the same counts. Keep them from all picking one.
@@ -259,7 +259,7 @@ class ReconnectingSocket:
 
 
 async def _open_one(urls: list[str]) -> tuple[str, ClientSocket]:
-    """Open a socket at the first of several addresses that answers (rule 2).
+    """Open a socket at the first of several addresses that answers.
 
     Raises:
         ConnectError: all attempts failed; this is the first failure.

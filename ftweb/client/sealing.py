@@ -1,15 +1,15 @@
 """Seals values, so that whoever hosts, relays or stores them cannot read them.
 
-1. A sealed value is HPKE (RFC 9180) in base mode: X25519, HKDF-SHA256, ChaCha20-Poly1305. Its
-   text is the encapsulated key and the ciphertext, in hex digits.
-2. The plaintext is UTF-8 JSON, padded with spaces to whole blocks, so that its length does not
-   reveal a quiz answer, for example.
-3. The presenters' key pair comes from the presenter token, a device's from its ``device_key``, by a
-   labelled hash. Both secrets outlive reloads and restarts, and so do sealed values.
-4. A device's id is a hash of its public key. So nobody has to vouch for a key in the state: the
-   sender checks that it belongs to the id.
-5. The keys are Ed25519 keys, so they can also sign. HPKE uses their X25519 form.
-6. A seal does not authenticate its sender: anybody who knows a public key can seal to it.
+- A sealed value is HPKE (RFC 9180) in base mode: X25519, HKDF-SHA256, ChaCha20-Poly1305. Its
+  text is the encapsulated key and the ciphertext, in hex digits.
+- The plaintext is UTF-8 JSON, padded with spaces to whole blocks, so that its length does not
+  reveal a quiz answer, for example.
+- The presenters' key pair comes from the presenter token, a device's from its ``device_key``, by a
+  labelled hash. Both secrets outlive reloads and restarts, and so do sealed values.
+- A device's id is a hash of its public key. So nobody has to vouch for a key in the state: the
+  sender checks that it belongs to the id.
+- The keys are Ed25519 keys, so they can also sign. HPKE uses their X25519 form.
+- A seal does not authenticate its sender: anybody who knows a public key can seal to it.
 
 Pages do the same (``static/src/client/sealing.ts``, ``tests/vectors/sealed.json``).
 """
@@ -32,13 +32,13 @@ from ftweb.protocol.senders import id_of
 _SUITE: Final = Suite(KEM.X25519, KDF.HKDF_SHA256, AEAD.CHACHA20_POLY1305)
 _INFO: Final = b"ftweb sealed value"
 _BLOCK: Final = 64
-"""Bytes; rule 2."""
+"""Bytes. The plaintext is padded to whole blocks."""
 _KEY: Final = 32
 _PRIME: Final = 2**255 - 19
 
 
 class KeyPair:
-    """The key pair that comes from the presenter token or from a device's key (rules 3 and 5)."""
+    """The key pair that comes from the presenter token or from a device's key."""
 
     def __init__(self, whose: Literal["presenter", "device"], secret: str) -> None:
         signing = key_pair(whose, secret)
@@ -58,7 +58,7 @@ def device_of(sealing_key: str) -> str:
 
 
 def key_of(device_id: str, key: str) -> str:
-    """Return ``key`` after checking that it belongs to the device (rule 4).
+    """Return ``key`` after checking that it belongs to the device.
 
     Raises:
         RequestError: ``bad_sealing_key``.

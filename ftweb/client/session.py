@@ -3,29 +3,29 @@
 These rules make a request happen exactly once, whatever happens to sockets and hosts. Pages follow
 the same ones (``tests/vectors/sessions.json``):
 
-1. A *client session* is a number from the log, and outlives sockets and hosts. The client asks for
-   it when there is a host (``open_session``), and again until it comes.
-2. Every request has the next serial, which is never reused, not even in a later session. The
-   request is kept until its reply arrives, and repeated unchanged. Replicas answer a serial that
-   they know from their cache.
-3. Bridges do not queue requests, so the client keeps them while there is no host. When ``status``
-   names a new (epoch, term, host), and on each new socket, it sends all of them again in order.
-4. A frame may be lost without any other sign, so a request that has waited for ``resend_after`` is
-   sent again on the next tick.
-5. ``acknowledged`` is the serial below the lowest one kept: replicas may drop the replies up to it.
-   A client is never further ahead than the number of replies that replicas keep
-   (``pending_requests``), so they never forget an unanswered request.
-6. After ``session_expired`` nobody can tell whether a request of that session was run, so all that
-   were sent fail with that code. Requests that were never sent go into the next session.
-7. If a bridge refuses the frames as malformed twice in a row, it would do so for ever and close the
-   connection each time. So all requests that were sent fail with the bridge's code.
-8. If another server (another GUID) answers at the address, the old session, state and messages mean
-   nothing there. Requests that were sent fail as in rule 6.
-9. A message is handled once: (index, position) only grows within an epoch. After a reconnect the
-   client asks for the last index again, since the socket may have closed between two messages of
-   it.
-10. A provisional reply may still change (``outcome``). The last PROVISIONAL_KEPT such requests are
-    kept with their replies, so that the script can be told what has changed.
+- A *client session* is a number from the log, and outlives sockets and hosts. The client asks for
+  it when there is a host (``open_session``), and again until it comes.
+- Every request has the next serial, which is never reused, not even in a later session. The
+  request is kept until its reply arrives, and repeated unchanged. Replicas answer a serial that
+  they know from their cache.
+- Bridges do not queue requests, so the client keeps them while there is no host. When ``status``
+  names a new (epoch, term, host), and on each new socket, it sends all of them again in order.
+- A frame may be lost without any other sign, so a request that has waited for ``resend_after`` is
+  sent again on the next tick.
+- ``acknowledged`` is the serial below the lowest one kept: replicas may drop the replies up to it.
+  A client is never further ahead than the number of replies that replicas keep
+  (``pending_requests``), so they never forget an unanswered request.
+- After ``session_expired`` nobody can tell whether a request of that session was run, so all that
+  were sent fail with that code. Requests that were never sent go into the next session.
+- If a bridge refuses the frames as malformed twice in a row, it would do so for ever and close the
+  connection each time. So all requests that were sent fail with the bridge's code.
+- If another server (another GUID) answers at the address, the old session, state and messages mean
+  nothing there. Requests that were sent fail with ``session_expired``.
+- A message is handled once: (index, position) only grows within an epoch. After a reconnect the
+  client asks for the last index again, since the socket may have closed between two messages of
+  it.
+- A provisional reply may still change (``outcome``). The last PROVISIONAL_KEPT such requests are
+  kept with their replies, so that the script can be told what has changed.
 
 Each connection has one session. Times are seconds of any steady clock.
 """
@@ -59,7 +59,7 @@ MALFORMED_CODES = frozenset({"bad_frame", "bad_proof", "too_large", "too_deep"})
 """Errors caused by the frames that we sent."""
 
 REFUSALS = 2
-"""Rule 7. A single refusal may come from a bridge that is being replaced."""
+"""Refusals in a row after which sent requests fail. One may come from a bridge being replaced."""
 
 MISSED_PINGS = 2
 """A bridge that stays silent for this many pings is considered gone."""
@@ -70,7 +70,7 @@ SEVERAL_PING_SECONDS = 0.5
 s, the same timeout as between bridges."""
 
 PROVISIONAL_KEPT = 256
-"""Rule 10: as many as a page keeps."""
+"""How many requests with a provisional reply are remembered: as many as a page keeps."""
 
 
 class RequestSigner(Protocol):
@@ -155,7 +155,7 @@ class ClientSession:
         ]
 
     def closed(self, refusal: frames.Failure | None = None) -> None:
-        """The socket is gone. Requests are kept, except under rule 7.
+        """The socket is gone. Requests are kept, unless bridges keep refusing them as malformed.
 
         Args:
             refusal: why the bridge closed it, if it said so.
@@ -384,7 +384,7 @@ class ClientSession:
             self._expire(reply.error, now)
 
     def _on_outcome(self, outcome: frames.Outcome, now: float) -> None:
-        """Rule 10. Outcomes may be resent, like messages, so drop duplicates."""
+        """Report a request's final result. Outcomes may be resent, so drop duplicates."""
         if outcome.index <= self._last_outcome:
             return
         self._last_outcome = outcome.index
@@ -409,7 +409,7 @@ class ClientSession:
             )
 
     def _expire(self, failure: frames.Failure, now: float) -> None:
-        """Rule 6."""
+        """Fail the requests of the expired session, and ask for a new one."""
         if self._session is not None:
             self._expired_session = self._session
         self._session = None
@@ -418,7 +418,7 @@ class ClientSession:
             self._ask_session(now, again=True)
 
     def _start_over(self) -> None:
-        """Rule 8."""
+        """Forget the previous server, now that another one answers at its address."""
         message = "Another server answers here now; whether the request was handled is not known."
         self._fail_sent(frames.Failure(code="session_expired", message=message))
         self.state = StateCopy()

@@ -1,13 +1,13 @@
 """A client's copy of the app's state, kept up to date by the change stream.
 
-1. A whole ``state`` replaces the copy if it is newer. After a reconnect a bridge whose replica lags
-   may send an older one.
-2. A ``change`` applies only to the index that it names. Older ones are ignored. After any other
-   gap, or if a patch does not apply, the client asks for the whole state.
-3. Within an epoch the index grows. Another epoch is another history, whatever its number: it begins
-   with a whole state, and earlier positions mean nothing in it.
-4. A value that was handed out never changes. Patches copy only the path to each change and share
-   the rest (:func:`apply_patch`), so their cost does not depend on the size of the state.
+- A whole ``state`` replaces the copy if it is newer. After a reconnect a bridge whose replica lags
+  may send an older one.
+- A ``change`` applies only to the index that it names. Older ones are ignored. After any other
+  gap, or if a patch does not apply, the client asks for the whole state.
+- Within an epoch the index grows. Another epoch is another history, whatever its number: it begins
+  with a whole state, and earlier positions mean nothing in it.
+- A value that was handed out never changes. Patches copy only the path to each change and share
+  the rest (:func:`apply_patch`), so their cost does not depend on the size of the state.
 """
 
 from __future__ import annotations

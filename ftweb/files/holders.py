@@ -1,13 +1,13 @@
 """Chooses the holder to ask for the next part of a file.
 
-1. There may be any number of holders, and they may change at any time.
-2. The holder with the fewest open requests is asked, and among equals the one that has waited
-   longest. So the busiest comes last, and new ones are tried at once.
-3. A holder that fails gets a pause, which doubles with each failure in a row up to a limit. After
-   it the holder is asked like any other. One success clears its failures. Failures during a pause
-   do not count: a holder that dies ends all its open requests at once.
-4. If all holders fail, the next request waits for the first pause to end. When to give up is
-   decided elsewhere.
+- There may be any number of holders, and they may change at any time.
+- The holder with the fewest open requests is asked, and among equals the one that has waited
+  longest. So the busiest comes last, and new ones are tried at once.
+- A holder that fails gets a pause, which doubles with each failure in a row up to a limit. After
+  it the holder is asked like any other. One success clears its failures. Failures during a pause
+  do not count: a holder that dies ends all its open requests at once.
+- If all holders fail, the next request waits for the first pause to end. When to give up is
+  decided elsewhere.
 
 ``static/src/files/holders.ts`` does the same in pages, and both follow
 ``tests/vectors/holders.json``.

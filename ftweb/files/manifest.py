@@ -1,12 +1,12 @@
 """Describes a file so that anybody can deliver it and everybody can check it.
 
-1. A file is cut into chunks of ``chunk_bytes`` (a power of two), the last one shorter. Its manifest
-   lists the SHA-256 of each chunk and of the whole file.
-2. A file's **id** is the SHA-256 of its manifest, written as lines of UTF-8 (:attr:`Manifest.id`):
-   every language gives the same id, without any rules for JSON. The id checks the manifest, and the
-   manifest checks every byte, so it does not matter who sent them.
-3. An id is also the only key to its file: without the manifest nobody can guess it.
-4. All sizes are limited by :mod:`ftweb.limits`, and names are safe to display and to save.
+- A file is cut into chunks of ``chunk_bytes`` (a power of two), the last one shorter. Its manifest
+  lists the SHA-256 of each chunk and of the whole file.
+- A file's **id** is the SHA-256 of its manifest, written as lines of UTF-8 (:attr:`Manifest.id`):
+  every language gives the same id, without any rules for JSON. The id checks the manifest, and the
+  manifest checks every byte, so it does not matter who sent them.
+- An id is also the only key to its file: without the manifest nobody can guess it.
+- All sizes are limited by :mod:`ftweb.limits`, and names are safe to display and to save.
 """
 
 from __future__ import annotations

@@ -1,12 +1,12 @@
 """Tracks which parts of a file are missing, and from which byte on.
 
-1. One stream at a time fetches a chunk, and ``FILE_STREAMS`` chunks are fetched at once.
-2. If a stream breaks off, its bytes are kept. The chunk continues from the next byte, from another
-   holder if there is one.
-3. A complete chunk is checked by its hash. If it is wrong, it is thrown away and counts as a
-   failure of everybody who contributed. The next attempt takes the whole chunk from one holder,
-   which reveals who sends wrong data.
-4. Chunks are fetched in the file's order, so that reading can begin early.
+- One stream at a time fetches a chunk, and ``FILE_STREAMS`` chunks are fetched at once.
+- If a stream breaks off, its bytes are kept. The chunk continues from the next byte, from another
+  holder if there is one.
+- A complete chunk is checked by its hash. If it is wrong, it is thrown away and counts as a
+  failure of everybody who contributed. The next attempt takes the whole chunk from one holder,
+  which reveals who sends wrong data.
+- Chunks are fetched in the file's order, so that reading can begin early.
 """
 
 from __future__ import annotations
@@ -127,7 +127,7 @@ class Transfer:
         return self._under_way.get(fetch.index) is fetch
 
     def failed(self, fetch: Fetch, now: float) -> None:
-        """Record an interrupted request. Its bytes are kept, except under rule 3."""
+        """Record an interrupted request. Its bytes are kept, unless the chunk was wrong before."""
         if not self.alive(fetch):
             return
         del self._under_way[fetch.index]

@@ -3,14 +3,14 @@
 It behaves like uvicorn, down to the error messages when an app breaks the rules of ASGI, so that an
 app cannot tell where it runs:
 
-1. ``receive`` returns the body as it arrives. Then it waits until the client has left or the
-   response is complete, and returns ``http.disconnect``. Its first call tells a client that sent
-   ``Expect: 100-continue`` to continue.
-2. ``send`` waits for the client to take the data, and yields to the event loop now and then: a
-   download must not block consensus, which runs in the same thread.
-3. A response to HEAD has no body, whatever the app sends.
-4. A body that is longer or shorter than its ``content-length`` is the app's error, and the client
-   sees a broken connection, never a wrong length.
+- ``receive`` returns the body as it arrives. Then it waits until the client has left or the
+  response is complete, and returns ``http.disconnect``. Its first call tells a client that sent
+  ``Expect: 100-continue`` to continue.
+- ``send`` waits for the client to take the data, and yields to the event loop now and then: a
+  download must not block consensus, which runs in the same thread.
+- A response to HEAD has no body, whatever the app sends.
+- A body that is longer or shorter than its ``content-length`` is the app's error, and the client
+  sees a broken connection, never a wrong length.
 """
 
 from __future__ import annotations

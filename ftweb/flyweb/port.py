@@ -1,11 +1,11 @@
 """Keeps a tab's socket for HTTP open, while this node may have to serve.
 
-1. It is open while the node is a member of the cluster, not only while it hosts, so that the next
-   host can answer at once. Observers have none, so a class of 500 needs only five.
-2. A closed socket is reopened after a pause that grows up to RETRY_CAP_SECONDS. The bridge may be
-   restarting, or may not know this node yet.
-3. When the node goes to another bridge, the socket does too.
-4. The hello answers the bridge's challenge, so an eavesdropper cannot replay it.
+- It is open while the node is a member of the cluster, not only while it hosts, so that the next
+  host can answer at once. Observers have none, so a class of 500 needs only five.
+- A closed socket is reopened after a pause that grows up to RETRY_CAP_SECONDS. The bridge may be
+  restarting, or may not know this node yet.
+- When the node goes to another bridge, the socket does too.
+- The hello answers the bridge's challenge, so an eavesdropper cannot replay it.
 """
 
 from __future__ import annotations
@@ -70,7 +70,7 @@ class HttpPort:
             self._reconnect()
 
     def want(self, wanted: bool) -> None:
-        """Set whether a socket is needed (rule 1)."""
+        """Set whether a socket is needed."""
         if wanted != self._wanted:
             self._wanted = wanted
             self._reconnect()

@@ -2,20 +2,20 @@
 
 An ASGI middleware around the app. Rules:
 
-1. POST, PUT, PATCH and DELETE to an app that was mounted on a server with a state, and every
-   request with an ``Idempotency-Key``, go through the host if their body has at most
-   HTTP_WRITE_BYTES. All others go straight to the app, which can then read the state but not change
-   it.
-2. On the host the app runs like a handler: one request at a time, on the head state, within
-   HANDLER_SECONDS. The response is sent only after the change has been committed.
-3. A response of 400 or more commits no change and no message, as if a handler had raised an error.
-4. With a key the log keeps the response, and another request with the same key gets it again. If
-   its body differs, the answer is 422.
-5. All replicas hold the log, on other people's phones too. So it keeps a request, to run it again
-   when two epochs meet, only if that changed something and no credentials were in the request or
-   its response. Other requests are not replayed: without their credentials they would run as a
-   different user. The client's address is not kept, since nobody could vouch for it
-   (:mod:`ftweb.app.asked`).
+- POST, PUT, PATCH and DELETE to an app that was mounted on a server with a state, and every
+  request with an ``Idempotency-Key``, go through the host if their body has at most
+  HTTP_WRITE_BYTES. All others go straight to the app, which can then read the state but not change
+  it.
+- On the host the app runs like a handler: one request at a time, on the head state, within
+  HANDLER_SECONDS. The response is sent only after the change has been committed.
+- A response of 400 or more commits no change and no message, as if a handler had raised an error.
+- With a key the log keeps the response, and another request with the same key gets it again. If
+  its body differs, the answer is 422.
+- All replicas hold the log, on other people's phones too. So it keeps a request, to run it again
+  when two epochs meet, only if that changed something and no credentials were in the request or
+  its response. Other requests are not replayed: without their credentials they would run as a
+  different user. The client's address is not kept, since nobody could vouch for it
+  (:mod:`ftweb.app.asked`).
 """
 
 from __future__ import annotations
@@ -118,7 +118,7 @@ class Replicated:
     async def _handle(self, request: Any, source: Any, serial: int = 0) -> Json:
         """The handler of HTTP requests: runs the app, within the host's transaction."""
         if request is None:
-            return None  # a replay of a request that the log did not keep (rule 5)
+            return None  # a replay of a request that the log did not keep
         current = CURRENT.get()
         assert current is not None
         transaction = current[1]

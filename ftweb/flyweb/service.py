@@ -1,10 +1,10 @@
 """Serves an ASGI app over the tab's socket: starts the app, and runs each request.
 
-1. The app's lifespan runs once, before the first request. A service outlives its sockets.
-2. While this node does not host, requests are refused before the app sees them, and the bridge
-   finds the host.
-3. The bridge sees the clients, so it limits the number of streams. Streams beyond the limit are
-   refused here too.
+- The app's lifespan runs once, before the first request. A service outlives its sockets.
+- While this node does not host, requests are refused before the app sees them, and the bridge
+  finds the host.
+- The bridge sees the clients, so it limits the number of streams. Streams beyond the limit are
+  refused here too.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
 """The parts that both ends of a stream use: flow control, an inbox and a batching sender.
 
-1. Each side sends only what the other side has granted. So the data that waits at a receiver never
-   exceeds its window.
-2. Credit is returned after half a window, not for each piece.
-3. All frames from one turn of the event loop travel in one message, so a small response takes one
-   message. A full message is sent at once.
+- Each side sends only what the other side has granted. So the data that waits at a receiver never
+  exceeds its window.
+- Credit is returned after half a window, not for each piece.
+- All frames from one turn of the event loop travel in one message, so a small response takes one
+  message. A full message is sent at once.
 """
 
 from __future__ import annotations
@@ -102,7 +102,7 @@ class Inbox[T]:
 
 
 class Receipts:
-    """Counts the consumed bytes of one stream, and returns them as credit (rule 2)."""
+    """Counts the consumed bytes of one stream, and returns them as credit after half a window."""
 
     def __init__(self, stream: int, window: int, sender: Sender) -> None:
         self._stream = stream

@@ -3,13 +3,13 @@
 The hosting tab is its own client: it opens sessions and sends itself ``forward`` frames. So there
 is only one way to use the head state, the log and the replies.
 
-1. Requests without a key share one session, which this node opens on first use. Their replies need
-   not outlive this host.
-2. A request with an ``Idempotency-Key`` has its own session, named after the key. Its reply stays
-   in the log, where any later host finds it.
-3. When this node stops hosting, requests that were not applied fail with
-   :class:`HostingEndedError`, though they may still take effect. With a key the client can ask the
-   next host; without one nobody can tell.
+- Requests without a key share one session, which this node opens on first use. Their replies need
+  not outlive this host.
+- A request with an ``Idempotency-Key`` has its own session, named after the key. Its reply stays
+  in the log, where any later host finds it.
+- When this node stops hosting, requests that were not applied fail with
+  :class:`HostingEndedError`, though they may still take effect. With a key the client can ask the
+  next host; without one nobody can tell.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ class Submitter:
                         opening.set_result(effect.session)
 
     def hosting(self, hosting: bool) -> None:
-        """Fail all waiting requests if this node no longer hosts (rule 3)."""
+        """Fail all waiting requests if this node no longer hosts."""
         if hosting:
             return
         waiting: list[asyncio.Future[Any]] = []
@@ -92,7 +92,7 @@ class Submitter:
         """Have the host handle a request without a key, and wait until that is committed.
 
         Raises:
-            HostingEndedError: see rule 3.
+            HostingEndedError: this node no longer hosts.
         """
         session = await self._session(self._shared)
         self._serial += 1
@@ -113,7 +113,7 @@ class Submitter:
             payload: the request.
 
         Raises:
-            HostingEndedError: see rule 3.
+            HostingEndedError: this node no longer hosts.
             TooManyKeysError: the hourly limit is reached.
         """
         client_id = f"{HTTP_CLIENT}key-{key}"

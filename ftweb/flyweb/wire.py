@@ -19,16 +19,14 @@ CLOSE       both           the WebSocket ends, with a code: :class:`Close`
 RESET       both           this stream ends here, unfinished: :class:`Reset`
 ==========  =============  =========================================================================
 
-Rules:
-
-1. Only a bridge opens streams; their numbers rise and are never used twice on one socket.
-2. Only the payload bytes of DATA count against the receiver's credit. Each side begins with the
-   other's window: what the OPEN grants for the response, :data:`ftweb.limits.HTTP_UPLOAD_WINDOW`
-   for the request; none for a request that waits to be asked (``Expect: 100-continue``), until a
-   CREDIT.
-3. A stream is over when both sides have sent END, or either CLOSE or RESET. Frames for a stream
-   that is over, or was never opened, are dropped, since the two sides do not end at the same time.
-4. ``refused`` in a RESET means that the app never saw the request, so it may go elsewhere.
+- Only a bridge opens streams; their numbers rise and are never used twice on one socket.
+- Only the payload bytes of DATA count against the receiver's credit. Each side begins with the
+  other's window: what the OPEN grants for the response, :data:`ftweb.limits.HTTP_UPLOAD_WINDOW`
+  for the request; none for a request that waits to be asked (``Expect: 100-continue``), until a
+  CREDIT.
+- A stream is over when both sides have sent END, or either CLOSE or RESET. Frames for a stream
+  that is over, or was never opened, are dropped, since the two sides do not end at the same time.
+- ``refused`` in a RESET means that the app never saw the request, so it may go elsewhere.
 """
 
 from __future__ import annotations

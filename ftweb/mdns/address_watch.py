@@ -1,8 +1,8 @@
 """Watches the machine's addresses, which change with another Wi-Fi, a renewed lease or a cable.
 
-1. They are read every ADDRESSES_SECONDS, since there is no portable way to be notified.
-2. While phones can reach none of them, the last ones are still shown. With the Wi-Fi off nobody
-   could be told anyway, and usually the same address returns.
+- They are read every ADDRESSES_SECONDS, since there is no portable way to be notified.
+- While phones can reach none of them, the last ones are still shown. With the Wi-Fi off nobody
+  could be told anyway, and usually the same address returns.
 """
 
 from __future__ import annotations

@@ -1,14 +1,14 @@
 """This machine's addresses, and which of them to show in what order.
 
-1. Only IPv4 addresses are shown: people type them, and every phone has IPv4 on a LAN.
-2. Only addresses that a LAN uses are shown and published: private ones, link-local ones, the
-   documentation ranges (laboratories use them) and the shared range of carriers. A public
-   address would make Chrome ask each visitor for permission, and would publish the class.
-3. Addresses of Wi-Fi and Ethernet come first, led by the one with the default route. Phones cannot
-   reach a tunnel (a VPN, which often has the default route) or a network of containers and virtual
-   machines, so those addresses are shown only if there are no others, or with ``--host``.
-4. Link-local addresses come just before these, since many adapters without a cable have one.
-5. Loopback is used only if there is nothing else.
+- Only IPv4 addresses are shown: people type them, and every phone has IPv4 on a LAN.
+- Only addresses that a LAN uses are shown and published: private ones, link-local ones, the
+  documentation ranges (laboratories use them) and the shared range of carriers. A public
+  address would make Chrome ask each visitor for permission, and would publish the class.
+- Addresses of Wi-Fi and Ethernet come first, led by the one with the default route. Phones cannot
+  reach a tunnel (a VPN, which often has the default route) or a network of containers and virtual
+  machines, so those addresses are shown only if there are no others, or with ``--host``.
+- Link-local addresses come just before these, since many adapters without a cable have one.
+- Loopback is used only if there is nothing else.
 """
 
 from __future__ import annotations
@@ -78,7 +78,7 @@ def lan_addresses(addresses: Sequence[Address] | None = None) -> tuple[str, ...]
     first = default_route_address()
 
     def distance(address: Address) -> int:
-        """How hard the address is for phones to reach (rules 3 and 4)."""
+        """How hard the address is for phones to reach: 2 for tunnels and virtual networks."""
         inside = _INSIDE.search(address.interface) and address.ip != first
         if inside or _is_tunnel(address):
             return 2
@@ -109,7 +109,7 @@ def shown_addresses(host: str) -> tuple[str, ...]:
 
 
 def is_lan(ip: str) -> bool:
-    """Whether an IPv4 address is one that a LAN uses (rule 2)."""
+    """Whether an IPv4 address is one that a LAN uses."""
     try:
         address = ipaddress.IPv4Address(ip)
     except ValueError:

@@ -1,9 +1,9 @@
 """Finds servers that are published over mDNS.
 
-1. Both service types are browsed. Records are merged by GUID, and the highest (epoch, term) counts,
-   since old records may remain after a takeover. Bridges ask for every record, since a forged one
-   with a higher epoch would hide the real ones.
-2. Records are untrusted text: their length is limited, and control characters are removed.
+- Both service types are browsed. Records are merged by GUID, and the highest (epoch, term) counts,
+  since old records may remain after a takeover. Bridges ask for every record, since a forged one
+  with a higher epoch would hide the real ones.
+- Records are untrusted text: their length is limited, and control characters are removed.
 """
 
 from __future__ import annotations

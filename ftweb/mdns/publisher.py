@@ -1,16 +1,16 @@
 """Publishes a server over mDNS.
 
-1. A server is published twice, as ``_flyweb._tcp`` and as ``_http._tcp``, under its name, with a
-   host name of its own (``<name>.local``). TXT has ``path``, ``guid``, ``epoch``, ``term`` and
-   ``node`` (the host's id, empty while there is none).
-2. A change of host is announced at once. Earlier announcements are cancelled, so that none is
-   repeated after it.
-3. If another responder has the name, this server becomes "name (2)". But a bridge that takes over
-   from another bridge of the same server claims the name at once.
-4. mDNS is a hint, never a lock: nothing depends on it. If multicast does not work, there is one
-   warning, and people use the address or the QR code.
-5. The interfaces are checked every few seconds, so a laptop that joins another network is published
-   there.
+- A server is published twice, as ``_flyweb._tcp`` and as ``_http._tcp``, under its name, with a
+  host name of its own (``<name>.local``). TXT has ``path``, ``guid``, ``epoch``, ``term`` and
+  ``node`` (the host's id, empty while there is none).
+- A change of host is announced at once. Earlier announcements are cancelled, so that none is
+  repeated after it.
+- If another responder has the name, this server becomes "name (2)". But a bridge that takes over
+  from another bridge of the same server claims the name at once.
+- mDNS is a hint, never a lock: nothing depends on it. If multicast does not work, there is one
+  warning, and people use the address or the QR code.
+- The interfaces are checked every few seconds, so a laptop that joins another network is published
+  there.
 """
 
 from __future__ import annotations

@@ -1,12 +1,12 @@
 """Finds other holders of this server's name, and decides who keeps it.
 
-1. An mDNS cache cannot tell. Two publishers of one name look like one service there, with the
-   addresses of both and the latest TXT, and records of a dead one remain for minutes. So the
-   question is asked again, and the sender of each answer is noted. Answers are multicast: if
-   bridges cannot link, unicast may not get through either.
-2. Among linked bridges the one that started first publishes. Otherwise the one with the higher
-   (epoch, term) does, and among equals the one with the lower address. Both sides decide in the
-   same way, so they never both give up the name.
+- An mDNS cache cannot tell. Two publishers of one name look like one service there, with the
+  addresses of both and the latest TXT, and records of a dead one remain for minutes. So the
+  question is asked again, and the sender of each answer is noted. Answers are multicast: if
+  bridges cannot link, unicast may not get through either.
+- Among linked bridges the one that started first publishes. Otherwise the one with the higher
+  (epoch, term) does, and among equals the one with the lower address. Both sides decide in the
+  same way, so they never both give up the name.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def should_publish(
     origins: Collection[str],
     rivals: Iterable[Rival],
 ) -> bool:
-    """Whether a bridge is the one to publish (rule 2).
+    """Whether a bridge is the one to publish.
 
     Args:
         own: when it started, and its id.

@@ -1,12 +1,10 @@
 """The configurations in log entries, and which one may follow another (section 4.1).
 
-Rules:
-
-1. Consecutive configurations differ by at most one voter. Their majorities then always overlap, and
-   no joint consensus is needed. Learners and the order of successors do not affect majorities, so
-   any number of them may change at once.
-2. A configuration has at least one voter, its voters and learners are disjoint, and its
-   successors are members, each once.
+- Consecutive configurations differ by at most one voter. Their majorities then always overlap, and
+  no joint consensus is needed. Learners and the order of successors do not affect majorities, so
+  any number of them may change at once.
+- A configuration has at least one voter, its voters and learners are disjoint, and its
+  successors are members, each once.
 """
 
 from __future__ import annotations
@@ -34,7 +32,7 @@ def from_data(data: Json) -> Configuration:
     """The configuration in a CONFIGURATION entry.
 
     Raises:
-        FrameError: the data is malformed or breaks rule 2.
+        FrameError: the data is malformed or contradicts itself.
     """
     try:
         configuration = msgspec.convert(data, Configuration)
@@ -47,7 +45,7 @@ def from_data(data: Json) -> Configuration:
 
 
 def problem(configuration: Configuration) -> str | None:
-    """Describe how a configuration breaks rule 2; None if it is valid."""
+    """Describe how a configuration contradicts itself; None if it is valid."""
     members = configuration.members
     if not configuration.voters:
         return "a configuration needs a voter"
@@ -60,5 +58,5 @@ def problem(configuration: Configuration) -> str | None:
 
 
 def may_follow(old: Configuration, new: Configuration) -> bool:
-    """Rule 1: at most one voter is added or removed. Swapping one is not allowed."""
+    """Whether at most one voter is added or removed. Swapping one is not allowed."""
     return len(set(old.voters) ^ set(new.voters)) <= 1

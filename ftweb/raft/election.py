@@ -1,32 +1,30 @@
 """Elections (sections 3.4, 4.2.3, 9.6): when to campaign, and whom to vote for.
 
-Rules:
-
-1. A vote goes to a candidate whose log is at least as up-to-date, once per term (3.4, 3.6.1).
-2. A campaign begins with a pre-vote, which changes nobody's term (9.6), unless the leader asked
-   for it by TimeoutNow (3.10).
-3. A node that heard a leader within the election timeout leaves (pre-)votes unanswered (4.2.3),
-   unless the campaign is a hand-over, or the candidate is that leader itself. It remembers the
-   pre-votes and answers them as soon as the leader is reported lost.
-4. A report that the leader is lost ends that lease. Messages that were already under way do not
-   renew it, but later ones from a leader that is still alive do.
-5. Only members campaign: voters, and learners among the successors. Members are those of the latest
-   configuration known to be committed and of all after it: a node that is being removed may have
-   the longest log, and then only its campaign can save the group (4.2.2). A learner
-   votes too when it is asked, since the candidate may have a newer configuration. Who may ask is in
-   :mod:`ftweb.raft.membership`.
-6. The i-th successor that is present waits i staggers longer than the first, plus less than one
-   stagger of jitter. So rank decides who asks first, and the log decides who wins. After a reported
-   loss the first asks at once.
-7. Messages get lost, so at every heartbeat a candidate asks the silent voters again, until the
-   campaign ends. Pre-votes go to everybody again, to show that this node still seeks votes.
-8. If several nodes seek votes at once, the best one goes first: the longest log, then rank. A
-   weaker candidate that hears its pre-vote grants it, and pauses for two staggers. All its pauses
-   together last at most an election timeout, since the better candidate may not hear it. It then
-   campaigns for an election timeout without yielding. Without this rule, when every remaining vote
-   is needed and the nodes notice a loss one after the other, two candidates can grant one another's
-   pre-vote at the same moment and enter the same term. Then everybody waits for an election
-   timeout.
+- A vote goes to a candidate whose log is at least as up-to-date, once per term (3.4, 3.6.1).
+- A campaign begins with a pre-vote, which changes nobody's term (9.6), unless the leader asked
+  for it by TimeoutNow (3.10).
+- A node that heard a leader within the election timeout leaves (pre-)votes unanswered (4.2.3),
+  unless the campaign is a hand-over, or the candidate is that leader itself. It remembers the
+  pre-votes and answers them as soon as the leader is reported lost.
+- A report that the leader is lost ends that lease. Messages that were already under way do not
+  renew it, but later ones from a leader that is still alive do.
+- Only members campaign: voters, and learners among the successors. Members are those of the latest
+  configuration known to be committed and of all after it: a node that is being removed may have
+  the longest log, and then only its campaign can save the group (4.2.2). A learner
+  votes too when it is asked, since the candidate may have a newer configuration. Who may ask is in
+  :mod:`ftweb.raft.membership`.
+- The i-th successor that is present waits i staggers longer than the first, plus less than one
+  stagger of jitter. So rank decides who asks first, and the log decides who wins. After a reported
+  loss the first asks at once.
+- Messages get lost, so at every heartbeat a candidate asks the silent voters again, until the
+  campaign ends. Pre-votes go to everybody again, to show that this node still seeks votes.
+- If several nodes seek votes at once, the best one goes first: the longest log, then rank. A
+  weaker candidate that hears its pre-vote grants it, and pauses for two staggers. All its pauses
+  together last at most an election timeout, since the better candidate may not hear it. It then
+  campaigns for an election timeout without yielding. Without this, when every remaining vote
+  is needed and the nodes notice a loss one after the other, two candidates can grant one another's
+  pre-vote at the same moment and enter the same term. Then everybody waits for an election
+  timeout.
 """
 
 from __future__ import annotations
@@ -95,7 +93,7 @@ class Election:
         return min(self.deadline, self.campaign.ask_again_at)
 
     def may_campaign(self) -> bool:
-        """Rule 5."""
+        """Whether this node is a voter or a successor in a configuration that may still count."""
         state = self._state
         return any(
             state.node_id in configuration.voters or state.node_id in configuration.successors
@@ -114,7 +112,7 @@ class Election:
         return place
 
     def rearm(self) -> None:
-        """Restart the election timer with new jitter (rule 6)."""
+        """Restart the election timer with new jitter."""
         state = self._state
         self._slack = (self.position() + state.jitter()) * state.stagger
         self.deadline = state.now + state.election_timeout + self._slack
@@ -124,7 +122,7 @@ class Election:
         state = self._state
         if leader == self._lost_leader:
             if sent_at < self._renew_after:
-                return  # rule 4: the election continues
+                return  # under way before the loss was reported: the election continues
             self._lost_leader = None
         self.campaign = None
         self._way_given_since = None
@@ -141,7 +139,7 @@ class Election:
             self._unanswered.clear()
 
     def leader_lost(self) -> list[RequestVote]:
-        """Handle a hint that the leader is gone (rules 3, 4, 6). Returns pre-votes to answer."""
+        """Handle a hint that the leader is gone. Returns pre-votes to answer."""
         state = self._state
         self._lost_leader = state.leader_id
         self._end_lease()
@@ -175,7 +173,7 @@ class Election:
         self._way_given_since = None
 
     def holds_lease(self) -> bool:
-        """Whether a leader was heard from within the election timeout (rule 3)."""
+        """Whether a leader was heard from within the election timeout."""
         return self._state.now < self._lease_until
 
     def is_long_without_leader(self) -> bool:
@@ -185,7 +183,7 @@ class Election:
     # --- campaigning ----------------------------------------------------------------------
 
     def start(self, *, pre_vote: bool, transfer: bool = False) -> VoteResult:
-        """Start a campaign (rule 2). The caller acts on the outcome."""
+        """Start a campaign. The caller acts on the outcome."""
         state = self._state
         if pre_vote:
             self._end_lease()
@@ -208,7 +206,7 @@ class Election:
         return outcome
 
     def ask_again(self) -> None:
-        """Rule 7."""
+        """Repeat the campaign's requests once per heartbeat."""
         campaign = self.campaign
         if campaign is not None and self._state.now >= campaign.ask_again_at:
             campaign.ask_again_at = self._state.now + self._state.settings.heartbeat
@@ -253,7 +251,7 @@ class Election:
     # --- voting ---------------------------------------------------------------------------
 
     def must_wait(self, message: RequestVote, *, leads: bool) -> bool:
-        """Rule 3: whether to leave this unanswered for now."""
+        """Whether to leave this unanswered for now, because a leader is still heard."""
         state = self._state
         if message.transfer or message.term < state.term:
             return False
@@ -266,7 +264,7 @@ class Election:
         return True
 
     def answer(self, message: RequestVote) -> None:
-        """Rule 1. A higher term has been adopted already, unless it is a pre-vote."""
+        """Grant or refuse a vote. A higher term is adopted already, unless it is a pre-vote."""
         state = self._state
         log = state.log
         current = (message.last_log_term, message.last_log_index) >= (log.last_term, log.last_index)
@@ -291,7 +289,7 @@ class Election:
         )
 
     def _is_better_candidate(self, message: RequestVote) -> bool:
-        """Rule 8: whether that node is a better candidate than this one."""
+        """Whether the sender should go before this node: by log, then by rank."""
         state = self._state
         if message.sender not in state.configuration.members:
             return False
@@ -306,7 +304,7 @@ class Election:
         return (successors.index(node) if node in successors else len(successors)), node
 
     def _give_way(self) -> None:
-        """Yield to a better candidate (rule 8), unless we are already past the pre-vote."""
+        """Yield to a better candidate, unless we are already past the pre-vote."""
         state = self._state
         if not self.may_campaign() or (self.campaign is not None and not self.campaign.pre_vote):
             return

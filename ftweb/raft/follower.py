@@ -1,18 +1,16 @@
 """The follower's side: accepting the leader's entries and snapshots (sections 3.5, 5.3).
 
-Rules:
-
-1. Entries are accepted only if the log agrees on what precedes them. What is committed here agrees
-   with every later leader's log (Leader Completeness, section 3.6.3), so the compacted prefix needs
-   no check, and the commit index is always part of the match.
-2. A refusal names where the leader should continue: past the end of a short log, or at the
-   beginning of the conflicting term (section 3.5, last paragraph), never below what is committed
-   here.
-3. The commit index never goes beyond what the message itself has shown to match.
-4. A message of an older term is answered with the newer one, never just dropped. Otherwise the old
-   leader would carry on for ever.
-5. A snapshot never replaces entries that are committed here. If the log holds its last entry, the
-   log stays and only the commit index moves.
+- Entries are accepted only if the log agrees on what precedes them. What is committed here agrees
+  with every later leader's log (Leader Completeness, section 3.6.3), so the compacted prefix needs
+  no check, and the commit index is always part of the match.
+- A refusal names where the leader should continue: past the end of a short log, or at the
+  beginning of the conflicting term (section 3.5, last paragraph), never below what is committed
+  here.
+- The commit index never goes beyond what the message itself has shown to match.
+- A message of an older term is answered with the newer one, never just dropped. Otherwise the old
+  leader would carry on for ever.
+- A snapshot never replaces entries that are committed here. If the log holds its last entry, the
+  log stays and only the commit index moves.
 """
 
 from __future__ import annotations
@@ -75,7 +73,7 @@ class Follower:
             )
 
     def _refuse(self, message: AppendEntries) -> None:
-        """Rule 2."""
+        """Refuse entries that do not fit, and name where the leader should continue."""
         state, log = self._state, self._state.log
         term = log.term(message.prev_log_index)
         if term is None:
@@ -131,7 +129,7 @@ class Follower:
         )
 
     def refuse_old_term(self, message: Message) -> None:
-        """Rule 4. Stale responses and TimeoutNow need no answer."""
+        """Tell an old leader the newer term. Stale responses and TimeoutNow need no answer."""
         state = self._state
         if isinstance(message, AppendEntries):
             state.outbox.append(

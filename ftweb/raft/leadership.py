@@ -1,19 +1,17 @@
 """A leader's duties besides replication: configuration changes, upkeep and hand-over.
 
-Rules:
-
-1. No change of the configuration before an entry of the leader's own term is committed, none
-   while another is pending, and none during a hand-over (section 4.1, and the correction of
-   2015: without the first, two leaders could each commit a change unknown to the other).
-2. A leader that is not in a committed configuration passes that commit on and steps down. One that
-   is a learner continues to lead.
-3. Upkeep runs at every heartbeat, and at once when the directory changes, a node is reported lost,
-   or a change is committed. Handing over to a better host comes first, because that host can repair
-   the configuration too; see :mod:`ftweb.raft.transfer` and :mod:`ftweb.raft.upkeep`.
-4. A change of voters makes the group depend on those that remain. If one of them had died
-   unnoticed, neither this change nor any other might be committed. So the leader calls the roll
-   first, and relies only on nodes that answer.
-5. Shunned nodes that are still listed are probed once per election timeout.
+- No change of the configuration before an entry of the leader's own term is committed, none
+  while another is pending, and none during a hand-over (section 4.1, and the correction of
+  2015: without the first, two leaders could each commit a change unknown to the other).
+- A leader that is not in a committed configuration passes that commit on and steps down. One that
+  is a learner continues to lead.
+- Upkeep runs at every heartbeat, and at once when the directory changes, a node is reported lost,
+  or a change is committed. Handing over to a better host comes first, because that host can repair
+  the configuration too; see :mod:`ftweb.raft.transfer` and :mod:`ftweb.raft.upkeep`.
+- A change of voters makes the group depend on those that remain. If one of them had died
+  unnoticed, neither this change nor any other might be committed. So the leader calls the roll
+  first, and relies only on nodes that answer.
+- Shunned nodes that are still listed are probed once per election timeout.
 """
 
 from __future__ import annotations
@@ -88,7 +86,7 @@ class Leadership:
                 self.maintain()
 
     def must_step_down(self) -> bool:
-        """Act on newly committed entries. Returns whether this node must step down (rule 2)."""
+        """Act on newly committed entries. Returns whether this node must step down."""
         state = self._state
         seen, self._seen_commit = self._seen_commit, state.commit_index
         if not seen < self.replication.last_transition_index <= state.commit_index:
@@ -109,7 +107,7 @@ class Leadership:
     # --- configuration --------------------------------------------------------------------
 
     def may_change(self) -> bool:
-        """Rule 1."""
+        """Whether a change of the configuration is safe now."""
         state = self._state
         return (
             self.transfer is None
@@ -146,7 +144,7 @@ class Leadership:
     # --- upkeep ---------------------------------------------------------------------------
 
     def maintain(self) -> None:
-        """Rule 3."""
+        """Hand over to a better host, or else make the next change of the configuration."""
         state, presence, replication = self._state, self._presence, self.replication
         if not state.settings.upkeep or not self.may_change():
             return
@@ -196,7 +194,7 @@ class Leadership:
         return wanted
 
     def _change_voters(self, situation: Situation) -> None:
-        """Call the roll, and change the voters once enough have answered (rule 4)."""
+        """Call the roll, and change the voters once enough have answered."""
         state = self._state
         # Allow two heartbeats or two round trips, whichever is longer, so answers arrive in time.
         patience = 2 * max(state.settings.heartbeat, state.election_timeout / 10)
@@ -223,7 +221,7 @@ class Leadership:
         return progress is not None and state.now - progress.heard_at > patience
 
     def _probe_shunned(self) -> None:
-        """Rule 5."""
+        """Ask shunned nodes for a sign of life, once per election timeout."""
         state, presence = self._state, self._presence
         if state.now >= self._probe_at:
             self._probe_at = state.now + state.election_timeout

@@ -1,14 +1,12 @@
 """The log: entries after a compacted prefix, and the configurations among them.
 
-Rules:
-
-1. Indexes are contiguous from ``offset + 1``; everything up to ``offset`` was committed and
-   applied, then compacted.
-2. Terms never decrease along the log, so a term's first and last entry are found by bisection.
-3. The configuration in force is the last one in the log, committed or not (section 4.1); when
-   a conflict truncates it away, the one before it is in force again.
-4. ``saved_index`` is the last entry that was handed out to be saved. From then on the leader counts
-   its own copy, because later messages and applied entries are handed out after it.
+- Indexes are contiguous from ``offset + 1``; everything up to ``offset`` was committed and
+  applied, then compacted.
+- Terms never decrease along the log, so a term's first and last entry are found by bisection.
+- The configuration in force is the last one in the log, committed or not (section 4.1); when
+  a conflict truncates it away, the one before it is in force again.
+- ``saved_index`` is the last entry that was handed out to be saved. From then on the leader counts
+  its own copy, because later messages and applied entries are handed out after it.
 """
 
 from __future__ import annotations
@@ -64,7 +62,7 @@ class Log:
         self._sizes: list[int] = []  # 0: not yet estimated
         self._configurations: list[tuple[Index, Configuration]] = [(0, configurations.EMPTY)]
         self.configuration: Configuration = configurations.EMPTY
-        """The configuration in force (rule 3). A plain attribute, since it is read so often."""
+        """The configuration in force. A plain attribute, since it is read so often."""
         self._unsaved: Index = 1
         if snapshot is not None:
             self.restore(snapshot)
@@ -184,7 +182,7 @@ class Log:
         self._unsaved = min(self._unsaved, first)
 
     def take_unsaved(self) -> tuple[Entry, ...]:
-        """Hands out what must be saved; from then on it counts as saved (rule 4)."""
+        """Hands out what must be saved; from then on it counts as saved."""
         first, last = self._unsaved, self.offset + len(self._entries)
         if first > last:
             return ()

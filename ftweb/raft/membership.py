@@ -1,15 +1,15 @@
 """Decides whose messages a node accepts.
 
-1. Members are heard: those of the latest configuration that is known to be committed, and of all
-   after it. A node that is being removed may have the longest log.
-2. A node may have missed recent changes, including a new leader. So it also accepts an unknown
-   leader, unless it still hears its own or is the only voter, whom every change needs.
-3. A newcomer knows no configuration, so it accepts any leader. Relays forward to it only from
-   leaders that their own replica would accept (:mod:`ftweb.relay.relay`).
-4. Only members may ask for votes. But a member that has had no leader for several elections may
-   have a stale configuration, so it answers others too. A newcomer answers nobody.
-5. A leader of an old term is always answered, or it would carry on.
-6. Terms increase by one per election, so a huge jump is rejected.
+- Members are heard: those of the latest configuration that is known to be committed, and of all
+  after it. A node that is being removed may have the longest log.
+- A node may have missed recent changes, including a new leader. So it also accepts an unknown
+  leader, unless it still hears its own or is the only voter, whom every change needs.
+- A newcomer knows no configuration, so it accepts any leader. Relays forward to it only from
+  leaders that their own replica would accept (:mod:`ftweb.relay.relay`).
+- Only members may ask for votes. But a member that has had no leader for several elections may
+  have a stale configuration, so it answers others too. A newcomer answers nobody.
+- A leader of an old term is always answered, or it would carry on.
+- Terms increase by one per election, so a huge jump is rejected.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ class Membership:
         """Whether to process a message.
 
         Raises:
-            FrameError: rule 6.
+            FrameError: its term is impossibly far ahead.
         """
         state = self._state
         if message.to != state.node_id or message.sender == state.node_id:
@@ -45,7 +45,7 @@ class Membership:
         return True
 
     def may_lead(self, node: NodeId) -> bool:
-        """Rules 1 to 3."""
+        """Whether this node would accept ``node`` as its leader."""
         state = self._state
         voters = state.configuration.voters
         if not voters or node == state.leader_id or self._is_member(node):
@@ -54,7 +54,7 @@ class Membership:
         return not (leads or self._election.holds_lease() or voters == (state.node_id,))
 
     def _is_member(self, node: NodeId) -> bool:
-        """Rule 1."""
+        """Whether a node is in the last committed configuration, or in a later one."""
         state = self._state
         latest = state.configuration
         if node in latest.voters or node in latest.learners:
@@ -63,7 +63,7 @@ class Membership:
         return any(node in configuration.members for configuration in known)
 
     def _accepts_non_member(self, message: Message) -> bool:
-        """Whether to accept a message from an apparent non-member (rules 2 to 5)."""
+        """Whether to accept a message from an apparent non-member."""
         if type(message) is AppendEntries or type(message) is InstallSnapshot:
             return message.term < self._state.term or self.may_lead(message.sender)
         return (

@@ -1,18 +1,16 @@
 """Tracks which nodes are reachable, using the directory and lost-hints from outside Raft.
 
-Rules:
-
-1. The directory is the bridges' list of all nodes that are reachable now, this one included. A new
-   list replaces the old one. A lost-hint is faster and concerns one node. Both only decide who is
-   asked, added or dropped, never what is committed.
-2. A member that is reported lost, or is missing from the directory, counts as dead after
-   ``lost_grace`` unless it returns or sends a message.
-3. A member that has not answered for ``silence`` counts as dead even if it is listed, since frozen
-   tabs keep their sockets. It is *shunned* until it shows a sign of life: a message, a new
-   connection (``since``) or a change of visibility.
-4. A hint was wrong if the node sends a message later, or if the directory has not confirmed it
-   within ``silence``. The node then counts as listed again. No new directory would say so, since
-   nothing has changed for the bridges.
+- The directory is the bridges' list of all nodes that are reachable now, this one included. A new
+  list replaces the old one. A lost-hint is faster and concerns one node. Both only decide who is
+  asked, added or dropped, never what is committed.
+- A member that is reported lost, or is missing from the directory, counts as dead after
+  ``lost_grace`` unless it returns or sends a message.
+- A member that has not answered for ``silence`` counts as dead even if it is listed, since frozen
+  tabs keep their sockets. It is *shunned* until it shows a sign of life: a message, a new
+  connection (``since``) or a change of visibility.
+- A hint was wrong if the node sends a message later, or if the directory has not confirmed it
+  within ``silence``. The node then counts as listed again. No new directory would say so, since
+  nothing has changed for the bridges.
 """
 
 from __future__ import annotations
@@ -100,7 +98,7 @@ class Presence:
             del self._shunned[node]
 
     def review(self, now: Milliseconds) -> None:
-        """Drop hints that the directory has not confirmed (rule 4)."""
+        """Drop hints that the directory has not confirmed."""
         for node, lost_at in list(self.lost_at.items()):
             if node in self._listed and now - lost_at >= self._settings.silence:
                 self._mark_alive(node, now)
@@ -119,7 +117,7 @@ class Presence:
         silent: Callable[[NodeId], bool],
         now: Milliseconds,
     ) -> set[NodeId]:
-        """Return the members to drop (rules 2, 3). Marks missing ones and shuns silent ones."""
+        """Return the members to drop. Marks missing ones and shuns silent ones."""
         found = set()
         for node in members:
             if self.known and node not in self.infos:

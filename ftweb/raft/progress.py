@@ -8,16 +8,14 @@
         └────────────────┘ └───────────────────────────────────┘
              accepted                 snapshot complete
 
-Rules:
-
-1. PROBE: one message at a time, to find where the logs agree. REPLICATE: ``next_index`` runs
-   ahead of ``match_index`` (pipelining, section 10.2.1), up to a window of messages and bytes.
-   SNAPSHOT: chunks, and heartbeats that nobody can refuse.
-2. ``match_index`` never decreases: answers may come late, twice and in any order.
-3. A refusal of a message that was sent before the last step back is old, and is ignored.
-4. ``answered_at`` is the time, by the leader's clock, at which the latest *answered* message was
-   sent. The peer still followed then, and a quorum of such peers lets the leader carry on (section
-   6.2).
+- PROBE: one message at a time, to find where the logs agree. REPLICATE: ``next_index`` runs
+  ahead of ``match_index`` (pipelining, section 10.2.1), up to a window of messages and bytes.
+  SNAPSHOT: chunks, and heartbeats that nobody can refuse.
+- ``match_index`` never decreases: answers may come late, twice and in any order.
+- A refusal of a message that was sent before the last step back is old, and is ignored.
+- ``answered_at`` is the time, by the leader's clock, at which the latest *answered* message was
+  sent. The peer still followed then, and a quorum of such peers lets the leader carry on (section
+  6.2).
 """
 
 from __future__ import annotations
@@ -64,7 +62,7 @@ class Progress:
         self.commit_sent: Index = 0
         """The commit index the peer was last told."""
         self.answered_at = now
-        """Rule 4. Starts at ``now``, since the peer has only just voted or joined."""
+        """When the latest answered message was sent. A new peer has only just voted or joined."""
         self.heard_at = now
         """When its last response arrived. Silence is measured from here."""
         self.rtt: Milliseconds = 0.0
@@ -119,7 +117,7 @@ class Progress:
         return news
 
     def refused(self, next_index: Index, sent_at: Milliseconds, now: Milliseconds) -> bool:
-        """Step back to ``next_index``. Returns False if the refusal is stale (rules 2, 3)."""
+        """Step back to ``next_index``. Returns False if the refusal is stale."""
         if self.mode is Mode.SNAPSHOT or sent_at < self._stepped_back_at:
             return False
         self._enter(Mode.PROBE)

@@ -1,20 +1,18 @@
 """Log replication, the leader's side (section 3.5; the follower's is in ``follower.py``).
 
-Rules:
-
-1. A leader commits by counting only entries of its own term (section 3.6.2, figure 3.7), over
-   the voters of the configuration in force; its own log counts if it is a voter, and only what
-   was handed out to be saved.
-2. Entries are sent when the driver asks for work, so everything proposed in between goes in one
-   batch. A new commit index goes to bridges at once, because they wait for it to release replies.
-   Tabs learn it from the next batch or heartbeat, unless it commits a configuration or begins the
-   term.
-3. A leader steps down if a quorum of voters has not answered messages that it sent within the last
-   election timeout (CheckQuorum, section 6.2).
-4. The election timeout is ten smoothed round trips of the quorum plus four times their variation. A
-   slower peer is told a longer one.
-5. A removed node is told only after its removal has been committed. Until then its vote may be
-   needed, and a log with its own removal would be longer than the others'.
+- A leader commits by counting only entries of its own term (section 3.6.2, figure 3.7), over
+  the voters of the configuration in force; its own log counts if it is a voter, and only what
+  was handed out to be saved.
+- Entries are sent when the driver asks for work, so everything proposed in between goes in one
+  batch. A new commit index goes to bridges at once, because they wait for it to release replies.
+  Tabs learn it from the next batch or heartbeat, unless it commits a configuration or begins the
+  term.
+- A leader steps down if a quorum of voters has not answered messages that it sent within the last
+  election timeout (CheckQuorum, section 6.2).
+- The election timeout is ten smoothed round trips of the quorum plus four times their variation. A
+  slower peer is told a longer one.
+- A removed node is told only after its removal has been committed. Until then its vote may be
+  needed, and a log with its own removal would be longer than the others'.
 """
 
 from __future__ import annotations
@@ -47,7 +45,7 @@ class Replication:
         """Removed by a change that is not committed yet."""
         self.heartbeat_at = state.now + state.settings.heartbeat
         self._quorum_deadline = state.now
-        """The quorum holds at least until this time (rule 3), and is then checked again."""
+        """The quorum holds at least until this time, and is then checked again."""
         self.configure()
         self.term_start = self.append(EntryKind.NOOP, None)
         """Committing it commits all before it, and permits configuration changes (4.1)."""
@@ -79,7 +77,7 @@ class Replication:
         self._quorum_deadline = state.now
 
     def notify_removed(self) -> None:
-        """Send removed nodes their missing entries, now that the removal is committed (rule 5)."""
+        """Send removed nodes their missing entries, now that the removal is committed."""
         for node, progress in self._leaving.items():
             if node not in self.peers and progress.mode is Mode.REPLICATE:
                 self._send_entries(node, progress)
@@ -88,7 +86,7 @@ class Replication:
     # --- sending --------------------------------------------------------------------------
 
     def flush(self, tabs: Container[NodeId] = ()) -> None:
-        """Send anything that is due (rule 2). ``tabs`` are the nodes known not to be bridges."""
+        """Send anything that is due. ``tabs`` are the nodes known not to be bridges."""
         last, commit = self._state.log.last_index, self._state.commit_index
         sending: list[tuple[NodeId, Sending]] = []
         for node, progress in self.peers.items():
@@ -245,7 +243,7 @@ class Replication:
             self.advance_commit()
 
     def advance_commit(self) -> None:
-        """Rule 1."""
+        """Commit what a majority of voters has saved, if it ends in an entry of this term."""
         state = self._state
         peers, node_id = self.peers, state.node_id
         index = quorum.reached(
@@ -260,7 +258,7 @@ class Replication:
     # --- liveness -------------------------------------------------------------------------
 
     def has_quorum(self) -> bool:
-        """Rule 3. The result is cached until it can change."""
+        """Whether a quorum has answered within the election timeout; cached until it can change."""
         state = self._state
         if state.now <= self._quorum_deadline:
             return True
@@ -272,7 +270,7 @@ class Replication:
         return state.now <= self._quorum_deadline
 
     def _measured_timeout(self) -> Milliseconds:
-        """Rule 4: the timeout that the slowest member of the fastest quorum needs."""
+        """The timeout that the slowest member of the fastest quorum needs."""
         state = self._state
         base = state.settings.election_timeout
         needed = -quorum.reached(
@@ -297,8 +295,8 @@ class Replication:
         )
 
     def is_answering(self, node: NodeId) -> bool:
-        """Whether a node answered one of the last two heartbeats. This is stricter than rule 3,
-        because a change of voters makes the cluster depend on those that remain."""
+        """Whether a node answered one of the last two heartbeats. CheckQuorum is less strict,
+        but a change of voters makes the cluster depend on those that remain."""
         state = self._state
         if node == state.node_id:
             return True

@@ -1,13 +1,11 @@
 """Snapshot chunks: split by the leader, assembled and verified by the follower (section 5).
 
-Rules:
-
-1. One chunk is under way at a time, and the answer names the next character wanted. Lost and
-   repeated chunks cost only time.
-2. The SHA-256 of the whole text decides. After a mismatch the assembly starts again at 0. A damaged
-   snapshot is never passed on.
-3. A snapshot of another index, term or checksum starts a new assembly, so pieces of two snapshots
-   are never mixed.
+- One chunk is under way at a time, and the answer names the next character wanted. Lost and
+  repeated chunks cost only time.
+- The SHA-256 of the whole text decides. After a mismatch the assembly starts again at 0. A damaged
+  snapshot is never passed on.
+- A snapshot of another index, term or checksum starts a new assembly, so pieces of two snapshots
+  are never mixed.
 """
 
 from __future__ import annotations

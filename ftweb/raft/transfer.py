@@ -1,16 +1,14 @@
 """Leadership transfer (section 3.10), for when the leader leaves or a better host appears.
 
-Rules:
-
-1. There is one hand-over at a time. It ends when this node stops leading, or after an election
-   timeout. Meanwhile the driver holds requests back (``Node.transferring``) and drops none.
-2. TimeoutNow is sent only to a target with the same log as the leader. It may get lost, so it is
-   repeated with every answer until the term changes.
-3. Failback: the lead goes to a member of a strictly better class of rank that is caught up, may
-   host, and has been there for ``settle``; at once if the leader is a bridge (it runs no handlers)
-   or a hidden phone (about to be frozen). Within a class the lead never moves, since each hand-over
-   causes a pause. A leader that may no longer be a member hands over to anybody, at once.
-4. After a failed hand-over the same target is not tried again for ``transfer_retry``.
+- There is one hand-over at a time. It ends when this node stops leading, or after an election
+  timeout. Meanwhile the driver holds requests back (``Node.transferring``) and drops none.
+- TimeoutNow is sent only to a target with the same log as the leader. It may get lost, so it is
+  repeated with every answer until the term changes.
+- Failback: the lead goes to a member of a strictly better class of rank that is caught up, may
+  host, and has been there for ``settle``; at once if the leader is a bridge (it runs no handlers)
+  or a hidden phone (about to be frozen). Within a class the lead never moves, since each hand-over
+  causes a pause. A leader that may no longer be a member hands over to anybody, at once.
+- After a failed hand-over the same target is not tried again for ``transfer_retry``.
 """
 
 from __future__ import annotations
@@ -42,7 +40,7 @@ def better_host(
     settings: Settings,
     now: Milliseconds,
 ) -> NodeId | None:
-    """Choose a better leader (rules 3, 4); None if there is none or the leader is not listed."""
+    """Choose a better leader; None if there is none or the leader is not listed."""
     own = presence.infos.get(leader)
     if own is None:
         return None

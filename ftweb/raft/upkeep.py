@@ -87,7 +87,7 @@ def next_configuration(situation: Situation) -> Configuration | None:
 
 
 def _wanted_members(situation: Situation) -> list[NodeId]:
-    """Rule 1, best first. Members that are missing from the directory but not dead stay."""
+    """The members to have, best first. Those missing from the directory but not dead stay."""
     old = situation.configuration
     barred = (situation.dead | situation.shunned) - {situation.leader}
     waiting = [node for node in old.members if node not in situation.infos and node not in barred]
@@ -174,7 +174,7 @@ def _without(voters: tuple[NodeId, ...], node: NodeId) -> tuple[NodeId, ...]:
 def wanted_voters(
     situation: Situation, members: Sequence[NodeId], caught_up: AbstractSet[NodeId]
 ) -> list[NodeId]:
-    """Apply rule 2 to the members that are voters or ``caught_up``."""
+    """The voters to have, among the members that are voters or ``caught_up``."""
     old = situation.configuration.voters
     can = [
         situation.infos[node]
@@ -243,7 +243,7 @@ def _choose(infos: Iterable[PeerInfo], size: int, per_device: int) -> list[NodeI
 
 
 def _successors(situation: Situation, members: AbstractSet[NodeId]) -> tuple[NodeId, ...]:
-    """Rule 3. A member that is being waited for keeps a place before the bridges."""
+    """Who campaigns first. A member that is being waited for keeps a place before the bridges."""
     old = situation.configuration.successors
     listed = [
         node
@@ -263,6 +263,6 @@ def _successors(situation: Situation, members: AbstractSet[NodeId]) -> tuple[Nod
 
 
 def _first_host(situation: Situation, members: Sequence[NodeId]) -> str:
-    """Rule 4; empty if there is no such device."""
+    """The device of the best member tab on a bridge's laptop or a presenter's device, or empty."""
     here = (situation.infos[node] for node in members if node in situation.infos)
     return next((info.device_id for info in here if rank_class(info) <= PRESENTER), "")

@@ -4,12 +4,10 @@ A *room* is one Chromium on one host of the LAN. Each tab has its own browser co
 own storage and device id: ftweb sees it as a phone. Each has its own renderer too, and all of them
 die with the room.
 
-Rules:
-
-1. Rooms open tabs in parallel, each room one at a time. On two cores this is as fast as booting 40
-   at once, and no tab waits so long that it gives up.
-2. A tab has booted when it knows the host, and either its replica is up or it is not invited. A tab
-   that takes longer than BOOT_SECONDS is reloaded once. For more replicas see ``with_standbys``.
+- Rooms open tabs in parallel, each room one at a time. On two cores this is as fast as booting 40
+  at once, and no tab waits so long that it gives up.
+- A tab has booted when it knows the host, and either its replica is up or it is not invited. A tab
+  that takes longer than BOOT_SECONDS is reloaded once. For more replicas see ``with_standbys``.
 """
 
 from __future__ import annotations
@@ -41,7 +39,7 @@ class Room:
         await self.device.start(self.made.playwright)
 
     async def open(self) -> Tab:
-        """Open another tab, and wait until it has booted (rule 2)."""
+        """Open another tab, and wait until it has booted."""
         context = await self.device.browser.new_context(no_viewport=True)
         context.on("page", self.device.watch)
         page = await context.new_page()

@@ -320,7 +320,7 @@ class Cluster:
     # --- safety (figure 3.2) --------------------------------------------------------------
 
     def check(self, member: Member) -> None:
-        """Election Safety: at most one leader per term. Configurations: rule 7 of the package."""
+        """Election Safety: at most one leader per term. Configurations: one voter at a time."""
         node = member.node
         if node.configuration != member.configuration:
             self.check_configurations(member)

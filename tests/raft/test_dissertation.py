@@ -669,7 +669,7 @@ class TestMembership:
         assert one.node.next_deadline() == float("inf")
 
     def test_a_leader_demoted_to_learner_keeps_leading(self, single: Callable[..., Single]) -> None:
-        """Departure A."""
+        """Unlike in Raft, a leader need not be a voter."""
         one = single()
         one.lead()
         one.acknowledge(B)
@@ -740,7 +740,7 @@ class TestLeases:
     def test_a_lost_hint_ends_the_lease_and_the_first_successor_asks_at_once(
         self, single: Callable[..., Single]
     ) -> None:
-        """Departure D. B leads and is the second successor; A comes before C."""
+        """B leads and is the second successor; A comes before C."""
         one = single()
         one.step(append(B, 2, (1, 1)))
         one.node.lost(B, one.now)
@@ -748,7 +748,7 @@ class TestLeases:
         assert {ask.to for ask in asks if isinstance(ask, RequestVote)} == {B, C}
 
     def test_later_successors_wait_their_turn(self, first_entry: Callable[..., Entry]) -> None:
-        """Departure C."""
+        """Each successor waits one stagger longer than the one before it."""
         deadlines = []
         for successors in ([A, B, C, D], [B, A, C, D], [B, C, A, D], [B, C, D, A]):
             node = Node(

@@ -320,7 +320,7 @@ class Chaos:
         """Whether a quorum survives.
 
         A voter that crashes unnoticed during a membership change can destroy it, although the
-        schedule tries to avoid that (departure B in ``ftweb.raft``).
+        schedule tries to avoid that ("The number of voters is odd" in ``ftweb.raft``).
         """
         members = self.cluster.live()
         longest = max(
