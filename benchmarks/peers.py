@@ -245,7 +245,7 @@ async def ftweb_loses(what: str, made: Classroom, kills: int, found: Measurement
     counted = state["counted"].items()
     ledger = Counter({(voter, int(n)): mine[n] for voter, mine in counted for n in mine})
     record(found, f"ftweb, {what} killed", moments, reports, ledger)
-    compare(reports, state).demand_exactly_once()
+    compare(reports, state).assert_exactly_once()
 
 
 async def measure(options: argparse.Namespace, experiment: Experiment) -> None:

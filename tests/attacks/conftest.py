@@ -69,7 +69,7 @@ class Attacker:
             election_timeout=1500.0,
         )
 
-    async def taken_in(self) -> None:
+    async def wait_until_member(self) -> None:
         """Wait until the node gets its first consensus message."""
         while json.loads(await self.socket.recv())["type"] != "raft":
             pass
@@ -141,7 +141,7 @@ class Room:
         assert reply.payload == {"count": self.votes}
         return voter
 
-    async def stands(self) -> None:
+    async def assert_healthy(self) -> None:
         """Check that votes count, no replica has failed, and a restart keeps every vote."""
         await self.vote()
         assert (await self.bridge.health())["status"] != "failed"

@@ -138,7 +138,7 @@ async def host_at(room: Room, phone: Tab) -> None:
     await eventually(lambda: room.host.node_id in phone.replica.node.configuration.members)
 
 
-def cling(phone: Tab, monkeypatch: pytest.MonkeyPatch, *, answer: str = "honest") -> None:
+def ignore_removal(phone: Tab, monkeypatch: pytest.MonkeyPatch, *, answer: str = "honest") -> None:
     """Make the phone ignore its removal. ``answer`` says how it treats presenters' requests."""
     hear = phone.replica.receive
 
@@ -162,7 +162,7 @@ async def test_a_phone_that_hosts_and_does_not_give_way_is_cut_off(
 ) -> None:
     monkeypatch.setattr("ftweb.relay.nodes.LEAVE_SECONDS", 0.5)
     phone = await let_in(room)
-    cling(phone, monkeypatch)
+    ignore_removal(phone, monkeypatch)
     await host_at(room, phone)
     assert await remove(room, phone) == ""
     await phone.wait(frames.Error, refusal)
@@ -179,7 +179,7 @@ async def test_a_phone_that_hosts_and_suppresses_its_removal_is_cut_off(
     other = room.bridge.another("other")
     await other.start()
     phone = await let_in(room, other if at == "another" else None)
-    cling(phone, monkeypatch, answer=answer)
+    ignore_removal(phone, monkeypatch, answer=answer)
     await host_at(room, phone)
     assert await remove(room, phone) == ("no" if answer == "error" else "")
     await phone.wait(frames.Error, refusal)

@@ -272,10 +272,10 @@ async def test_an_impostor_learns_nothing(bridge: Bridge, answers: str, code: st
                 pass
         await eventually(lambda: impostor.left)
     assert refused.value.code == code
-    learned_nothing(impostor, bridge)
+    assert_learned_nothing(impostor, bridge)
 
 
-def learned_nothing(impostor: Impostor, bridge: Bridge) -> None:
+def assert_learned_nothing(impostor: Impostor, bridge: Bridge) -> None:
     """Check that the impostor got only a TLS hello and alerts, without any secret."""
     first, *others = impostor.heard
     assert isinstance(first, bytes)
@@ -328,7 +328,7 @@ async def test_a_false_record_over_mdns_yields_nothing(bridge: Bridge) -> None:
             finally:
                 await listening.stop()
     impostor.heard = impostor.heard[:2]  # the first attempt only
-    learned_nothing(impostor, listening)
+    assert_learned_nothing(impostor, listening)
 
 
 # --- in the middle ----------------------------------------------------------------------------

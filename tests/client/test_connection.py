@@ -90,7 +90,7 @@ async def test_a_timeout_does_not_withdraw_the_request(bridge: Bridge) -> None:
     assert bridge.handled == ["once", "after"]
 
 
-async def test_too_many_pending(bridge: Bridge) -> None:
+async def test_too_many_pending_requests_are_refused(bridge: Bridge) -> None:
     await bridge.set_host(None)
     async with connect(bridge.url) as connection:
         tasks = [asyncio.create_task(connection.send(n)) for n in range(64)]
@@ -215,7 +215,7 @@ async def test_a_handler_that_raises_harms_nobody_else(
         assert "ZeroDivisionError" in caplog.text
 
 
-async def test_an_expired_session(bridge: Bridge) -> None:
+async def test_an_expired_session_fails_one_request_and_is_replaced(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         assert await connection.send("before") == "before"
         bridge.expire_sessions()

@@ -87,7 +87,7 @@ async def test_the_presenter_url_makes_a_presenter(real: Bridge) -> None:
         assert connection.join_url == url(real)
 
 
-async def test_a_wrong_token(real: Bridge) -> None:
+async def test_a_wrong_token_raises_bad_token(real: Bridge) -> None:
     with pytest.raises(ConnectError) as caught:
         async with ftweb.connect(url(real), token="wrong-token-wrong-token"):
             pytest.fail("entered")
@@ -116,7 +116,7 @@ async def test_nothing_is_lost_or_duplicated_when_the_host_is_killed(real: Bridg
         await eventually(lambda: watcher.status.host_id == second.node_id)
 
 
-async def test_the_bridge_restarts(real: Bridge) -> None:
+async def test_a_request_waits_through_a_restart_of_the_bridge(real: Bridge) -> None:
     tab = await real.tab()
     await tab.hosts()
     async with ftweb.connect(url(real)) as connection:

@@ -21,7 +21,7 @@ Bridge = Any  # the fixture of conftest.py
 # --- entering -----------------------------------------------------------------------------
 
 
-async def test_nobody_listens(free_port: Callable[[], int]) -> None:
+async def test_a_closed_port_fails_without_a_retry(free_port: Callable[[], int]) -> None:
     started = time.monotonic()
     with pytest.raises(ConnectError, match="answers") as caught:
         async with connect(f"http://127.0.0.1:{free_port()}/#join=T"):
@@ -30,7 +30,7 @@ async def test_nobody_listens(free_port: Callable[[], int]) -> None:
     assert time.monotonic() - started < 5, "not tried again"
 
 
-async def test_a_wrong_token(bridge: Bridge) -> None:
+async def test_a_wrong_token_raises_bad_token(bridge: Bridge) -> None:
     with pytest.raises(ConnectError) as caught:
         async with connect(bridge.url, token="wrong"):
             pytest.fail("entered")
@@ -39,7 +39,7 @@ async def test_a_wrong_token(bridge: Bridge) -> None:
 
 
 @pytest.mark.parametrize("code", ["version_mismatch", "too_many_connections"])
-async def test_refused_by_the_bridge(bridge: Bridge, code: str) -> None:
+async def test_a_bridges_refusal_is_raised_with_its_code(bridge: Bridge, code: str) -> None:
     bridge.refuse = frames.Error(code=code, message="No.")
     with pytest.raises(ConnectError) as caught:
         async with connect(bridge.url):
@@ -48,7 +48,9 @@ async def test_refused_by_the_bridge(bridge: Bridge, code: str) -> None:
 
 
 @pytest.mark.parametrize("status,code", [(421, "bad_host"), (403, "bad_origin"), (404, None)])
-async def test_refused_at_the_handshake(bridge: Bridge, status: int, code: str | None) -> None:
+async def test_a_refused_handshake_gets_the_code_of_its_status(
+    bridge: Bridge, status: int, code: str | None
+) -> None:
     bridge.http_status = status
     with pytest.raises(ConnectError) as caught:
         async with connect(bridge.url):
@@ -56,14 +58,14 @@ async def test_refused_at_the_handshake(bridge: Bridge, status: int, code: str |
     assert caught.value.code == (code or "connect_failed")
 
 
-async def test_a_bridge_that_says_nothing(bridge: Bridge) -> None:
+async def test_a_silent_bridge_times_the_opening_out(bridge: Bridge) -> None:
     bridge.silent = True
     with pytest.raises(ConnectError, match="did not answer within"):
         async with connect(bridge.url, open_timeout=0.2):
             pytest.fail("entered")
 
 
-async def test_a_server_that_is_not_a_bridge(bridge: Bridge) -> None:
+async def test_a_server_of_another_protocol_fails_the_opening(bridge: Bridge) -> None:
     async def babble(socket: Any, hello: frames.Hello) -> None:
         await socket.send("[]")
 
@@ -75,7 +77,7 @@ async def test_a_server_that_is_not_a_bridge(bridge: Bridge) -> None:
     assert "protocol" in caught.value.message
 
 
-def test_a_wrong_device_key() -> None:
+def test_a_malformed_device_key_is_refused() -> None:
     for key in ("", "AB" * 16, "ab" * 15):
         with pytest.raises(ValueError, match="32 hex digits"):
             connect("http://127.0.0.1:1/#join=T", device_key=key)
@@ -154,7 +156,7 @@ async def test_a_request_that_the_bridge_cannot_read_does_not_end_the_connection
     assert bridge.connections == 3
 
 
-async def test_another_server_at_the_same_address(bridge: Bridge) -> None:
+async def test_the_client_starts_over_with_another_server_at_the_address(bridge: Bridge) -> None:
     async with connect(bridge.url) as connection:
         await connection.wait_for(lambda state: state["count"] == 0, timeout=5)
         assert await connection.send("a") == "a"
@@ -188,7 +190,7 @@ async def test_a_name_is_looked_up_and_looked_up_again(
         assert len(looked_up) >= 2
 
 
-async def test_a_name_that_nobody_has(monkeypatch: pytest.MonkeyPatch) -> None:
+async def test_an_unknown_name_raises_server_not_found(monkeypatch: pytest.MonkeyPatch) -> None:
     async def find(name: str) -> str:
         raise ConnectError("nobody", code="server_not_found")
 

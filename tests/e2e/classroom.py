@@ -34,7 +34,7 @@ from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.device import AnyDevice, AnyPage
 from tests.lan.lan import Host, Lan
 from tests.lan.one_machine import make_lan
-from tests.lan.patched import other_browser
+from tests.lan.playwright_browsers import other_browser
 
 ROOT = Path(__file__).parents[2]
 APPS = Path(__file__).parent / "apps"

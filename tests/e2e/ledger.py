@@ -48,7 +48,7 @@ class Outcome:
     overtaken: list[tuple[str, int]] = field(default_factory=list)
     """Counted after a newer vote from the same page."""
 
-    def demand_exactly_once(self) -> None:
+    def assert_exactly_once(self) -> None:
         assert not self.lost
         assert not self.doubled
         assert not self.invented
@@ -57,9 +57,9 @@ class Outcome:
             assert len(report.acknowledged) == report.cast  # each got its answer in the end
             assert report.cast > 0
 
-    def demand_in_order(self) -> None:
+    def assert_in_order(self) -> None:
         """Assert that votes counted exactly once and in order. Only valid without a split."""
-        self.demand_exactly_once()
+        self.assert_exactly_once()
         assert not self.overtaken
 
     def firsts(self, *, above_term: int) -> list[float]:

@@ -69,7 +69,7 @@ async def while_gone(
         after = now()
         for tab in staying:
             await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=after + 700)
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     votes = [vote for report in outcome.reports for vote in report.acknowledged]
     states = {state for tab in staying for state in await tab.evaluate("[...seen]")}
     return Waited(max(vote.done - vote.sent for vote in votes if vote.done > before), states)
@@ -139,7 +139,7 @@ async def laptop_dies_in_a_lull(made: Classroom, *, hidden: int) -> float:
             await tab.until("s.bridge !== null && s.hostId !== null", 60)
         await made.open(made.laptop)
         await made.presenter.until("s.state === 'connected' && s.hosting", 60)
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     assert (await made.script())["state"]["counted"]["before"] == {"1": 1}
     return max(report.acknowledged[0].done for report in outcome.reports) - shown
 
@@ -173,7 +173,7 @@ async def newcomer_after_a_restart(made: Classroom) -> float:
             sleep.resume(made.tabs.values())
         counted = (await newcomer)["state"]["counted"]
         waited = now() - started
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     for report in reports:
         acknowledged = {str(vote[0]) for vote in report["acknowledged"]}
         assert acknowledged <= counted.get(report["clientId"], {}).keys()

@@ -17,7 +17,7 @@ from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import PATIENCE, ROOT, Classroom
 from tests.e2e.classroom import classroom as make_classroom
 from tests.lan.browsers import PHONE, Device
-from tests.lan.patched import other_browser
+from tests.lan.playwright_browsers import other_browser
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -14,7 +14,9 @@ from tests.e2e.ledger import voting
 pytestmark = pytest.mark.asyncio
 
 
-async def _go_on(made: Classroom, phones: list[Tab], second: FurtherBridge, since: float) -> None:
+async def _wait_for_votes_via_second(
+    made: Classroom, phones: list[Tab], second: FurtherBridge, since: float
+) -> None:
     """Wait until every phone is voting through the second bridge."""
     made.bridge = second  # so that the ledger's reader joins there
     here = f"http://{second.host.address}:{second.port}"
@@ -29,8 +31,8 @@ async def test_the_first_laptop_is_killed() -> None:
         async with voting(made, phones) as outcome:
             killed = await made.kill_browser(made.presenter)
             made.bridge.kill()
-            await _go_on(made, phones, second, killed)
-        outcome.demand_exactly_once()
+            await _wait_for_votes_via_second(made, phones, second, killed)
+        outcome.assert_exactly_once()
         assert max(outcome.firsts_sent_after(killed)) - killed < 4000
         assert made.problems() == []
 
@@ -44,8 +46,8 @@ async def test_the_first_laptops_network_is_gone() -> None:
             cut = await phones[0].page.evaluate("performance.timeOrigin + performance.now()")
             made.bridge.host.link_down()
             del made.tabs["laptop"]
-            await _go_on(made, phones, second, cut)
-        outcome.demand_exactly_once()
+            await _wait_for_votes_via_second(made, phones, second, cut)
+        outcome.assert_exactly_once()
         assert max(outcome.firsts_sent_after(cut)) - cut < 6000
         assert made.problems() == []
 
@@ -61,8 +63,8 @@ async def test_only_the_bridge_is_killed_and_the_tabs_that_it_served_stay() -> N
                 "performance.timeOrigin + performance.now()"
             )
             made.bridge.kill()
-            await _go_on(made, made.phone_tabs, second, before)
+            await _wait_for_votes_via_second(made, made.phone_tabs, second, before)
             await made.presenter.until("s.state === 'connected' && s.hostId")
-        outcome.demand_exactly_once()
+        outcome.assert_exactly_once()
         assert [(await tab.status())["nodeId"] for tab in tabs] == nodes
         assert made.problems() == []

@@ -18,7 +18,7 @@ from tests.e2e import test_takeover as takeover
 from tests.e2e.classroom import APPS, Classroom, FurtherBridge, only_class
 from tests.e2e.ledger import voting
 from tests.e2e.sleeping import ledger_app
-from tests.e2e.test_partition import _counted
+from tests.e2e.test_partition import _merged_ledger
 from tests.lan.campus import SERVERS, Campus, NatsServer
 from tests.lan.device import AnyDevice
 from tests.lan.test_campus import connected
@@ -75,7 +75,7 @@ async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path
             assert await far.send({"type": "vote", "n": 1, "voter": "far"}) == {"accepted": True}
             rooms.lan.heal()
             assert await kept == {"accepted": True}
-        counted = await _counted(rooms, rooms.second, [near, far])
+        counted = await _merged_ledger(rooms, rooms.second, [near, far])
         assert counted == {"near": {"1": 1, "2": 1}, "far": {"1": 1}}
         assert (await near.status())["epoch"] == epoch, "nobody has gone on alone"
         assert rooms.problems() == []
@@ -120,7 +120,7 @@ async def test_one_server_is_cut_off_and_later_slow(rooms: Rooms) -> None:
             await takeover._some_more_votes(phones, 20)
         finally:
             server.slow_down(0)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     assert (await rooms.presenter.status())["epoch"] == epoch
 
 
@@ -142,7 +142,7 @@ async def test_votes_in_both_rooms_count_once_when_a_server_is_back(rooms: Rooms
     assert near["epoch"] != far["epoch"], "both have gone on"
     assert near["provisional"] or far["provisional"]
     await rooms.servers[1].start()
-    counted = await _counted(rooms, rooms.second, list(tabs.values()))
+    counted = await _merged_ledger(rooms, rooms.second, list(tabs.values()))
     assert counted["near"] == counted["far"] == {"1": 1, "2": 1}
     await vote(3)
     await rooms.servers[0].start()

@@ -42,7 +42,7 @@ async def _acknowledged_since(tabs: Sequence[Tab], moment: float) -> None:
         await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", 60, moment)
 
 
-async def _together_again(made: Classroom, epoch: int) -> None:
+async def _assert_merged(made: Classroom, epoch: int) -> None:
     """All are in the phones' epoch, nothing is provisional, and everybody votes."""
     for tab in made.tabs.values():
         await tab.until(
@@ -69,8 +69,8 @@ async def test_the_laptop_merges_with_the_phones_after_its_link_was_down(made: C
         assert generation_of(own) == generation_of(before) + 1
         await _acknowledged_since(everybody, cut + 8_000)
         made.bridge.host.plug()
-        await _together_again(made, before)
-    outcome.demand_exactly_once()
+        await _assert_merged(made, before)
+    outcome.assert_exactly_once()
     assert made.problems() == []
 
 
@@ -87,8 +87,8 @@ async def test_the_laptop_merges_with_the_phones_after_sleeping(made: Classroom)
         process.send_signal(signal.SIGCONT)
         await made.presenter.until("s.state === 'provisional' && s.hosting", 60)
         made.bridge.host.plug()
-        await _together_again(made, before)
-    outcome.demand_exactly_once()
+        await _assert_merged(made, before)
+    outcome.assert_exactly_once()
     assert made.problems() == []
 
 
@@ -106,8 +106,8 @@ async def test_a_bridge_restarted_out_of_reach_merges_with_the_phones(made: Clas
         await made.presenter.until("s.state === 'provisional' && s.hosting", 60)
         await _acknowledged_since(everybody, back + 6_000)
         made.bridge.host.plug()
-        await _together_again(made, before)
-    outcome.demand_exactly_once()
+        await _assert_merged(made, before)
+    outcome.assert_exactly_once()
     assert made.problems() == []
 
 
@@ -143,6 +143,6 @@ async def test_phones_that_also_lose_their_quorum_replay_their_votes(
             60,
             {"client": (await last.status())["clientId"], "numbers": acknowledged},
         )
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     assert await last.evaluate("globalThis.mark") == "the same page"
     assert made.problems() == []

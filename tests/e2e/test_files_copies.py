@@ -28,11 +28,11 @@ async def share(tab: Tab, path: Path) -> None:
 async def kept_by(made: Classroom, file_id: str, wanted: int, timeout: float = 60) -> None:
     """Wait until the bridge and ``wanted`` browsers have the whole file."""
 
-    async def so() -> bool:
+    async def has_copies() -> bool:
         status = await status_of(made, file_id)
         return status.get("complete") is True and status["browsers"] == wanted
 
-    await until(so, timeout, 0.25)
+    await until(has_copies, timeout, 0.25)
 
 
 async def holds(tab: Tab, path: Path) -> bool:

@@ -17,9 +17,9 @@ import uvicorn
 
 from tests.e2e.classroom import Classroom, Tab, until
 from tests.e2e.classroom import classroom as make_classroom
-from tests.flyweb.conversations import CONVERSATIONS, differences
-from tests.flyweb.table import CASES, DIFFERENT, GUARDED, Case, ask, comparable
-from tests.flyweb.talking import Conversation, talk
+from tests.flyweb.http_cases import CASES, DIFFERENT, GUARDED, Case, ask, comparable
+from tests.flyweb.websocket_cases import CONVERSATIONS, differences
+from tests.flyweb.websocket_client import Conversation, talk
 from tests.lan.lan import Host
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

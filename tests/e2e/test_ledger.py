@@ -25,7 +25,7 @@ def judge(counted: dict[str, int], *overtaken: int) -> Outcome:
 
 
 def test_votes_counted_exactly_once_pass() -> None:
-    judge({"1": 1, "2": 1, "3": 1}).demand_exactly_once()
+    judge({"1": 1, "2": 1, "3": 1}).assert_exactly_once()
 
 
 @pytest.mark.parametrize(
@@ -38,7 +38,7 @@ def test_votes_counted_exactly_once_pass() -> None:
 )
 def test_every_kind_of_miscount_is_detected(counted: dict[str, int]) -> None:
     with pytest.raises(AssertionError):
-        judge(counted).demand_exactly_once()
+        judge(counted).assert_exactly_once()
 
 
 def test_a_vote_of_a_tab_that_is_gone_must_not_be_doubled_either() -> None:
@@ -50,12 +50,12 @@ def test_a_vote_of_a_tab_that_is_gone_must_not_be_doubled_either() -> None:
 def test_an_unanswered_vote_is_not_overlooked() -> None:
     report = Report(client_id="a", cast=2, acknowledged=VOTES[:1], refused=[])
     with pytest.raises(AssertionError):
-        compare([report], {"counted": {"a": {"1": 1}}, "overtaken": []}).demand_exactly_once()
+        compare([report], {"counted": {"a": {"1": 1}}, "overtaken": []}).assert_exactly_once()
 
 
 def test_a_vote_that_came_after_a_newer_one_is_found() -> None:
     with pytest.raises(AssertionError):
-        judge({"1": 1, "2": 1, "3": 1}, 2).demand_in_order()
+        judge({"1": 1, "2": 1, "3": 1}, 2).assert_in_order()
 
 
 @pytest.mark.parametrize(

@@ -78,7 +78,7 @@ async def _sleep_and_vote_again(made: Classroom) -> None:
         for tab in phones:
             await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=woken)
             await tab.until("s.state === 'no-bridge' && s.quorum && s.channels === 2")
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     for tab in phones:
         await _has_spares(tab, 2)  # for the next sleep; the one to the laptop has been tried
     assert made.problems() == []

@@ -51,7 +51,7 @@ async def test_the_laptop_dies_and_the_phones_continue(made: Classroom) -> None:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
         text = (await host.status())["text"]
         assert f"http://{made.bridge.host.address}:{made.bridge.port}" in text
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
 
 
 @pytest.mark.rare
@@ -69,7 +69,7 @@ async def test_the_laptops_link_goes_down_and_the_phones_continue(made: Classroo
         for tab in made.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
         epoch = (await made.phone_tabs[0].status())["epoch"]
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     # The benchmark measures the real figure (2.5 s). This bound allows for a busy machine.
     assert min(outcome.firsts_sent_after(gone)) - gone < 5000
     made.bridge.host.link_up()
@@ -91,7 +91,7 @@ async def test_the_bridge_comes_back_and_nothing_is_lost(made: Classroom) -> Non
         for tab in made.phone_tabs:
             await tab.until("s.state === 'connected' && s.bridge !== null && s.quorum")
             await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=back + 1000)
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     assert (await made.phone_tabs[0].status())["epoch"] == epoch
     # The host publishes through it.
     avahi = Avahi(made.lan.host("latecomer"))

@@ -81,7 +81,7 @@ async def test_channels_open_where_no_name_can_be_resolved_and_carry_votes_witho
         for tab in made.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
             await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=gone + 2000)
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
 
     assert await one.evaluate("byHand.iceConnectionState") in ("new", "checking")
     # It opens once it has a real address.

@@ -93,7 +93,7 @@ async def test_each_engine_takes_over_in_turn(classroom: Classroom) -> None:
         (last,) = (tab for tab in phones if tab is not second)
         assert await classroom.host_tab() is last
         await _some_more_votes([last])
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     assert (await last.status())["epoch"] == before["epoch"]
 
 
@@ -159,7 +159,7 @@ async def test_a_hosting_phone_is_hidden_and_reloaded(classroom: Classroom, engi
         assert (after["deviceId"], after["epoch"]) == (before["deviceId"], before["epoch"])
         vote = {"type": "vote", "n": 1, "voter": f"{engine} after its reload"}
         assert await reloaded.send(vote) == {"accepted": True}
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
 
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
@@ -200,7 +200,7 @@ async def test_a_page_reloaded_during_a_takeover(classroom: Classroom, engine: s
         await reloaded.until("s.ready && s.hostId && s.nodeId !== x", argument=before["nodeId"])
         await reloaded.evaluate("votes.start(25)")
         await _some_more_votes(_phones(classroom))
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     counted = (await classroom.script())["state"]["counted"][told["clientId"]]
     assert all(counted.get(str(number)) == 1 for number, *_ in told["acknowledged"])
     assert set(counted.values()) == {1}

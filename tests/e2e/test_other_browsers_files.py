@@ -15,7 +15,7 @@ import pytest_asyncio
 from tests.e2e.classroom import Classroom, Tab, classroom
 from tests.e2e.files import FILES, content, digest, saved, saving_to, share
 from tests.lan.firefox import FirefoxDevice
-from tests.lan.patched import PatchedDevice
+from tests.lan.playwright_browsers import PlaywrightDevice
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -80,7 +80,7 @@ async def test_firefox_saves_what_chromium_shared(made: Classroom, tmp_path: Pat
     path = await asyncio.to_thread(content, tmp_path, "for firefox.mp4", SIZE, 2)
     (phone,) = made.phone_tabs
     firefox = made.tabs["firefox"]
-    assert isinstance(firefox.holder, FirefoxDevice | PatchedDevice)
+    assert isinstance(firefox.holder, FirefoxDevice | PlaywrightDevice)
     await share(phone, path)
     await _says(firefox, path.name, ".facts", "on the laptop")
     await _get(firefox, path.name)

@@ -15,7 +15,7 @@ from tests.e2e.sleeping import ledger_app
 pytestmark = pytest.mark.asyncio
 
 
-async def _fall_apart(made: Classroom, second: FurtherBridge) -> tuple[Tab, Tab]:
+async def _vote_then_partition(made: Classroom, second: FurtherBridge) -> tuple[Tab, Tab]:
     """Let both phones vote, then split the LAN so that each side has a laptop and a phone.
 
     Return the phones' tabs once the far one has moved to the second bridge.
@@ -30,7 +30,7 @@ async def _fall_apart(made: Classroom, second: FurtherBridge) -> tuple[Tab, Tab]
     return near, far
 
 
-async def _counted(made: Classroom, second: FurtherBridge, tabs: list[Tab]) -> dict[str, Any]:
+async def _merged_ledger(made: Classroom, second: FurtherBridge, tabs: list[Tab]) -> dict[str, Any]:
     """The ledger, once both bridges are in one epoch and every page sees the same."""
 
     async def together() -> bool:
@@ -47,7 +47,7 @@ async def _counted(made: Classroom, second: FurtherBridge, tabs: list[Tab]) -> d
 async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> None:
     async with two_laptops(ledger_app(tmp_path, "continue"), phones=2) as (made, second):
         before = (await made.presenter.status())["epoch"]
-        near, far = await _fall_apart(made, second)
+        near, far = await _vote_then_partition(made, second)
         vote = {"type": "vote", "n": 2}
         assert await near.send(vote | {"voter": "near"}) == {"accepted": True}
         async with asyncio.timeout(60):
@@ -58,7 +58,7 @@ async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> 
         assert max(map(generation_of, apart)) > generation_of(before)
         assert (await far.status())["provisional"]
         made.lan.heal()
-        counted = await _counted(made, second, [made.presenter, near, far])
+        counted = await _merged_ledger(made, second, [made.presenter, near, far])
         assert counted["near"] == {"1": 1, "2": 1}
         assert counted["far"] == {"1": 1, "2": 1, "3": 1}
         assert await far.send(vote | {"voter": "far", "n": 4}) == {"accepted": True}
@@ -68,7 +68,7 @@ async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> 
 async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path: Path) -> None:
     async with two_laptops(ledger_app(tmp_path, "wait"), phones=2) as (made, second):
         epoch = (await made.presenter.status())["epoch"]
-        near, far = await _fall_apart(made, second)
+        near, far = await _vote_then_partition(made, second)
         vote = {"type": "vote", "n": 2}
         assert await near.send(vote | {"voter": "near"}) == {"accepted": True}
         await far.until("s.state === 'no-quorum' && !s.quorum", 60)
@@ -77,7 +77,7 @@ async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path
         made.lan.heal()
         async with asyncio.timeout(60):
             assert await kept == {"accepted": True}
-        counted = await _counted(made, second, [made.presenter, near, far])
+        counted = await _merged_ledger(made, second, [made.presenter, near, far])
         assert counted["near"] == {"1": 1, "2": 1}
         assert counted["far"] == {"1": 1, "2": 1}
         assert (await far.status())["epoch"] == epoch, "nobody has gone on alone"

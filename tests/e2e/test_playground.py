@@ -91,7 +91,7 @@ async def raise_hand(playground: Playground, name: str, person: str) -> None:
     await device.get_by_role("button", name="Raise your hand").click()
 
 
-async def test_each_page_fills_its_place(playground: Playground) -> None:
+async def test_each_page_fills_its_frame(playground: Playground) -> None:
     for device in await playground.page.locator(".device").all():
         boxes = [await each.bounding_box() for each in (device, device.locator("iframe"))]
         outer, inner = (box["width"] * box["height"] for box in boxes if box is not None)

@@ -23,7 +23,7 @@ from tests.lan.avahi import Avahi, Service
 from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.lan import Host, Lan
 from tests.lan.one_machine import make_lan
-from tests.lan.patched import other_browser
+from tests.lan.playwright_browsers import other_browser
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -114,10 +114,10 @@ async def board(setting: Setting) -> AsyncIterator[Board]:
 
 async def test_a_person_is_asked_and_may_refuse(board: Board) -> None:
     await board.answer("refuse")
-    await until(lambda: _is(board, "failed: NotAllowedError"))
+    await until(lambda: _shows(board, "failed: NotAllowedError"))
 
 
-async def _is(board: Board, text: str) -> bool:
+async def _shows(board: Board, text: str) -> bool:
     return await board.state() == text
 
 
@@ -316,5 +316,5 @@ async def test_firefox_on_another_host_uses_it(setting: Setting, board: Board) -
 async def test_the_page_is_notified_when_its_server_closes(board: Board) -> None:
     await board.publish()
     await board.page.evaluate("server.close()")
-    await until(lambda: _is(board, "closed"))
+    await until(lambda: _shows(board, "closed"))
     await board.publish()

@@ -62,7 +62,7 @@ async def test_killing_the_hosts_browser(classroom: Classroom) -> None:
         killed = await classroom.kill_browser(classroom.presenter)
         host = await classroom.host_tab()
         await _some_more_votes(phones)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     assert host in phones
     assert (await host.status())["term"] > term
     # Generous, since other work may share the machine; benchmarks/takeover.py measures it.
@@ -75,7 +75,7 @@ async def test_closing_the_hosts_tab(classroom: Classroom) -> None:
         closed = await classroom.close_tab(classroom.presenter)
         assert await classroom.host_tab() in phones
         await _some_more_votes(phones)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     assert max(outcome.firsts_sent_after(closed)) - closed < 3000
 
 
@@ -90,7 +90,7 @@ async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
         await presenter.until("s.ready && s.nodeId !== x", argument=before["nodeId"])
         await classroom.settled()  # failback: the laptop's tab is where a host belongs
         await _some_more_votes(phones)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     after = await presenter.status()
     assert after["hosting"]
     assert after["term"] > before["term"]
@@ -114,7 +114,7 @@ async def test_a_frozen_host_is_replaced_and_acknowledges_nothing_when_it_thaws(
         await presenter.until("s.term > x && s.hostId", argument=before["term"])
         await _some_more_votes(phones)
         await classroom.settled()
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     assert (await presenter.status())["term"] > before["term"] + 1  # a takeover and a failback
 
 
@@ -130,7 +130,7 @@ async def test_two_takeovers_in_a_row(classroom: Classroom) -> None:
         third = await classroom.host_tab()
         assert third in left
         await _some_more_votes(left)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     assert len(outcome.reports) == 2
 
 
@@ -146,7 +146,7 @@ async def test_failback_gives_the_lead_to_the_laptops_tab_without_losing_a_vote(
         await back.until("s.hosting", 60)
         await host.until("!s.hosting && s.hostId === x", argument=(await back.status())["nodeId"])
         await _some_more_votes(phones)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
 
 
 @pytest.mark.rare
@@ -158,7 +158,7 @@ async def test_votes_sent_just_as_the_host_dies_count_once(classroom: Classroom)
         await classroom.kill_browser(classroom.presenter)
         await classroom.host_tab()
         await _some_more_votes(phones, 20)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
 
 
 @pytest.mark.rare
@@ -181,7 +181,7 @@ async def test_a_late_joiner_after_a_takeover_sees_everything_and_can_vote(
         assert await late.send({"type": "vote", "n": 1}) == {"accepted": True}
         client_id = (await late.status())["clientId"]
         await context.close()
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     counted = (await classroom.script())["state"]["counted"]
     assert counted[client_id] == {"1": 1}
 
@@ -198,7 +198,7 @@ async def test_a_killed_bridge_is_reported_and_comes_back_with_everything(
         await classroom.bridge.start()
         await classroom.host_tab(timeout=60)
         await _some_more_votes(phones)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
 
 
 @pytest.mark.rare
@@ -218,7 +218,7 @@ async def test_a_hosting_phone_that_loses_its_network_is_replaced_and_comes_back
             cut.device.host.plug()
         await cut.until("s.state === 'connected'")
         await _some_more_votes(phones)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
 
 
 @pytest.mark.rare
@@ -239,7 +239,7 @@ async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
             await tab.until("s.state === 'connected'")
         await _some_more_votes(phones)
         await classroom.settled()
-    outcome.demand_in_order()
+    outcome.assert_in_order()
 
 
 async def test_avahi_finds_the_service_and_its_term_follows_a_takeover(

@@ -33,7 +33,7 @@ async def test_a_whole_lesson(tmp_path: Path) -> None:
         await offline(made)
 
 
-async def look(made: Classroom, name: str) -> None:
+async def check_pages(made: Classroom, name: str) -> None:
     """Check the projector and a phone."""
     await check_page(made.presenter.page, f"voting-{name}-projector", PROJECTOR)
     await check_page(made.phone_tabs[0].page, f"voting-{name}-phone")
@@ -90,7 +90,7 @@ SPLITS = """element => {
 async def prepare(made: Classroom, tmp_path: Path) -> None:
     teacher = made.presenter
     await expect(teacher.get("turnout")).to_have_text("2 students have joined")
-    await look(made, "lobby")
+    await check_pages(made, "lobby")
     await teacher.get("manage").locator("summary").click()
     (tmp_path / "bad.md").write_text("## Fine\n\n## Too few\n- one\n")
     await teacher.get("import").set_input_files(tmp_path / "bad.md")
@@ -118,7 +118,7 @@ async def quiz(made: Classroom) -> None:
     await expect(made.presenter.get("turnout")).to_have_text("2 of 2 voted")
     await expect(made.presenter.tally("1", 1).get_by_text("Venus")).to_be_visible()
     await expect(made.presenter.tally("1").locator(".votes")).to_be_hidden()
-    await look(made, "quiz")
+    await check_pages(made, "quiz")
     everything = str(await made.presenter.evaluate(STATE))  # all that a host holds
     assert "0100:" not in everything
     assert "right" not in everything
@@ -143,7 +143,7 @@ async def quiz(made: Classroom) -> None:
     assert not await formula.evaluate(SPLITS)
     await step(made, "Reveal")
     await expect(teacher.get("board").locator("li")).to_contain_text(["Ada", "نور1000"])
-    await look(made, "reveal")
+    await check_pages(made, "reveal")
     await teacher.page.keyboard.press("PageUp")
     await expect(teacher.get("poll-question")).to_contain_text("spins")
     await step(made, "Next")
@@ -159,7 +159,7 @@ async def ranking_and_cloud(made: Classroom) -> None:
     await recorded(ada, "C · Neptune, A · Europa, B · Titan")
     await made.presenter.get("cover").click()
     await expect(made.presenter.get("tally")).to_contain_text(["Neptune", "Europa", "Titan"])
-    await look(made, "ranking")
+    await check_pages(made, "ranking")
 
     await step(made, "Reveal", "Next")
     await write(ada, "text-answer", "stars", "silence", "فضاء")
@@ -169,7 +169,7 @@ async def ranking_and_cloud(made: Classroom) -> None:
     await expect(made.presenter.get("tally")).to_have_count(4)
     await step(made, "Reveal")
     await expect(ada.get("tally")).to_have_count(4)
-    await look(made, "cloud")
+    await check_pages(made, "cloud")
 
 
 async def questions(made: Classroom) -> None:
@@ -185,7 +185,7 @@ async def questions(made: Classroom) -> None:
     await teacher.get("review").get_by_role("button", name="Show").click()
     await ada.get("upvote").click()
     await expect(ben.get("upvote")).to_have_text("▲ 2")
-    await look(made, "questions")
+    await check_pages(made, "questions")
     await ada.get("upvote").click()
     await expect(ben.get("upvote")).to_have_text("▲ 1")
 
@@ -196,7 +196,7 @@ async def results(made: Classroom, tmp_path: Path) -> None:
     await recorded(made.phone_tabs[0], "certain")
     await step(made, "Reveal")
     await expect(made.presenter.get("turnout")).to_have_text("1 vote · average 5")
-    await look(made, "rating")
+    await check_pages(made, "rating")
     await step(made, "Next")
     await expect(made.presenter.get("board")).to_be_visible()
     await made.presenter.page.get_by_label("Leaderboard").click()
@@ -238,7 +238,7 @@ async def edit_and_reuse(made: Classroom, tmp_path: Path) -> None:
     await step(made, "Start voting")
     await expect(ada.page.get_by_alt_text("A tick")).to_have_js_property("naturalWidth", 1280)
     await expect(teacher.get("reopen-poll")).to_be_visible()  # the timer has closed it
-    await look(made, "picture")
+    await check_pages(made, "picture")
 
 
 async def crowded_slides(made: Classroom) -> None:
@@ -289,7 +289,7 @@ async def offline(made: Classroom) -> None:
     teacher = made.presenter
     for kind, options in (("text", []), ("multiple", ["Io", "Ceres"])):
         await create(made, f"Moons? ({kind})", options, kind)
-        await look(made, kind)
+        await check_pages(made, kind)
     for tab in made.phone_tabs:
         await made.kill_browser(tab)
     made.bridge.kill()

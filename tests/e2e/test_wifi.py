@@ -35,7 +35,7 @@ async def made(shared: Classroom) -> AsyncIterator[Classroom]:
     assert shared.problems() == []
 
 
-async def _served(tabs: list[Tab], cast_after: float) -> None:
+async def _wait_for_acknowledgements(tabs: list[Tab], cast_after: float) -> None:
     """Wait until each page has a vote acknowledged that it cast after this time (ms since 1970)."""
     for tab in tabs:
         await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=cast_after)
@@ -46,18 +46,18 @@ async def test_phones_stall_one_after_another(made: Classroom, seconds: float) -
     async with voting(made, made.phone_tabs, interval=100) as outcome:
         for tab in made.phone_tabs:
             tab.device.host.stand_still(seconds)
-            await _served([tab], time.time() * 1000)
-    outcome.demand_in_order()
+            await _wait_for_acknowledgements([tab], time.time() * 1000)
+    outcome.assert_in_order()
 
 
 async def test_the_host_is_killed_and_the_next_one_stalls(made: Classroom) -> None:
     async with voting(made, made.phone_tabs, interval=100) as outcome:
         killed = await made.kill_browser(made.presenter)
-        await _served(made.phone_tabs, killed)
+        await _wait_for_acknowledgements(made.phone_tabs, killed)
         host = await made.host_tab()
         host.device.host.stand_still(1.2)
-        await _served(made.phone_tabs, time.time() * 1000)
-    outcome.demand_in_order()
+        await _wait_for_acknowledgements(made.phone_tabs, time.time() * 1000)
+    outcome.assert_in_order()
 
 
 async def test_the_laptop_dies_and_the_phones_continue(made: Classroom) -> None:
@@ -65,7 +65,7 @@ async def test_the_laptop_dies_and_the_phones_continue(made: Classroom) -> None:
     async with voting(made, made.phone_tabs, interval=100, reader=made.phone_tabs[0]) as outcome:
         made.bridge.kill()
         gone = await made.kill_browser(made.presenter)
-        await _served(made.phone_tabs, gone)
+        await _wait_for_acknowledgements(made.phone_tabs, gone)
         for tab in made.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
-    outcome.demand_in_order()
+    outcome.assert_in_order()

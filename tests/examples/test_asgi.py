@@ -14,7 +14,7 @@ from websockets.typing import Subprotocol
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
 from tests.bridge.conftest import Bridge, config, eventually, runtime_dir
-from tests.flyweb.test_comparison import app_dir
+from tests.flyweb.test_http_conformance import app_dir
 
 __all__ = ["app_dir", "config", "runtime_dir"]
 

@@ -40,7 +40,7 @@ CONTENT = bytes(range(256)) * 1000  # 256,000 bytes: almost four chunks of 64 Ki
 GOOD = describe("slides.pdf", "application/pdf", [CONTENT], chunk_bytes=CHUNK_BYTES_LEAST)
 
 
-def but(**changes: Any) -> dict[str, Any]:
+def manifest_with(**changes: Any) -> dict[str, Any]:
     return {**GOOD.to_dict(), **changes}
 
 
@@ -92,11 +92,11 @@ WRONG: dict[str, list[Any]] = {
 )
 def test_an_invalid_field_is_refused(change: dict[str, Any]) -> None:
     with pytest.raises(FileError) as caught:
-        parse_manifest(but(**change))
+        parse_manifest(manifest_with(**change))
     assert caught.value.code == "bad_manifest"
     assert caught.value.message.endswith(".")
     with pytest.raises(Refusal) as refused:
-        check_manifest(but(**change))
+        check_manifest(manifest_with(**change))
     assert refused.value.code == "bad_file"
 
 
@@ -164,7 +164,7 @@ def test_manifests_are_found_anywhere_in_a_state() -> None:
     state = {
         "files": {"1": {"manifest": GOOD.to_dict(), "by": "x"}},
         "list": [[other.to_dict()], 5, None, {"name": "x"}],
-        "not": but(size=1),
+        "not": manifest_with(size=1),
     }
     assert {found.id for found in find_manifests(state)} == {GOOD.id, other.id}
     assert list(find_manifests(None)) == []

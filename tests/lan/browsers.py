@@ -84,7 +84,7 @@ def find_chromium(playwright: Playwright | sync_api.Playwright | None = None) ->
     raise MissingError("The browser tests need Chromium (Debian and Ubuntu: apt install chromium).")
 
 
-class Watched(BrowserProcess):
+class PlaywrightBrowser(BrowserProcess):
     """A browser that Playwright drives. It records its pages' errors."""
 
     expected: Sequence[re.Pattern[str]] = EXPECTED_CONSOLE
@@ -107,7 +107,7 @@ class Watched(BrowserProcess):
         page.on("crash", lambda _: self.problems.append(f"{self.name}: the page crashed"))
 
 
-class Device(Watched):
+class Device(PlaywrightBrowser):
     """Chromium on a host, standing in for one phone or laptop."""
 
     reports_network = True

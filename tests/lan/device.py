@@ -130,7 +130,7 @@ def call_text(expression: str, argument: Any) -> str:
     )
 
 
-class Known:
+class PlainHandle:
     """A plain value with the interface of Playwright's ``JSHandle``."""
 
     def __init__(self, value: Any) -> None:
@@ -142,14 +142,14 @@ class Known:
 
 async def poll(
     evaluate: Callable[[], Awaitable[Any]], *, timeout: float | None, polling: float
-) -> Known:
+) -> PlainHandle:
     """Poll until truthy; times are in ms. Errors are retried, as the page may be reloading."""
     deadline = time.monotonic() + (30_000 if timeout is None else timeout) / 1000
     while True:
         failure: PageError | None = None
         try:
             if value := await evaluate():
-                return Known(value)
+                return PlainHandle(value)
         except BrowserGoneError:
             raise
         except PageError as error:

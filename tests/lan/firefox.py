@@ -27,8 +27,8 @@ from tests.lan.device import (
     CENTRE,
     BrowserGoneError,
     BrowserProcess,
-    Known,
     PageError,
+    PlainHandle,
     call_text,
     poll,
 )
@@ -161,7 +161,7 @@ class FirefoxPage:
 
     async def wait_for_function(
         self, expression: str, *, arg: Any = None, timeout: float | None, polling: Any
-    ) -> Known:
+    ) -> PlainHandle:
         return await poll(lambda: self.evaluate(expression, arg), timeout=timeout, polling=polling)
 
     async def click(self, selector: str, /) -> None:

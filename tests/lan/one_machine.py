@@ -35,7 +35,7 @@ def make_lan() -> Lan:
     return Lan()
 
 
-class Corner(Host):
+class LocalHost(Host):
     """A host that is only a set of processes on this machine."""
 
     def __init__(self, lan: Lan, name: str, address: str) -> None:
@@ -77,7 +77,7 @@ class OneMachine(Lan):
         fcntl.flock(self._turn, fcntl.LOCK_EX)
 
     def host(self, name: str) -> Host:
-        return self.hosts.setdefault(name, Corner(self, name, self._address))
+        return self.hosts.setdefault(name, LocalHost(self, name, self._address))
 
     def partition(self, *groups: Iterable[Host]) -> None:
         raise MissingError(NO_CABLE)

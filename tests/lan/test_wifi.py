@@ -15,14 +15,14 @@ from collections.abc import Iterator
 import pytest
 
 from tests.lan.lan import Host, Lan
-from tests.lan.wifi import Way
+from tests.lan.wifi import Direction
 
 pytestmark = pytest.mark.lan
 
 PORT = 7008
 
 
-def _arrivals(way: Way, sent: list[float]) -> list[tuple[int, float]]:
+def _arrivals(way: Direction, sent: list[float]) -> list[tuple[int, float]]:
     """Send a frame at each given time, and return (number, arrival time) pairs."""
     came: list[tuple[int, float]] = []
 
@@ -38,7 +38,7 @@ def _arrivals(way: Way, sent: list[float]) -> list[tuple[int, float]]:
 
 
 def test_latency_centres_on_the_delay_and_stays_within_the_jitter() -> None:
-    way = Way()
+    way = Direction()
     way.change(0.040, 0.030, 0, "a seed")
     came = _arrivals(way, [float(second) for second in range(1000)])
     late = [moment - number for number, moment in came]
@@ -49,7 +49,7 @@ def test_latency_centres_on_the_delay_and_stays_within_the_jitter() -> None:
 
 
 def test_frames_in_a_burst_stay_in_order_and_the_lost_share_is_missing() -> None:
-    way = Way()
+    way = Direction()
     way.change(0.040, 0.060, 0.03, "a seed")
     sent = [number / 1000 for number in range(10_000)]
     came = _arrivals(way, sent)

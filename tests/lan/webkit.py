@@ -30,7 +30,14 @@ from typing import Any
 
 from playwright.async_api import Playwright
 
-from tests.lan.device import BrowserGoneError, BrowserProcess, Known, PageError, call_text, poll
+from tests.lan.device import (
+    BrowserGoneError,
+    BrowserProcess,
+    PageError,
+    PlainHandle,
+    call_text,
+    poll,
+)
 from tests.lan.lan import Host, LanError, MissingError
 
 PORT = 4444
@@ -98,7 +105,7 @@ class WebKitPage:
 
     async def wait_for_function(
         self, expression: str, *, arg: Any = None, timeout: float | None, polling: Any
-    ) -> Known:
+    ) -> PlainHandle:
         return await poll(lambda: self.evaluate(expression, arg), timeout=timeout, polling=polling)
 
     async def click(self, selector: str, /) -> None:

@@ -52,7 +52,7 @@ BUFFER_BYTES = 1 << 24
 """Each socket's buffer size. The default holds three large frames and drops the rest of a burst."""
 
 
-class Way:
+class Direction:
     """One direction of one host's link. The caller supplies the time."""
 
     def __init__(self) -> None:
@@ -91,12 +91,12 @@ class Carrier:
 
     def __init__(self) -> None:
         self._poll = select.epoll()
-        self._ways: dict[int, tuple[Way, socket.socket, socket.socket]] = {}
+        self._ways: dict[int, tuple[Direction, socket.socket, socket.socket]] = {}
         """The way, source and target, by the source's file descriptor."""
-        self._links: dict[str, tuple[Way, Way]] = {}
+        self._links: dict[str, tuple[Direction, Direction]] = {}
         self._frame = bytearray(FRAME_BYTES)
         """A reused read buffer. Allocating the maximum size for each small frame is slow."""
-        self._busy: dict[Way, socket.socket] = {}
+        self._busy: dict[Direction, socket.socket] = {}
         """The ways with frames in flight, and their targets. Most links are usually idle."""
 
     def run(self, commands: TextIO) -> None:
@@ -146,9 +146,9 @@ class Carrier:
                 delay, jitter, loss, seed = numbers
                 way.change(delay, jitter, loss, f"{seed} {near} {name}")
 
-    def _join(self, near: str, far: str) -> tuple[Way, Way]:
+    def _join(self, near: str, far: str) -> tuple[Direction, Direction]:
         here, there = _open(near), _open(far)
-        up, down = Way(), Way()
+        up, down = Direction(), Direction()
         for way, source, target in ((up, here, there), (down, there, here)):
             self._ways[source.fileno()] = way, source, target
             self._poll.register(source, select.EPOLLIN)

@@ -33,7 +33,7 @@ def test_addresses_of_a_lan(ip: str) -> None:
     "ip",
     ["127.0.0.1", "8.8.8.8", "172.32.0.1", "0.0.0.0", "224.0.0.251", "fe80::1", "", "localhost"],
 )
-def test_other_addresses(ip: str) -> None:
+def test_other_addresses_are_not_of_a_lan(ip: str) -> None:
     assert not is_lan(ip)
 
 

@@ -162,7 +162,9 @@ def test_remembers_pre_votes_of_members_only(
     assert election.leader_lost() == []
 
 
-def test_the_leader_itself_may_ask(make: Callable[..., tuple[RaftState, Election]]) -> None:
+def test_a_lease_does_not_hold_up_its_own_leaders_campaign(
+    make: Callable[..., tuple[RaftState, Election]],
+) -> None:
     """It stepped down, and nobody else knows yet: its own lease must not keep it out."""
     _, election = make()
     election.heard_leader(B, 1000.0)

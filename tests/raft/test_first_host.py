@@ -57,7 +57,7 @@ def host(cluster: Cluster) -> str:
 
 @pytest.mark.parametrize("first", ["laptop", "phone"])
 @pytest.mark.parametrize("other", KINDS)
-def test_it_leaves_and_hosts_again(room: Cluster, first: str, other: str) -> None:
+def test_the_first_host_hosts_again_when_it_returns(room: Cluster, first: str, other: str) -> None:
     arrive(room, "first", "mine", first)
     arrive(room, "other", "theirs", other)
     assert host(room) == "first"
@@ -67,7 +67,7 @@ def test_it_leaves_and_hosts_again(room: Cluster, first: str, other: str) -> Non
     assert host(room) == "again"
 
 
-def test_it_does_not_host_while_it_is_hidden(room: Cluster) -> None:
+def test_the_first_host_does_not_host_while_it_is_hidden(room: Cluster) -> None:
     arrive(room, "first", "mine", "phone")
     assert host(room) == "first"
     room.info("first", "mine", presenter=True, visible=False)

@@ -175,7 +175,7 @@ def test_writes_continue_while_phones_come_and_go(classroom: Cluster) -> None:
     assert voters(classroom) == {"b", "t", "s5", "s6", "s7"}
 
 
-def test_upkeep_rests_when_all_is_well(classroom: Cluster) -> None:
+def test_upkeep_changes_nothing_in_a_healthy_group(classroom: Cluster) -> None:
     last = classroom.node("t").last_index
     for _ in range(20):
         classroom.directory()

@@ -173,7 +173,9 @@ class TestHints:
         after = [(m.node.role, m.node.term, m.node.leader_id) for m in cluster.live()]
         assert before == after
 
-    def test_two_losses_in_a_row_bring_the_third_forward(self, make_cluster: type[Cluster]) -> None:
+    def test_two_losses_in_a_row_let_the_third_successor_campaign_early(
+        self, make_cluster: type[Cluster]
+    ) -> None:
         cluster = make_cluster(QUIET).start(["a", "b", "c", "d", "e"])
         cluster.advance_until(lambda: cluster.node("a").role is Role.LEADER)
         began = cluster.now

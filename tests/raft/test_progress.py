@@ -21,7 +21,7 @@ def test_probes_one_message_at_a_time() -> None:
     assert (progress.mode, progress.waiting, progress.next_index) == (Mode.REPLICATE, False, 9)
 
 
-def test_runs_ahead_within_the_window() -> None:
+def test_pipelining_stays_within_the_window() -> None:
     progress = replicating()
     for last in (6, 7, 8):
         assert progress.has_room(3, 1000)
@@ -50,7 +50,7 @@ def test_steps_back_once_for_many_refusals() -> None:
     assert progress.refused(6, sent_at=2.0, now=3.0)
 
 
-def test_silence_stops_running_ahead() -> None:
+def test_silence_stops_pipelining() -> None:
     progress = replicating(5)
     progress.sent(9, 10)
     progress.went_silent()
@@ -80,7 +80,7 @@ def test_round_trips_are_smoothed() -> None:
     assert progress.rtt_variation == pytest.approx(0.0, abs=1.0)
 
 
-def test_only_newer_messages_prove_that_it_follows() -> None:
+def test_only_answers_to_newer_messages_advance_answered_at() -> None:
     progress = Progress(next_index=1, now=100.0)
     progress.heard(150.0, 160.0)
     progress.heard(120.0, 5000.0)

@@ -226,7 +226,9 @@ def test_answers_from_strangers_are_ignored(lead: Callable[..., Leader]) -> None
 
 
 @pytest.mark.parametrize("loss", [0.0, 0.3])
-def test_two_hundred_a_second_through_five_voters(make_cluster: type[Cluster], loss: float) -> None:
+def test_five_voters_commit_two_hundred_entries_a_second(
+    make_cluster: type[Cluster], loss: float
+) -> None:
     import random
 
     draw = random.Random(1)

@@ -79,7 +79,7 @@ def test_more_data_than_announced_is_refused() -> None:
     assert assembly.add(msgspec.structs.replace(chunk(sending), data="0" * 9)) == (0, None)
 
 
-def test_waits_for_an_answer() -> None:
+def test_the_next_chunk_waits_for_an_answer() -> None:
     sending = Sending(make("01234567"))
     chunk(sending)
     assert sending.waiting
@@ -89,5 +89,5 @@ def test_waits_for_an_answer() -> None:
     assert (sending.offset, sending.waiting) == (4, False)
 
 
-def test_damage_is_seen() -> None:
+def test_a_damaged_snapshot_is_not_intact() -> None:
     assert not is_intact(msgspec.structs.replace(make("x"), data="y"))

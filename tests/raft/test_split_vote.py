@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 GAPS = range(0, 450, 45)
 
 
-class Left:
+class Survivors:
     """Three of five voters, after the others have gone."""
 
     def __init__(self, make_cluster: type[Cluster], delay: float, *gone: str) -> None:
@@ -56,7 +56,7 @@ def test_the_election_ends_three_round_trips_after_the_last_node_notices(
 ) -> None:
     slow = {}
     for first, second in itertools.product(GAPS, GAPS):
-        left = Left(make_cluster, delay, "bridge", "h")
+        left = Survivors(make_cluster, delay, "bridge", "h")
         for node, gap in zip(order, (0, first, second), strict=True):
             left.cluster.advance(gap)
             left.notices(node)
@@ -68,7 +68,7 @@ def test_the_election_ends_three_round_trips_after_the_last_node_notices(
 
 def test_the_longest_log_goes_first(make_cluster: type[Cluster]) -> None:
     """The last successor has one more entry, so the others cannot win."""
-    left = Left(make_cluster, 2.0, "bridge", "h")
+    left = Survivors(make_cluster, 2.0, "bridge", "h")
     index = left.cluster.node("r").last_index + 1
     term = left.cluster.node("r").term
     entry = Entry(index=index, term=term, kind=EntryKind.COMMAND, data="x")
@@ -85,7 +85,7 @@ def test_the_longest_log_goes_first(make_cluster: type[Cluster]) -> None:
 
 
 def test_a_deaf_first_successor_does_not_block_the_election(make_cluster: type[Cluster]) -> None:
-    left = Left(make_cluster, 2.0, "h")
+    left = Survivors(make_cluster, 2.0, "h")
     left.cluster.cut = {(other, "p") for other in ("q", "r", "bridge")}
     for node in ("p", "q", "r", "bridge"):
         left.notices(node)
@@ -99,7 +99,7 @@ def test_a_long_unsuccessful_candidate_still_gives_way(make_cluster: type[Cluste
     """Two of five wait for a third: when it is back, they do not take each other's votes."""
     slow = {}
     for delay, wait in itertools.product((2.0, 12.0), range(1_000, 9_000, 160)):
-        left = Left(make_cluster, delay, "bridge", "h", "r")
+        left = Survivors(make_cluster, delay, "bridge", "h", "r")
         for node in "pq":
             left.notices(node)
         left.cluster.advance(float(wait))

@@ -26,7 +26,7 @@ def make(first_entry: Callable[..., Entry]) -> Callable[[str], RaftState]:
     return made
 
 
-def test_standing_follows_from_the_configuration(make: Callable[[str], RaftState]) -> None:
+def test_the_passive_role_follows_from_the_configuration(make: Callable[[str], RaftState]) -> None:
     standings = [make(node).passive_role() for node in ("v", "l", "x")]
     assert standings == [Role.FOLLOWER, Role.LEARNER, Role.OBSERVER]
 

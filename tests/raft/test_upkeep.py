@@ -181,7 +181,7 @@ class TestOrder:
         assert new is not None  # learners may still be added
         assert new.voters == start.configuration.voters
 
-    def test_down_to_the_bridge_alone(self) -> None:
+    def test_voters_shrink_to_the_bridge_alone(self) -> None:
         final, _ = run(situation("b@L!", "b t p", leader="b", dead="t"))
         assert final.voters == ("b", "p")  # p is only missing: it may come back
         final, _ = run(situation("b@L! p", "b t p", leader="p", dead="t"))

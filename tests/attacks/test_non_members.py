@@ -20,7 +20,7 @@ async def test_a_non_member_gets_no_vote(room: Room) -> None:
     )
     await room.vote()
     assert "request_vote_response" not in await attacker.heard()
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_a_non_member_cannot_pose_as_leader_to_newcomers(room: Room) -> None:
@@ -31,16 +31,16 @@ async def test_a_non_member_cannot_pose_as_leader_to_newcomers(room: Room) -> No
     await attacker.heard()
     await phone.request("anything")
     assert attacker.node_id not in [frame.sender for frame in phone.of(frames.Raft)]
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_an_impossibly_high_term_is_refused(empty_room: Room) -> None:
     attacker = await empty_room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     await attacker.consensus(
         "append_entries_response", term=2**53 - 1, success=False, match_index=0
     )
     assert await attacker.ended() == (4400, "bad_frame")
     await empty_room.begin()
-    await empty_room.stands()
+    await empty_room.assert_healthy()

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from playwright.async_api import BrowserContext, Page, Playwright
 
-from tests.lan.browsers import EXPECTED_CONSOLE, Watched
+from tests.lan.browsers import EXPECTED_CONSOLE, PlaywrightBrowser
 from tests.lan.device import AnyDevice
 from tests.lan.firefox import EXPECTED_LOG, FirefoxDevice
 from tests.lan.lan import Host
@@ -28,11 +28,11 @@ def other_browser(
 ) -> AnyDevice:
     """Return a ``"firefox"`` or ``"webkit"`` device, using Playwright's build if installed."""
     if Path(getattr(playwright, engine).executable_path).exists():
-        return PatchedDevice(host, engine, size)
+        return PlaywrightDevice(host, engine, size)
     return (FirefoxDevice if engine == "firefox" else WebKitDevice)(host, engine, size)
 
 
-class PatchedDevice(Watched):
+class PlaywrightDevice(PlaywrightBrowser):
     """A patched browser with its own profile. ``name`` must be the name of its engine."""
 
     expected = (*EXPECTED_CONSOLE, *EXPECTED_LOG)

@@ -18,7 +18,7 @@ import uvicorn
 import ftweb.flyweb
 from tests.bridge.conftest import Bridge, bridge, config, eventually, runtime_dir
 
-from .table import CASES, DIFFERENT, GUARDED, Case, ask, comparable
+from .http_cases import CASES, DIFFERENT, GUARDED, Case, ask, comparable
 
 SERVES_HTTP = True
 

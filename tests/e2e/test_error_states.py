@@ -12,7 +12,7 @@ from tests.e2e.classroom import ROOT, Tab, classroom
 
 
 @pytest.mark.parametrize("app", ["files", "hands-up", "queue"])
-async def test_pages_in_trouble_are_accessible(app: str) -> None:
+async def test_pages_in_error_states_are_accessible(app: str) -> None:
     async with classroom(ROOT / "examples" / app, phones=0) as made:
         address = made.bridge.join_url.partition("#")[0]
         student = Tab(made.laptop, await made.laptop.open(address))

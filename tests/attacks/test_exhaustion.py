@@ -13,7 +13,7 @@ from ftweb.app.sessions import Sessions
 from ftweb.limits import PAGE_SERVERS, SIGNAL_CHARS
 from ftweb.relay import connection
 from tests.attacks.conftest import Attacker, Room
-from tests.attacks.test_requests import hand_in, invented
+from tests.attacks.test_forged_requests import claim_earlier_request, invented
 from tests.bridge.conftest import eventually
 from tests.bridge.http.test_page_servers import Page
 
@@ -50,7 +50,7 @@ async def test_new_sessions_do_not_evict_those_of_the_class(narrow_room: Room) -
     room.votes += 1
     assert (await silent.request({"add": 1})).payload == {"count": room.votes}
     assert opened == [True] * 5 + [False] * 10
-    await room.stands()
+    await room.assert_healthy()
 
 
 @pytest.mark.parametrize("votes", [True, False], ids=["devices", "HTTP"])
@@ -67,12 +67,12 @@ async def test_replayed_requests_count_against_the_limit_on_new_sessions(
         asked = invented(room.bridge, {"add": 1})
         if not votes:
             asked |= {"client_id": f"http-{number}", "request": None, "proof": ""}
-        await hand_in(attacker, **asked)
+        await claim_earlier_request(attacker, **asked)
     await eventually(lambda: len(sessions) == before + 5)
     room.votes += 5 * votes + 1
     assert (await silent.request({"add": 1})).payload == {"count": room.votes}
     assert len(sessions) == before + 5
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_only_a_limited_number_of_forged_requests_is_checked(narrow_room: Room) -> None:
@@ -82,9 +82,9 @@ async def test_only_a_limited_number_of_forged_requests_is_checked(narrow_room: 
     attacker = await room.attacker(ELSEWHERE)
     for serial in range(2, 7):
         forged = {**invented(room.bridge, {"add": 1}), "client_id": client_id, "serial": serial}
-        await hand_in(attacker, **forged)
-    await hand_in(attacker, **invented(room.bridge, {"add": 1}))
-    await room.stands()
+        await claim_earlier_request(attacker, **forged)
+    await claim_earlier_request(attacker, **invented(room.bridge, {"add": 1}))
+    await room.assert_healthy()
 
 
 async def test_signals_do_not_get_a_slow_phone_disconnected(room: Room) -> None:
@@ -110,4 +110,4 @@ async def test_published_servers_leave_room_for_other_devices(room: Room) -> Non
         honest = await Page.publish(room.bridge, "Weather station")
         stack.push_async_callback(honest.close)
         assert honest.answer["type"] == "published"
-    await room.stands()
+    await room.assert_healthy()

@@ -7,8 +7,8 @@ import struct
 from collections.abc import Sequence
 from typing import Any, Final
 
-from .table import GUARDED
-from .talking import (
+from .http_cases import GUARDED
+from .websocket_client import (
     BINARY,
     CLOSE,
     CONTINUED,
@@ -401,7 +401,7 @@ def differences(
     left, right = told(direct, *names[0]), told(tab, *names[1])
     right["headers"] = [each for each in right["headers"] if each[0] not in GUARDED]
     if one.name in DIFFERENT:
-        essences = (direct.essence, tab.essence)
+        essences = (direct.status_and_close_code, tab.status_and_close_code)
         if left == right or essences != DIFFERENT[one.name][:2]:
             return [f"{one.name}: {essences}, and not {DIFFERENT[one.name]}"]
         if len(tab.frames) > len(direct.frames):  # a bridge never adds a message of its own

@@ -64,19 +64,19 @@ def _locked(tab: Tab) -> Iterator[None]:
                 os.kill(pid, signal.SIGCONT)
 
 
-async def _right_again(tab: Tab, since: float, counted: int) -> None:
+async def _assert_recovers(tab: Tab, since: float, counted: int) -> None:
     """Check that the page reconnects, catches up and can vote within the time limit."""
     await tab.until(
         "s.state === 'connected' && s.hostId && s.quorum && connection.state.counted.marker"
         " && connection.state.counted.marker[x] === 1",
         argument=str(counted),
     )
-    await _mark(tab, -counted)
+    await _cast_marker_vote(tab, -counted)
     took = time.monotonic() - since
     assert took < RIGHT_AGAIN, f"right again only after {took:.2f} s"
 
 
-async def _mark(tab: Tab, number: int) -> None:
+async def _cast_marker_vote(tab: Tab, number: int) -> None:
     """Cast a marker vote that everybody must see later."""
     sent = await tab.send({"type": "vote", "voter": "marker", "n": number})
     assert sent == {"accepted": True}
@@ -114,7 +114,7 @@ async def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Clas
         # Its own votes continue while it is hidden: its workers are not throttled.
         had = await hidden.page.evaluate("votes.acknowledged.length")
         await hidden.until("votes.acknowledged.length > x", argument=had)
-    outcome.demand_in_order()
+    outcome.assert_in_order()
     for page in in_front.values():
         await page.close()
 
@@ -125,10 +125,10 @@ async def test_a_frozen_phone_recovers_when_it_thaws(classroom: Classroom) -> No
     before = await frozen.status()
     await frozen.device.set_lifecycle(frozen.page, "frozen")
     assert await classroom.host_tab(besides=[frozen]) in others
-    await _mark(others[0], 1)
+    await _cast_marker_vote(others[0], 1)
     since = time.monotonic()
     await frozen.device.set_lifecycle(frozen.page, "active")
-    await _right_again(frozen, since, 1)
+    await _assert_recovers(frozen, since, 1)
     await frozen.until("s.ready && s.nodeId !== x", argument=before["nodeId"])
     assert (await frozen.status())["clientId"] == before["clientId"]
 
@@ -141,11 +141,11 @@ async def test_a_locked_phone_is_replaced_and_recovers_when_unlocked(
     everybody = (await others[0].status())["participants"]
     with _locked(locked):
         assert await classroom.host_tab(besides=[locked]) in others
-        await _mark(others[0], 2)
+        await _cast_marker_vote(others[0], 2)
         # Wait until the bridge times out the silent socket.
         await others[0].until("s.participants < x", argument=everybody)
         since = time.monotonic()
-    await _right_again(locked, since, 2)
+    await _assert_recovers(locked, since, 2)
 
 
 async def test_back_from_the_cache_after_hours_to_a_class_that_has_moved_on(
@@ -169,10 +169,10 @@ async def test_back_from_the_cache_after_hours_to_a_class_that_has_moved_on(
     await classroom.bridge.start()
     await classroom.host_tab(timeout=60)
     await other.until("s.state === 'connected' && s.hostId")
-    await _mark(other, 3)
+    await _cast_marker_vote(other, 3)
     since = time.monotonic()
     await phone.page.go_back(wait_until="commit")
-    await _right_again(phone, since, 3)
+    await _assert_recovers(phone, since, 3)
     assert await phone.page.evaluate("globalThis.here") == "still", "not from the cache"
     await phone.until("s.ready && s.nodeId !== x", argument=before["nodeId"])
     after = await phone.status()
@@ -251,7 +251,7 @@ async def test_a_phone_reloaded_during_a_takeover(classroom: Classroom) -> None:
         await reloaded.page.evaluate("votes.start(10)")
         for tab in phones:
             await tab.until("votes.acknowledged.length > 20")
-    outcome.demand_exactly_once()
+    outcome.assert_exactly_once()
     counted = (await classroom.script())["state"]["counted"]
     mine = counted[told["clientId"]]
     assert all(mine.get(str(number)) == 1 for number, *_ in told["acknowledged"])

@@ -18,7 +18,7 @@ from urllib.parse import quote
 
 from websockets.utils import accept_key, apply_mask
 
-from .table import Connect, ask, get
+from .http_cases import Connect, ask, get
 
 KEY: Final = "dGhlIHNhbXBsZSBub25jZQ=="
 
@@ -152,7 +152,7 @@ class Transcript:
     """What the application was told."""
 
     @property
-    def essence(self) -> tuple[int, int | None]:
+    def status_and_close_code(self) -> tuple[int, int | None]:
         """Status and close code."""
         return self.status, self.close[0] if self.close else None
 

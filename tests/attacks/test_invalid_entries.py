@@ -55,45 +55,45 @@ async def test_an_entry_that_cannot_be_applied_is_not_saved(
 ) -> None:
     attacker = await room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     await attacker.append(entry, term=attacker.term + 1, after=room.end)
     code, reason = await attacker.ended()
     assert (code, reason in ("bad_frame", "bad_proof")) == (4400, True)
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_claiming_the_leaders_term_does_not_stop_the_leader(empty_room: Room) -> None:
     attacker = await empty_room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     await attacker.append(term=attacker.term)
     assert await attacker.ended() == (4400, "bad_frame")
     await empty_room.begin()
-    await empty_room.stands()
+    await empty_room.assert_healthy()
 
 
 async def test_acknowledging_unsent_entries_is_refused(empty_room: Room) -> None:
     attacker = await empty_room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     await attacker.consensus(
         "append_entries_response", term=attacker.term, success=True, match_index=10**9
     )
     assert await attacker.ended() == (4400, "bad_frame")
     await empty_room.begin()
-    await empty_room.stands()
+    await empty_room.assert_healthy()
 
 
 async def test_committed_entries_cannot_be_overwritten(room: Room) -> None:
     attacker = await room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     await attacker.append({"kind": "noop"}, term=attacker.term + 1, after=(1, 1))
     assert await attacker.ended() == (4400, "bad_frame")
-    await room.stands()
+    await room.assert_healthy()
 
 
-def numberless() -> str:
+def snapshot_with_unnumbered_session() -> str:
     """A snapshot that is valid except for a session without a number."""
     machine = Machine()
     machine.apply(1, commands.genesis(guid="g", name="n", bundle="b", state=None, at=1))
@@ -102,12 +102,14 @@ def numberless() -> str:
 
 
 @pytest.mark.parametrize(
-    "text", ["no snapshot", '{"version":2}', numberless()], ids=["none", "empty", "numberless"]
+    "text",
+    ["no snapshot", '{"version":2}', snapshot_with_unnumbered_session()],
+    ids=["none", "empty", "numberless"],
 )
 async def test_a_snapshot_that_cannot_be_restored_is_not_saved(room: Room, text: str) -> None:
     attacker = await room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     index, _ = room.end
     await attacker.consensus(
         "install_snapshot",
@@ -121,4 +123,4 @@ async def test_a_snapshot_that_cannot_be_restored_is_not_saved(room: Room, text:
         checksum=hashlib.sha256(text.encode()).hexdigest(),
     )
     assert await attacker.ended() == (4400, "bad_frame")
-    await room.stands()
+    await room.assert_healthy()

@@ -37,7 +37,7 @@ async def test_a_second_laptop_takes_over_half_of_the_class() -> None:
                     return sorted(there) == [one, other]
 
                 await until(even)
-            outcome.demand_exactly_once()
+            outcome.assert_exactly_once()
             statuses = await asyncio.gather(*(tab.status() for tab in room.tabs))
             at = Counter(status["bridge"] for status in statuses)
             origins = [f"http://{bridge.host.address}:{bridge.port}" for bridge in (first, second)]

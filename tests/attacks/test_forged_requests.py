@@ -29,7 +29,7 @@ ELSEWHERE = 10**12
 """A session number that another epoch could have issued."""
 
 
-async def hand_in(attacker: Attacker, **asked: Any) -> None:
+async def claim_earlier_request(attacker: Attacker, **asked: Any) -> None:
     """Claim that this request was made in an epoch that nobody else knows."""
     epoch = attacker.epoch + SALTS
     left = {"node": attacker.node_id, "epoch": epoch, "term": 1, "index": 9}
@@ -74,8 +74,10 @@ async def test_an_unsigned_request_from_an_invented_epoch_is_not_run(
 ) -> None:
     """Version 1 of the protocol ran this, even as a presenter's request."""
     who = {"client_id": "a" * 32, "device_id": "b" * 32, "presenter": presenter}
-    await hand_in(await room.attacker(), **who, session=ELSEWHERE, serial=1, request=STUFFED)
-    await room.stands()
+    await claim_earlier_request(
+        await room.attacker(), **who, session=ELSEWHERE, serial=1, request=STUFFED
+    )
+    await room.assert_healthy()
 
 
 @pytest.mark.parametrize(
@@ -101,8 +103,8 @@ async def test_an_altered_copy_of_a_vote_is_not_counted(
         "request": vote.payload,
         "proof": vote.proof,
     }
-    await hand_in(await room.attacker(), **{**asked, **changed})
-    await room.stands()
+    await claim_earlier_request(await room.attacker(), **{**asked, **changed})
+    await room.assert_healthy()
 
 
 @pytest.mark.parametrize("number", [2**53, 10**20])
@@ -114,7 +116,7 @@ async def test_an_unsafe_integer_does_not_stop_the_host(room: Room, number: int)
     assert reply.error.code == "bad_reply"
     await room.vote()
     assert room.host.closed is None
-    await room.stands()
+    await room.assert_healthy()
 
 
 @pytest.mark.parametrize(
@@ -132,14 +134,14 @@ async def test_unrunnable_replays_do_not_block_later_ones(
 ) -> None:
     attacker = await room.attacker()
     for _ in range(REPLAY_WINDOW):
-        await hand_in(attacker, **invented(room.bridge, payload), **told)
-    await hand_in(attacker, **invented(room.bridge, {"add": 1}))
+        await claim_earlier_request(attacker, **invented(room.bridge, payload), **told)
+    await claim_earlier_request(attacker, **invented(room.bridge, {"add": 1}))
     room.votes += 1
     await eventually(lambda: room.host.replica.machine.state["count"] == room.votes)
     sizes = [len(codec.encode(forward)) for forward in room.host.of(frames.Forward)]
     assert max(sizes) <= FRAME_BYTES, "a browser's tab drops larger ones"
     assert room.host.closed is None
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_a_client_cannot_send_another_clients_request(room: Room) -> None:
@@ -149,7 +151,7 @@ async def test_a_client_cannot_send_another_clients_request(room: Room) -> None:
         attacker = await room.attacker()
         await attacker.say(type="request", **msgspec.structs.asdict(request))
         assert await attacker.ended() == (4400, "bad_proof")
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_a_host_that_invents_a_vote_is_shut_out(room: Room) -> None:
@@ -168,7 +170,7 @@ async def test_a_host_that_invents_a_vote_is_shut_out(room: Room) -> None:
     assert await host.wait_closed() == 4400
     await host.close()
     await room.begin()
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_a_presenters_pass_is_good_for_no_other_device(room: Room) -> None:
@@ -178,7 +180,7 @@ async def test_a_presenters_pass_is_good_for_no_other_device(room: Room) -> None
     phone._head += presenter._head[len(phone._head) :]
     address = f"127.0.0.1:{bridge.port}"
     assert await refusal(bridge, lambda nonce: phone.hello("socket", address, nonce)) == 4401
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_a_presenters_hello_to_a_fake_bridge_is_useless_at_the_real_one(room: Room) -> None:
@@ -186,7 +188,7 @@ async def test_a_presenters_hello_to_a_fake_bridge_is_useless_at_the_real_one(ro
     lured = room.bridge.prover(presenter=True)
     there = "192.0.2.66:8765"
     assert await refusal(room.bridge, lambda nonce: lured.hello("socket", there, nonce)) == 4400
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_an_overheard_hello_cannot_be_replayed(room: Room) -> None:
@@ -195,7 +197,7 @@ async def test_an_overheard_hello_cannot_be_replayed(room: Room) -> None:
     presenter = await bridge.join(bridge.prover(presenter=True))
     assert await refusal(bridge, lambda _: presenter.said.proof) == 4400
     assert presenter.closed is None, "nobody takes its place"
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_an_overheard_hello_is_useless_at_the_other_endpoint(room: Room) -> None:
@@ -203,7 +205,7 @@ async def test_an_overheard_hello_is_useless_at_the_other_endpoint(room: Room) -
     read = wire.HttpHello(node_id=host.node_id, proof=host.said.proof, token=host.said.token)
     assert await http_refusal(bridge, read) == "bad_proof"
     assert await refusal(bridge, lambda n: host.prover.hello("http", host.address, n)) == 4400
-    await room.stands()
+    await room.assert_healthy()
 
 
 async def test_the_hosts_http_hello_cannot_be_replayed(bridge: Bridge) -> None:
@@ -232,6 +234,6 @@ async def test_a_joined_device_can_pass_off_its_own_request_as_replayed(
         return original(server, message, source, serial)
 
     monkeypatch.setattr(Server, "call", call)
-    await hand_in(await room.attacker(), **invented(room.bridge, {"add": 1}))
+    await claim_earlier_request(await room.attacker(), **invented(room.bridge, {"add": 1}))
     await eventually(lambda: bool(sources))
     assert (sources[0].replayed, sources[0].presenter) == (True, False)

@@ -66,7 +66,7 @@ async def test_votes_acknowledged_in_a_losing_epoch_are_replayed() -> None:
                     60,
                     known,
                 )
-        outcome.demand_exactly_once()
+        outcome.assert_exactly_once()
         for tab in everybody:
             assert await tab.evaluate("globalThis.mark") == "the same page"
         await asyncio.gather(*(tab.until("s.ready", 60) for tab in near))

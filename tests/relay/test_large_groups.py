@@ -26,5 +26,5 @@ def test_devices_that_a_report_has_no_room_for_are_counted() -> None:
     assert participants(Registry(), [full, small]) == 20_001
 
 
-def test_nobody_is_sent_across_a_campus() -> None:
+def test_no_rebalancing_in_large_groups() -> None:
     assert asked(clients(10), {f"c{number}": 0 for number in range(LINKED_BRIDGES)}) == []

@@ -26,11 +26,11 @@ __all__ = ["hosted", "pair"]
 async def member(room: Room) -> Attacker:
     attacker = await room.attacker()
     await attacker.up()
-    await attacker.taken_in()
+    await attacker.wait_until_member()
     return attacker
 
 
-async def is_shut_out(attacker: Attacker) -> bool:
+async def is_disconnected(attacker: Attacker) -> bool:
     async with asyncio.timeout(PATIENCE):
         return await attacker.ended() == (4400, "bad_frame")
 
@@ -41,7 +41,7 @@ async def test_the_latest_possible_time_does_not_stop_later_hosts(room: Room) ->
     vars(room.host.replica._host)["_stamp"] = lambda: SAFE_INTEGER
     await room.vote()
     await eventually(lambda: machine.clock == SAFE_INTEGER)
-    await room.stands()
+    await room.assert_healthy()
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ async def test_members_that_no_frame_could_name_are_refused(room: Room, ids: lis
     data = {"voters": [attacker.bridge_node], "learners": ids, "successors": ids}
     entry = {"kind": "configuration", "data": data}
     await attacker.append(entry, term=attacker.term + 1, after=room.end)
-    assert await is_shut_out(attacker)
+    assert await is_disconnected(attacker)
     await room.vote()
 
 
@@ -67,7 +67,7 @@ async def test_an_entry_that_no_leader_could_pass_on_is_refused(room: Room) -> N
     vars(attacker)["say"] = say
     entry = {"kind": "noop", "data": [1e15] * 20_000}
     await attacker.append(entry, term=attacker.term + 1, after=room.end)
-    assert await is_shut_out(attacker)
+    assert await is_disconnected(attacker)
     await room.vote()
 
 
@@ -76,7 +76,7 @@ async def test_a_node_id_that_no_configuration_may_hold_is_refused(room: Room) -
     attacker = await room.attacker()
     attacker.node_id = "\0" * 64
     await attacker.up()
-    assert await is_shut_out(attacker)
+    assert await is_disconnected(attacker)
 
 
 async def test_a_node_cannot_report_thousands_of_voters(room: Room) -> None:
@@ -84,7 +84,7 @@ async def test_a_node_cannot_report_thousands_of_voters(room: Room) -> None:
     attacker = await room.attacker()
     left = {"node": attacker.node_id, "epoch": 1, "term": 1, "index": 1, "voters": ["ab"] * 40_000}
     await attacker.up(left=[left])
-    assert await is_shut_out(attacker)
+    assert await is_disconnected(attacker)
 
 
 def is_too_deep(depth: int) -> bool:

@@ -12,9 +12,9 @@ import pytest
 
 from tests.bridge.conftest import bridge, config, runtime_dir
 
-from .conversations import CONVERSATIONS, DIFFERENT, differences
-from .talking import Conversation, talk
-from .test_comparison import app_dir, direct, through
+from .test_http_conformance import app_dir, direct, through
+from .websocket_cases import CONVERSATIONS, DIFFERENT, differences
+from .websocket_client import Conversation, talk
 
 SERVES_HTTP = True
 
