@@ -69,6 +69,7 @@ async def connected(made: Classroom) -> None:
 async def no_quorum(made: Classroom) -> None:
     """Three of five voters are killed at once, in a copy of the app that waits for them."""
     for name in SEEN:
+        await made.can_lose(2)  # with fewer than five voters, those that stay may be a majority
         stays = made.tabs[name]
         for tab in [tab for tab in made.tabs.values() if tab is not stays]:
             await made.kill_browser(tab)
