@@ -28,9 +28,9 @@ ancestors, each with the last entry (term, index) that this branch has of it. Ru
    side then begins a new epoch that can be joined (:func:`is_awaited`).
 7. **Claims by tabs.** A tab that continued without a bridge reports its history as bridges do, but
    anybody can open a tab. So the history counts only if an honest group could have it
-   (:func:`may_be`): it shares an epoch with this bridge and is not implausibly far ahead. A bridge
-   never sets its own data aside for such a claim: while others may be running, everything it would
-   give up is in the journal (:mod:`ftweb.app.lineage`).
+   (:func:`is_plausible`): it shares an epoch with this bridge and is not implausibly far ahead. A
+   bridge never sets its own data aside for such a claim: while others may be running, everything it
+   would give up is in the journal (:mod:`ftweb.app.lineage`).
 """
 
 from __future__ import annotations
@@ -158,7 +158,7 @@ def judge(mine: Summary, theirs: Summary) -> Verdict:
     return Verdict.JOIN if can_go else Verdict.ASIDE
 
 
-def may_be(told: Summary, mine: Summary) -> bool:
+def is_plausible(told: Summary, mine: Summary) -> bool:
     """Whether a bridge with history ``mine`` can believe what a tab has ``told`` it (rule 7)."""
     if not mine.epoch or told.epoch == mine.epoch:
         return True

@@ -120,11 +120,11 @@ covers years of lessons in 20 kB of a snapshot."""
 KNOWN_BRIDGES: Final = 256
 """Bridges that ever belonged to one history: the largest group, and a replacement for each."""
 
-RESTS: Final = 16
+OPEN_EPOCHS: Final = 16
 """Earlier epochs that are tracked because their voters may still be running. A bridge adds one
 whenever it begins an epoch without hearing from them. The oldest is dropped first."""
 
-REST_SECONDS: Final = 3600.0
+OPEN_EPOCH_SECONDS: Final = 3600.0
 """A restarted bridge stops waiting for old voters if its last entry is this old: the lesson is
 over, and its tabs are closed."""
 
@@ -144,7 +144,7 @@ LEFT_EPOCHS: Final = 4
 """Past epochs for which a node reports where it left them. The bridge that it first told may have
 crashed, and another may need to know."""
 
-LEAVERS: Final = 256
+DEPARTURES: Final = 256
 """Reports of leaving an epoch that a relay keeps: several times the number of members."""
 
 JOURNAL_CHARS: Final = 4 * 1024 * 1024

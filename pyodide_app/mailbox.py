@@ -20,10 +20,10 @@ class Mailbox:
 
     def tell(self, message: messages.Outgoing) -> None:
         """Post a message."""
-        if type(message) is messages.End:
+        if type(message) is messages.HandlerEnded:
             self._ended = True
             return
-        if type(message) is messages.Begin:
+        if type(message) is messages.HandlerBegan:
             self._ended = False
         self._post(messages.encode(message))
 
@@ -31,4 +31,4 @@ class Mailbox:
         """Post the ``end`` that was held back, if any."""
         if self._ended:
             self._ended = False
-            self._post(messages.encode(messages.End()))
+            self._post(messages.encode(messages.HandlerEnded()))

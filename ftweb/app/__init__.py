@@ -24,7 +24,7 @@ module                        concept
 :mod:`~ftweb.app.transaction` one request in progress
 :mod:`~ftweb.app.commands`    log entries of the app layer
 :mod:`~ftweb.app.sessions`    exactly once
-:mod:`~ftweb.app.asked`       verifying the senders of logged requests
+:mod:`~ftweb.app.provenance`       verifying the senders of logged requests
 :mod:`~ftweb.app.trust`       which devices may host
 :mod:`~ftweb.app.lineage`     a history's ancestors, and its journal
 :mod:`~ftweb.app.effects`     what an applied entry releases
@@ -38,7 +38,7 @@ module                        concept
 from __future__ import annotations
 
 from ftweb.app import commands
-from ftweb.app.effects import Changed, Effect, Outcome, Replied, Sent, SessionOpened
+from ftweb.app.effects import Changed, ChangedReply, Effect, Replied, Sent, SessionOpened
 from ftweb.app.host import Host
 from ftweb.app.loader import load_app
 from ftweb.app.machine import Machine
@@ -47,10 +47,10 @@ from ftweb.app.server import Server, init_server
 
 __all__ = [
     "Changed",
+    "ChangedReply",
     "Effect",
     "Host",
     "Machine",
-    "Outcome",
     "Replied",
     "Sent",
     "Server",

@@ -25,7 +25,7 @@ import msgspec
 from ftweb.app import patch, payload
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import COMMAND_BYTES, ID_CHARS, JSON_DEPTH
-from ftweb.protocol.frames import Count, Failure, Id, Left
+from ftweb.protocol.frames import Count, Failure, FinalPosition, Id
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Json
 
@@ -75,7 +75,7 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     seed: Count | None = None
     """The seed of ``server.random``, if the handler used it."""
     proof: OwnProof = ""
-    """The sender's proof; empty for HTTP (:mod:`ftweb.app.asked`)."""
+    """The sender's proof; empty for HTTP (:mod:`ftweb.app.provenance`)."""
     device_id: BriefId = ""
     presenter: bool = False
     """Ignored, like ``device_id``. Both appear only in logs that predate proofs."""
@@ -94,18 +94,18 @@ class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
     """Bridges that join this history and may now become members."""
     heard: list[Id] = []
     """Bridges that were missing when the epoch began, and have finished replaying."""
-    left: list[Left] = []
+    left: list[FinalPosition] = []
     """Voters that have left an earlier epoch for good."""
 
 
-class Clock(_Command, frozen=True, kw_only=True, tag="clock"):
+class SetClock(_Command, frozen=True, kw_only=True, tag="clock"):
     """Puts the shared clock back to ``at``."""
 
 
-type Command = Genesis | Open | Request | Bridges | Clock
+type Command = Genesis | Open | Request | Bridges | SetClock
 
 _KINDS: Final[dict[object, type[Command]]] = {
-    cls.__struct_config__.tag: cls for cls in (Genesis, Open, Request, Bridges, Clock)
+    cls.__struct_config__.tag: cls for cls in (Genesis, Open, Request, Bridges, SetClock)
 }
 
 
@@ -143,14 +143,14 @@ def open_session(*, client_id: str, at: float) -> dict[str, Any]:
 
 
 def bridges(
-    *, joined: Sequence[str], heard: Sequence[str], left: Sequence[Left] = (), at: float
+    *, joined: Sequence[str], heard: Sequence[str], left: Sequence[FinalPosition] = (), at: float
 ) -> dict[str, Any]:
     """Record bridges that have joined or returned, and voters that have left earlier epochs."""
     return _build(Bridges(joined=list(joined), heard=list(heard), left=list(left), at=int(at)))
 
 
 def clock(*, at: int) -> dict[str, Any]:
-    return _build(Clock(at=at))
+    return _build(SetClock(at=at))
 
 
 def request(

@@ -46,7 +46,7 @@ class Replied(Record, frozen=True, kw_only=True):
     error: Failure | None = None
 
 
-class Outcome(Record, frozen=True, kw_only=True):
+class ChangedReply(Record, frozen=True, kw_only=True):
     """A request's final answer differs from its provisional one."""
 
     index: Index
@@ -56,4 +56,4 @@ class Outcome(Record, frozen=True, kw_only=True):
     error: Failure | None = None
 
 
-type Effect = SessionOpened | Changed | Sent | Replied | Outcome
+type Effect = SessionOpened | Changed | Sent | Replied | ChangedReply

@@ -35,11 +35,11 @@ from ftweb.app.machine import Machine
 from ftweb.app.messages import TYPE, Source
 from ftweb.app.recorder import Recorded
 from ftweb.app.server import HTTP_CLIENT, NOT_ASYNC, Server, handler_name
-from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Kept, Standing
+from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
 from ftweb.app.transaction import CURRENT, SEEDS, Transaction
 from ftweb.errors import CODES, FtwebError, LimitError, Refusal
 from ftweb.limits import EARLY_REQUESTS, HANDLER_SECONDS, ID_CHARS, STATE_BYTES
-from ftweb.protocol.frames import Failure, Forward, Left
+from ftweb.protocol.frames import Failure, FinalPosition, Forward
 from ftweb.raft.types import Index, Json, Record
 
 _log = logging.getLogger(__name__)
@@ -200,7 +200,7 @@ class Host:
         assert self._bytes >= len(committed), "the bound of the state's size is too low"
 
     def bridges(
-        self, *, joined: Sequence[str], heard: Sequence[str], left: Sequence[Left] = ()
+        self, *, joined: Sequence[str], heard: Sequence[str], left: Sequence[FinalPosition] = ()
     ) -> dict[str, Any]:
         """Build a ``bridges`` command, which must be proposed at once."""
         at = self._stamp()
@@ -208,9 +208,9 @@ class Host:
         self._pending.append(_Pending(kind="bridges", client_id=None))
         return commands.bridges(joined=joined, heard=heard, left=left, at=at)
 
-    def put_back(self, at: int) -> dict[str, Any] | None:
+    def correct_clock(self, at: int) -> dict[str, Any] | None:
         """Build a ``clock`` command to propose at once, if the shared clock is far ahead."""
-        if not self._sessions.put_back(at):
+        if not self._sessions.correct_clock(at):
             return None
         self._ahead = max(0, at - int(self._clock()))
         self._pending.append(_Pending(kind="clock", client_id=None))
@@ -246,19 +246,19 @@ class Host:
             session, self._machine.applied_index
         )
         replay = forward.replay is not None
-        looked = self._sessions.look(client_id, session, serial, adopt=adopt, replay=replay)
-        if looked is Standing.REPLIED and not (adopt or self._was_told_otherwise(forward)):
+        looked = self._sessions.classify(client_id, session, serial, adopt=adopt, replay=replay)
+        if looked is RequestStatus.REPLIED and not (adopt or self._reply_has_changed(forward)):
             return None
         at = self._stamp()
-        standing = self._sessions.look(
+        standing = self._sessions.classify(
             client_id, session, serial, at=at, adopt=adopt, replay=replay
         )
-        if standing is not Standing.NEW:
+        if standing is not RequestStatus.NEW:
             if _Pending(client_id=client_id, session=session, serial=serial) in self._pending:
                 return None  # its refusal is already pending
-            error = EXPIRED if standing is Standing.EXPIRED else ACKNOWLEDGED
+            error = EXPIRED if standing is RequestStatus.EXPIRED else ACKNOWLEDGED
             command = _refuse(forward, at, error)
-            return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
+            return self._record_pending(forward, at, command, adopt=adopt, standing=standing)
         if (awaited := self._awaited(forward)) is not None:
             self._early[awaited] = forward
             if len(self._early) > EARLY_REQUESTS:
@@ -275,7 +275,7 @@ class Host:
             transaction.abandon()
             self._state = transaction.recorder.root
             raise
-        return self._hand_out(forward, at, command, adopt=adopt, standing=standing)
+        return self._record_pending(forward, at, command, adopt=adopt, standing=standing)
 
     def _shown(self, failure: Failure, forward: Forward) -> Failure:
         """The failure, without the details that its sender may not see."""
@@ -295,24 +295,24 @@ class Host:
         if after is None:
             return None
         foreign = self._machine.lineage.is_foreign(after.session, self._machine.applied_index)
-        standing = self._sessions.look(
+        standing = self._sessions.classify(
             after.client_id, after.session, after.serial, adopt=foreign, replay=True
         )
-        return (after.client_id, after.serial) if standing is Standing.NEW else None
+        return (after.client_id, after.serial) if standing is RequestStatus.NEW else None
 
-    def _was_told_otherwise(self, forward: Forward) -> bool:
+    def _reply_has_changed(self, forward: Forward) -> bool:
         """Whether the cached reply differs from the one given in the other epoch."""
-        kept = self._sessions.kept(forward.source.client_id, forward.serial)
+        kept = self._sessions.cached_reply(forward.source.client_id, forward.serial)
         return _differs(forward, kept)
 
-    def _hand_out(
+    def _record_pending(
         self,
         forward: Forward,
         at: int,
         command: dict[str, Any],
         *,
         adopt: bool,
-        standing: Standing,
+        standing: RequestStatus,
     ) -> dict[str, Any]:
         """Update the head's sessions as applying the command will, and mark it as pending."""
         error = command.get("error")
@@ -327,13 +327,13 @@ class Host:
             serial=forward.serial,
             acknowledged=forward.acknowledged,
             at=at,
-            kept=Kept(
+            kept=CachedReply(
                 payload=command.get("reply"), error=Failure(**error) if error is not None else None
             ),
             adopt=adopt,
             replay=replay,
         )
-        if standing is not Standing.ACKNOWLEDGED and _differs(forward, answer):
+        if standing is not RequestStatus.ACKNOWLEDGED and _differs(forward, answer):
             command["outcome"] = True
         self._pending.append(
             _Pending(
@@ -489,7 +489,7 @@ def _request_fields(forward: Forward) -> dict[str, Any]:
     }
 
 
-def _differs(forward: Forward, kept: Kept) -> bool:
+def _differs(forward: Forward, kept: CachedReply) -> bool:
     told = forward.replay
     return told is not None and (told.payload, told.error) != (kept.payload, kept.error)
 

@@ -8,14 +8,16 @@ epochs meet, even after a restart. Rules:
 2. ``bridges`` are all the bridges that ever held this history; a log entry adds a bridge before it
    gets any other entry. ``unheard`` are those that were missing when this epoch began and are still
    missing: they may have an epoch of their own.
-3. ``rests`` are earlier epochs that voters may be continuing among themselves, from tab to tab
-   (:class:`Rest`).
-4. While a bridge is unheard, or a rest may live, this epoch is *provisional*. The ``journal`` then
-   holds every request that was run, with its reply, so that another branch can run them again.
+3. ``open_epochs`` are earlier epochs that voters may be continuing among themselves, from tab to
+   tab (:class:`OpenEpoch`).
+4. While a bridge is unheard, or an open epoch may commit, this epoch is *provisional*. The
+   ``journal`` then holds every request that was run, with its reply, so that another branch can run
+   them again.
 5. Requests that were in the saved log when the epoch began are in the journal too, since nobody
    knows which of them a quorum had accepted. Sessions filter out the duplicates. This applies even
    if an entry in that log had made the previous epoch firm.
-6. Once no bridge is unheard and no rest may live, the epoch is firm and the journal is dropped.
+6. Once no bridge is unheard and no open epoch may commit, the epoch is firm and the journal is
+   dropped.
 7. A full journal is dropped as well. From then on the epoch is firm: it is not given up for another
    one.
 """
@@ -29,8 +31,8 @@ import msgspec
 
 from ftweb.app import commands, payload
 from ftweb.epochs import GAP, Fork
-from ftweb.limits import JOURNAL_CHARS, JOURNAL_REQUESTS, KNOWN_BRIDGES, LINEAGE, RESTS
-from ftweb.protocol.frames import Count, Failure, Id, Left
+from ftweb.limits import JOURNAL_CHARS, JOURNAL_REQUESTS, KNOWN_BRIDGES, LINEAGE, OPEN_EPOCHS
+from ftweb.protocol.frames import Count, Failure, FinalPosition, Id
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Index, Json
 
@@ -43,7 +45,7 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     serial: Annotated[int, msgspec.Meta(ge=1, le=payload.SAFE_INTEGER)]
     request: Any = None
     proof: OwnProof = ""
-    """The sender's proof, without which it is not replayed (:mod:`ftweb.app.asked`)."""
+    """The sender's proof, without which it is not replayed (:mod:`ftweb.app.provenance`)."""
     reply: Any = None
     error: Failure | None = None
 
@@ -65,7 +67,7 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
         return payload.weight(msgspec.to_builtins(self))
 
 
-class Rest(msgspec.Struct, frozen=True, kw_only=True):
+class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
     """An epoch that this branch has left, and in which others may still be committing.
 
     1. The nodes in ``gone`` have left it and accept no more entries there. ``term`` and ``index``
@@ -86,16 +88,16 @@ class Rest(msgspec.Struct, frozen=True, kw_only=True):
     gone: list[str] = []
 
     @property
-    def lives(self) -> bool:
+    def may_commit(self) -> bool:
         """Whether others may still be committing (rule 3)."""
-        return bool(self.voters) and 2 * len(self.missed) >= len(self.voters)
+        return bool(self.voters) and 2 * len(self.unaccounted) >= len(self.voters)
 
     @property
-    def missed(self) -> set[str]:
+    def unaccounted(self) -> set[str]:
         """The voters that are not known to have left."""
         return {voter for voter in self.voters if voter not in self.gone}
 
-    def without(self, left: Left) -> Rest:
+    def without(self, left: FinalPosition) -> OpenEpoch:
         """Return a copy that records this node's departure."""
         if left.epoch != self.epoch or left.node in self.gone:
             return self
@@ -104,7 +106,7 @@ class Rest(msgspec.Struct, frozen=True, kw_only=True):
             return msgspec.structs.replace(self, gone=gone)
         if not left.voters:
             return self
-        return Rest(
+        return OpenEpoch(
             epoch=self.epoch, term=left.term, index=left.index, voters=left.voters, gone=gone
         )
 
@@ -123,7 +125,7 @@ class Lineage:
         self.forks: list[Fork] = []
         self.bridges: list[str] = []
         self.unheard: list[str] = []
-        self.rests: list[Rest] = []
+        self.open_epochs: list[OpenEpoch] = []
         self.since = 0
         """The journal holds everything since this epoch was left; 0: there is none."""
         self.journal: list[Replayable] = []
@@ -139,11 +141,14 @@ class Lineage:
     @property
     def provisional(self) -> bool:
         """Whether missing members of the group may have committed something else."""
-        return bool(self.unheard or self.rests)
+        return bool(self.unheard or self.open_epochs)
 
-    def wants(self, left: Left) -> bool:
+    def wants(self, left: FinalPosition) -> bool:
         """Whether this report comes from a voter that is still unaccounted for."""
-        return any(left.epoch == rest.epoch and left.node in rest.missed for rest in self.rests)
+        return any(
+            left.epoch == epoch.epoch and left.node in epoch.unaccounted
+            for epoch in self.open_epochs
+        )
 
     def is_foreign(self, number: Index, applied: Index) -> bool:
         """Whether another branch issued a session number: it lies in a gap between epochs, or far
@@ -159,15 +164,15 @@ class Lineage:
         so may these ``earlier`` requests."""
         self._tail = epoch, list(earlier)
 
-    def fork(self, fork: Fork, bridge: str, rest: Rest | None = None) -> None:
-        """Record that a bridge begins a new epoch. ``rest`` describes the old one."""
+    def fork(self, fork: Fork, bridge: str, old: OpenEpoch | None = None) -> None:
+        """Record that a bridge begins a new epoch. ``old`` describes the one before."""
         self.forks.append(fork)
         del self.forks[:-LINEAGE]
         self._join(bridge)
         self.unheard = [other for other in self.bridges if other != bridge]
-        if rest is not None and rest.lives:
-            self.rests.append(rest)
-            del self.rests[:-RESTS]
+        if old is not None and old.may_commit:
+            self.open_epochs.append(old)
+            del self.open_epochs[:-OPEN_EPOCHS]
         tail, self._tail = self._tail, None
         if not self.provisional:
             self._settle()
@@ -193,20 +198,22 @@ class Lineage:
         if len(self.journal) > self._most or self._chars > self._most_chars:
             self._settle()
 
-    def forget_rests(self) -> None:
-        """Drop the rests, once they are too old to have any open tabs."""
-        self.rests = []
+    def forget_open_epochs(self) -> None:
+        """Drop the open epochs, once they are too old to have any open tabs."""
+        self.open_epochs = []
 
-    def heard(self, joined: list[str], heard: list[str], left: Sequence[Left] = ()) -> None:
+    def heard(
+        self, joined: list[str], heard: list[str], left: Sequence[FinalPosition] = ()
+    ) -> None:
         """Apply a ``bridges`` command."""
         for bridge in joined:
             self._join(bridge)
-        if not (self.unheard or self.rests):
+        if not (self.unheard or self.open_epochs):
             return
         self.unheard = [bridge for bridge in self.unheard if bridge not in heard]
         for one in left:
-            self.rests = [rest.without(one) for rest in self.rests]
-        self.rests = [rest for rest in self.rests if rest.lives]
+            self.open_epochs = [epoch.without(one) for epoch in self.open_epochs]
+        self.open_epochs = [epoch for epoch in self.open_epochs if epoch.may_commit]
         if not self.provisional:
             self._settle()
 
@@ -220,7 +227,7 @@ class Lineage:
 
     def _settle(self) -> None:
         self.unheard = []
-        self.rests = []
+        self.open_epochs = []
         self.since = 0
         self.journal = []
         self._chars = 0
@@ -234,7 +241,7 @@ class Lineage:
                 "forks": self.forks,
                 "bridges": self.bridges,
                 "unheard": self.unheard,
-                "rests": self.rests,
+                "rests": self.open_epochs,
                 "since": self.since,
                 "journal": self.journal,
             }
@@ -250,8 +257,8 @@ class Lineage:
         forks = msgspec.convert(data["forks"], list[Fork])
         bridges = msgspec.convert(data["bridges"], list[str])
         unheard = msgspec.convert(data["unheard"], list[str])
-        rests = msgspec.convert(data.get("rests", []), list[Rest])
+        open_epochs = msgspec.convert(data.get("rests", []), list[OpenEpoch])
         journal = msgspec.convert(data["journal"], list[Replayable])
-        self.since, self.rests = int(data["since"]), rests
+        self.since, self.open_epochs = int(data["since"]), open_epochs
         self.forks, self.bridges, self.unheard, self.journal = forks, bridges, unheard, journal
         self._chars = sum(item.weight for item in journal)

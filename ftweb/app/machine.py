@@ -18,9 +18,9 @@ from typing import Any, Final
 import msgspec
 
 from ftweb.app import commands, patch, payload, trust
-from ftweb.app.effects import Changed, Effect, Outcome, Replied, Sent, SessionOpened
+from ftweb.app.effects import Changed, ChangedReply, Effect, Replied, Sent, SessionOpened
 from ftweb.app.lineage import Lineage
-from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Kept, Sessions, Standing
+from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
 from ftweb.errors import CODES, FrameError, StorageError
 from ftweb.protocol.frames import Failure, Helper
 from ftweb.raft.types import Index, Json
@@ -103,8 +103,8 @@ class Machine:
                 self.sessions.advance(command.at)
                 self.lineage.heard(command.joined, command.heard, command.left)
                 effects = []
-            case commands.Clock():
-                self.sessions.put_back(command.at)
+            case commands.SetClock():
+                self.sessions.correct_clock(command.at)
                 effects = []
         self.applied_index = index
         return effects
@@ -119,8 +119,8 @@ class Machine:
 
     def _request(self, index: Index, command: commands.Request) -> list[Effect]:
         effects: list[Effect] = []
-        standing = self.standing_of(command)
-        if standing is Standing.NEW:
+        standing = self.status_of(command)
+        if standing is RequestStatus.NEW:
             try:
                 self.state = patch.apply(self.state, command.change)
             except FrameError as error:
@@ -139,16 +139,16 @@ class Machine:
             serial=command.serial,
             acknowledged=command.acknowledged,
             at=command.at,
-            kept=Kept(payload=command.reply, error=command.error),
+            kept=CachedReply(payload=command.reply, error=command.error),
             adopt=command.adopt,
             replay=command.replay,
         )
-        if standing is Standing.NEW:
+        if standing is RequestStatus.NEW:
             self.lineage.record(command)
             self.helpers = trust.after(self.helpers, command)
         if command.outcome:
             effects.append(
-                Outcome(
+                ChangedReply(
                     index=index,
                     client_id=command.client_id,
                     serial=command.serial,
@@ -161,9 +161,9 @@ class Machine:
 
     # --- reading ------------------------------------------------------------------------------
 
-    def standing_of(self, command: commands.Request) -> Standing:
+    def status_of(self, command: commands.Request) -> RequestStatus:
         """Classify a logged request. Only a new one takes effect."""
-        return self.sessions.look(
+        return self.sessions.classify(
             command.client_id,
             command.session,
             command.serial,
@@ -178,31 +178,31 @@ class Machine:
         That is the cached reply, or the error for one that can never be run any more. None means
         that the request is new as far as this replica knows: a host has to see it.
         """
-        standing = self.sessions.look(client_id, session, serial)
-        if standing is Standing.NEW:
+        standing = self.sessions.classify(client_id, session, serial)
+        if standing is RequestStatus.NEW:
             return None
-        if standing is Standing.EXPIRED:
+        if standing is RequestStatus.EXPIRED:
             if session > self.applied_index or self.lineage.is_foreign(session, self.applied_index):
                 return None  # opened in another epoch, or by an entry that has not come here yet
-            kept = Kept(error=EXPIRED)
-        elif standing is Standing.ACKNOWLEDGED:
-            kept = Kept(error=ACKNOWLEDGED)
+            kept = CachedReply(error=EXPIRED)
+        elif standing is RequestStatus.ACKNOWLEDGED:
+            kept = CachedReply(error=ACKNOWLEDGED)
         else:
-            kept = self.sessions.kept(client_id, serial)
+            kept = self.sessions.cached_reply(client_id, serial)
         return _replied(client_id, session, serial, kept)
 
-    def settled(self, client_id: str, session: Index, serial: int) -> Kept | None:
+    def settled(self, client_id: str, session: Index, serial: int) -> CachedReply | None:
         """The result here of another epoch's request; None if it has yet to run.
 
         A request that can never run counts as settled too.
         """
         foreign = self.lineage.is_foreign(session, self.applied_index)
-        standing = self.sessions.look(client_id, session, serial, adopt=foreign, replay=True)
-        if standing is Standing.NEW:
+        standing = self.sessions.classify(client_id, session, serial, adopt=foreign, replay=True)
+        if standing is RequestStatus.NEW:
             return None
-        if standing is Standing.REPLIED:
-            return self.sessions.kept(client_id, serial)
-        return Kept(error=EXPIRED if standing is Standing.EXPIRED else ACKNOWLEDGED)
+        if standing is RequestStatus.REPLIED:
+            return self.sessions.cached_reply(client_id, serial)
+        return CachedReply(error=EXPIRED if standing is RequestStatus.EXPIRED else ACKNOWLEDGED)
 
     def session_of(self, client_id: str) -> SessionOpened | None:
         """The client's existing session, as the answer to a repeated ``open_session``."""
@@ -269,7 +269,7 @@ class Machine:
         }
 
 
-def _replied(client_id: str, session: Index, serial: int, kept: Kept) -> Replied:
+def _replied(client_id: str, session: Index, serial: int, kept: CachedReply) -> Replied:
     return Replied(
         client_id=client_id,
         session=session,

@@ -17,15 +17,15 @@ from types import FrameType
 from typing import Any, Final
 
 from ftweb.app import commands, payload, trust
-from ftweb.app.asked import Verifier, who_asked
 from ftweb.app.host import FOR_PRESENTERS, Host
 from ftweb.app.machine import Machine
+from ftweb.app.provenance import ProofVerifier, verified_sender
 from ftweb.app.server import HTTP_CLIENT, Server
-from ftweb.app.sessions import Standing
+from ftweb.app.sessions import RequestStatus
 from ftweb.app.transaction import CURRENT
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import RERUN_SECONDS
-from ftweb.protocol.frames import Failure, Forward, Source, Told
+from ftweb.protocol.frames import EarlierReply, Failure, Forward, Source
 from ftweb.raft.types import Index, Json, Record
 
 GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable"})
@@ -60,7 +60,7 @@ class Rerun:
         verifier: identifies each request's sender.
     """
 
-    def __init__(self, server: Server, machine: Machine, verifier: Verifier) -> None:
+    def __init__(self, server: Server, machine: Machine, verifier: ProofVerifier) -> None:
         self._server = server
         self._machine = machine
         self._verifier = verifier
@@ -73,7 +73,7 @@ class Rerun:
             FrameError: the command is invalid or out of place.
         """
         command = commands.parse(data)
-        if type(command) is commands.Clock and self._server.replication == "active":
+        if type(command) is commands.SetClock and self._server.replication == "active":
             raise FrameError(f"Entry {index} puts the clock back, which only the bridge may do.")
         finding = None
         if type(command) is commands.Request and (found := await self._check(command)):
@@ -85,14 +85,14 @@ class Rerun:
     async def _check(self, command: commands.Request) -> tuple[bool, str] | None:
         """Return ``(wrong, reason)`` for a finding, or None if the result is confirmed."""
         machine, error = self._machine, command.error
-        source = who_asked(command, self._verifier)
+        source = verified_sender(command, self._verifier)
         if source is None:
             return True, "its sender never signed this request"
         if command.at < machine.clock:
             return True, "its time goes back"
         if command.adopt and not machine.lineage.is_foreign(command.session, machine.applied_index):
             return True, "it reopens a session"
-        if machine.standing_of(command) is not Standing.NEW:
+        if machine.status_of(command) is not RequestStatus.NEW:
             return None  # replicas ignore its result
         if error is not None and (command.change or command.outbox or command.reply is not None):
             return True, "it failed, and yet has an effect"
@@ -127,7 +127,7 @@ class Rerun:
             acknowledged=logged.acknowledged,
             payload=logged.request,
             proof=logged.proof,
-            replay=Told() if logged.replay else None,
+            replay=EarlierReply() if logged.replay else None,
         )
         try:
             own = await self._host.dry_run(forward, at=logged.at, seed=logged.seed or 0)

@@ -65,7 +65,7 @@ ACKNOWLEDGED: Final = Failure(
 )
 
 
-class Standing(enum.Enum):
+class RequestStatus(enum.Enum):
     """A request's status within its session."""
 
     NEW = "new"
@@ -74,7 +74,7 @@ class Standing(enum.Enum):
     EXPIRED = "expired"
 
 
-class Kept(Record, frozen=True, kw_only=True):
+class CachedReply(Record, frozen=True, kw_only=True):
     """A cached reply: ``error``, or else ``payload``."""
 
     payload: Json = None
@@ -90,7 +90,7 @@ class _Session:
     floor: int = 0
     holes: list[tuple[int, int]] = field(default_factory=list)
     """Ranges of serials up to the floor, both ends included, that were never run here (rule 9)."""
-    replies: dict[int, Kept] = field(default_factory=dict)
+    replies: dict[int, CachedReply] = field(default_factory=dict)
     weight: int = 0
 
 
@@ -150,7 +150,7 @@ class Sessions:
         found = self._sessions.get(client_id)
         return found is not None and session in found.numbers
 
-    def look(
+    def classify(
         self,
         client_id: str,
         session: Index,
@@ -159,7 +159,7 @@ class Sessions:
         at: int | None = None,
         adopt: bool = False,
         replay: bool = False,
-    ) -> Standing:
+    ) -> RequestStatus:
         """Classify a request without changing the table.
 
         Args:
@@ -172,14 +172,14 @@ class Sessions:
             found = None
         if found is None or session not in found.numbers:
             if not adopt or (client_id, session) in self._adopted:
-                return Standing.EXPIRED
+                return RequestStatus.EXPIRED
             if found is None:
-                return Standing.NEW
+                return RequestStatus.NEW
         if serial in found.replies:
-            return Standing.REPLIED
+            return RequestStatus.REPLIED
         if serial > found.floor or (replay and _hole_of(found, serial) is not None):
-            return Standing.NEW
-        return Standing.ACKNOWLEDGED
+            return RequestStatus.NEW
+        return RequestStatus.ACKNOWLEDGED
 
     def follows(self, client_id: str, serial: int, acknowledged: int) -> bool:
         """Whether all of the client's earlier requests have been answered."""
@@ -187,8 +187,8 @@ class Sessions:
         floor, replies = (found.floor, found.replies) if found is not None else (0, {})
         return all(map(replies.__contains__, range(max(floor, acknowledged) + 1, serial)))
 
-    def kept(self, client_id: str, serial: int) -> Kept:
-        """The reply to a request that :meth:`look` says is ``REPLIED``."""
+    def cached_reply(self, client_id: str, serial: int) -> CachedReply:
+        """The reply to a request that :meth:`classify` says is ``REPLIED``."""
         return self._sessions[client_id].replies[serial]
 
     # --- in log order -------------------------------------------------------------------------
@@ -205,7 +205,7 @@ class Sessions:
         for client_id in expired:
             self._end(client_id)
 
-    def put_back(self, at: int) -> bool:
+    def correct_clock(self, at: int) -> bool:
         """Correct the clock if it is too far ahead of this time to be right. True if it was."""
         wrong = self.clock - at > 1000 * CLOCK_AHEAD_SECONDS
         if wrong:
@@ -228,10 +228,10 @@ class Sessions:
         serial: int,
         acknowledged: int,
         at: int,
-        kept: Kept,
+        kept: CachedReply,
         adopt: bool = False,
         replay: bool = False,
-    ) -> Kept:
+    ) -> CachedReply:
         """Record a logged request, and cache its reply if it is new.
 
         The host calls this before it appends and replicas when they apply, so their tables agree.
@@ -242,10 +242,10 @@ class Sessions:
         Returns:
             The answer for the sender.
         """
-        standing = self.look(client_id, session, serial, at=at, adopt=adopt, replay=replay)
+        standing = self.classify(client_id, session, serial, at=at, adopt=adopt, replay=replay)
         self.advance(at)
-        if standing is Standing.EXPIRED:
-            return Kept(error=EXPIRED)
+        if standing is RequestStatus.EXPIRED:
+            return CachedReply(error=EXPIRED)
         found = self._use(client_id, session)
         if adopt:
             self._adopted[client_id, session] = None
@@ -256,12 +256,12 @@ class Sessions:
             if len(found.numbers) > SESSION_NUMBERS:
                 del found.numbers[1]
         answer = kept
-        if standing is Standing.REPLIED:
+        if standing is RequestStatus.REPLIED:
             answer = found.replies[serial]
-        elif standing is Standing.ACKNOWLEDGED:
-            answer = Kept(error=ACKNOWLEDGED)
+        elif standing is RequestStatus.ACKNOWLEDGED:
+            answer = CachedReply(error=ACKNOWLEDGED)
         self._raise_floor(found, min(acknowledged, serial - 1))
-        if standing is Standing.NEW:
+        if standing is RequestStatus.NEW:
             self._keep(found, serial, kept)
         return answer
 
@@ -320,7 +320,9 @@ class Sessions:
         sessions: dict[str, _Session] = {}
         saved = msgspec.convert([_upgrade(item) for item in data["sessions"]], list[_Saved])
         for client_id, numbers, used, floor, holes, replies in saved:
-            kept = {serial: Kept(payload=value, error=error) for serial, value, error in replies}
+            kept = {
+                serial: CachedReply(payload=value, error=error) for serial, value, error in replies
+            }
             if kept and min(kept) <= floor:
                 raise ValueError("a session keeps a reply that is acknowledged")
             sessions[client_id] = _Session(
@@ -350,7 +352,7 @@ class Sessions:
             self._end(next(iter(self._sessions)))
         return found
 
-    def _keep(self, session: _Session, serial: int, kept: Kept) -> None:
+    def _keep(self, session: _Session, serial: int, kept: CachedReply) -> None:
         self._raise_floor(session, serial - SESSION_REPLIES)
         if serial <= session.floor:
             _fill(session, serial)
@@ -431,7 +433,7 @@ def _fill(session: _Session, serial: int) -> None:
     session.holes[place : place + 1] = [part for part in parts if part[0] <= part[1]]
 
 
-def _weight(kept: Kept) -> int:
+def _weight(kept: CachedReply) -> int:
     """The length of ``[payload, error]`` as JSON."""
     error = len("null") if kept.error is None else payload.weight(_failure_json(kept.error))
     return payload.weight(kept.payload) + error + len("[,]")

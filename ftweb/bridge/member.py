@@ -12,16 +12,16 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.replica.bootstrap import RecordFiles, tell_of_saved
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol.proof import Verifier
-from ftweb.rejoin.genesis import Genesis
+from ftweb.rejoin.genesis import AppIdentity
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import prepare
 from ftweb.relay.connection import Registry
-from ftweb.relay.identity import Here, Hosting
+from ftweb.relay.identity import Hosting, RelayInfo
 from ftweb.relay.relay import Relay
 from ftweb.replica.checker import Checker
 from ftweb.replica.driver import drive
 from ftweb.replica.replica import Clock, Replica
-from ftweb.replica.storage import Switching
+from ftweb.replica.storage import SwitchableStorage
 
 _log = logging.getLogger(__name__)
 
@@ -39,14 +39,14 @@ class Member:
         *,
         config: BridgeConfig,
         storage: SqliteStorage,
-        here: Here,
+        here: RelayInfo,
         registry: Registry,
         verifier: Verifier,
         on_hosting: Callable[[Hosting], None],
         on_links: Callable[[], None],
     ) -> None:
         loop = asyncio.get_running_loop()
-        genesis = Genesis(
+        genesis = AppIdentity(
             guid=config.guid,
             name=config.name,
             bundle=here.bundle,
@@ -55,7 +55,7 @@ class Member:
         )
         records = RecordFiles(storage, genesis, config.data_dir)
         start = prepare(storage, records, has_app=config.app_dir is not None)
-        switching = Switching(storage)
+        switching = SwitchableStorage(storage)
         self.replica = Replica(
             node_id=start.node_id,
             storage=switching,

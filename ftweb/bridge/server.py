@@ -46,7 +46,7 @@ from ftweb.mdns.publisher import host_name
 from ftweb.protocol.proof import Verifier
 from ftweb.protocol.tokens import code_of
 from ftweb.relay.connection import Registry
-from ftweb.relay.identity import Here, Hosting
+from ftweb.relay.identity import Hosting, RelayInfo
 
 _log = logging.getLogger(__name__)
 
@@ -146,7 +146,7 @@ class _Bridge:
             names=[host_name(config.name).rstrip("."), *_names(config.host), *config.names],
             fronted=config.fronted,
         )
-        here = Here(
+        here = RelayInfo(
             bridge=config.bridge_id,
             device_id=config.bridge_id,
             name=config.name,

@@ -29,7 +29,7 @@ from ftweb.simulation.schedule import shrink
 from ftweb.simulation.schedule.campus import Campus
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.schedule.run import Result, run
-from ftweb.simulation.schedule.runner import Summary, load_app, plan_for, run_many
+from ftweb.simulation.schedule.runner import Totals, load_app, plan_for, run_many
 
 VIOLATED = 1
 SHOWN = 10
@@ -97,7 +97,7 @@ def simulate_campus(bridges: int, clients: int, *, seed: int, as_json: bool) -> 
     return VIOLATED if report["violation"] else 0
 
 
-def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Summary:
+def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Totals:
     columns = (
         TextColumn("{task.description}"),
         BarColumn(),
@@ -132,9 +132,7 @@ def _smallest(result: Result, app: App, sleeping: bool) -> Plan:
     )
 
 
-def _tell(
-    summary: Summary, options: SimulateOptions, smallest: Plan | None, seconds: float
-) -> None:
+def _tell(summary: Totals, options: SimulateOptions, smallest: Plan | None, seconds: float) -> None:
     share = max(1, summary.schedules) / 100
     click.echo(
         f"{summary.schedules} schedules (seeds {options.seed} to"

@@ -15,7 +15,7 @@ An ASGI middleware around the app. Rules:
   when two epochs meet, only if that changed something and no credentials were in the request or
   its response. Other requests are not replayed: without their credentials they would run as a
   different user. The client's address is not kept, since nobody could vouch for it
-  (:mod:`ftweb.app.asked`).
+  (:mod:`ftweb.app.provenance`).
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from ftweb.app import Effect, Replied, SessionOpened
-from ftweb.app.asked import HTTP_DEVICE
+from ftweb.app.provenance import HTTP_DEVICE
 from ftweb.app.server import HTTP_CLIENT
 from ftweb.limits import HTTP_KEYS_PER_HOUR
 from ftweb.protocol.frames import Forward, Source

@@ -58,9 +58,9 @@ from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
 from ftweb.protocol.types import Duration as Duration
 from ftweb.protocol.types import Failure as Failure
+from ftweb.protocol.types import FinalPosition as FinalPosition
+from ftweb.protocol.types import FinalPositions as FinalPositions
 from ftweb.protocol.types import Id as Id
-from ftweb.protocol.types import Left as Left
-from ftweb.protocol.types import LeftEpochs as LeftEpochs
 from ftweb.protocol.types import OwnProof, Url
 from ftweb.protocol.types import Secret as Secret
 from ftweb.protocol.types import Source as Source
@@ -310,7 +310,7 @@ class NodeUp(_Frame, frozen=True, tag="node_up"):
     """The node's epoch; 0 if it has none yet."""
     leads: Leads | None = None
     """Lets a bridge that is not a member yet find the leader and send it the directory."""
-    left: LeftEpochs = []
+    left: FinalPositions = []
     """The epochs that it has left, oldest first."""
     reaches: Reached = []
     """The other members to which it has an open data channel."""
@@ -321,7 +321,7 @@ class NodeUpdate(_Frame, frozen=True, tag="node_update"):
     visible: bool
     epoch: Count = 0
     leads: Leads | None = None
-    left: LeftEpochs = []
+    left: FinalPositions = []
     reaches: Reached = []
 
 
@@ -336,7 +336,7 @@ class NodeDown(_Frame, frozen=True, tag="node_down"):
     reason: Literal["leaving", "stuck", "crashed"]
     request: RequestId | None = None
     """The request that its handler was running, which must not run again."""
-    left: LeftEpochs = []
+    left: FinalPositions = []
 
 
 class NodeInfo(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -367,7 +367,7 @@ class Directory(_Frame, frozen=True, tag="directory"):
     nodes: list[NodeInfo]
     epoch: Count = 0
     """The sender's epoch. The listed bridges count as present only in that epoch."""
-    left: list[Left] = []
+    left: list[FinalPosition] = []
     """Reports from voters that were unaccounted for when the epoch began."""
     clock: Count = 0
     """The laptop's time in milliseconds since 1970, for a while after its bridge has started. A
@@ -423,11 +423,11 @@ class Recalled(_Frame, frozen=True, tag="recalled"):
     """This is the final piece."""
     whole: bool = False
     """The answer is complete. It may not be if the node joined from a snapshot."""
-    left: Left | None = None
+    left: FinalPosition | None = None
     """The node's final position. Only in the first piece that it sends unasked."""
 
 
-class Told(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+class EarlierReply(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """What a client was told in an epoch that was given up."""
 
     payload: Any = None
@@ -448,7 +448,7 @@ class Forward(_Frame, frozen=True, tag="forward"):
     proof: OwnProof = ""
     refuse: Failure | None = None
     """Do not run the handler: commit this error as the reply (see ``handler_timeout``)."""
-    replay: Told | None = None
+    replay: EarlierReply | None = None
     """Set for a request replayed from another epoch: the answer that it got there."""
     after: RequestId | None = None
     """The replayed request before this one, which the host must run first."""
@@ -559,7 +559,7 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     """How many of them have a presenter's page open."""
     history: Summary | None = None
     """Used to decide which epoch survives (:mod:`ftweb.epochs`)."""
-    left: list[Left] = []
+    left: list[FinalPosition] = []
     """As in ``directory``."""
 
 

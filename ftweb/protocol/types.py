@@ -59,7 +59,7 @@ class Source(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     presenter: bool = False
 
 
-class Left(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+class FinalPosition(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """A node has left an epoch for good: it has ended, or follows another one by now."""
 
     node: Id
@@ -71,5 +71,5 @@ class Left(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The voters in that log's last configuration."""
 
 
-LeftEpochs = Annotated[list[Left], msgspec.Meta(max_length=LEFT_EPOCHS + 1)]
+FinalPositions = Annotated[list[FinalPosition], msgspec.Meta(max_length=LEFT_EPOCHS + 1)]
 """The extra item is for the epoch in which a node ends."""

@@ -5,7 +5,7 @@
     life         a bridge's state machine: when it begins an epoch, or joins another
     restart      prepares a bridge's storage for its start
     genesis      builds the first entries of a history, or of a new epoch
-    leavers      tracks the nodes that have left an epoch
+    departures      tracks the nodes that have left an epoch
     resignation  decides whether those prove that the epoch is over
     tab_epochs   lets tabs begin an epoch when no bridge is left
     recall       recovers requests that only tabs have

@@ -9,8 +9,8 @@
    the old epoch, all requests in the saved log go into the new epoch's journal
    (:mod:`ftweb.app.lineage`).
 4. Other bridges may continue the old epoch. So may tabs, over data channels, if enough voters are
-   neither this bridge nor known to have left (:class:`ftweb.app.lineage.Rest`). Count who has left
-   to know whether the old epoch can still commit. After REST_SECONDS without an entry it is
+   neither this bridge nor known to have left (:class:`ftweb.app.lineage.OpenEpoch`). Count who has
+   left to know whether the old epoch can still commit. After REST_SECONDS without an entry it is
    presumed dead.
 5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
    be given from another device.
@@ -29,11 +29,11 @@ from typing import Any
 import msgspec
 
 from ftweb.app import Machine, Sent, commands
-from ftweb.app.lineage import Replayable, Rest
+from ftweb.app.lineage import OpenEpoch, Replayable
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
-from ftweb.limits import REST_SECONDS
-from ftweb.protocol.frames import Left
+from ftweb.limits import OPEN_EPOCH_SECONDS
+from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
 from ftweb.raft.configuration import from_data, to_data
 from ftweb.raft.snapshot import build
@@ -44,7 +44,7 @@ _FIRST_TERM = 1
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Genesis:
+class AppIdentity:
     """What a history begins with."""
 
     guid: str
@@ -56,16 +56,16 @@ class Genesis:
     """The persistent id of the bridge that begins; empty if a tab does."""
 
 
-def beginning(
+def build_epoch(
     saved: Saved | None,
-    genesis: Genesis,
+    genesis: AppIdentity,
     *,
     epoch: int,
     node_id: NodeId,
     at: float,
     new_machine: Callable[[], Machine] = Machine,
     own: Collection[str] = (),
-    left: Iterable[Left] = (),
+    left: Iterable[FinalPosition] = (),
     earlier: Sequence[Replayable] = (),
 ) -> Saved:
     """Build a new epoch's initial replica (rules 1 to 6), without side effects.
@@ -95,15 +95,15 @@ def beginning(
         term, index = end_of(saved)
         base = first_index(index, epoch)
         machine.applied_index = base
-        rest: Rest | None = rest_of(saved, own=own, left=left)
-        if at - machine.clock > 1000 * REST_SECONDS:
-            machine.lineage.forget_rests()
-            rest = None
+        old: OpenEpoch | None = open_epoch_of(saved, own=own, left=left)
+        if at - machine.clock > 1000 * OPEN_EPOCH_SECONDS:
+            machine.lineage.forget_open_epochs()
+            old = None
         elif before := last_configurations(saved):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
-        machine.sessions.put_back(int(at))
+        machine.sessions.correct_clock(int(at))
         machine.lineage.fork(
-            Fork(epoch=saved.epoch, term=term, index=index, base=base), genesis.bridge, rest
+            Fork(epoch=saved.epoch, term=term, index=index, base=base), genesis.bridge, old
         )
         snapshot = build(
             last_index=base,
@@ -121,7 +121,7 @@ def beginning(
     )
 
 
-def _first(genesis: Genesis, configuration: Configuration, at: float) -> tuple[Entry, Entry]:
+def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tuple[Entry, Entry]:
     command = commands.genesis(
         guid=genesis.guid,
         name=genesis.name,
@@ -188,10 +188,12 @@ def last_configurations(saved: Saved) -> list[Configuration]:
     return found[-2:]
 
 
-def rest_of(saved: Saved, *, own: Collection[str] = (), left: Iterable[Left] = ()) -> Rest:
+def open_epoch_of(
+    saved: Saved, *, own: Collection[str] = (), left: Iterable[FinalPosition] = ()
+) -> OpenEpoch:
     """Work out who may still be running the saved epoch (rule 4)."""
     term, index = end_of(saved)
-    rest = Rest(
+    old = OpenEpoch(
         epoch=saved.epoch,
         term=term,
         index=index,
@@ -199,8 +201,8 @@ def rest_of(saved: Saved, *, own: Collection[str] = (), left: Iterable[Left] = (
         gone=list(own),
     )
     for one in left:
-        rest = rest.without(one)
-    return rest
+        old = old.without(one)
+    return old
 
 
 def end_of(saved: Saved) -> tuple[int, int]:

@@ -42,20 +42,20 @@ from typing import Final, Protocol
 import msgspec
 
 from ftweb.app import Effect, Replied, Sent
-from ftweb.app.asked import Verifier
 from ftweb.app.lineage import Replayable
-from ftweb.epochs import Summary, Verdict, begins, common_ancestor, is_awaited, judge, may_be
+from ftweb.app.provenance import ProofVerifier
+from ftweb.epochs import Summary, Verdict, begins, common_ancestor, is_awaited, is_plausible, judge
 from ftweb.errors import FtwebError, StorageError
 from ftweb.limits import ARRIVE_SECONDS, LATE_SECONDS, LISTEN_SECONDS, QUORUM_LOSS_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
+from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.genesis import unreleased
-from ftweb.rejoin.leavers import Leavers
 from ftweb.rejoin.recall import Connection
 from ftweb.rejoin.replay import Replay
-from ftweb.rejoin.restart import Records, Start
+from ftweb.rejoin.restart import Records, Startup
 from ftweb.replica.replica import Replica
-from ftweb.replica.storage import Saved, Switching
+from ftweb.replica.storage import Saved, SwitchableStorage
 
 _log = logging.getLogger(__name__)
 
@@ -125,7 +125,7 @@ class Relaying(Protocol):
     def reach(self) -> Voters: ...
 
     @property
-    def leavers(self) -> Leavers: ...
+    def departures(self) -> Departures: ...
 
     def histories(self) -> Sequence[Summary]:
         """The histories of the other reachable bridges, nearest first."""
@@ -174,7 +174,7 @@ class NoEpochLife:
 
     def attach(self, relay: Relaying) -> None: ...
 
-    def notice(self) -> None: ...
+    def review_soon(self) -> None: ...
 
     def applied(self, effects: Sequence[Effect]) -> None: ...
 
@@ -212,11 +212,11 @@ class EpochLife:
         self,
         *,
         bridge: str,
-        start: Start,
-        storage: Switching,
+        start: Startup,
+        storage: SwitchableStorage,
         records: Records,
         replica: Replica,
-        verifier: Verifier,
+        verifier: ProofVerifier,
         loop: asyncio.AbstractEventLoop,
         continues: bool,
     ) -> None:
@@ -246,9 +246,9 @@ class EpochLife:
         self._relay = relay
         if self._start.before is not None:
             earlier = [one for one in self._records.own_nodes() if one != self._start.node_id]
-            relay.leavers.ended(earlier, self._start.before)
+            relay.departures.ended(earlier, self._start.before)
         self._enter(self.phase)
-        self.notice()
+        self.review_soon()
 
     def close(self) -> None:
         """Stop the timer."""
@@ -277,7 +277,7 @@ class EpochLife:
 
     # --- events -------------------------------------------------------------------------------
 
-    def notice(self) -> None:
+    def review_soon(self) -> None:
         """Schedule a review after a change in the other bridges, the nodes or the replica.
 
         A review may restart the replica, so it must not run during the replica's turn.
@@ -289,7 +289,7 @@ class EpochLife:
         if self.replaying:
             self._replay.applied(effects)
             if Replied in map(type, effects):
-                self.notice()
+                self.review_soon()
 
     def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
         """Queue requests that a tab recalls. False if they must be recalled again."""
@@ -298,19 +298,19 @@ class EpochLife:
         caught_up = not isinstance(self.phase, Joining)
         saved = self._replay.add_recalled(connection, items, caught_up=caught_up)
         self._enter(self.phase)
-        self.notice()
+        self.review_soon()
         return saved
 
     def overrule(self) -> None:
         """Leave the present epoch, whose leader cannot be believed."""
         self._overruled.add(self._replica.epoch)
-        self.notice()
+        self.review_soon()
 
     def stop_waiting(self) -> None:
         """A presenter wants to continue without the voters that cannot be reached."""
         if not self._relay.reach.has_quorum():
             self._forced = self._replica.epoch
-            self.notice()
+            self.review_soon()
 
     # --- transitions --------------------------------------------------------------------------
 
@@ -346,22 +346,22 @@ class EpochLife:
         if self._firm_by is not None and not isinstance(phase, Joining):
             self._review_hold(self._firm_by, now)
         if isinstance(phase, Joining):
-            return self._join(phase, now)
+            return self._continue_join(phase, now)
         mine = self.summary()
         if not mine.epoch:
             return Running()  # a newcomer joins the first leader that contacts it
         if mine.epoch in self._overruled:
             self._replica.turn()  # it takes the entries that came before the refused one
-            return self._begin(hold=True)
+            return self._begin_epoch(hold=True)
         others = self._others(mine)
-        if (goal := _best_goal(mine, others)) is not None and self._leave(mine, goal):
+        if (goal := _best_goal(mine, others)) is not None and self._start_join(mine, goal):
             claimed = goal not in self._relay.histories()
             return Joining(goal, claimed, since=now, seen=now)
         if (resigned := self._proof(mine, others)) is not None:
             _log.info("Enough voters have resigned; continuing in a new epoch.")
-            return self._begin(resigned, hold=True)
-        if self._waits_in_vain(phase, mine, others, now):
-            return self._begin()
+            return self._begin_epoch(resigned, hold=True)
+        if self._gives_up_on_voters(phase, mine, others, now):
+            return self._begin_epoch()
         self._continue_replay(now)
         if isinstance(phase, Listening) and not (mine.quorum and self._replica.node.is_current):
             return phase
@@ -392,7 +392,7 @@ class EpochLife:
         claims = [
             claim
             for claim in (() if self._misled else self._relay.claims())
-            if may_be(claim, mine)
+            if is_plausible(claim, mine)
             and (claim.epoch == mine.epoch or common_ancestor(mine, claim) not in self._overruled)
         ]
         return [*self._relay.histories(), *claims]
@@ -409,10 +409,10 @@ class EpochLife:
 
     # --- beginning an epoch -------------------------------------------------------------------
 
-    def _proof(self, mine: Summary, others: list[Summary]) -> list[frames.Left] | None:
+    def _proof(self, mine: Summary, others: list[Summary]) -> list[frames.FinalPosition] | None:
         """The resignations on which an epoch may begin now. Asks for more if that would help."""
         reach, own = self._relay.reach, self._replica.position()
-        resigned = self._relay.leavers.resigned(own.epoch)
+        resigned = self._relay.departures.resigned(own.epoch)
         if not any(left.node in own.voters for left in resigned):
             return None
         present = reach.answering()
@@ -422,7 +422,7 @@ class EpochLife:
             return resignation.proof(own, resigned) if shrinks and alone else None
         known = {self._bridge, *(other.bridge for other in self._relay.histories())}
         firm = known.issuperset(self._replica.machine.lineage.bridges)
-        if not (firm or self._continues) or not self._is_to_begin(mine, others):
+        if not (firm or self._continues) or not self._goes_first(mine, others):
             return None
         found = resignation.proof(own, resigned)
         if found is None and resignation.would_prove(own, resigned, present):
@@ -432,7 +432,7 @@ class EpochLife:
             self._wake(REVIEW_SECONDS)
         return found
 
-    def _waits_in_vain(
+    def _gives_up_on_voters(
         self, phase: Phase, mine: Summary, others: list[Summary], now: float
     ) -> bool:
         """Whether to begin an epoch although the voters may be continuing elsewhere."""
@@ -450,7 +450,7 @@ class EpochLife:
                 return False
             if not (self._continues or is_awaited(mine, self._relay.histories())):
                 return False
-            if not self._is_to_begin(mine, others):
+            if not self._goes_first(mine, others):
                 return False
         _log.warning(
             "Most voters have gone; continuing without them, in a new epoch. %s",
@@ -458,14 +458,16 @@ class EpochLife:
         )
         return True
 
-    def _is_to_begin(self, mine: Summary, others: list[Summary]) -> bool:
+    def _goes_first(self, mine: Summary, others: list[Summary]) -> bool:
         """Whether no other bridge or group goes first. A member that still claims to lead with a
         quorum does not count: it notices the loss later than this bridge."""
         members = self._replica.status.members
         rivals = [one for one in others if one.bridge not in members or one.epoch != mine.epoch]
         return begins(msgspec.structs.replace(mine, quorum=False), rivals)
 
-    def _begin(self, left: Sequence[frames.Left] | None = None, *, hold: bool = False) -> Phase:
+    def _begin_epoch(
+        self, left: Sequence[frames.FinalPosition] | None = None, *, hold: bool = False
+    ) -> Phase:
         """Begin an epoch from the saved replica.
 
         Args:
@@ -475,7 +477,7 @@ class EpochLife:
         replica, restarted = self._replica, isinstance(self.phase, Listening | Joining)
         node_id = self._records.new_node_id() if restarted else replica.node_id
         epoch = replica.epoch
-        earlier = [one for one in self._relay.leavers.said if left is None or one.epoch != epoch]
+        earlier = [one for one in self._relay.departures.said if left is None or one.epoch != epoch]
         first = self._records.next_epoch(node_id, [*earlier, *(left or ())])
         messages = [] if restarted else unreleased(replica)
         if hold and not self._continues and not replica.machine.lineage.provisional:
@@ -489,7 +491,7 @@ class EpochLife:
 
     # --- joining another epoch ----------------------------------------------------------------
 
-    def _leave(self, mine: Summary, goal: Summary) -> bool:
+    def _start_join(self, mine: Summary, goal: Summary) -> bool:
         """Start a new replica in the other epoch, with a new node id: the old node has voted
         elsewhere. Returns False if this bridge must stay apart."""
         if judge(mine, goal) is Verdict.ASIDE:
@@ -515,42 +517,44 @@ class EpochLife:
         self._relay.tell()
         return True
 
-    def _join(self, phase: Joining, now: float) -> Phase:
+    def _continue_join(self, phase: Joining, now: float) -> Phase:
         replica, goal = self._replica, phase.goal
         if goal.epoch in self._overruled:
-            return self._go_back(phase)
+            return self._abort_join(phase)
         if replica.machine.guid and replica.epoch == goal.epoch and replica.node.is_current:
             if phase.claimed and self._replay.has_forgery(replica.machine.lineage.journal):
-                return self._go_back(phase)  # it came in a snapshot, past the relay's check
-            return self._arrive(phase, now)
+                return self._abort_join(phase)  # it came in a snapshot, past the relay's check
+            return self._finish_join(phase, now)
         if any(other.epoch == goal.epoch for other in self._others(self.summary())):
             phase = replace(phase, seen=now)
         patience = ARRIVE_SECONDS * (1 if phase.claimed else 4)
         if now - phase.since > patience or now - phase.seen > ARRIVE_SECONDS:
-            return self._go_back(phase)
+            return self._abort_join(phase)
         return phase
 
-    def _arrive(self, phase: Joining, now: float) -> Phase:
+    def _finish_join(self, phase: Joining, now: float) -> Phase:
         try:
             self._storage.arrive(self._replay.as_json())
         except StorageError as error:
             _log.error("%s", error.message)
             return phase  # the old replica stays until a later attempt succeeds
-        if not (self._continues or self._replay.backlog or self._replica.machine.lineage.rests):
+        if not (
+            self._continues or self._replay.backlog or self._replica.machine.lineage.open_epochs
+        ):
             self._firm_by = now + FIRM_SECONDS
         self.phase = Replaying()
         self._relay.tell()
-        self.notice()
+        self.review_soon()
         return self.phase
 
-    def _go_back(self, phase: Joining) -> Phase:
+    def _abort_join(self, phase: Joining) -> Phase:
         """Tabs that continued without this bridge follow it after a while, and hand in what they
         have."""
         _log.warning("The others cannot be joined; continuing from this bridge's own data.")
         self._storage.give_up()
         self._misled |= phase.claimed
         self._replay.reload()  # the restored machine has the requests of its own journal
-        following = self._begin()
+        following = self._begin_epoch()
         self._relay.replace_nodes()
         self._relay.tell()
         return following

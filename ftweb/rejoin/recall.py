@@ -55,13 +55,13 @@ class Connection(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class _Asked:
-    left: frames.Left
+class _PendingRecall:
+    left: frames.FinalPosition
     unasked: bool = False
     """The node is handing in its requests as it ends (rule 4)."""
 
 
-class Recalling:
+class RequestRecovery:
     """Asks nodes for missing requests and processes their answers.
 
     Args:
@@ -78,11 +78,11 @@ class Recalling:
     ) -> None:
         self._forks = forks
         self._take = take
-        self._asked: WeakKeyDictionary[Connection, _Asked] = WeakKeyDictionary()
+        self._asked: WeakKeyDictionary[Connection, _PendingRecall] = WeakKeyDictionary()
         self._have: dict[int, tuple[int, int]] = {}
         """Epoch → the (term, index) up to which it has been recovered."""
 
-    def note(self, connection: Connection, told: Sequence[frames.Left]) -> None:
+    def note(self, connection: Connection, told: Sequence[frames.FinalPosition]) -> None:
         """Handle a node's reports of the epochs that it left, oldest first (rule 1)."""
         left = told[-1] if told else None  # a node retains only the last one's entries
         if left is None or connection.node is None:
@@ -94,10 +94,10 @@ class Recalling:
         asked = self._asked.get(connection)
         if asked is not None and (asked.left == left or asked.unasked):
             return  # already asked, or in the middle of handing in
-        self._asked[connection] = _Asked(left)
+        self._asked[connection] = _PendingRecall(left)
         connection.send(frames.Recall(epoch=left.epoch, term=term, index=index))
 
-    def _had(self, left: frames.Left) -> tuple[int, int] | None:
+    def _had(self, left: frames.FinalPosition) -> tuple[int, int] | None:
         """This branch's last entry of that epoch; (0, 0) if it is not an ancestor. None means not
         known yet, and :meth:`ftweb.relay.nodes.Nodes.recall` retries later."""
         forks = self._forks()
@@ -106,7 +106,7 @@ class Recalling:
         here = (fork for fork in forks if fork.epoch == left.epoch)
         return next(((fork.term, fork.index) for fork in here), (0, 0))
 
-    def _is_known(self, left: frames.Left) -> bool:
+    def _is_known(self, left: frames.FinalPosition) -> bool:
         """Rule 3."""
         return (left.term, left.index) <= self._have.get(left.epoch, (0, 0))
 
@@ -119,7 +119,7 @@ class Recalling:
         """
         asked = self._asked.get(connection)
         if frame.left is not None:
-            asked = self._asked[connection] = _Asked(frame.left, unasked=True)
+            asked = self._asked[connection] = _PendingRecall(frame.left, unasked=True)
         if asked is None or asked.left.epoch != frame.epoch:
             return
         left = asked.left

@@ -3,7 +3,7 @@
 1. They go to the host in order, REPLAY_WINDOW at a time, with their clients' ids and serials.
 2. A request is done when the bridge's replica has its result and, if the result has changed, the
    client's new answer has been released.
-3. Only requests with a valid proof are replayed (:mod:`ftweb.app.asked`).
+3. Only requests with a valid proof are replayed (:mod:`ftweb.app.provenance`).
 4. The backlog is saved, so a replay survives restarts and further merges.
 """
 
@@ -15,9 +15,9 @@ from itertools import islice, takewhile
 
 import msgspec
 
-from ftweb.app import Effect, Outcome, payload
-from ftweb.app.asked import Verifier, who_asked
+from ftweb.app import ChangedReply, Effect, payload
 from ftweb.app.lineage import Replayable
+from ftweb.app.provenance import ProofVerifier, verified_sender
 from ftweb.errors import LimitError, StorageError
 from ftweb.limits import COMMAND_BYTES, PENDING_CHARS, REPLAY_SECONDS, REPLAY_WINDOW
 from ftweb.protocol import codec, frames
@@ -35,7 +35,7 @@ type _Key = tuple[str, int]
 class Replay:
     """One bridge's backlog, and how far it has come with it."""
 
-    def __init__(self, durable: Durable, replica: Replica, verifier: Verifier) -> None:
+    def __init__(self, durable: Durable, replica: Replica, verifier: ProofVerifier) -> None:
         self._durable = durable
         self._replica = replica
         self._verifier = verifier
@@ -60,12 +60,12 @@ class Replay:
 
     def has_forgery(self, items: Sequence[Replayable]) -> bool:
         """Whether any of these requests lacks its sender's proof."""
-        return any(who_asked(item, self._verifier) is None for item in items)
+        return any(verified_sender(item, self._verifier) is None for item in items)
 
     def applied(self, effects: Sequence[Effect]) -> None:
         """Note the outcomes that an entry has released."""
         for effect in effects:
-            if isinstance(effect, Outcome):
+            if isinstance(effect, ChangedReply):
                 self._released.add((effect.client_id, effect.serial))
 
     def add_recalled(
@@ -165,7 +165,7 @@ class Replay:
     def _frame(self, item: Replayable) -> frames.Forward | None:
         """Build the frame that replays a request, without epoch and term. Returns None if the
         request is forged, invalid or too large, since it may come from a hostile host."""
-        source = who_asked(item, self._verifier)
+        source = verified_sender(item, self._verifier)
         if source is None:
             return None
         forward = frames.Forward(
@@ -177,7 +177,7 @@ class Replay:
             payload=item.request,
             proof=item.proof,
             refuse=item.error,
-            replay=frames.Told(payload=item.reply, error=item.error),
+            replay=frames.EarlierReply(payload=item.reply, error=item.error),
         )
         try:
             payload.check(item.request)

@@ -5,7 +5,7 @@ accepts nothing more in that epoch, and says where its log ended.
 
 1. A resignation counts like a vote in an election: only for a bridge whose log is at least as long.
    If the bridge and such voters are a majority, nothing that the bridge lacks was committed, or
-   ever will be (:class:`ftweb.app.lineage.Rest`). So the next epoch is firm and loses nothing.
+   ever will be (:class:`ftweb.app.lineage.OpenEpoch`). So the next epoch is firm and loses nothing.
 2. A longer log counts for nothing, and neither do the voters that it names. So a voter that lies
    has no more weight than its one vote.
 3. If every voter has resigned, nobody is left to wait for, even if their logs are longer. What the
@@ -17,28 +17,35 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from functools import reduce
 
-from ftweb.app.lineage import Rest
+from ftweb.app.lineage import OpenEpoch
 from ftweb.app.payload import SAFE_INTEGER
-from ftweb.protocol.frames import Left, Resign
+from ftweb.protocol.frames import FinalPosition, Resign
 
 
-def proof(own: Left, resigned: Sequence[Left]) -> list[Left] | None:
+def proof(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition] | None:
     """The resignations that end the epoch for a bridge whose log ends at ``own``; None if they are
     not enough."""
     behind = _not_longer(own, resigned)
-    if not _after(own, behind).lives:
+    if not _after(own, behind).may_commit:
         return behind
     everybody = {own.node, *(left.node for left in resigned)}.issuperset(own.voters)
-    return list(resigned) if everybody and not _after(own, resigned).lives else None
+    return list(resigned) if everybody and not _after(own, resigned).may_commit else None
 
 
-def would_prove(own: Left, resigned: Sequence[Left], present: Collection[str]) -> bool:
+def would_prove(
+    own: FinalPosition, resigned: Sequence[FinalPosition], present: Collection[str]
+) -> bool:
     """Whether the epoch would be over if the ``present`` voters resigned as well."""
-    theirs = [Left(node=node, epoch=own.epoch, term=own.term, index=own.index) for node in present]
+    theirs = [
+        FinalPosition(node=node, epoch=own.epoch, term=own.term, index=own.index)
+        for node in present
+    ]
     return proof(own, [*resigned, *theirs]) is not None
 
 
-def request(own: Left, resigned: Sequence[Left], present: Collection[str]) -> Resign:
+def request(
+    own: FinalPosition, resigned: Sequence[FinalPosition], present: Collection[str]
+) -> Resign:
     """What to ask of the ``present`` voters. One with a longer log keeps its vote, since it may yet
     win an election, unless no other voter is left to elect it (rule 3)."""
     if {own.node, *present, *(left.node for left in resigned)}.issuperset(own.voters):
@@ -46,10 +53,12 @@ def request(own: Left, resigned: Sequence[Left], present: Collection[str]) -> Re
     return Resign(epoch=own.epoch, term=own.term, index=own.index)
 
 
-def _not_longer(own: Left, resigned: Sequence[Left]) -> list[Left]:
+def _not_longer(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition]:
     return [left for left in resigned if (left.term, left.index) <= (own.term, own.index)]
 
 
-def _after(own: Left, resigned: Sequence[Left]) -> Rest:
-    rest = Rest(epoch=own.epoch, term=own.term, index=own.index, voters=own.voters, gone=[own.node])
-    return reduce(Rest.without, resigned, rest)
+def _after(own: FinalPosition, resigned: Sequence[FinalPosition]) -> OpenEpoch:
+    old = OpenEpoch(
+        epoch=own.epoch, term=own.term, index=own.index, voters=own.voters, gone=[own.node]
+    )
+    return reduce(OpenEpoch.without, resigned, old)

@@ -16,10 +16,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Protocol
 
-from ftweb.app.lineage import Rest
-from ftweb.protocol.frames import Left
+from ftweb.app.lineage import OpenEpoch
+from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import HardState, NodeId
-from ftweb.rejoin.genesis import last_configurations, rest_of
+from ftweb.rejoin.genesis import last_configurations, open_epoch_of
 from ftweb.replica.storage import Saved, Storage
 
 
@@ -32,7 +32,7 @@ class Records(Protocol):
     def own_nodes(self) -> list[str]:
         """This bridge's most recent node ids."""
 
-    def next_epoch(self, node_id: NodeId, left: Iterable[Left] = ()) -> Saved:
+    def next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
         """Build the start of the next epoch from the saved replica. Only its number is saved.
 
         Args:
@@ -45,16 +45,16 @@ class Records(Protocol):
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Start:
+class Startup:
     """How a bridge starts."""
 
     node_id: NodeId
     listens: bool
-    before: Rest | None
+    before: OpenEpoch | None
     """Where the saved log ended; None if nothing was saved."""
 
 
-def prepare(storage: Storage, records: Records, *, has_app: bool) -> Start:
+def prepare(storage: Storage, records: Records, *, has_app: bool) -> Startup:
     """Save what the replica starts from.
 
     Raises:
@@ -62,15 +62,15 @@ def prepare(storage: Storage, records: Records, *, has_app: bool) -> Start:
         LimitError: the app's initial state is too large.
     """
     saved, node_id = storage.load(), records.new_node_id()
-    listens = saved is not None and may_live_on(saved)
+    listens = saved is not None and may_have_continued(saved)
     if saved is not None and listens:
         term = saved.hard_state.term if saved.hard_state is not None else 0
         storage.save(Saved(epoch=saved.epoch, hard_state=HardState(term=term, vote=None)))
     elif saved is not None or has_app:
         storage.save(records.next_epoch(node_id))
-    return Start(node_id=node_id, listens=listens, before=rest_of(saved) if saved else None)
+    return Startup(node_id=node_id, listens=listens, before=open_epoch_of(saved) if saved else None)
 
 
-def may_live_on(saved: Saved) -> bool:
+def may_have_continued(saved: Saved) -> bool:
     """Whether a group may have continued without the bridge that saved this."""
     return any(len(configuration.voters) > 1 for configuration in last_configurations(saved))

@@ -28,7 +28,7 @@ from ftweb.epochs import LEAP, SALTS, generation_of, next_epoch
 from ftweb.limits import QUORUM_LOSS_SECONDS
 from ftweb.protocol import frames
 from ftweb.raft import Role, quorum
-from ftweb.rejoin.genesis import Genesis, beginning
+from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved, Storage
 
@@ -51,7 +51,7 @@ UNNOTICED_ENTRIES: Final = 1_000
 """How many entries the tabs may commit in the five seconds before they notice a silent bridge."""
 
 
-class Report(msgspec.Struct, frozen=True, kw_only=True):
+class LogEnd(msgspec.Struct, frozen=True, kw_only=True):
     """The body of both kinds of frames."""
 
     term: frames.Count
@@ -63,7 +63,7 @@ class Report(msgspec.Struct, frozen=True, kw_only=True):
 
 
 class TabEpochs:
-    """One tab's part. ``build`` is :func:`ftweb.rejoin.genesis.beginning`, or a simulator's."""
+    """One tab's part. ``build`` is :func:`ftweb.rejoin.genesis.build_epoch`, or a simulator's."""
 
     def __init__(
         self,
@@ -72,7 +72,7 @@ class TabEpochs:
         storage: Storage,
         loop: asyncio.AbstractEventLoop,
         device_id: str,
-        build: Callable[..., Saved] = beginning,
+        build: Callable[..., Saved] = build_epoch,
     ) -> None:
         self._replica = replica
         self._storage = storage
@@ -81,11 +81,11 @@ class TabEpochs:
         self._build = build
         self._timer: asyncio.TimerHandle | None = None
         self._leaderless_since: float | None = None
-        self._heard: dict[str, tuple[Report, float]] = {}
+        self._heard: dict[str, tuple[LogEnd, float]] = {}
         self._heard_since = 0.0
         self._unlinked_at: int | None = None
         """The commit index when the bridge was lost."""
-        self._begun: tuple[int, tuple[str, ...], Report] | None = None
+        self._begun: tuple[int, tuple[str, ...], LogEnd] | None = None
         """The epoch that this node has left for its own, the members there, and what to tell."""
 
     def linked(self, bridge: bool) -> None:
@@ -113,7 +113,7 @@ class TabEpochs:
         if frame.sender not in replica.status.members:
             return
         try:
-            report = msgspec.json.decode(frame.body, type=Report)
+            report = msgspec.json.decode(frame.body, type=LogEnd)
         except msgspec.MsgspecError as error:
             _log.warning("Dropped a frame: %s", error)
             return
@@ -137,8 +137,8 @@ class TabEpochs:
         replica, now = self._replica, self._loop.time()
         self._timer = None
         if self._leaderless_since is not None:
-            if self._is_to_begin(now - self._leaderless_since, now):
-                self._begin()
+            if self._goes_first(now - self._leaderless_since, now):
+                self._begin_epoch()
             else:
                 self._tell(STRANDED, replica.epoch, replica.status.members, self._report())
         if self._begun is not None:
@@ -150,10 +150,10 @@ class TabEpochs:
         if self._leaderless_since is not None or self._begun is not None:
             self._wake()
 
-    def _present(self, now: float) -> dict[str, Report]:
+    def _present(self, now: float) -> dict[str, LogEnd]:
         return {node: one for node, (one, at) in self._heard.items() if now - at <= HEAR_SECONDS}
 
-    def _is_to_begin(self, leaderless: float, now: float) -> bool:
+    def _goes_first(self, leaderless: float, now: float) -> bool:
         present, node = self._present(now), self._replica.node
         if all(report.device_id == self._device_id for report in present.values()):
             return False
@@ -164,14 +164,14 @@ class TabEpochs:
         gathered = now - self._heard_since >= HEAR_SECONDS
         return gathered and (node.last_term, node.last_index, node.id) > best
 
-    def _begin(self) -> None:
+    def _begin_epoch(self) -> None:
         replica, machine = self._replica, self._replica.machine
         if not machine.guid:
             return
         _log.warning("No bridge is left, and most voters have gone; continuing in a new epoch.")
         epoch = next_epoch(replica.epoch, int(replica.clock.jitter() * SALTS))
         self._begun = replica.epoch, replica.status.members, self._report(epoch)
-        genesis = Genesis(
+        genesis = AppIdentity(
             guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
         )
         lost_at = replica.node.commit_index if self._unlinked_at is None else self._unlinked_at
@@ -189,16 +189,16 @@ class TabEpochs:
         self._heard.clear()
         replica.begin(first, retain=True)
 
-    def _report(self, following: int = 0) -> Report:
+    def _report(self, following: int = 0) -> LogEnd:
         node = self._replica.node
-        return Report(
+        return LogEnd(
             term=node.last_term,
             index=node.last_index,
             device_id=self._device_id,
             next_epoch=following,
         )
 
-    def _tell(self, kind: str, epoch: int, members: tuple[str, ...], report: Report) -> None:
+    def _tell(self, kind: str, epoch: int, members: tuple[str, ...], report: LogEnd) -> None:
         own, body = self._replica.node_id, msgspec.Raw(msgspec.json.encode(report))
         for member in dict.fromkeys(members):
             if member != own:

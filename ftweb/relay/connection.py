@@ -32,7 +32,7 @@ from ftweb.limits import (
     SLOW_READER_BYTES,
 )
 from ftweb.protocol import codec
-from ftweb.protocol.frames import Error, Frame, Leads, Left, Source
+from ftweb.protocol.frames import Error, FinalPosition, Frame, Leads, Source
 from ftweb.relay.bucket import TokenBuckets
 from ftweb.relay.wire import Prepared, Wire
 
@@ -66,7 +66,7 @@ SILENT = 4408
 
 
 @dataclass(kw_only=True, slots=True)
-class NodeHere:
+class LocalNode:
     """The replica that runs behind a connection."""
 
     node_id: str
@@ -78,7 +78,7 @@ class NodeHere:
     """Its claim to lead, which the bridge's own replica may not know yet."""
     sockets: int = 0
     """How often its client has changed sockets since it came up."""
-    left: list[Left] = field(default_factory=list)
+    left: list[FinalPosition] = field(default_factory=list)
     """Its last position in each earlier epoch."""
     reaches: list[str] = field(default_factory=list)
     """The members to which it has a data channel."""
@@ -109,7 +109,7 @@ class Connection:
     addresses: tuple[str, ...] = ()
     """The addresses at which other devices reach it, as far as this relay can tell."""
     rtt: float = 0.0
-    node: NodeHere | None = None
+    node: LocalNode | None = None
     renewing: str = ""
     """The id of the node that it has been told to replace, until it does."""
     nodes_since: float = 0.0
@@ -148,7 +148,7 @@ class Connection:
         else:
             wire.write(prepared)
 
-    def brings_one(self, now: float) -> None:
+    def count_node_start(self, now: float) -> None:
         """Count a newly announced replica.
 
         Raises:
@@ -269,7 +269,7 @@ class Registry:
 
     # --- nodes ------------------------------------------------------------------------------
 
-    def add_node(self, connection: Connection, node: NodeHere) -> bool:
+    def add_node(self, connection: Connection, node: LocalNode) -> bool:
         """Register a connection's node; False if another client has that id (rule 3)."""
         holder = self._nodes.get(node.node_id)
         if holder is not None and holder is not connection:

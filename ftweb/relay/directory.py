@@ -8,7 +8,7 @@
    profile, since they end together.
 3. The directory lists the nodes of all bridges that can be reached. Each of the others reports at
    most LINK_NODES nodes: its members, then the best of the rest. Many bridges share GROUP_NODES.
-4. Benched devices (:mod:`ftweb.relay.referee`) are left out, as long as another tab is there.
+4. Benched devices (:mod:`ftweb.relay.disputes`) are left out, as long as another tab is there.
 5. One phone can invent hundreds of nodes. So the directory lists DIRECTORY_TABS of the tabs here,
    and goes to CLAIMANTS of those that claim to lead. Members come first, then addresses take turns.
 6. For CLOCK_SECONDS after its start, the bridge that runs the app adds the time. Tabs that went on
@@ -24,10 +24,10 @@ from typing import Final
 
 from ftweb.limits import CLAIMANTS, DIRECTORY_TABS, GROUP_NODES, LINK_NODES
 from ftweb.protocol import frames
-from ftweb.rejoin.leavers import Leavers
+from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay.connection import Connection, Registry
-from ftweb.relay.identity import Here
+from ftweb.relay.identity import RelayInfo
 from ftweb.relay.routes import Routes
 from ftweb.replica.replica import Replica
 
@@ -48,13 +48,13 @@ class NodeDirectory:
     def __init__(
         self,
         *,
-        here: Here,
+        here: RelayInfo,
         replica: Replica,
         registry: Registry,
         routes: Routes,
         loop: asyncio.AbstractEventLoop,
         to_own_node: Callable[[frames.Frame], None],
-        leavers: Leavers,
+        departures: Departures,
         life: EpochLife | NoEpochLife,
     ) -> None:
         self._bridge = here.bridge
@@ -65,26 +65,26 @@ class NodeDirectory:
         self._routes = routes
         self._loop = loop
         self._to_own_node = to_own_node
-        self._leavers = leavers
+        self._departures = departures
         self._life = life
         self._started_at = loop.time()
         self._timer: asyncio.TimerHandle | None = None
         self._sent_at = float("-inf")
-        self._benched: dict[str, asyncio.TimerHandle] = {}
+        self._banned: dict[str, asyncio.TimerHandle] = {}
 
     def close(self) -> None:
         """Stop the timers."""
-        for timer in (self._timer, *self._benched.values()):
+        for timer in (self._timer, *self._banned.values()):
             if timer is not None:
                 timer.cancel()
 
-    def bench(self, device_id: str, seconds: float) -> None:
+    def ban(self, device_id: str, seconds: float) -> None:
         """Leave a device out of the directory for a while (rule 4)."""
-        if device_id not in self._benched:
-            self._benched[device_id] = self._loop.call_later(seconds, self._pardon, device_id)
+        if device_id not in self._banned:
+            self._banned[device_id] = self._loop.call_later(seconds, self._end_ban, device_id)
 
-    def _pardon(self, device_id: str) -> None:
-        del self._benched[device_id]
+    def _end_ban(self, device_id: str) -> None:
+        del self._banned[device_id]
         self.changed()
 
     def changed(self) -> None:
@@ -104,7 +104,7 @@ class NodeDirectory:
         directory = frames.Directory(
             nodes=here + elsewhere,
             epoch=self._replica.epoch,
-            left=self._leavers.wanted(),
+            left=self._departures.wanted(),
             clock=int(self._replica.clock.wall()) if tells_time else 0,
         )
         self._to_own_node(directory)
@@ -150,8 +150,8 @@ class NodeDirectory:
 
     def _here(self) -> list[frames.NodeInfo]:
         pages = [page for page in self._registry.nodes() if not page.wire.closing]
-        if self._benched:
-            pages = [page for page in pages if page.device_id not in self._benched] or pages
+        if self._banned:
+            pages = [page for page in pages if page.device_id not in self._banned] or pages
         tabs = [self._info(page) for page in self._at_most(DIRECTORY_TABS, pages)]
         return [self._own(), *tabs] if self._bridge else tabs
 

@@ -38,7 +38,7 @@ DEVICE_CHARS: Final = 12
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Here:
+class RelayInfo:
     """What a relay reports about itself. Its node id comes from its replica."""
 
     bridge: str
@@ -78,7 +78,7 @@ class Hosting(Record, frozen=True, kw_only=True):
     quorum: bool
 
 
-def welcome(here: Here, connection: Connection, *, node_id: str) -> frames.Welcome:
+def welcome(here: RelayInfo, connection: Connection, *, node_id: str) -> frames.Welcome:
     """The answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
         version=frames.PROTOCOL_VERSION,
@@ -110,7 +110,7 @@ def participants(registry: Registry, others: Sequence[frames.LinkState]) -> int:
 
 
 def bridges(
-    here: Here, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
+    here: RelayInfo, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
 ) -> list[frames.BridgeAddress]:
     """The reachable bridges to list for clients, this one first.
 

@@ -51,7 +51,7 @@ LATEST_SECONDS: Final = 1.0
 """Bounds of the time between two reviews. There are none while no page waits."""
 
 
-class _Shape(IntEnum):
+class _Readiness(IntEnum):
     """The state of an invited device, best first."""
 
     UP = 0
@@ -158,10 +158,10 @@ class Invitations:
 
     def _next(self, now: float) -> list[Connection]:
         """The pages to invite next; none if the places are taken."""
-        shapes: dict[str, _Shape] = {}
+        shapes: dict[str, _Readiness] = {}
         addresses: Counter[str] = Counter()
         for page in {*self._invited, *self._registry.nodes()}:
-            device, shape = _device(page), self._shape(page, now)
+            device, shape = _device(page), self._readiness(page, now)
             shapes[device] = min(shape, shapes.get(device, shape))
             addresses[device if page.local else page.address] += 1
         if further_tabs := [page for page in self._waiting if _device(page) in shapes]:
@@ -180,19 +180,23 @@ class Invitations:
 
         return [min(pages, key=rank)] if pages else []
 
-    def _replacements(self, shapes: dict[str, _Shape], places: int) -> int:
+    def _replacements(self, shapes: dict[str, _Readiness], places: int) -> int:
         """Rule 5."""
         count = Counter(shapes.values())
-        if count[_Shape.LOADING] >= REPLACEMENTS_AT_ONCE:
+        if count[_Readiness.LOADING] >= REPLACEMENTS_AT_ONCE:
             return 0
         left = len(self._left.keys() - shapes.keys())
-        return count[_Shape.OVERDUE] + min(places, count[_Shape.DOUBTFUL] + left // 2)
+        return count[_Readiness.OVERDUE] + min(places, count[_Readiness.DOUBTFUL] + left // 2)
 
-    def _shape(self, page: Connection, now: float) -> _Shape:
+    def _readiness(self, page: Connection, now: float) -> _Readiness:
         if page.node is None:
-            return _Shape.LOADING if now - self._invited[page] < BOOT_SECONDS else _Shape.OVERDUE
+            return (
+                _Readiness.LOADING
+                if now - self._invited[page] < BOOT_SECONDS
+                else _Readiness.OVERDUE
+            )
         lasts = page.local or (page.node.visible and not _is_weak(page, now))
-        return _Shape.UP if lasts else _Shape.DOUBTFUL
+        return _Readiness.UP if lasts else _Readiness.DOUBTFUL
 
 
 def _device(page: Connection) -> str:

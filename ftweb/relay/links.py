@@ -119,7 +119,7 @@ class Link:
             self.wire.write(prepared)
 
 
-class Listener(Protocol):
+class LinkListener(Protocol):
     """Receives the events of all links (:class:`ftweb.relay.relay.Relay`)."""
 
     def describe(self) -> frames.LinkState:
@@ -145,7 +145,7 @@ class Links:
     """See the rules above. ``start`` is this bridge's start time, in milliseconds since 1970."""
 
     def __init__(
-        self, *, bridge: str, start: int, loop: asyncio.AbstractEventLoop, listener: Listener
+        self, *, bridge: str, start: int, loop: asyncio.AbstractEventLoop, listener: LinkListener
     ) -> None:
         self.bridge = bridge
         self.start = start
@@ -329,7 +329,7 @@ class Links:
 
     def _state(self, link: Link, state: frames.LinkState, text: str) -> None:
         before, had = self.routes.nodes, self.routes.neighbours_of(state.bridge)
-        if not self.routes.told(state, self._listener.clock()):
+        if not self.routes.update(state, self._listener.clock()):
             return
         has = self.routes.neighbours_of(state.bridge)
         self._spread(state.bridge, Prepared(text), came_by=link, settled=has <= had)

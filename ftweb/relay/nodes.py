@@ -3,7 +3,7 @@
 1. A node is announced once per socket. If another node appears at the same socket, the first has
    died.
 2. Each is told the present epoch (``enter``). A node of a lower epoch leaves that one for good, and
-   says so (:mod:`ftweb.rejoin.leavers`). A tab that relays does not send this.
+   says so (:mod:`ftweb.rejoin.departures`). A tab that relays does not send this.
 3. A node that cannot join this epoch is told ``epoch_over``, and a new one replaces it.
 4. Nodes that have gone are reported lost, also to the other bridges, at once.
 5. A device that may not host (:mod:`ftweb.relay.trust`) is told ``not_trusted``, and stays a
@@ -22,12 +22,12 @@ from ftweb.epochs import Fork
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import SILENT_VOTER_SECONDS
 from ftweb.protocol import frames
-from ftweb.rejoin.leavers import Leavers
+from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.life import EpochLife, NoEpochLife
-from ftweb.rejoin.recall import Recalling
-from ftweb.relay.connection import SILENT, Connection, NodeHere, Registry
+from ftweb.rejoin.recall import RequestRecovery
+from ftweb.relay.connection import SILENT, Connection, LocalNode, Registry
 from ftweb.relay.directory import NodeDirectory
-from ftweb.relay.identity import Here
+from ftweb.relay.identity import RelayInfo
 from ftweb.relay.invitations import Elsewhere, Invitations
 from ftweb.relay.links import Links
 from ftweb.relay.losses import Losses
@@ -51,7 +51,7 @@ class Nodes:
     def __init__(
         self,
         *,
-        here: Here,
+        here: RelayInfo,
         replica: Replica,
         registry: Registry,
         links: Links,
@@ -70,11 +70,11 @@ class Nodes:
         self._life = life
         self.trust = Trust(here.helpers, replica)
         self._changed = changed
-        self.leavers = Leavers(
+        self.departures = Departures(
             wants=lambda left: replica.machine.lineage.wants(left),
             elsewhere=lambda: (one for state in links.routes.bridges for one in state.left),
         )
-        self.recalling = Recalling(forks=self._forks, take=life.recalled)
+        self.recovery = RequestRecovery(forks=self._forks, take=life.recalled)
         self.losses = Losses(
             replica=replica,
             registry=registry,
@@ -89,7 +89,7 @@ class Nodes:
             routes=links.routes,
             loop=loop,
             to_own_node=to_own_node,
-            leavers=self.leavers,
+            departures=self.departures,
             life=life,
         )
         self.invitations = Invitations(
@@ -101,7 +101,7 @@ class Nodes:
         )
         self._entered = 0
         """The epoch last announced to all nodes."""
-        self._ultimatums: dict[str, asyncio.TimerHandle] = {}
+        self._deadlines: dict[str, asyncio.TimerHandle] = {}
         """Deadlines of the nodes that must leave (rule 5)."""
 
     def _elsewhere(self) -> Elsewhere:
@@ -122,11 +122,11 @@ class Nodes:
             return
         if not is_node_id(frame.node_id):
             raise FrameError("A node id must be printable.")
-        connection.brings_one(self._loop.time())
+        connection.count_node_start(self._loop.time())
         if before is not None:
             self._registry.remove_node(connection)
             self.gone(before.node_id, died=True)
-        node = NodeHere(
+        node = LocalNode(
             node_id=frame.node_id,
             visible=frame.visible,
             since=self.directory.now(),
@@ -136,17 +136,19 @@ class Nodes:
         )
         taken = frame.node_id == self._replica.node_id
         taken |= self._links.routes.is_of_another(frame.node_id, connection.client_id)
-        taken |= any(left.node == frame.node_id for left in self.leavers.resigned(frame.epoch))
+        taken |= any(left.node == frame.node_id for left in self.departures.resigned(frame.epoch))
         members = self._replica.status.members
-        taken |= not self.leavers.runs_on(frame.node_id, connection.device_id, members=members)
+        taken |= not self.departures.claim_node(
+            frame.node_id, connection.device_id, members=members
+        )
         if taken or not self._registry.add_node(connection, node):
             raise FrameError("That node id is taken; mint a new one.", code="node_id_in_use")
         connection.renewing = ""
         self._links.routes.claimed_here(frame.node_id)
         node.left = frame.left
-        self.leavers.note(frame.node_id, frame.left)
+        self.departures.note(frame.node_id, frame.left)
         self._recall_from(connection, node)
-        self.told(at_once=True)
+        self.announce(at_once=True)
         self._enter(connection)
         self.losses.came(connection)
         self._changed()
@@ -168,21 +170,21 @@ class Nodes:
         self._news(connection, node, frame)
 
     def _news(
-        self, connection: Connection, node: NodeHere, frame: frames.NodeUp | frames.NodeUpdate
+        self, connection: Connection, node: LocalNode, frame: frames.NodeUp | frames.NodeUpdate
     ) -> None:
         node.left = frame.left
-        wanted = self.leavers.note(node.node_id, frame.left)
+        wanted = self.departures.note(node.node_id, frame.left)
         self._recall_from(connection, node)
         before, node.epoch = node.leads, frame.epoch
         covers = (node.visible, node.reaches) != (frame.visible, frame.reaches)
         node.reaches = frame.reaches
         if (node.visible, before) != (frame.visible, frame.leads) or wanted:
             node.visible, node.leads = frame.visible, frame.leads
-            self.told()
+            self.announce()
         if covers:
             self._changed()
         elif frame.leads != before or frame.left:
-            self._life.notice()
+            self._life.review_soon()
 
     def _forks(self) -> Sequence[Fork] | None:
         """The forks of this bridge's branch; None in a tab, or if they are not known yet."""
@@ -195,10 +197,10 @@ class Nodes:
             if connection.node is not None:
                 self._recall_from(connection, connection.node)
 
-    def _recall_from(self, connection: Connection, node: NodeHere) -> None:
+    def _recall_from(self, connection: Connection, node: LocalNode) -> None:
         """What the present epoch lacks is known only once the bridge has left it too."""
         if node.left and node.left[-1].epoch != self._replica.epoch:
-            self.recalling.note(connection, node.left)
+            self.recovery.note(connection, node.left)
 
     def down(self, connection: Connection, frame: frames.NodeDown) -> None:
         """A client reports that its node has ended."""
@@ -207,7 +209,7 @@ class Nodes:
             self._reported(connection, frame)
             return
         self._links.broadcast(frame)
-        self.leavers.note(node.node_id, frame.left)
+        self.departures.note(node.node_id, frame.left)
         stuck_in = frame.request
         if stuck_in is not None:
             self._requests.stuck(stuck_in, node.node_id)
@@ -227,9 +229,9 @@ class Nodes:
                 self.down(holder, frame)
                 holder.wire.close(SILENT, "its tab has a newer page")
             return
-        if self.leavers.note_from(connection.device_id, frame.node_id, frame.left):
-            self.told()
-        self._life.notice()
+        if self.departures.note_for_gone_node(connection.device_id, frame.node_id, frame.left):
+            self.announce()
+        self._life.review_soon()
 
     def gone(self, node_id: str, *, died: bool) -> None:
         """Report that a node is lost (rule 4)."""
@@ -237,17 +239,17 @@ class Nodes:
             self._requests.inflight.died(node_id)
         self._links.routes.released_here(node_id)
         self.losses.tell(node_id)
-        self.told(at_once=True)
+        self.announce(at_once=True)
 
     def close(self) -> None:
         """Stop the timers."""
         self.losses.close()
         self.directory.close()
         self.invitations.close()
-        for ultimatum in self._ultimatums.values():
+        for ultimatum in self._deadlines.values():
             ultimatum.cancel()
 
-    def told(self, *, at_once: bool = False) -> None:
+    def announce(self, *, at_once: bool = False) -> None:
         """The nodes here have changed: tell the others."""
         self.directory.changed()
         self.invitations.changed()
@@ -261,7 +263,7 @@ class Nodes:
             return False
         node = connection.node
         if isinstance(frame, frames.NodeUp) and (node is None or node.node_id != frame.node_id):
-            self._turn_away(connection)
+            self._expel(connection)
             return True
         return node is None
 
@@ -283,27 +285,27 @@ class Nodes:
                 continue  # a relaying tab stays until a bridge is back
             leaves = not self.trust.admits(connection)
             if leaves and node.node_id not in self._replica.status.members:
-                self._turn_away(connection)
+                self._expel(connection)
             elif leaves is not node.leaving:
                 node.leaving = leaves
-                self.told()
-                self._give_time(node)
+                self.announce()
+                self._set_deadline(node)
 
-    def _give_time(self, node: NodeHere) -> None:
-        before = self._ultimatums.pop(node.node_id, None)
+    def _set_deadline(self, node: LocalNode) -> None:
+        before = self._deadlines.pop(node.node_id, None)
         if before is not None:
             before.cancel()
         if node.leaving:
-            later = self._loop.call_later(LEAVE_SECONDS, self._insist, node.node_id)
-            self._ultimatums[node.node_id] = later
+            later = self._loop.call_later(LEAVE_SECONDS, self._enforce_deadline, node.node_id)
+            self._deadlines[node.node_id] = later
 
-    def _insist(self, node_id: str) -> None:
-        del self._ultimatums[node_id]
+    def _enforce_deadline(self, node_id: str) -> None:
+        del self._deadlines[node_id]
         connection = self._registry.with_node(node_id)
         if connection is not None and connection.node is not None and connection.node.leaving:
-            self._turn_away(connection)
+            self._expel(connection)
 
-    def _turn_away(self, connection: Connection) -> None:
+    def _expel(self, connection: Connection) -> None:
         node = connection.node
         if node is not None:
             self._registry.remove_node(connection)
@@ -332,11 +334,11 @@ class Nodes:
             if node is not None and node.epoch != self._replica.epoch:
                 self.replace(connection, node)
 
-    def replace(self, connection: Connection, node: NodeHere) -> None:
+    def replace(self, connection: Connection, node: LocalNode) -> None:
         """Tell a client to replace its node (rule 3)."""
         self._registry.remove_node(connection)
         self._links.routes.released_here(node.node_id)
         connection.renewing = node.node_id
         over = frames.Error(code="epoch_over", message=CODES["epoch_over"], fatal=False)
         connection.send(over)
-        self.told(at_once=True)
+        self.announce(at_once=True)

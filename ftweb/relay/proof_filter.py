@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import msgspec
 
-from ftweb.app.asked import Verifier, check_forwarded, is_forged
+from ftweb.app.provenance import ProofVerifier, check_forwarded, is_forged
 from ftweb.protocol import codec, frames
 from ftweb.raft.messages import AppendEntries
 from ftweb.replica import admission
@@ -20,7 +20,7 @@ from ftweb.replica.replica import Replica
 class ProofFilter:
     """A tab has no ``verifier``, and checks nothing."""
 
-    def __init__(self, replica: Replica, verifier: Verifier | None) -> None:
+    def __init__(self, replica: Replica, verifier: ProofVerifier | None) -> None:
         self._replica = replica
         self._verifier = verifier
         self._checked = b""

@@ -30,7 +30,7 @@ from typing import Final
 import msgspec
 
 from ftweb.app import Effect, Replied, Sent
-from ftweb.app.asked import Verifier
+from ftweb.app.provenance import ProofVerifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
 from ftweb.limits import LINK_DEVICES, STATUS_PER_SECOND
@@ -41,12 +41,12 @@ from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay import cover, links, signaling
 from ftweb.relay.balance import Balance
 from ftweb.relay.connection import CLOSE_CODES, REPLACED, Connection, Registry
+from ftweb.relay.disputes import Disputes
 from ftweb.relay.early import EarlyReplies
-from ftweb.relay.identity import DEVICE_CHARS, Here, Hosting, bridges, participants, welcome
+from ftweb.relay.identity import DEVICE_CHARS, Hosting, RelayInfo, bridges, participants, welcome
 from ftweb.relay.nodes import Nodes
 from ftweb.relay.proof_filter import ProofFilter
 from ftweb.relay.reach import Reach
-from ftweb.relay.referee import Referee
 from ftweb.relay.requests import Requests
 from ftweb.relay.silence import CHECK_SECONDS
 from ftweb.relay.stream import Stream
@@ -63,7 +63,7 @@ CROWD: Final = 100
 """Rule 8 applies above this many clients at a linked bridge, and always with many bridges."""
 
 
-class Relay(Listener, links.Listener):
+class Relay(Listener, links.LinkListener):
     """Routes frames, and listens to its own replica.
 
     Args:
@@ -77,12 +77,12 @@ class Relay(Listener, links.Listener):
     def __init__(
         self,
         *,
-        here: Here,
+        here: RelayInfo,
         replica: Replica,
         registry: Registry,
         loop: asyncio.AbstractEventLoop,
         life: EpochLife | None = None,
-        verifier: Verifier | None = None,
+        verifier: ProofVerifier | None = None,
         to_own_node: Callable[[frames.Frame], None] | None = None,
         on_hosting: Callable[[Hosting], None] = lambda hosting: None,
         on_links: Callable[[], None] = lambda: None,
@@ -122,8 +122,8 @@ class Relay(Listener, links.Listener):
             to_own_node=self._to_own_node,
             changed=self._tell_hosting,
         )
-        self.leavers, self.trust = self._nodes.leavers, self._nodes.trust
-        self._referee = self._make_referee(life)
+        self.departures, self.trust = self._nodes.departures, self._nodes.trust
+        self._disputes = self._make_referee(life)
         self.balance = Balance(
             registry=registry, own=here.bridge, loop=loop, links=self.links, replica=replica
         )
@@ -137,12 +137,12 @@ class Relay(Listener, links.Listener):
         self._silence_timer = loop.call_later(CHECK_SECONDS, self._check_silence) if life else None
         self._life.attach(self)
 
-    def _make_referee(self, life: EpochLife | None) -> Referee | None:
+    def _make_referee(self, life: EpochLife | None) -> Disputes | None:
         """Only at a bridge, with active replication."""
         checker = self._replica.checker
         if checker is None or life is None:
             return None
-        checker.arbiter = referee = Referee(
+        checker.arbiter = referee = Disputes(
             replica=self._replica,
             registry=self._registry,
             directory=self._nodes.directory,
@@ -154,8 +154,8 @@ class Relay(Listener, links.Listener):
 
     def close(self) -> None:
         """Stop the timers, close the links."""
-        if self._referee is not None:
-            self._referee.close()
+        if self._disputes is not None:
+            self._disputes.close()
         for timer in (self._review_timer, self._silence_timer):
             if timer is not None:
                 timer.cancel()
@@ -232,7 +232,7 @@ class Relay(Listener, links.Listener):
             case frames.NodeDown():
                 self._nodes.down(connection, frame)
             case frames.Recalled():
-                self._nodes.recalling.recalled(connection, frame)
+                self._nodes.recovery.recalled(connection, frame)
             case frames.Signal():
                 signaling.route(frame, connection, self._registry, self.links)
             case frames.Bye():
@@ -266,8 +266,8 @@ class Relay(Listener, links.Listener):
             return
         if (signed := self._proofs.before_forgery(frame)) is not None:
             self._forged(connection, signed)
-        elif self._referee is not None and frame.kind == OBJECTION:
-            self._referee.objection(frame.sender)
+        elif self._disputes is not None and frame.kind == OBJECTION:
+            self._disputes.objection(frame.sender)
         elif frame.to == self._replica.node_id:
             self._to_own_node(frame)
         elif frame.kind not in LEADER_MESSAGES or self._may_lead(frame.sender):
@@ -295,7 +295,7 @@ class Relay(Listener, links.Listener):
         if silence.silent != silent:
             self._tell_hosting()
         elif silence.quiet != quiet:
-            self._life.notice()
+            self._life.review_soon()
 
     # --- for the life of the epoch ------------------------------------------------------------
 
@@ -307,7 +307,7 @@ class Relay(Listener, links.Listener):
         return [state.history for state in self.others() if state.history is not None]
 
     def claims(self) -> list[Summary]:
-        if self._referee is not None:
+        if self._disputes is not None:
             return []  # adopting the tabs' epoch would mean trusting their state
         nodes = (page.node for page in self._registry.nodes() if page.node is not None)
         leading = [node.leads for node in nodes if node.leads and node.claim != node.outdated]
@@ -329,7 +329,7 @@ class Relay(Listener, links.Listener):
         self._stream.withhold(behind)
 
     def replay(self, forward: frames.Forward) -> None:
-        if self._referee is not None:
+        if self._disputes is not None:
             forward = msgspec.structs.replace(forward, refuse=None)  # only a tab says so
         self._requests.replay(forward)
 
@@ -351,7 +351,7 @@ class Relay(Listener, links.Listener):
             presenters=self._registry.presenters,
             devices=devices[:LINK_DEVICES],
             history=self._life.summary(),
-            left=self.leavers.told(),
+            left=self.departures.wanted_local(),
         )
 
     def clock(self) -> float:
@@ -377,7 +377,7 @@ class Relay(Listener, links.Listener):
                 for request in frame.requests:
                     self.arrived(to, request, codec.encode(request))
             case frames.NodeDown():
-                self.leavers.note(frame.node_id, frame.left)
+                self.departures.note(frame.node_id, frame.left)
                 self.links.left(frame.node_id)
                 if frame.request is not None:
                     self._requests.stuck(frame.request, frame.node_id)
@@ -397,7 +397,7 @@ class Relay(Listener, links.Listener):
             return  # ignore another client's claim to this id
         self._registry.remove_node(connection)
         self.links.routes.released_here(node_id)
-        self._nodes.told(at_once=True)
+        self._nodes.announce(at_once=True)
 
     def changed(self) -> None:
         if self.links.many and self.reach.host() == self.hosting.host:
@@ -417,10 +417,10 @@ class Relay(Listener, links.Listener):
         self._nodes.directory.changed()
         self._tell_hosting()
         self._on_links()
-        self._life.notice()
+        self._life.review_soon()
 
     def tell(self) -> None:
-        self._nodes.told(at_once=True)
+        self._nodes.announce(at_once=True)
         self._nodes.recall()
 
     # --- nodes --------------------------------------------------------------------------------
@@ -428,7 +428,7 @@ class Relay(Listener, links.Listener):
     def move(self, *, urls: tuple[str, ...], join_url: str) -> None:
         """Tell pages and bridges this machine's new addresses."""
         self._here = dataclasses.replace(self._here, urls=urls, join_url=join_url)
-        self._nodes.told(at_once=True)
+        self._nodes.announce(at_once=True)
         self._tell_hosting()
 
     @property
@@ -461,9 +461,9 @@ class Relay(Listener, links.Listener):
         self._requests.restored()
         self._nodes.review()
         for left in self._replica.left:
-            self.leavers.note(left.node, [left])
+            self.departures.note(left.node, [left])
         self._tell_hosting()
-        self._nodes.told(at_once=True)  # a new epoch may have come with a new node
+        self._nodes.announce(at_once=True)  # a new epoch may have come with a new node
         self._nodes.recall()  # first: a node keeps the entries of one epoch only
         self._nodes.entered()
 
@@ -471,7 +471,7 @@ class Relay(Listener, links.Listener):
         leader = (status.epoch, status.term, status.leader_id)
         if leader != self._leader:
             self._leader = leader
-            self._nodes.told()  # another epoch, other members
+            self._nodes.announce()  # another epoch, other members
         self._nodes.review()
         self._tell_hosting()
 
@@ -515,4 +515,4 @@ class Relay(Listener, links.Listener):
         if hosting != self.hosting:
             self.hosting = hosting
             self._on_hosting(hosting)
-        self._life.notice()
+        self._life.review_soon()

@@ -22,7 +22,7 @@ from collections.abc import Callable
 import msgspec
 
 from ftweb.app import Replied, payload
-from ftweb.app.asked import Verifier
+from ftweb.app.provenance import ProofVerifier
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import HELD_CHARS, PENDING_REQUESTS, SESSIONS
 from ftweb.protocol import codec, frames
@@ -44,7 +44,7 @@ class Requests:
         replica: Replica,
         reach: Reach,
         life: EpochLife | NoEpochLife,
-        verifier: Verifier | None,
+        verifier: ProofVerifier | None,
     ) -> None:
         self._stream = stream
         self._replica = replica

@@ -61,7 +61,7 @@ class Routes:
 
     # --- in ---------------------------------------------------------------------------------
 
-    def told(self, state: frames.LinkState, now: float) -> bool:
+    def update(self, state: frames.LinkState, now: float) -> bool:
         """Record a bridge's report; False if it is old, is our own, or there is no room."""
         if state.bridge == self._bridge:
             return False

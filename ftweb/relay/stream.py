@@ -40,7 +40,7 @@ from typing import Any, cast
 
 import msgspec
 
-from ftweb.app import Changed, Effect, Machine, Outcome, Replied, Sent, SessionOpened, view
+from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened, view
 from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
@@ -88,7 +88,7 @@ class _Message(Record, frozen=True):
     """Clients that are new here get it too."""
 
 
-class _News:
+class _Changes:
     """The changes after an index, shared by all clients at that index."""
 
     def __init__(self, entries: list[_Entry]) -> None:
@@ -228,7 +228,7 @@ class Stream:
                     self.reply(effect)
                 case SessionOpened():
                     self.session(effect.client_id, effect.session)
-                case Outcome():
+                case ChangedReply():
                     self._outcome(effect)
 
     def send_late(self, messages: Sequence[Sent]) -> None:
@@ -269,7 +269,7 @@ class Stream:
         if hello.epoch == self._epoch and self._base <= hello.state_index <= self._head:
             connection.state_epoch = hello.epoch
             connection.state_index = connection.seen_index = hello.state_index
-        self._bring_up(connection, {})
+        self._catch_up(connection, {})
         applied = self._machine.applied_index if self._machine is not None else 0
         first_seen = self._first_seen.setdefault(connection.client_id, applied)
         self._first_seen.move_to_end(connection.client_id)
@@ -312,7 +312,7 @@ class Stream:
     def _send_all(self, connection: Connection) -> None:
         connection.resync_at = self._loop.time() + RESYNC_SECONDS
         connection.state_epoch = -1
-        self._bring_up(connection, {})
+        self._catch_up(connection, {})
 
     def _changed(self, effect: Changed) -> None:
         patch = effect.patch
@@ -357,14 +357,14 @@ class Stream:
     def _flush(self) -> None:
         self._flush_timer = None
         self._flushed_at = self._loop.time()
-        news: dict[int, _News] = {}
+        news: dict[int, _Changes] = {}
         behind = False
         for connection in self._registry:
-            behind |= not self._bring_up(connection, news)
+            behind |= not self._catch_up(connection, news)
         if behind:
             self._want_flush()
 
-    def _bring_up(self, connection: Connection, news: dict[int, _News]) -> bool:
+    def _catch_up(self, connection: Connection, news: dict[int, _Changes]) -> bool:
         """Bring a client up to date; False if it has too much unread data."""
         if self._head == 0 or self._machine is None:
             return True
@@ -376,7 +376,7 @@ class Stream:
         frame: Prepared | None
         if self._base <= seen < self._head:
             if seen not in news:
-                news[seen] = _News([entry for entry in self._patches if entry.index > seen])
+                news[seen] = _Changes([entry for entry in self._patches if entry.index > seen])
             frame = self._change(connection, news[seen])
         elif self._withheld:
             return True
@@ -389,7 +389,7 @@ class Stream:
             connection.send_prepared(frame)
         return True
 
-    def _change(self, connection: Connection, news: _News) -> Prepared | None:
+    def _change(self, connection: Connection, news: _Changes) -> Prepared | None:
         """What a client sees of the news; None if that is nothing (rule 6)."""
         after = connection.state_index
         own = news.own(connection.device_id, presenter=connection.presenter)
@@ -440,7 +440,7 @@ class Stream:
                 if receiver is not None:
                     receiver.send_prepared(prepared)
 
-    def _outcome(self, effect: Outcome) -> None:
+    def _outcome(self, effect: ChangedReply) -> None:
         outcome = frames.Outcome(
             index=effect.index,
             serial=effect.serial,

@@ -5,7 +5,7 @@
 2. Handlers run on the *head*: a second state machine, with the whole log applied. It is rebuilt
    when anything other than checked entries changes the log.
 3. A host's claim that it gave up on a request cannot be checked. A tab believes it. A bridge
-   believes it only if it told the host to (:mod:`ftweb.relay.referee`).
+   believes it only if it told the host to (:mod:`ftweb.relay.disputes`).
 4. A tab that has refused an entry neither follows its sender nor votes for it for the rest of the
    epoch. It answers with an *objection*, which the bridge sees on the way.
 """
@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from typing import Final, Protocol
 
 from ftweb.app import Machine, Server, commands
-from ftweb.app.asked import Verifier
+from ftweb.app.provenance import ProofVerifier
 from ftweb.app.rerun import GIVEN_UP, Finding, Rerun
 from ftweb.errors import FrameError
 from ftweb.raft import Entry, EntryKind, Node
@@ -35,7 +35,7 @@ class DisputeError(FrameError):
 
 
 class Arbiter(Protocol):
-    """A :class:`ftweb.relay.referee.Referee`."""
+    """A :class:`ftweb.relay.disputes.Disputes`."""
 
     def ordered(self, command: commands.Request) -> bool:
         """Whether the host was told to answer this request with this error."""
@@ -52,7 +52,7 @@ class Checker:
         refused: the nodes whose entries this tab has refused (rule 4).
     """
 
-    def __init__(self, server: Server, verifier: Verifier) -> None:
+    def __init__(self, server: Server, verifier: ProofVerifier) -> None:
         self._server = server
         self.arbiter: Arbiter | None = None
         self.refused: set[str] = set()

@@ -17,12 +17,12 @@ from ftweb.raft.types import DeviceId, NodeId, NodeKind, PeerInfo
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class News:
+class BridgeChanges:
     """The content of one ``bridges`` entry (rule 2)."""
 
     joined: list[str] = field(default_factory=list)
     heard: list[str] = field(default_factory=list)
-    left: list[frames.Left] = field(default_factory=list)
+    left: list[frames.FinalPosition] = field(default_factory=list)
 
 
 class Neighbours:
@@ -30,14 +30,14 @@ class Neighbours:
 
     def __init__(self) -> None:
         self._nodes: list[frames.NodeInfo] = []
-        self._leavers: list[frames.Left] = []
+        self._departures: list[frames.FinalPosition] = []
         self._bridges: dict[str, bool] = {}
         """The bridges in the directory, and whether they still replay."""
-        self._told: tuple[int, int, News] | None = None
+        self._told: tuple[int, int, BridgeChanges] | None = None
 
     def directory(self, frame: frames.Directory, *, epoch: int) -> None:
         """Store a new directory. ``epoch`` is the replica's epoch."""
-        self._nodes, self._leavers = frame.nodes, frame.left
+        self._nodes, self._departures = frame.nodes, frame.left
         if frame.epoch == epoch:  # otherwise its bridges belong to another epoch
             self._bridges = {info.bridge: info.replaying for info in frame.nodes if info.bridge}
 
@@ -55,20 +55,20 @@ class Neighbours:
         known = lineage.bridges
         return [_peer(info) for info in self._nodes if not info.bridge or info.bridge in known]
 
-    def news(self, lineage: Lineage, *, epoch: int, term: int) -> News | None:
+    def news(self, lineage: Lineage, *, epoch: int, term: int) -> BridgeChanges | None:
         """The news that the leader has yet to propose, if any."""
         here = self._bridges
         if not here:
             return None
         joined = [bridge for bridge in here if bridge not in lineage.bridges]
         heard = [b for b, replaying in here.items() if b in lineage.unheard and not replaying]
-        left = [leaver for leaver in self._leavers if lineage.wants(leaver)]
+        left = [leaver for leaver in self._departures if lineage.wants(leaver)]
         if not (joined or heard or left):
             return None  # the common case
-        news = News(joined=joined, heard=heard, left=left)
+        news = BridgeChanges(joined=joined, heard=heard, left=left)
         return None if (epoch, term, news) == self._told else news
 
-    def proposed(self, news: News, *, epoch: int, term: int) -> None:
+    def proposed(self, news: BridgeChanges, *, epoch: int, term: int) -> None:
         """Remember this news, so that it is not proposed twice."""
         self._told = (epoch, term, news)
 

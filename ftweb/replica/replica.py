@@ -175,7 +175,7 @@ class Replica:
         self._neighbours = Neighbours()
         self._laptops_time = 0
         """From the last directory; 0 once the host has compared it."""
-        self.left: list[frames.Left] = []
+        self.left: list[frames.FinalPosition] = []
         """Where this node left its earlier epochs, oldest first."""
         self._retained = RetainedLog()
         self._reset(storage.load() or Saved(epoch=0))
@@ -371,7 +371,7 @@ class Replica:
         busy = self._computed is not None or self.node.transferring
         if not self._laptops_time or self._host is None or busy:
             return False
-        command, self._laptops_time = self._host.put_back(self._laptops_time), 0
+        command, self._laptops_time = self._host.correct_clock(self._laptops_time), 0
         if command is not None:
             self.node.propose(command, self.clock.monotonic())
         return command is not None
@@ -434,10 +434,10 @@ class Replica:
         if self.epoch:
             self.left = [*self.left, self.position()][-LEFT_EPOCHS:]
 
-    def position(self) -> frames.Left:
+    def position(self) -> frames.FinalPosition:
         """Where this node would leave its epoch now."""
         node = self.node
-        return frames.Left(
+        return frames.FinalPosition(
             node=self.node_id,
             epoch=self.epoch,
             term=node.last_term,

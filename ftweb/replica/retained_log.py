@@ -107,7 +107,7 @@ def branch(lineage: Lineage, unapplied: Iterable[Entry]) -> Branch:
     return items, whole
 
 
-def hand_in(position: frames.Left, own: Branch) -> Iterator[frames.Recalled]:
+def hand_in(position: frames.FinalPosition, own: Branch) -> Iterator[frames.Recalled]:
     """Yield the frames with which an ending node hands in its branch, if it has requests."""
     items, whole = own
     if items:

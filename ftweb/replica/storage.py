@@ -5,9 +5,9 @@ are shared with the node's log and take no extra room. A bridge keeps its replic
 (:mod:`ftweb.bridge.replica.sqlite`).
 
 A bridge may stop at any moment while it goes to another epoch (:mod:`ftweb.rejoin.life`), and
-must lose nothing. So its storage is :class:`Switching`: the new replica stays in memory until it
-has caught up, and the old one stays on disk. Then one transaction replaces the old replica with the
-new one and the requests that must be run again.
+must lose nothing. So its storage is :class:`SwitchableStorage`: the new replica stays in memory
+until it has caught up, and the old one stays on disk. Then one transaction replaces the old replica
+with the new one and the requests that must be run again.
 """
 
 from __future__ import annotations
@@ -121,7 +121,7 @@ class Durable(Storage, Protocol):
         """Remove the first ``count`` items from the backlog."""
 
 
-class Switching(Storage):
+class SwitchableStorage(Storage):
     """Writes to ``durable``, except while the bridge is switching epochs."""
 
     def __init__(self, durable: Durable) -> None:

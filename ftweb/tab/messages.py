@@ -14,7 +14,7 @@ import msgspec
 from ftweb.protocol import frames
 
 
-class _Message(
+class _WorkerMessage(
     msgspec.Struct, frozen=True, kw_only=True, tag_field="kind", rename="camel", gc=False
 ):
     """Base of all messages: tagged by ``kind``."""
@@ -23,31 +23,31 @@ class _Message(
 # --- from the net worker --------------------------------------------------------------------
 
 
-class FrameIn(_Message, frozen=True, tag="frame"):
+class FrameIn(_WorkerMessage, frozen=True, tag="frame"):
     """A frame of the wire protocol for this node."""
 
     text: str
 
 
-class Over(_Message, frozen=True, tag="over"):
+class EpochOver(_WorkerMessage, frozen=True, tag="over"):
     """The node's epoch was replaced: hand in what others may not know, and stop."""
 
 
-class Resigned(_Message, frozen=True, tag="resigned"):
+class Resigned(_WorkerMessage, frozen=True, tag="resigned"):
     """The net worker has resigned for this node, and passes on none of its frames. It keeps its
     log, and comes :class:`Up` again under a new id."""
 
     node_id: frames.Id
 
 
-class Bridge(_Message, frozen=True, tag="bridge"):
+class BridgeOpened(_WorkerMessage, frozen=True, tag="bridge"):
     """The main socket has been opened, perhaps to another bridge."""
 
     http_url: str
     """That bridge's WebSocket for HTTP requests."""
 
 
-class Access(_Message, frozen=True, tag="access"):
+class Access(_WorkerMessage, frozen=True, tag="access"):
     """The answer to :class:`Challenged`."""
 
     proof: str
@@ -55,13 +55,13 @@ class Access(_Message, frozen=True, tag="access"):
     token: str
 
 
-class Linked(_Message, frozen=True, tag="linked"):
+class Linked(_WorkerMessage, frozen=True, tag="linked"):
     """Whether the net worker has a link to a bridge now."""
 
     bridge: bool
 
 
-class WireOpen(_Message, frozen=True, tag="wire_open"):
+class WireOpen(_WorkerMessage, frozen=True, tag="wire_open"):
     """A tab wants to join here, over its data channel (:mod:`ftweb.tab.relay`)."""
 
     link: str
@@ -70,28 +70,37 @@ class WireOpen(_Message, frozen=True, tag="wire_open"):
     presenter: bool
 
 
-class WireIn(_Message, frozen=True, tag="wire_in"):
+class WireIn(_WorkerMessage, frozen=True, tag="wire_in"):
     """A frame from a guest."""
 
     link: str
     text: str
 
 
-class WireClosed(_Message, frozen=True, tag="wire_closed"):
+class WireClosed(_WorkerMessage, frozen=True, tag="wire_closed"):
     """A guest was lost or, if ``lost`` is false, has moved elsewhere."""
 
     link: str
     lost: bool
 
 
-class Bridges(_Message, frozen=True, tag="bridges"):
+class BridgesFound(_WorkerMessage, frozen=True, tag="bridges"):
     """Bridges were found: send the guests there."""
 
     bridges: list[frames.BridgeAddress]
 
 
 type Incoming = (
-    FrameIn | Over | Resigned | Bridge | Access | Linked | WireOpen | WireIn | WireClosed | Bridges
+    FrameIn
+    | EpochOver
+    | Resigned
+    | BridgeOpened
+    | Access
+    | Linked
+    | WireOpen
+    | WireIn
+    | WireClosed
+    | BridgesFound
 )
 
 
@@ -105,25 +114,25 @@ class Options(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     welcome: frames.Welcome
     """The bridge's welcome, in case this tab has to stand in for it."""
     http_url: str = ""
-    """As in :class:`Bridge`."""
+    """As in :class:`BridgeOpened`."""
 
 
 # --- to the net worker ----------------------------------------------------------------------
 
 
-class Up(_Message, frozen=True, tag="up"):
+class Up(_WorkerMessage, frozen=True, tag="up"):
     """The app is imported and the node can take part, under the id that it has minted."""
 
     node_id: str
 
 
-class FrameOut(_Message, frozen=True, tag="frame"):
+class FrameOut(_WorkerMessage, frozen=True, tag="frame"):
     """A frame of the wire protocol, for the socket."""
 
     text: str
 
 
-class Status(_Message, frozen=True, tag="status"):
+class NodeReport(_WorkerMessage, frozen=True, tag="status"):
     """The node's view of the cluster has changed."""
 
     role: Literal["observer", "learner", "follower", "candidate", "leader"]
@@ -133,26 +142,26 @@ class Status(_Message, frozen=True, tag="status"):
     successors: list[str]
     hosting: bool
     quorum: bool
-    left: list[frames.Left] = []
+    left: list[frames.FinalPosition] = []
     """The node's last positions in its earlier epochs, oldest first."""
     history: Any = None
     """Leader only: a summary of its lineage, for a bridge that was away."""
 
 
-class Position(_Message, frozen=True, tag="position"):
+class Position(_WorkerMessage, frozen=True, tag="position"):
     """The end of this node's log. Posted before any other node learns of a new entry, so the latest
     position covers everything that this node has acknowledged."""
 
-    left: frames.Left
+    left: frames.FinalPosition
 
 
-class Challenged(_Message, frozen=True, tag="challenged"):
+class Challenged(_WorkerMessage, frozen=True, tag="challenged"):
     """The bridge's challenge on the socket for HTTP. Only the net worker has the keys."""
 
     nonce: str
 
 
-class Begin(_Message, frozen=True, tag="begin"):
+class HandlerBegan(_WorkerMessage, frozen=True, tag="begin"):
     """A handler starts to run. Posted before it does, and delivered even if it never returns."""
 
     client_id: str
@@ -160,11 +169,11 @@ class Begin(_Message, frozen=True, tag="begin"):
     serial: int
 
 
-class End(_Message, frozen=True, tag="end"):
+class HandlerEnded(_WorkerMessage, frozen=True, tag="end"):
     """The handler has returned."""
 
 
-class Failed(_Message, frozen=True, tag="failed"):
+class Failed(_WorkerMessage, frozen=True, tag="failed"):
     """This worker has failed for good."""
 
     stage: Literal["bundle", "app", "node"]
@@ -172,27 +181,27 @@ class Failed(_Message, frozen=True, tag="failed"):
     message: str
 
 
-class WireOut(_Message, frozen=True, tag="wire_out"):
+class WireOut(_WorkerMessage, frozen=True, tag="wire_out"):
     """A frame for tabs that joined here."""
 
     links: list[str]
     text: str
 
 
-class WireClose(_Message, frozen=True, tag="wire_close"):
+class WireClose(_WorkerMessage, frozen=True, tag="wire_close"):
     """Disconnect a guest."""
 
     link: str
     code: int
 
 
-class HandedIn(_Message, frozen=True, tag="handed_in"):
-    """The answer to :class:`Over`: the node has handed everything in and stopped."""
+class HandedIn(_WorkerMessage, frozen=True, tag="handed_in"):
+    """The answer to :class:`EpochOver`: the node has handed everything in and stopped."""
 
 
 type Outgoing = (
-    WireOut | WireClose | Up | FrameOut | Status | Position | Challenged
-    | Begin | End | Failed | HandedIn
+    WireOut | WireClose | Up | FrameOut | NodeReport | Position | Challenged
+    | HandlerBegan | HandlerEnded | Failed | HandedIn
 )  # fmt: skip
 
 _ENCODER: Final = msgspec.json.Encoder()

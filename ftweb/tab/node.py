@@ -34,7 +34,7 @@ from ftweb.flyweb.submitter import Submitter
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId, Role
 from ftweb.rejoin import tab_epochs
-from ftweb.rejoin.genesis import beginning
+from ftweb.rejoin.genesis import build_epoch
 from ftweb.rejoin.life import summary_of
 from ftweb.replica.driver import drive
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
@@ -48,7 +48,7 @@ _log = logging.getLogger(__name__)
 NOBODY: Final = frames.Directory(nodes=[])
 
 
-class Whereabouts:
+class MergedDirectory:
     """Merges the bridge's directory with that of the relay in this tab.
 
     A node is reachable if either lists it: when a bridge returns, nodes move to it one by one.
@@ -115,7 +115,7 @@ class TabNode(Listener):
         open_socket: OpenSocket | None = None,
         load: Callable[[str], Awaitable[Server]] | None = None,
         make_replica: Callable[..., Replica] = Replica,
-        make_epoch: Callable[..., Saved] = beginning,
+        make_epoch: Callable[..., Saved] = build_epoch,
     ) -> None:
         self._loop = loop
         self._tell = tell
@@ -137,7 +137,7 @@ class TabNode(Listener):
         self._linked = True
         self._replica.on_begin, self._replica.on_end = self._begin, self._end
         self._replica.listener = self
-        self._whereabouts = Whereabouts(self._replica.receive)
+        self._directory = MergedDirectory(self._replica.receive)
         self._position = (0, 0, 0)
         self._task: asyncio.Task[None] | None = None
         self._port: HttpPort | None = None
@@ -189,18 +189,18 @@ class TabNode(Listener):
                 if self._epochs is not None:
                     self._epochs.linked(bridge)
                 if not bridge:
-                    self._whereabouts.of_bridge(NOBODY)
+                    self._directory.of_bridge(NOBODY)
             case messages.WireOpen() as opened:
-                self._standing_in().opened(opened)
+                self._relay_for_guests().opened(opened)
             case messages.WireIn(link=link, text=text):
                 if self._relay is not None:
                     self._relay.received(link, text)
             case messages.WireClosed(link=link, lost=lost):
                 self._wire_closed(link, lost=lost)
-            case messages.Bridges(bridges=bridges):
+            case messages.BridgesFound(bridges=bridges):
                 if self._relay is not None:
                     self._relay.bridges(bridges)
-            case messages.Over():
+            case messages.EpochOver():
                 for piece in self._replica.end():
                     self.send(piece)
                 self._tell(messages.HandedIn())
@@ -208,7 +208,7 @@ class TabNode(Listener):
                 self._tell(messages.Up(node_id=node_id))
                 self._position = (0, 0, 0)
                 self._replica.rename(NodeId(node_id))
-            case messages.Bridge(http_url=url):
+            case messages.BridgeOpened(http_url=url):
                 if self._port is not None:
                     self._port.at(url)
             case messages.Access():
@@ -234,7 +234,7 @@ class TabNode(Listener):
         if type(frame) is frames.Raft:  # isinstance is slow when it returns False
             self._consensus(frame)
         elif type(frame) is frames.Directory:
-            self._whereabouts.of_bridge(frame)
+            self._directory.of_bridge(frame)
         elif type(frame) is frames.Forwards:
             for request in frame.requests:
                 self.hear(request)
@@ -283,12 +283,12 @@ class TabNode(Listener):
 
     # --- with no bridge left -------------------------------------------------------------------
 
-    def _standing_in(self) -> TabRelay:
+    def _relay_for_guests(self) -> TabRelay:
         """Return this tab's relay, creating it for the first client."""
         if self._relay is None:
             self._relay = TabRelay(
                 replica=self._replica,
-                to_own_node=self._whereabouts.of_relay,
+                to_own_node=self._directory.of_relay,
                 loop=self._loop,
                 welcome=self._welcome,
                 tell=self._tell,
@@ -299,8 +299,8 @@ class TabNode(Listener):
         return self._relay
 
     def _settled(self) -> None:
-        self._whereabouts.settled = True
-        self._whereabouts.tell()
+        self._directory.settled = True
+        self._directory.tell()
 
     def _wire_closed(self, link: str, *, lost: bool) -> None:
         if self._relay is None:
@@ -311,8 +311,8 @@ class TabNode(Listener):
             self._relay = None
             if self._settling is not None:
                 self._settling.cancel()
-            self._whereabouts.settled = False
-            self._whereabouts.of_relay(NOBODY)
+            self._directory.settled = False
+            self._directory.of_relay(NOBODY)
 
     async def _run(self) -> None:
         try:
@@ -350,7 +350,7 @@ class TabNode(Listener):
         if self._port is not None:
             self._port.want(status.role is not Role.OBSERVER)
         self._tell(
-            messages.Status(
+            messages.NodeReport(
                 role=status.role.value,
                 epoch=status.epoch,
                 term=status.term,
@@ -379,7 +379,7 @@ class TabNode(Listener):
 
     def _begin(self, forward: frames.Forward) -> None:
         self._tell(
-            messages.Begin(
+            messages.HandlerBegan(
                 client_id=forward.source.client_id,
                 session=forward.session,
                 serial=forward.serial,
@@ -387,4 +387,4 @@ class TabNode(Listener):
         )
 
     def _end(self) -> None:
-        self._tell(messages.End())
+        self._tell(messages.HandlerEnded())

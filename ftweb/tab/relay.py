@@ -29,8 +29,8 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import TokenBucket
-from ftweb.relay.connection import CLOSE_CODES, Connection, NodeHere, Registry
-from ftweb.relay.identity import Here
+from ftweb.relay.connection import CLOSE_CODES, Connection, LocalNode, Registry
+from ftweb.relay.identity import RelayInfo
 from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
@@ -144,7 +144,7 @@ class TabRelay:
         self._buckets: dict[str, tuple[bool, TokenBucket]] = {}
         """By link: whether the client runs a replica, and its rate limit (rule 7)."""
         self.relay = Relay(
-            here=Here(
+            here=RelayInfo(
                 bridge="",
                 device_id=welcome.device_id,
                 name=replica.machine.name,
@@ -160,7 +160,7 @@ class TabRelay:
             loop=loop,
             to_own_node=to_own_node,
         )
-        self._own = NodeHere(node_id=replica.node_id, visible=True, since=0.0)
+        self._own = LocalNode(node_id=replica.node_id, visible=True, since=0.0)
         own = Connection(
             wire=OwnWire(replica),
             client_id=f"node {replica.node_id}",

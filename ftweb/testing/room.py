@@ -20,7 +20,7 @@ from ftweb.app import Effect, Host, Machine, Replied, Sent, Server, SessionOpene
 from ftweb.app.loader import load_app
 from ftweb.app.payload import clone
 from ftweb.app.view import view
-from ftweb.protocol.frames import Forward, Source, Told
+from ftweb.protocol.frames import EarlierReply, Forward, Source
 
 
 class Page:
@@ -64,7 +64,7 @@ class Page:
                 serial=self._serial,
                 acknowledged=self._serial - 1,
                 payload=message,
-                replay=Told() if replayed else None,
+                replay=EarlierReply() if replayed else None,
             )
         )
         assert isinstance(reply, Replied)

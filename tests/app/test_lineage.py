@@ -12,13 +12,13 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from ftweb.app import Machine, Outcome, Replied, commands
+from ftweb.app import ChangedReply, Machine, Replied, commands
 from ftweb.app.lineage import Lineage, Replayable
-from ftweb.app.sessions import Kept, Sessions, Standing
+from ftweb.app.sessions import CachedReply, RequestStatus, Sessions
 from ftweb.epochs import Fork, first_index, next_epoch
 from ftweb.errors import Refusal
 from ftweb.limits import KNOWN_BRIDGES, LINEAGE, SESSION_NUMBERS, SESSIONS_ADOPTED
-from ftweb.protocol.frames import Failure, RequestId, Told
+from ftweb.protocol.frames import EarlierReply, Failure, RequestId
 from tests.app.rig import START, Rig, forward, server_of
 
 ROOT = next_epoch(0, 1)
@@ -79,7 +79,7 @@ def again(item: Replayable) -> Any:
         serial=item.serial,
         payload=item.request,
         refuse=item.error,
-        replay=Told(payload=item.reply, error=item.error),
+        replay=EarlierReply(payload=item.reply, error=item.error),
     )
 
 
@@ -228,7 +228,7 @@ async def test_a_client_is_told_if_the_replay_changes_its_reply() -> None:
     (item,) = fork.machine.lineage.journal
     root.effects.clear()
     await root.replay(item)
-    outcomes = [effect for effect in root.effects if isinstance(effect, Outcome)]
+    outcomes = [effect for effect in root.effects if isinstance(effect, ChangedReply)]
     assert [(o.client_id, o.serial, o.payload) for o in outcomes] == [("ada", 1, {"place": 2})]
     # Replay it again, as after a crash of the bridge. It still runs only once.
     await root.give(again(item))
@@ -245,7 +245,7 @@ async def test_a_refused_request_stays_refused_in_a_replay() -> None:
     root.effects.clear()
     await root.replay(item)
     assert root.machine.state["runs"] == {}
-    assert not [effect for effect in root.effects if isinstance(effect, Outcome)]
+    assert not [effect for effect in root.effects if isinstance(effect, ChangedReply)]
     cached = root.machine.reply_for("ada", session, 1)
     assert isinstance(cached, Replied)
     assert cached.error == refused.error
@@ -275,7 +275,7 @@ def test_lineage_and_adopted_sessions_are_bounded() -> None:
     sessions = Sessions()
     sessions.open("ada", 1)
     for number in range(100, 100 + 2 * SESSION_NUMBERS):
-        answer: dict[str, Any] = {"acknowledged": 0, "at": START, "kept": Kept()}
+        answer: dict[str, Any] = {"acknowledged": 0, "at": START, "kept": CachedReply()}
         sessions.answer(client_id="ada", session=number, serial=number, adopt=True, **answer)
     assert sessions.number_of("ada") == 1
     assert len(sessions.to_json()["sessions"][0][1]) == SESSION_NUMBERS
@@ -283,7 +283,7 @@ def test_lineage_and_adopted_sessions_are_bounded() -> None:
         sessions.answer(client_id="bo", session=1000 + number, serial=1, adopt=True, **answer)
     assert len(sessions.to_json()["adopted"]) == SESSIONS_ADOPTED
     sessions.answer(client_id="ada", session=1, serial=2**50, **answer)
-    assert sessions.look("ada", 1, 2**49, replay=True) is Standing.NEW
+    assert sessions.classify("ada", 1, 2**49, replay=True) is RequestStatus.NEW
 
 
 def test_a_snapshot_of_the_first_version_is_still_read() -> None:

@@ -13,7 +13,7 @@ from ftweb.app import Machine, Server, commands, init_server, rerun
 from ftweb.app.rerun import Finding, Rerun
 from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol.senders import Unverified
-from ftweb.simulation.actors.proofs import Prover, Verifier
+from ftweb.simulation.actors.proofs import ChecksumProver, ChecksumVerifier
 from tests.app.rig import Rig, forward
 
 
@@ -51,7 +51,7 @@ def make_server() -> Server:
 
 def signed(serial: int, kind: str) -> dict[str, Any]:
     said: dict[str, Any] = {"session": 2, "serial": serial, "payload": {"type": kind}}
-    return {**said, "proof": Prover(forward("ann").source).request(guid="", **said)}
+    return {**said, "proof": ChecksumProver(forward("ann").source).request(guid="", **said)}
 
 
 async def log_of(*kinds: str) -> dict[int, Any]:
@@ -66,7 +66,7 @@ async def log_of(*kinds: str) -> dict[int, Any]:
 
 
 async def findings(log: dict[int, Any], server: Server | None = None) -> list[Finding]:
-    again = Rerun(server or make_server(), Machine(), Verifier(lies=True))
+    again = Rerun(server or make_server(), Machine(), ChecksumVerifier(lies=True))
     return [found for index, data in log.items() if (found := await again.apply(index, data))]
 
 

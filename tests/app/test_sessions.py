@@ -6,7 +6,7 @@ import json
 
 import pytest
 
-from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Kept, Sessions, Standing
+from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
 from ftweb.limits import SESSION_GAP_SECONDS, SESSION_REPLIES
 from ftweb.protocol.frames import Failure
 from tests.app.rig import START
@@ -21,7 +21,7 @@ def answer(
     acknowledged: int = 0,
     at: int = START,
     reply: object = None,
-) -> Kept:
+) -> CachedReply:
     """Apply one request from the log."""
     return sessions.answer(
         client_id=client,
@@ -29,7 +29,7 @@ def answer(
         serial=serial,
         acknowledged=acknowledged,
         at=at,
-        kept=Kept(payload=reply if reply is not None else f"reply {serial}"),
+        kept=CachedReply(payload=reply if reply is not None else f"reply {serial}"),
     )
 
 
@@ -48,15 +48,15 @@ def test_the_same_request_gets_the_same_reply_in_any_order() -> None:
     sessions.open("ada", 1)
     sessions.open("bo", 2)
     for serial in (2, 1, 3):
-        assert sessions.look("ada", 1, serial) is Standing.NEW
+        assert sessions.classify("ada", 1, serial) is RequestStatus.NEW
         assert (
             answer(sessions, "ada", 1, serial, reply=f"first {serial}").payload == f"first {serial}"
         )
     assert answer(sessions, "bo", 2, 1, reply="other").payload == "other"
     for serial in (1, 2, 3):
-        assert sessions.look("ada", 1, serial) is Standing.REPLIED
+        assert sessions.classify("ada", 1, serial) is RequestStatus.REPLIED
         assert answer(sessions, "ada", 1, serial, reply="again").payload == f"first {serial}"
-        assert sessions.kept("ada", serial).payload == f"first {serial}"
+        assert sessions.cached_reply("ada", serial).payload == f"first {serial}"
 
 
 def test_acknowledged_replies_are_dropped_and_never_run_again() -> None:
@@ -65,16 +65,16 @@ def test_acknowledged_replies_are_dropped_and_never_run_again() -> None:
     for serial in (1, 2, 3):
         answer(sessions, "ada", 1, serial)
     answer(sessions, "ada", 1, 4, acknowledged=2)
-    assert [sessions.look("ada", 1, serial) for serial in range(1, 6)] == [
-        Standing.ACKNOWLEDGED,
-        Standing.ACKNOWLEDGED,
-        Standing.REPLIED,
-        Standing.REPLIED,
-        Standing.NEW,
+    assert [sessions.classify("ada", 1, serial) for serial in range(1, 6)] == [
+        RequestStatus.ACKNOWLEDGED,
+        RequestStatus.ACKNOWLEDGED,
+        RequestStatus.REPLIED,
+        RequestStatus.REPLIED,
+        RequestStatus.NEW,
     ]
     assert answer(sessions, "ada", 1, 1).error == ACKNOWLEDGED
     answer(sessions, "ada", 1, 5, acknowledged=1)
-    assert sessions.look("ada", 1, 2) is Standing.ACKNOWLEDGED, "the floor never falls"
+    assert sessions.classify("ada", 1, 2) is RequestStatus.ACKNOWLEDGED, "the floor never falls"
 
 
 def test_a_request_acknowledges_earlier_ones_only() -> None:
@@ -82,8 +82,8 @@ def test_a_request_acknowledges_earlier_ones_only() -> None:
     sessions.open("ada", 1)
     for _ in range(2):
         assert answer(sessions, "ada", 1, 5, acknowledged=2**53 - 1).payload == "reply 5"
-    assert sessions.look("ada", 1, 4) is Standing.ACKNOWLEDGED
-    assert sessions.look("ada", 1, 6) is Standing.NEW
+    assert sessions.classify("ada", 1, 4) is RequestStatus.ACKNOWLEDGED
+    assert sessions.classify("ada", 1, 6) is RequestStatus.NEW
 
 
 def test_a_client_cannot_run_further_ahead_than_its_replies_are_kept() -> None:
@@ -91,10 +91,10 @@ def test_a_client_cannot_run_further_ahead_than_its_replies_are_kept() -> None:
     sessions.open("ada", 1)
     for serial in range(1, SESSION_REPLIES + 1):
         answer(sessions, "ada", 1, serial)
-    assert sessions.look("ada", 1, 1) is Standing.REPLIED
+    assert sessions.classify("ada", 1, 1) is RequestStatus.REPLIED
     answer(sessions, "ada", 1, SESSION_REPLIES + 1)
-    assert sessions.look("ada", 1, 1) is Standing.ACKNOWLEDGED
-    assert sessions.look("ada", 1, 2) is Standing.REPLIED
+    assert sessions.classify("ada", 1, 1) is RequestStatus.ACKNOWLEDGED
+    assert sessions.classify("ada", 1, 2) is RequestStatus.REPLIED
 
 
 @pytest.mark.parametrize("session", [0, 1, 3, 99])
@@ -103,7 +103,7 @@ def test_an_unknown_session_counts_as_expired(session: int) -> None:
     sessions.open("bo", 1)
     sessions.open("ada", 2)
     before = sessions.to_json()
-    assert sessions.look("ada", session, 1) is Standing.EXPIRED
+    assert sessions.classify("ada", session, 1) is RequestStatus.EXPIRED
     assert answer(sessions, "ada", session, 1).error == EXPIRED
     sessions_after = sessions.to_json()
     assert sessions_after["sessions"] == before["sessions"]
@@ -128,7 +128,7 @@ def test_idle_sessions_expire_by_the_logs_time() -> None:
     answer(sessions, "bo", 2, 1, at=START + 60_000)
     sessions.advance(START + 100_000)
     assert "ada" in sessions
-    assert sessions.look("ada", 1, 1, at=START + 100_001) is Standing.EXPIRED
+    assert sessions.classify("ada", 1, 1, at=START + 100_001) is RequestStatus.EXPIRED
     assert "ada" in sessions, "looking changes nothing"
     assert answer(sessions, "ada", 1, 1, at=START + 100_001).error == EXPIRED
     assert ["ada" in sessions, "bo" in sessions] == [False, True]
@@ -148,7 +148,7 @@ def test_clocks_that_jump_end_nobodys_session() -> None:
     sessions.open("ada", 1)
     for jump in (-1, 365 * 24, 0, -24, 365 * 48):
         sessions.advance(START + jump * 3600 * 1000)
-        assert sessions.look("ada", 1, 1) is Standing.NEW
+        assert sessions.classify("ada", 1, 1) is RequestStatus.NEW
     assert sessions.clock == START + 365 * 48 * 3600 * 1000
     assert sessions.time <= 3 * SESSION_GAP_SECONDS * 1000
 
@@ -162,12 +162,14 @@ def test_a_client_that_hoards_replies_loses_only_its_own_oldest() -> None:
         answer(sessions, "hoarder", 2, serial, reply="x" * 100)
         kept = [session[4] for session in sessions.to_json()["sessions"]]
         assert sum(len(json.dumps(reply)) for replies in kept for _, reply, _ in replies) <= 1_000
-    assert sessions.look("ada", 1, 1) is Standing.REPLIED
-    assert sessions.look("hoarder", 2, 1) is Standing.ACKNOWLEDGED
-    assert sessions.look("hoarder", 2, 19) is Standing.REPLIED
+    assert sessions.classify("ada", 1, 1) is RequestStatus.REPLIED
+    assert sessions.classify("hoarder", 2, 1) is RequestStatus.ACKNOWLEDGED
+    assert sessions.classify("hoarder", 2, 19) is RequestStatus.REPLIED
     answer(sessions, "hoarder", 2, 20, reply="x" * 2_000)
-    assert sessions.look("hoarder", 2, 20) is Standing.ACKNOWLEDGED, "alone it was too much"
-    assert sessions.look("ada", 1, 1) is Standing.REPLIED
+    assert sessions.classify("hoarder", 2, 20) is RequestStatus.ACKNOWLEDGED, (
+        "alone it was too much"
+    )
+    assert sessions.classify("ada", 1, 1) is RequestStatus.REPLIED
 
 
 def test_sessions_survive_copying_and_a_json_round_trip() -> None:
@@ -178,13 +180,18 @@ def test_sessions_survive_copying_and_a_json_round_trip() -> None:
     answer(sessions, "ada", 1, 2, acknowledged=1)
     failure = Failure(code="x", message="y")
     sessions.answer(
-        client_id="bo", session=2, serial=1, acknowledged=0, at=START + 5, kept=Kept(error=failure)
+        client_id="bo",
+        session=2,
+        serial=1,
+        acknowledged=0,
+        at=START + 5,
+        kept=CachedReply(error=failure),
     )
     for other in (sessions.copy(), sessions.empty()):
         if not len(other):
             other.load(json.loads(json.dumps(sessions.to_json())))
         assert other.to_json() == sessions.to_json()
-        assert other.kept("bo", 1) == Kept(error=failure)
+        assert other.cached_reply("bo", 1) == CachedReply(error=failure)
         # The copy has the same limits and is independent of the original.
         untouched = json.dumps(sessions.to_json())
         for table in (other, other.copy()):
@@ -192,7 +199,7 @@ def test_sessions_survive_copying_and_a_json_round_trip() -> None:
             table.open("di", 6)
             answer(table, "di", 6, 1, reply="z" * 80, at=START + 6)
             assert "ada" not in table
-            assert table.look("bo", 2, 1) is Standing.REPLIED
+            assert table.classify("bo", 2, 1) is RequestStatus.REPLIED
         assert json.dumps(sessions.to_json()) == untouched
 
 

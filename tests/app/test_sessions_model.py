@@ -8,7 +8,7 @@ from hypothesis import settings
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, invariant, rule
 
-from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Kept, Sessions
+from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, Sessions
 from ftweb.limits import SESSION_REPLIES
 from tests.app.rig import START
 
@@ -28,7 +28,7 @@ class Remembered:
         self.last = 0
         """The entry that used it last: two may have the same time stamp."""
         self.floor = 0
-        self.replies: dict[int, Kept] = {}
+        self.replies: dict[int, CachedReply] = {}
         """Every reply ever given."""
 
 
@@ -73,7 +73,7 @@ class SessionsModel(RuleBasedStateMachine):
         session = self.model.get(client)
         number = session.number - old if session else max(1, self.index - 3)
         acknowledged = max(0, serial - 1 - behind)
-        kept = Kept(payload=f"{client} {number} {serial} run at {self.index}")
+        kept = CachedReply(payload=f"{client} {number} {serial} run at {self.index}")
         given = self.sessions.answer(
             client_id=client,
             session=number,

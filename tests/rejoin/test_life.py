@@ -11,12 +11,12 @@ from ftweb.epochs import generation_of
 from ftweb.limits import LISTEN_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.life import Listening, NoQuorum, Running
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.history import Request
 from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule import sleep
 from ftweb.simulation.schedule.plan import Fault, Plan
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 
 FORGERY = Fault(at=0.0, kind="forgery")
 both_modes = pytest.mark.parametrize("continues", [False, True])
@@ -29,7 +29,7 @@ class Class:
         self, phones: int = 4, *, continues: bool = False, own_tab: bool = True, **more: Any
     ) -> None:
         plan = Plan(seed=1, channels=True, continues=continues, faults=(FORGERY,), **more)
-        self.room = Room(plan, Votes())
+        self.room = SimulatedRoom(plan, Votes())
         self.bridge = self.room.bridge
         self.bridge.start()
         self.laptop = self.room.join(local=True, replica=own_tab)
@@ -42,7 +42,7 @@ class Class:
     def wait(self, seconds: float) -> None:
         self.room.world.run(self.room.world.now + 1000 * seconds)
 
-    def vote(self, page: Page | None = None, seconds: float = 0.5, **more: Any) -> Request:
+    def vote(self, page: SimulatedPage | None = None, seconds: float = 0.5, **more: Any) -> Request:
         self.votes += 1
         (page or self.laptop).ask({"do": "vote", "id": f"v{self.votes}", "choice": "yes", **more})
         self.wait(seconds)
@@ -58,11 +58,11 @@ class Class:
         return generation_of(self.bridge.node.replica.epoch)
 
     @property
-    def voting_phones(self) -> list[Page]:
+    def voting_phones(self) -> list[SimulatedPage]:
         voters = self.bridge.node.replica.status.voters
         return [phone for phone in self.phones if phone.node_id in voters]
 
-    def stop(self, phones: list[Page], *, hidden: bool = False) -> None:
+    def stop(self, phones: list[SimulatedPage], *, hidden: bool = False) -> None:
         for phone in phones:
             phone.lock(hidden=hidden, frozen=False, stops=True)
 
@@ -163,7 +163,7 @@ def test_another_phone_cannot_resign_for_the_silent_ones() -> None:
         phone.socket.sever()
     lesson.wait(3)
     for voter in own.voters:
-        left = frames.Left(node=voter, epoch=own.epoch, term=own.term, index=own.index)
+        left = frames.FinalPosition(node=voter, epoch=own.epoch, term=own.term, index=own.index)
         prankster.say(frames.NodeDown(node_id=voter, reason="leaving", left=[left]))
     assert not lesson.vote(seconds=5).answered
 
@@ -340,7 +340,7 @@ def test_cover_counts_phones_that_are_awake_and_reach_one_another(
             test_three_voters_become_one_without_a_moment_at_two,
         ),
         (
-            "ftweb.rejoin.leavers.Leavers.note_from",
+            "ftweb.rejoin.departures.Departures.note_for_gone_node",
             lambda self, _, *said: self.note(*said),
             test_another_phone_cannot_resign_for_the_silent_ones,
         ),

@@ -10,8 +10,8 @@ from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId
 from ftweb.raft.configuration import to_data
-from ftweb.rejoin.genesis import Genesis
-from ftweb.rejoin.restart import may_live_on, prepare
+from ftweb.rejoin.genesis import AppIdentity
+from ftweb.rejoin.restart import may_have_continued, prepare
 from ftweb.replica.storage import Saved
 from tests.bridge.conftest import Bridge, Tab, eventually
 
@@ -46,14 +46,14 @@ def saved(*voters: tuple[NodeId, ...]) -> Saved:
 def test_only_a_group_with_other_voters_can_have_continued(
     history: list[tuple[NodeId, ...]], expected: bool
 ) -> None:
-    assert may_live_on(saved(*history)) is expected
+    assert may_have_continued(saved(*history)) is expected
 
 
 def test_a_restart_keeps_the_log_and_clears_the_vote(tmp_path: Path) -> None:
     with SqliteStorage(tmp_path / "replica.sqlite") as storage:
         before = saved((BRIDGE,), (BRIDGE, TAB))
         storage.save(before)
-        genesis = Genesis(guid="g", name="vote", bundle="b", initial_state={})
+        genesis = AppIdentity(guid="g", name="vote", bundle="b", initial_state={})
         assert prepare(storage, RecordFiles(storage, genesis, tmp_path), has_app=True).listens
         after = storage.load()
         assert after is not None
@@ -70,7 +70,7 @@ async def test_a_bridge_that_finds_nobody_continues_from_its_saved_state(
     epoch = tab.replica.epoch
     await bridge.stop()
     # All these tabs are on the bridge's own machine, so it was the only voter.
-    monkeypatch.setattr("ftweb.rejoin.restart.may_live_on", lambda saved: True)
+    monkeypatch.setattr("ftweb.rejoin.restart.may_have_continued", lambda saved: True)
     await bridge.start()
     client = await bridge.join()
     await eventually(lambda: client.state() == {"count": 3, "seen": []})

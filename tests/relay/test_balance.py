@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import cast
 
 from ftweb.relay.balance import MOVES, movers
-from ftweb.relay.connection import Connection, NodeHere, Registry
+from ftweb.relay.connection import Connection, LocalNode, Registry
 from ftweb.relay.wire import Wire
 
 
@@ -27,7 +27,7 @@ def clients(count: int, *, nodes: int = 0, local: int = 0) -> Registry:
         registry.add(connection)
         if number < nodes:
             registry.add_node(
-                connection, NodeHere(node_id=f"node{number}", visible=True, since=0.0)
+                connection, LocalNode(node_id=f"node{number}", visible=True, since=0.0)
             )
     return registry
 

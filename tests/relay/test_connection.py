@@ -10,7 +10,7 @@ import pytest
 from ftweb.errors import CODES
 from ftweb.protocol import frames
 from ftweb.relay import connection as module
-from ftweb.relay.connection import CLOSE_CODES, Connection, NodeHere, Registry
+from ftweb.relay.connection import CLOSE_CODES, Connection, LocalNode, Registry
 from ftweb.relay.wire import Prepared, Wire
 
 
@@ -41,8 +41,8 @@ def connection(client: str, device: str = "device", wire: Paper | None = None) -
     )
 
 
-def node(node_id: str) -> NodeHere:
-    return NodeHere(node_id=node_id, visible=True, since=0.0)
+def node(node_id: str) -> LocalNode:
+    return LocalNode(node_id=node_id, visible=True, since=0.0)
 
 
 def test_every_close_code_belongs_to_a_documented_error() -> None:

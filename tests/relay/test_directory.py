@@ -8,9 +8,9 @@ from types import SimpleNamespace
 from typing import Any, cast
 
 from ftweb.protocol import codec, frames
-from ftweb.rejoin.leavers import Leavers
+from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.life import NoEpochLife
-from ftweb.relay.connection import Connection, NodeHere, Registry
+from ftweb.relay.connection import Connection, LocalNode, Registry
 from ftweb.relay.directory import DIRECTORY_SECONDS, NodeDirectory
 from ftweb.relay.routes import Routes
 from ftweb.relay.wire import Prepared, Wire
@@ -40,7 +40,7 @@ def tab(registry: Registry, name: str, *, local: bool) -> tuple[Connection, Pape
         last_heard=0.0,
     )
     registry.add(connection)
-    registry.add_node(connection, NodeHere(node_id=name, visible=True, since=1.0))
+    registry.add_node(connection, LocalNode(node_id=name, visible=True, since=1.0))
     return connection, paper
 
 
@@ -58,7 +58,7 @@ def make_directory(
         routes=Routes("a bridge"),
         loop=asyncio.get_running_loop(),
         to_own_node=to_own_node,
-        leavers=Leavers(wants=lambda left: True),
+        departures=Departures(wants=lambda left: True),
         life=NoEpochLife(),
     )
 

@@ -14,7 +14,7 @@ from ftweb.simulation.checks.history import Request
 from ftweb.simulation.checks.invariants import Checks
 from ftweb.simulation.checks.workload import Workload
 from ftweb.simulation.schedule.plan import Plan
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 
 
 class Class(Workload):
@@ -22,7 +22,7 @@ class Class(Workload):
 
     def __init__(self, ack: Literal["quorum", "leader"]) -> None:
         self.ack = ack
-        self.room = Room(Plan(seed=1), self)
+        self.room = SimulatedRoom(Plan(seed=1), self)
         self.bridge = self.room.bridge
         self.bridge.start()
         self.tabs = [self.room.join() for _ in range(4)]

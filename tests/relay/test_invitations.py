@@ -11,7 +11,7 @@ import pytest
 
 from ftweb.limits import BOOT_SECONDS
 from ftweb.protocol import frames
-from ftweb.relay.connection import Connection, NodeHere, Registry
+from ftweb.relay.connection import Connection, LocalNode, Registry
 from ftweb.relay.invitations import HEAD_START_SECONDS, SLOW_MS, Elsewhere, Invitations
 from ftweb.relay.trust import Trust
 from ftweb.relay.wire import Wire
@@ -61,8 +61,8 @@ class Hall:
         """Start the nodes of invited pages until no new page is invited."""
         while loading := [page for page in self.invited() if page.node is None]:
             for page in loading:
-                page.brings_one(0)
-                node = NodeHere(node_id=page.client_id, visible=True, since=0.0)
+                page.count_node_start(0)
+                node = LocalNode(node_id=page.client_id, visible=True, since=0.0)
                 self.registry.add_node(page, node)
         return self.invited()
 

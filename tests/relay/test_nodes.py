@@ -15,7 +15,7 @@ from ftweb.relay.connection import Registry
 from ftweb.relay.nodes import LEAVE_SECONDS, Nodes
 from tests.relay.test_directory import tab
 
-LEFT = frames.Left(node="gone", epoch=7, term=2, index=5, voters=["gone", "phone"])
+LEFT = frames.FinalPosition(node="gone", epoch=7, term=2, index=5, voters=["gone", "phone"])
 DOWN = frames.NodeDown(node_id="gone", reason="leaving", left=[LEFT])
 
 
@@ -84,7 +84,7 @@ class Bridge:
             to_own_node=lambda frame: None,
             changed=lambda: None,
         )
-        self.leavers = self.nodes.leavers
+        self.departures = self.nodes.departures
 
 
 @pytest.fixture
@@ -95,7 +95,7 @@ def bridge() -> Bridge:
 def test_the_log_position_of_a_node_that_ended_offline_still_counts(bridge: Bridge) -> None:
     phone, _ = tab(bridge.registry, "phone", local=False)
     bridge.nodes.down(phone, DOWN)
-    assert bridge.leavers.told() == [LEFT]
+    assert bridge.departures.wanted_local() == [LEFT]
 
 
 @pytest.mark.parametrize("where", ["here", "elsewhere"])
@@ -106,7 +106,7 @@ def test_nobody_can_report_the_end_of_another_connected_node(bridge: Bridge, whe
     else:
         bridge.elsewhere.add("gone")
     bridge.nodes.down(phone, DOWN)
-    assert bridge.leavers.told() == []
+    assert bridge.departures.wanted_local() == []
 
 
 @pytest.mark.parametrize(
@@ -118,15 +118,15 @@ def test_only_a_nodes_own_device_can_resign_for_it(
 ) -> None:
     phone, _ = tab(bridge.registry, "phone", local=False)
     if ran_on is not None:
-        bridge.leavers.runs_on("gone", ran_on, members=())
+        bridge.departures.claim_node("gone", ran_on, members=())
     bridge.nodes.down(phone, DOWN)
-    assert bridge.leavers.told() == [LEFT] * reported
-    assert bridge.leavers.resigned(7) == [LEFT] * resigned
+    assert bridge.departures.wanted_local() == [LEFT] * reported
+    assert bridge.departures.resigned(7) == [LEFT] * resigned
 
 
 def test_a_recall_is_postponed_until_the_bridge_has_a_state(bridge: Bridge) -> None:
     phone, told = tab(bridge.registry, "phone", local=False)
-    left = frames.Left(node="phone", epoch=7, term=2, index=5)
+    left = frames.FinalPosition(node="phone", epoch=7, term=2, index=5)
     update = frames.NodeUpdate(node_id="phone", visible=True, epoch=8, left=[left])
     bridge.nodes.update(phone, update)
     assert told.frames == []

@@ -41,7 +41,7 @@ REPLAYED = frames.Forward(
     session=7,
     serial=2,
     payload="hangs on the other state",
-    replay=frames.Told(payload="went well"),
+    replay=frames.EarlierReply(payload="went well"),
 )
 
 

@@ -48,9 +48,9 @@ def state(
 def test_the_cheaper_path_is_taken() -> None:
     routes = Routes("a")
     routes.links({"b": 100.0, "c": 1.0})
-    assert routes.told(state("b", {"a": 100.0, "c": 1.0}, "tab"), 0.0)
+    assert routes.update(state("b", {"a": 100.0, "c": 1.0}, "tab"), 0.0)
     assert routes.next_hop("b") == "b"
-    assert routes.told(state("c", {"a": 1.0, "b": 1.0}), 0.0)
+    assert routes.update(state("c", {"a": 1.0, "b": 1.0}), 0.0)
     assert routes.next_hop("b") == routes.next_hop("tab") == "c", "by way of c it is nearer"
     remote = routes.node("tab")
     assert remote is not None
@@ -68,41 +68,41 @@ def test_the_cheaper_path_is_taken() -> None:
 def test_a_link_counts_only_if_both_ends_report_it() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
-    routes.told(state("b", {"a": 1.0, "c": 1.0}), 0.0)
-    routes.told(state("c", {}, "tab"), 0.0)
+    routes.update(state("b", {"a": 1.0, "c": 1.0}), 0.0)
+    routes.update(state("c", {}, "tab"), 0.0)
     assert routes.node("tab") is None
-    routes.told(state("c", {"b": 1.0}, "tab", seq=2), 0.0)
+    routes.update(state("c", {"b": 1.0}, "tab", seq=2), 0.0)
     assert routes.next_hop("tab") == "b"
 
 
 def test_stale_link_states_and_our_own_are_ignored() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
-    assert routes.told(state("b", {"a": 1.0}, "new", seq=5, start=2), 0.0)
-    assert not routes.told(state("b", {"a": 1.0}, "old", seq=4, start=2), 0.0)
-    assert not routes.told(state("b", {"a": 1.0}, "old", seq=9, start=1), 0.0), "an earlier start"
-    assert not routes.told(state("a", {"b": 1.0}, "old", seq=9), 0.0)
+    assert routes.update(state("b", {"a": 1.0}, "new", seq=5, start=2), 0.0)
+    assert not routes.update(state("b", {"a": 1.0}, "old", seq=4, start=2), 0.0)
+    assert not routes.update(state("b", {"a": 1.0}, "old", seq=9, start=1), 0.0), "an earlier start"
+    assert not routes.update(state("a", {"b": 1.0}, "old", seq=9), 0.0)
     assert set(routes.nodes) == {"new"}
-    assert routes.told(state("b", {"a": 1.0}, "newer", seq=1, start=3), 0.0)
+    assert routes.update(state("b", {"a": 1.0}, "newer", seq=1, start=3), 0.0)
     assert set(routes.nodes) == {"newer"}
 
 
 def test_a_node_belongs_to_the_latest_to_claim_it() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0, "c": 1.0})
-    routes.told(state("b", {"a": 1.0}, "tab"), 0.0)
-    routes.told(state("c", {"a": 1.0}, "tab"), 0.0)
+    routes.update(state("b", {"a": 1.0}, "tab"), 0.0)
+    routes.update(state("c", {"a": 1.0}, "tab"), 0.0)
     assert routes.next_hop("tab") == "c"
-    routes.told(state("b", {"a": 1.0}, "tab", "another", seq=2), 0.0)
+    routes.update(state("b", {"a": 1.0}, "tab", "another", seq=2), 0.0)
     assert routes.next_hop("tab") == "c", "b has not missed it yet: that is no new claim"
-    routes.told(state("c", {"a": 1.0}, seq=2), 0.0)
+    routes.update(state("c", {"a": 1.0}, seq=2), 0.0)
     assert routes.next_hop("tab") == "b"
     routes.claimed_here("tab")
     assert routes.node("tab") is None, "it is ours now"
-    routes.told(state("b", {"a": 1.0}, "tab", "third", seq=3), 0.0)
+    routes.update(state("b", {"a": 1.0}, "tab", "third", seq=3), 0.0)
     assert routes.node("tab") is None, "b has still not missed it"
-    routes.told(state("b", {"a": 1.0}, seq=4), 0.0)
-    routes.told(state("b", {"a": 1.0}, "tab", seq=5), 0.0)
+    routes.update(state("b", {"a": 1.0}, seq=4), 0.0)
+    routes.update(state("b", {"a": 1.0}, "tab", seq=5), 0.0)
     assert routes.next_hop("tab") == "b", "and back again"
     routes.claimed_here("tab")
     routes.released_here("tab")
@@ -112,23 +112,23 @@ def test_a_node_belongs_to_the_latest_to_claim_it() -> None:
 def test_times_are_converted_to_our_clock_and_stay_stable() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
-    routes.told(state("b", {"a": 1.0}, "tab", now=1_000.0), 9_000.0)
+    routes.update(state("b", {"a": 1.0}, "tab", now=1_000.0), 9_000.0)
     first = routes.nodes["tab"].info.since
     assert first == 8_005.0
-    routes.told(state("b", {"a": 1.0}, "tab", "x", now=2_000.0, seq=2), 10_123.0)
+    routes.update(state("b", {"a": 1.0}, "tab", "x", now=2_000.0, seq=2), 10_123.0)
     assert routes.nodes["tab"].info.since == first, "or it would look like a new connection"
-    routes.told(state("b", {"a": 1.0}, "tab", now=0.0, start=2), 20_000.0)
+    routes.update(state("b", {"a": 1.0}, "tab", now=0.0, start=2), 20_000.0)
     assert routes.nodes["tab"].info.since == 20_005.0
 
 
 def test_bridges_are_limited_but_unreachable_ones_make_room() -> None:
     routes = Routes("a")
     for number in range(GROUP_BRIDGES):
-        assert routes.told(state(f"b{number}", {"a": 1.0}), 0.0)
+        assert routes.update(state(f"b{number}", {"a": 1.0}), 0.0)
     routes.links({f"b{number}": 1.0 for number in range(GROUP_BRIDGES)})
-    assert not routes.told(state("one too many", {}), 0.0)
+    assert not routes.update(state("one too many", {}), 0.0)
     routes.links({"b0": 1.0})
-    assert routes.told(state("one too many", {}), 0.0)
+    assert routes.update(state("one too many", {}), 0.0)
     assert len(routes.ever) == GROUP_BRIDGES
 
 
@@ -146,7 +146,7 @@ def test_paths_agree_with_a_naive_search() -> None:
         routes.links({other: cost["b0", other] for other in names if ("b0", other) in cost})
         for name in chance.sample(names, len(names)):
             there = {other: cost[name, other] for other in names if (name, other) in cost}
-            routes.told(state(name, there, f"tab-{name}"), 0.0)
+            routes.update(state(name, there, f"tab-{name}"), 0.0)
         best = {"b0": 0.0}
         for _ in names:
             for (one, other), price in cost.items():
@@ -163,6 +163,6 @@ def test_the_largest_reported_round_trip_still_fits_in_a_directory() -> None:
     routes = Routes("a")
     routes.links({"b": 1.0})
     said = msgspec.structs.replace(node("phone"), rtt=frames.DURATION_MOST)
-    routes.told(msgspec.structs.replace(state("b", {"a": 1.0}), nodes=[said]), 0.0)
+    routes.update(msgspec.structs.replace(state("b", {"a": 1.0}), nodes=[said]), 0.0)
     directory = frames.Directory(nodes=routes.known_in(1), epoch=1)
     assert codec.decode(codec.encode(directory)) == directory

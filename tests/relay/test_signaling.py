@@ -6,7 +6,7 @@ from typing import Any, cast
 
 from ftweb.limits import SIGNAL_CANDIDATES, SIGNAL_CHARS
 from ftweb.protocol import codec, frames
-from ftweb.relay.connection import Connection, NodeHere, Registry
+from ftweb.relay.connection import Connection, LocalNode, Registry
 from ftweb.relay.signaling import route, with_addresses
 from ftweb.relay.wire import Prepared, Wire
 
@@ -70,7 +70,7 @@ def joined(registry: Registry, name: str, *, node: str | None = None) -> tuple[C
     )
     registry.add(connection)
     if node is not None:
-        registry.add_node(connection, NodeHere(node_id=node, visible=True, since=0.0))
+        registry.add_node(connection, LocalNode(node_id=node, visible=True, since=0.0))
     return connection, paper
 
 

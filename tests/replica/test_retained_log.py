@@ -121,7 +121,7 @@ def test_a_large_answer_is_split_to_fit_into_frames() -> None:
     assert all(len(piece.items) * 30_000 <= RECALL_CHARS + 30_000 for piece in pieces)
 
 
-POSITION = frames.Left(node="n", epoch=7, term=3, index=9)
+POSITION = frames.FinalPosition(node="n", epoch=7, term=3, index=9)
 
 
 def lineage(*serials: int) -> Lineage:

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ftweb.raft.progress import Progress
-from ftweb.rejoin.recall import Recalling
+from ftweb.rejoin.recall import RequestRecovery
 from ftweb.replica import retained_log
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
@@ -42,7 +42,7 @@ def frames_are_left_over(patch: pytest.MonkeyPatch) -> None:
 
 
 def nobody_asks(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(Recalling, "note", lambda self, connection, left: None)
+    patch.setattr(RequestRecovery, "note", lambda self, connection, left: None)
 
 
 def terms_do_not_count(patch: pytest.MonkeyPatch) -> None:

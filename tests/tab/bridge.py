@@ -13,7 +13,7 @@ from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
-from ftweb.rejoin.genesis import Genesis
+from ftweb.rejoin.genesis import AppIdentity
 from ftweb.rejoin.restart import prepare
 from ftweb.relay.identity import LIMITS
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
@@ -47,7 +47,7 @@ class Bridge(Listener):
 
     def __init__(self, folder: Path, *, state: object) -> None:
         storage = SqliteStorage(folder / "replica.sqlite")
-        genesis = Genesis(guid="a" * 32, name="test", bundle="b" * 64, initial_state=state)
+        genesis = AppIdentity(guid="a" * 32, name="test", bundle="b" * 64, initial_state=state)
         node_id = prepare(storage, RecordFiles(storage, genesis, folder), has_app=True).node_id
         self.replica = Replica(node_id=node_id, storage=storage, clock=CLOCK)
         self.replica.listener = self

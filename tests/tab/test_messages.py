@@ -18,7 +18,7 @@ from tests.tab.bridge import WELCOME
         (messages.Up(node_id="ab"), {"kind": "up", "nodeId": "ab"}),
         (messages.FrameOut(text="{}"), {"kind": "frame", "text": "{}"}),
         (
-            messages.Status(
+            messages.NodeReport(
                 role="leader",
                 epoch=1,
                 term=2,
@@ -41,10 +41,10 @@ from tests.tab.bridge import WELCOME
             },
         ),
         (
-            messages.Begin(client_id="c", session=3, serial=4),
+            messages.HandlerBegan(client_id="c", session=3, serial=4),
             {"kind": "begin", "clientId": "c", "session": 3, "serial": 4},
         ),
-        (messages.End(), {"kind": "end"}),
+        (messages.HandlerEnded(), {"kind": "end"}),
         (
             messages.Failed(stage="app", message="line 3"),
             {"kind": "failed", "stage": "app", "message": "line 3"},
@@ -59,7 +59,7 @@ def test_outgoing(message: messages.Outgoing, expected: dict[str, object]) -> No
     "text, expected",
     [
         ('{"kind": "frame", "text": "{}"}', messages.FrameIn(text="{}")),
-        ('{"kind": "over", "more": 1}', messages.Over()),
+        ('{"kind": "over", "more": 1}', messages.EpochOver()),
     ],
 )
 def test_incoming(text: str, expected: messages.Incoming) -> None:

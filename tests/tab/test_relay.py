@@ -13,7 +13,7 @@ import pytest
 import ftweb
 from ftweb.app import Server, Source
 from ftweb.protocol import codec, frames
-from ftweb.tab.node import TabNode, Whereabouts
+from ftweb.tab.node import MergedDirectory, TabNode
 from tests.tab.bridge import Bridge
 from tests.tab.test_node import TAB, together
 
@@ -144,7 +144,7 @@ async def test_a_node_whose_channel_dies_is_lost_and_one_that_goes_to_a_bridge_i
             guest.say(HELLO)
             guest.say(frames.NodeUp(node_id=f"node {guest.link}", visible=True))
         await guests[1].wait(frames.Welcome)
-        node._whereabouts._receive = told.append
+        node._directory._receive = told.append
         guests[1].tell(kind="wire_closed", lost=False)
         guests[0].tell(kind="wire_closed", lost=True)
         assert [f.node_id for f in told if isinstance(f, frames.Lost)] == ["node dies"]
@@ -173,7 +173,7 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
         assert isinstance(frame, frames.Directory)
         told.append([node.node_id for node in frame.nodes])
 
-    whereabouts = Whereabouts(receive)
+    whereabouts = MergedDirectory(receive)
     whereabouts.of_bridge(listing(info("a"), info("b")))
     whereabouts.of_bridge(listing())
     assert told == [["a", "b"]], "that the bridge is gone says nothing of the nodes"
@@ -188,7 +188,7 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
 def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
     """Without it no further bridge would ever be brought into the log."""
     told: list[frames.Frame] = []
-    whereabouts = Whereabouts(told.append)
+    whereabouts = MergedDirectory(told.append)
     whereabouts.of_bridge(listing(info("a"), epoch=7))
     whereabouts.settled = True
     whereabouts.of_relay(listing(info("b"), epoch=6))
@@ -200,8 +200,8 @@ def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
 def test_the_merged_directory_keeps_the_nodes_that_left_an_epoch() -> None:
     """Without it an epoch would stay provisional while tabs host it."""
     told: list[frames.Frame] = []
-    whereabouts = Whereabouts(told.append)
-    left = frames.Left(node="a" * 32, epoch=1, term=2, index=3, voters=["a" * 32])
+    whereabouts = MergedDirectory(told.append)
+    left = frames.FinalPosition(node="a" * 32, epoch=1, term=2, index=3, voters=["a" * 32])
     whereabouts.of_bridge(frames.Directory(nodes=[info("a")], epoch=7, left=[left]))
     assert told == [frames.Directory(nodes=[info("a")], epoch=7, left=[left])]
 

@@ -41,7 +41,7 @@ from ftweb.mdns.browser import Found, browse
 from ftweb.mdns.publisher import Publisher, TxtRecord, host_name
 from ftweb.mdns.rivals import Rival, find_rivals, should_publish
 from ftweb.protocol import frames
-from ftweb.relay.identity import Here, Hosting
+from ftweb.relay.identity import Hosting, RelayInfo
 from ftweb.relay.relay import Relay
 
 _log = logging.getLogger(__name__)
@@ -63,7 +63,7 @@ class Group:
         self,
         *,
         config: BridgeConfig,
-        here: Here,
+        here: RelayInfo,
         port: int,
         presenter_page: str,
         hosts: AllowedHosts,

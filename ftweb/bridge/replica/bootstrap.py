@@ -25,9 +25,9 @@ from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import SALTS, next_epoch
-from ftweb.protocol.frames import Left
+from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import NodeId
-from ftweb.rejoin.genesis import Genesis, beginning
+from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.rejoin.restart import Records
 from ftweb.replica.storage import Saved
 
@@ -44,7 +44,7 @@ class RecordFiles(Records):
     """The records in a data directory. The initial state in ``genesis`` is used only if nothing was
     saved."""
 
-    def __init__(self, storage: SqliteStorage, genesis: Genesis, data_dir: Path) -> None:
+    def __init__(self, storage: SqliteStorage, genesis: AppIdentity, data_dir: Path) -> None:
         self._storage = storage
         self._genesis = genesis
         self._data_dir = data_dir
@@ -57,12 +57,12 @@ class RecordFiles(Records):
     def own_nodes(self) -> list[str]:
         return own_nodes(self._data_dir)
 
-    def next_epoch(self, node_id: NodeId, left: Iterable[Left] = ()) -> Saved:
+    def next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
         saved = self._storage.load()
         before = max(saved.epoch if saved else 0, last_epoch(self._data_dir))
         epoch = next_epoch(before, secrets.randbelow(SALTS))
         _keep(self._data_dir, EPOCH_FILE, str(epoch))
-        return beginning(
+        return build_epoch(
             saved,
             self._genesis,
             epoch=epoch,

@@ -20,17 +20,17 @@ from ftweb.epochs import generation_of, next_epoch
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
-from ftweb.rejoin.genesis import Genesis
+from ftweb.rejoin.genesis import AppIdentity
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Records, prepare
 from ftweb.relay.connection import Connection, Registry
-from ftweb.relay.identity import Here, Hosting
+from ftweb.relay.identity import Hosting, RelayInfo
 from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared, Wire
 from ftweb.replica.replica import Listener, NodeStatus
-from ftweb.replica.storage import Durable, Saved, Switching
-from ftweb.simulation.actors.node import Node, Setting, checked_beginning, clock_of
-from ftweb.simulation.actors.proofs import Verifier
+from ftweb.replica.storage import Durable, Saved, SwitchableStorage
+from ftweb.simulation.actors.node import Environment, SimulatedNode, build_checked_epoch, clock_of
+from ftweb.simulation.actors.proofs import ChecksumVerifier
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.world.disk import Disk, at_once
 from ftweb.simulation.world.network import End, Socket
@@ -98,7 +98,7 @@ class SimulatedWire(Wire):
             self._closed()
 
 
-class _Reached(Switching):
+class _CrashingStorage(SwitchableStorage):
     """The real storage switch, with a crash point at every step."""
 
     def __init__(self, durable: Durable, reach: Callable[[str], None]) -> None:
@@ -119,7 +119,7 @@ class _Reached(Switching):
 class Bridge(Listener, Place, Records):
     """A bridge across all its restarts. Number 0 begins the history, and the others join it."""
 
-    def __init__(self, setting: Setting, number: int, new_disk: Callable[[], Disk]) -> None:
+    def __init__(self, setting: Environment, number: int, new_disk: Callable[[], Disk]) -> None:
         self.world = setting.world
         self.name = f"bridge{number or ''}"
         self.device = f"{LAPTOP}{number or ''}"
@@ -136,8 +136,8 @@ class Bridge(Listener, Place, Records):
         self.disk = new_disk()
         self._new_disk = new_disk
         self._setting = setting
-        self._verifier = Verifier(lies=setting.liar)
-        self._genesis = Genesis(
+        self._verifier = ChecksumVerifier(lies=setting.liar)
+        self._genesis = AppIdentity(
             guid="guid",
             name=setting.app.name,
             bundle="bundle",
@@ -163,9 +163,9 @@ class Bridge(Listener, Place, Records):
         process.wall_offset = wall_offset
         if (saved := self.disk.load()) is not None:
             setting.checks.saved(node_id, saved)
-        storage = _Reached(self.disk, process.reach)
+        storage = _CrashingStorage(self.disk, process.reach)
         server = setting.app.server()
-        self.node = Node(
+        self.node = SimulatedNode(
             setting,
             process,
             node_id=node_id,
@@ -187,7 +187,7 @@ class Bridge(Listener, Place, Records):
             continues=setting.continues,
         )
         self.relay = Relay(
-            here=Here(
+            here=RelayInfo(
                 device_id=self.device,
                 name=self._genesis.name,
                 guid=self._genesis.guid,
@@ -225,7 +225,7 @@ class Bridge(Listener, Place, Records):
     def own_nodes(self) -> list[str]:
         return [f"{self.name}-{number + 1}" for number in range(self._ids)]
 
-    def next_epoch(self, node_id: NodeId, left: Iterable[frames.Left] = ()) -> Saved:
+    def next_epoch(self, node_id: NodeId, left: Iterable[frames.FinalPosition] = ()) -> Saved:
         if self.process.alive and self.node.storage.full:
             raise StorageError("The disk is full.")
         saved = self.disk.load()
@@ -234,7 +234,7 @@ class Bridge(Listener, Place, Records):
         self.world.say(f"{self.name} begins an epoch")
         if self.process.alive:
             self.world.counts["epochs begun"] += 1
-        return checked_beginning(
+        return build_checked_epoch(
             self._setting,
             saved,
             self._genesis,

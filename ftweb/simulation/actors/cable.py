@@ -12,7 +12,7 @@ from ftweb.protocol import codec
 from ftweb.relay.links import Peer
 from ftweb.relay.wire import Prepared, Wire
 from ftweb.simulation.actors.bridge import Bridge
-from ftweb.simulation.world.network import End, Link, Network, Socket
+from ftweb.simulation.world.network import End, Network, NetworkPath, Socket
 
 REDIAL: Final = 300.0
 """Milliseconds between two attempts to link up."""
@@ -57,7 +57,7 @@ class Plug(Wire, End):
 
 class Cable:
     def __init__(self, network: Network, one: Bridge, other: Bridge) -> None:
-        self.way = Link(network, f"{one.name} to {other.name}", local=False)
+        self.way = NetworkPath(network, f"{one.name} to {other.name}", local=False)
         self.ends = one, other
         self._socket: Socket | None = None
 

@@ -16,10 +16,10 @@ from ftweb.limits import STREAM_BYTES
 from ftweb.protocol import codec, frames
 from ftweb.protocol.frames import Source
 from ftweb.simulation.actors.bridge import LAPTOP, Place
-from ftweb.simulation.actors.node import Setting
-from ftweb.simulation.actors.proofs import Prover
+from ftweb.simulation.actors.node import Environment
+from ftweb.simulation.actors.proofs import ChecksumProver
 from ftweb.simulation.checks.history import Request
-from ftweb.simulation.world.network import End, Link, Socket
+from ftweb.simulation.world.network import End, NetworkPath, Socket
 from ftweb.simulation.world.world import Process
 
 TICK: Final = 1.0
@@ -30,7 +30,7 @@ class Client(End):
     """One page load, without its replica. It joins at ``place``, over its device's ``link``."""
 
     def __init__(
-        self, setting: Setting, place: Place, *, number: int, device: str, link: Link
+        self, setting: Environment, place: Place, *, number: int, device: str, link: NetworkPath
     ) -> None:
         self.setting = setting
         self.place = place
@@ -41,7 +41,7 @@ class Client(End):
         self.presenter = device == LAPTOP or setting.trusted
         self.process = Process(setting.world, f"page {number}", self.crash)
         self.session = ClientSession(
-            prover=Prover(
+            prover=ChecksumProver(
                 Source(client_id=self.client_id, device_id=device, presenter=self.presenter)
             ),
             token="",

@@ -23,10 +23,10 @@ from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import messages
 from ftweb.simulation.actors.bridge import Place
-from ftweb.simulation.actors.node import Setting
-from ftweb.simulation.actors.proofs import Prover
+from ftweb.simulation.actors.node import Environment
+from ftweb.simulation.actors.proofs import ChecksumProver
 from ftweb.simulation.checks.history import LIAR
-from ftweb.simulation.world.network import End, Link, Socket
+from ftweb.simulation.world.network import End, NetworkPath, Socket
 from ftweb.simulation.world.world import Process, World
 
 PAUSE: Final = 0.01
@@ -74,15 +74,15 @@ class Liar(End):
     client_id = device = LIAR
     presenter = local = False
 
-    def __init__(self, setting: Setting, places: Callable[[], Sequence[Place]]) -> None:
+    def __init__(self, setting: Environment, places: Callable[[], Sequence[Place]]) -> None:
         self.process = Process(setting.world, LIAR, lambda: None)
         self._world = setting.world
         self._trusted = setting.trusted
         self._places = places
-        self._link = Link(setting.network, LIAR, local=False)
+        self._link = NetworkPath(setting.network, LIAR, local=False)
         self._socket: Socket | None = None
         self._lies = Lies(setting.world)
-        self._prover = Prover(frames.Source(client_id=LIAR, device_id=LIAR))
+        self._prover = ChecksumProver(frames.Source(client_id=LIAR, device_id=LIAR))
         self._careful = self._has_node = False
         """For this connection: whether it avoids obvious lies, and has announced a node."""
         self._schedule_lie()

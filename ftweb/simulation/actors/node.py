@@ -18,15 +18,15 @@ from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.raft import NodeId, Settings
 from ftweb.raft.types import Json
-from ftweb.rejoin.genesis import Genesis, beginning
+from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.replica.checker import Checker
 from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
 from ftweb.replica.storage import Saved, Storage
-from ftweb.simulation.actors.proofs import Verifier
+from ftweb.simulation.actors.proofs import ChecksumVerifier
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
 from ftweb.simulation.checks.workload import App
-from ftweb.simulation.world.disk import Watched
+from ftweb.simulation.world.disk import FaultyStorage
 from ftweb.simulation.world.network import Network
 from ftweb.simulation.world.world import Process, World
 
@@ -40,7 +40,7 @@ ROUNDING: float = 1e-6
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Setting:
+class Environment:
     """The context that all actors of a schedule share.
 
     Attributes:
@@ -75,7 +75,7 @@ class CheckedMachine(Machine):
     """The real state machine, reporting to the checks. ``node`` is None while a bridge replays its
     saved log."""
 
-    def __init__(self, setting: Setting, node: Node | None = None) -> None:
+    def __init__(self, setting: Environment, node: SimulatedNode | None = None) -> None:
         super().__init__(sessions=Sessions(most=setting.sessions))
         self._checks = setting.checks
         self._node = node
@@ -97,13 +97,13 @@ class CheckedMachine(Machine):
             self._checks.restored(self._node, self)
 
 
-def checked_beginning(
-    setting: Setting, saved: Saved | None, genesis: Genesis, *, epoch: int, **more: Any
+def build_checked_epoch(
+    setting: Environment, saved: Saved | None, genesis: AppIdentity, *, epoch: int, **more: Any
 ) -> Saved:
-    """:func:`ftweb.rejoin.genesis.beginning`, reporting to the checks."""
+    """:func:`ftweb.rejoin.genesis.build_epoch`, reporting to the checks."""
     snapshot = saved.snapshot if saved is not None else None
     setting.checks.epoch_begins(epoch, snapshot.last_index if snapshot else 0)
-    return beginning(
+    return build_epoch(
         saved, genesis, epoch=epoch, new_machine=lambda: CheckedMachine(setting), **more
     )
 
@@ -114,20 +114,20 @@ class _Replica(Replica):
     begins: Callable[[int, NodeId], None]
 
     def begin(
-        self, beginning: Saved, *, node_id: NodeId | None = None, retain: bool = False
+        self, build_epoch: Saved, *, node_id: NodeId | None = None, retain: bool = False
     ) -> None:
-        self.begins(beginning.epoch, node_id or self.node_id)
-        super().begin(beginning, node_id=node_id, retain=retain)
+        self.begins(build_epoch.epoch, node_id or self.node_id)
+        super().begin(build_epoch, node_id=node_id, retain=retain)
 
 
-class Node(Listener):
+class SimulatedNode(Listener):
     """One replica, running in ``process``. The keyword arguments are passed to the replica."""
 
     _listener: Listener
 
     def __init__(
         self,
-        setting: Setting,
+        setting: Environment,
         process: Process,
         *,
         node_id: NodeId,
@@ -143,7 +143,7 @@ class Node(Listener):
         self._stopped = self._turn_planned = self._serve_planned = False
         self._alarm = math.inf
         self.led = (0, 0)
-        self.storage = Watched(
+        self.storage = FaultyStorage(
             node=node_id, storage=storage, saved=setting.checks.saved, reach=process.reach
         )
         if server is not None and server.replication == "active":
@@ -153,7 +153,9 @@ class Node(Listener):
             storage=self.storage,
             clock=clock,
             server=server,
-            checker=None if checks is None else Checker(checks, Verifier(lies=setting.liar)),
+            checker=None
+            if checks is None
+            else Checker(checks, ChecksumVerifier(lies=setting.liar)),
             settings=setting.settings,
             new_machine=lambda: CheckedMachine(setting, self),
             compact_entries=setting.compact_entries,

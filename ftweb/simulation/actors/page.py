@@ -4,8 +4,8 @@ The node and the relay are the real ones (:class:`ftweb.tab.node.TabNode`). The 
 them is TypeScript, so this module does its part: starting and replacing nodes
 (``static/src/tab/node.ts``), guests (``peers/guests.ts``), and where to join
 (``peers/bridgeless.ts``). The rules of ``peers/rejoin.ts`` are in
-:mod:`~ftweb.simulation.actors.apart`, bound by shared vectors. After a reload a new page of the
-same device begins, with a new client id and a new node id.
+:mod:`~ftweb.simulation.actors.epoch_hold`, bound by shared vectors. After a reload a new page of
+the same device begins, with a new client id and a new node id.
 """
 
 from __future__ import annotations
@@ -19,17 +19,17 @@ from ftweb.client.events import ReplyReceived
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin import tab_epochs
-from ftweb.rejoin.genesis import Genesis
+from ftweb.rejoin.genesis import AppIdentity
 from ftweb.relay.connection import GOING_AWAY
 from ftweb.relay.identity import LIMITS
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
-from ftweb.simulation.actors.apart import Apart
 from ftweb.simulation.actors.bridge import Bridge, Caller, Place
 from ftweb.simulation.actors.client import TICK, Client
-from ftweb.simulation.actors.node import Node, Setting, checked_beginning, clock_of
+from ftweb.simulation.actors.epoch_hold import EpochHold
+from ftweb.simulation.actors.node import Environment, SimulatedNode, build_checked_epoch, clock_of
 from ftweb.simulation.checks.history import Request
-from ftweb.simulation.world.network import Link, Socket
+from ftweb.simulation.world.network import NetworkPath, Socket
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
 
@@ -58,7 +58,7 @@ election, and elections are shorter here."""
 class Guests(Place):
     """The pages that have joined a tab's relay, each over a data channel."""
 
-    def __init__(self, page: Page) -> None:
+    def __init__(self, page: SimulatedPage) -> None:
         self.page = page
         self._pages: dict[Socket, Caller] = {}
         self.only_here: list[Request] = []
@@ -112,7 +112,7 @@ class Guests(Place):
         return gone
 
 
-class Page(Client):
+class SimulatedPage(Client):
     """One page load. With ``replica`` it runs a node and may host. ``pages`` lists all pages."""
 
     tab: TabNode
@@ -120,13 +120,13 @@ class Page(Client):
 
     def __init__(
         self,
-        setting: Setting,
+        setting: Environment,
         bridge: Bridge,
-        pages: list[Page],
+        pages: list[SimulatedPage],
         *,
         number: int,
         device: str,
-        link: Link,
+        link: NetworkPath,
         replica: bool,
         visible: bool = True,
     ) -> None:
@@ -135,7 +135,7 @@ class Page(Client):
         self.node_id = f"node-{number}"
         self.visible = visible
         self.has_replica = replica
-        self.node: Node | None = None
+        self.node: SimulatedNode | None = None
         self.guests = Guests(self)
         self.near = True
         """Whether it is on its bridge's side of the current partition."""
@@ -147,9 +147,9 @@ class Page(Client):
         self._pages = pages
         self._invited = False
         self._announced = False
-        self._status: messages.Status | None = None
+        self._status: messages.NodeReport | None = None
         """The node's latest status."""
-        self._position: list[frames.Left] = []
+        self._position: list[frames.FinalPosition] = []
         self._claimed: tuple[object, ...] = ()
         """What the bridge was last told about the node."""
         self._renewals = self._workers = 0
@@ -158,8 +158,8 @@ class Page(Client):
         """What it has said of its last nodes."""
         self._heard = False
         """Whether a status has arrived on the current socket."""
-        self._apart = Apart(self._now, self, hold=HOLD, meet=MEET)
-        self._sought: Page | None = None
+        self._apart = EpochHold(self._now, self, hold=HOLD, meet=MEET)
+        self._sought: SimulatedPage | None = None
         """The tab that it last tried to join."""
         random, later = setting.world.random.random, self.process.call_later
         if replica and not setting.standbys:
@@ -218,17 +218,17 @@ class Page(Client):
             make_replica=self._make_replica,
             make_epoch=self._make_epoch,
         )
-        cast(Node, self.node).listen(self.tab)  # made by _make_replica
+        cast(SimulatedNode, self.node).listen(self.tab)  # made by _make_replica
         self.welcomed()
 
     def _make_replica(self, **wiring: Any) -> Replica:
-        self.node = Node(self.setting, self.process, **wiring)
+        self.node = SimulatedNode(self.setting, self.process, **wiring)
         return self.node.replica
 
-    def _make_epoch(self, saved: Saved, genesis: Genesis, **more: Any) -> Saved:
+    def _make_epoch(self, saved: Saved, genesis: AppIdentity, **more: Any) -> Saved:
         self.setting.world.say(f"{self.node_id} begins an epoch")
         self.setting.world.counts["epochs begun by tabs"] += 1
-        return checked_beginning(self.setting, saved, genesis, **more)
+        return build_checked_epoch(self.setting, saved, genesis, **more)
 
     def _from_worker(self, worker: int, message: messages.Outgoing) -> None:
         """Handle a message from the node worker."""
@@ -244,13 +244,13 @@ class Page(Client):
                 self.socket.to_bridge(message.text)
         elif type(message) is messages.Position:
             self._position = [message.left]
-        elif type(message) is messages.Status:
+        elif type(message) is messages.NodeReport:
             self._status = message
             if self._announced and self._brief() != self._claimed:
                 self._announce(frames.NodeUpdate)
-        elif type(message) is messages.Begin:
+        elif type(message) is messages.HandlerBegan:
             self.process.reach("handler begins")
-        elif type(message) is messages.End:
+        elif type(message) is messages.HandlerEnded:
             self.process.reach("handler has run")
         elif type(message) is messages.WireOut:
             self.guests.tell(message.links, message.text)
@@ -341,7 +341,7 @@ class Page(Client):
         if self.node is not None:
             self.guests.end(GOING_AWAY)
             self._hands_in = True
-            self.tab.take(messages.Over())
+            self.tab.take(messages.EpochOver())
             self._hands_in = False
 
     def _renewed(self) -> None:
@@ -409,7 +409,7 @@ class Page(Client):
             self._renew()
         super().hear(frame)
         if type(frame) is frames.Status and self.setting.channels:
-            self._stay_together()
+            self._reconcile_epoch()
             if self.place is not self.bridge and frame.bridges and self.near:
                 self._rejoin()  # the host has found a bridge
 
@@ -425,7 +425,7 @@ class Page(Client):
         self._apart.over()
         self.reach()
 
-    def _host(self) -> Page | None:
+    def _host(self) -> SimulatedPage | None:
         """The most recent host on this side of the partition."""
         near = [page for page in self._pages if page.near == self.near and not page.process.frozen]
         hosts = [page for page in near if page.hosting]
@@ -459,7 +459,7 @@ class Page(Client):
         self.process.call_later(LOOK, self._look)
         if self.socket is None:
             return
-        self._stay_together()
+        self._reconcile_epoch()
         status = self.session.status if self._heard else None
         if self.place is not self.bridge:
             host = self._host()
@@ -472,10 +472,10 @@ class Page(Client):
         if status is not None and not self._apart.holds:
             self._follow(status.epoch)
         if (told := self._apart.gives_up()) is not None:
-            self._come_over(told)
+            self._adopt_bridge_epoch(told)
         elif self.guests and status is not None and status.host is not None:
             there = frames.BridgeAddress(node_id=self.bridge.node_id, urls=["http://bridge"])
-            self.tab.take(messages.Bridges(bridges=[there]))
+            self.tab.take(messages.BridgesFound(bridges=[there]))
 
     def _over_channel(self, text: str) -> bool:
         """Carry consensus between tabs without a bridge. False means: send it by socket too."""
@@ -519,7 +519,7 @@ class Page(Client):
         status = self._status
         return status is not None and status.role == "leader" and status.quorum
 
-    def _stay_together(self) -> None:
+    def _reconcile_epoch(self) -> None:
         """Record it if the group seems to be working without a bridge."""
         status = self.session.status if self._heard else None
         quorum = status is not None and status.quorum and status.epoch == self.epoch
@@ -543,7 +543,7 @@ class Page(Client):
             self.say(frames.Resync())
         return foreign
 
-    def _come_over(self, status: frames.Status) -> None:
+    def _adopt_bridge_epoch(self, status: frames.Status) -> None:
         """Accept the bridge's history, and request the state that was ignored meanwhile."""
         self.setting.world.counts["comes over to a bridge"] += 1
         self.hear(status)

@@ -19,7 +19,7 @@ _SORTED = msgspec.json.Encoder(order="sorted")
 _SOURCE = msgspec.json.Decoder(Source)
 
 
-class Prover:
+class ChecksumProver:
     """Signs a page's requests."""
 
     def __init__(self, source: Source) -> None:
@@ -29,14 +29,14 @@ class Prover:
         return f"{_sum(self._head, session, serial, payload)} {self._head}"
 
 
-class Verifier:
+class ChecksumVerifier:
     """Checks proofs. A bad one is a violation, unless the schedule has a liar (``lies``)."""
 
     def __init__(self, *, lies: bool) -> None:
         self._lies = lies
 
     def request(self, proof: str, *, session: int, serial: int, payload: Any) -> Source:
-        """See :class:`ftweb.app.asked.Verifier`."""
+        """See :class:`ftweb.app.provenance.ProofVerifier`."""
         told, _, head = proof.partition(" ")
         if told != str(_sum(head, session, serial, payload)):
             if self._lies:

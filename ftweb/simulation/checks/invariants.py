@@ -57,7 +57,7 @@ DIGEST_EVERY = 16
 take half of a schedule's time."""
 
 
-class Node(Protocol):
+class CheckedNode(Protocol):
     """A replica, with the checks' bookkeeping."""
 
     id: str
@@ -212,7 +212,7 @@ class Checks:
 
     def applied(
         self,
-        node: Node | None,
+        node: CheckedNode | None,
         machine: Machine,
         index: int,
         data: Json,
@@ -282,7 +282,7 @@ class Checks:
             )
         self._latest[branch, replied.client_id] = replied.serial
 
-    def digest(self, node: Node, machine: Machine, text: str | None = None) -> None:
+    def digest(self, node: CheckedNode, machine: Machine, text: str | None = None) -> None:
         """Compare a state machine with the others at the same index, by its snapshot (``text``, if
         already made). That is cheaper than a digest, and stricter, since key order counts."""
         key = (node.replica.epoch, machine.applied_index)
@@ -294,14 +294,14 @@ class Checks:
                 f"after entry {machine.applied_index} the states of {other} and {node.id} differ",
             )
 
-    def restored(self, node: Node, machine: Machine) -> None:
+    def restored(self, node: CheckedNode, machine: Machine) -> None:
         """A state machine was restored from a snapshot."""
         if machine.guid:
             self.digest(node, machine)
 
     # --- after every turn -----------------------------------------------------------------
 
-    def after_turn(self, node: Node) -> None:
+    def after_turn(self, node: CheckedNode) -> None:
         """A replica has had a turn, or crashed in it."""
         replica = node.replica
         state, epoch = replica.node._state, replica.epoch
@@ -312,7 +312,7 @@ class Checks:
         if state.applied_index != node.applied_upto:
             self._look_at_committed(node, epoch)
 
-    def _leads(self, node: Node, epoch: int) -> None:
+    def _leads(self, node: CheckedNode, epoch: int) -> None:
         core = node.replica.node
         term = core.term
         node.led = (epoch, term)
@@ -328,7 +328,7 @@ class Checks:
                     f"{node.id} leads in term {term} without the committed entry {index}",
                 )
 
-    def _look_at_committed(self, node: Node, epoch: int) -> None:
+    def _look_at_committed(self, node: CheckedNode, epoch: int) -> None:
         core = node.replica.node
         log = core._state.log
         first = max(node.applied_upto, log.offset) + 1
@@ -346,7 +346,7 @@ class Checks:
                     f" applied before (term {known[0].term})",
                 )
 
-    def _needs_quorum(self, node: Node, entry: Entry) -> None:
+    def _needs_quorum(self, node: CheckedNode, entry: Entry) -> None:
         """Check that a majority saved the entry, in any configuration that may have been in force:
         this node's, or one that the leader has appended but not yet sent."""
         core = node.replica.node

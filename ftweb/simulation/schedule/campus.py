@@ -12,12 +12,12 @@ from typing import Any, Final
 
 from ftweb.app import Server, init_server
 from ftweb.limits import SESSIONS, STANDBYS
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule.plan import Plan
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 
 SPREAD: Final = 2_000.0
 """Milliseconds within which all clients join, and within which all vote."""
@@ -45,7 +45,7 @@ class Ballots(Votes):
         super().judge({"votes": state["_votes"], "total": state["total"]}, history)
 
 
-class Campus(Room):
+class Campus(SimulatedRoom):
     """See the module. The clients are spread evenly over the bridges, as are a dozen standbys."""
 
     def __init__(self, *, bridges: int, clients: int, seed: int = 1) -> None:
@@ -119,7 +119,7 @@ class Campus(Room):
         )
         self._compare()
 
-    def host(self) -> Page:
+    def host(self) -> SimulatedPage:
         """The page that hosts."""
         self.until("a tab hosts", lambda: any(page.hosting for page in self.pages))
         return next(page for page in self.pages if page.hosting)

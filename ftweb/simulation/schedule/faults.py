@@ -11,7 +11,7 @@ from typing import Final
 
 from ftweb.protocol import frames
 from ftweb.raft import quorum
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.schedule import leader_faults, sleep
 from ftweb.simulation.schedule.plan import (
     BRIDGE_POINTS,
@@ -21,16 +21,16 @@ from ftweb.simulation.schedule.plan import (
     Fault,
     pick,
 )
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 from ftweb.simulation.world.world import Process
 
 HOUR: Final = 3_600_000.0
 
-type Happens = Callable[[Room, Fault], bool]
+type Happens = Callable[[SimulatedRoom, Fault], bool]
 """Injects a fault. Returns False if there is no suitable victim."""
 
 
-def happen(room: Room, fault: Fault) -> None:
+def happen(room: SimulatedRoom, fault: Fault) -> None:
     """Inject a fault, and count it if it happened."""
     if KINDS[fault.kind](room, fault):
         room.world.counts[fault.kind] += 1
@@ -40,11 +40,11 @@ def happen(room: Room, fault: Fault) -> None:
 # --- helpers --------------------------------------------------------------------------------
 
 
-def _host(room: Room) -> Page | None:
+def _host(room: SimulatedRoom) -> SimulatedPage | None:
     return next((page for page in room.pages if page.hosting), None)
 
 
-def _may_go(room: Room, victims: Sequence[Page]) -> bool:
+def _may_go(room: SimulatedRoom, victims: Sequence[SimulatedPage]) -> bool:
     """Whether a majority of the voters is left, in every configuration that somebody holds."""
     if not room.plan.careful:
         return True
@@ -57,7 +57,7 @@ def _may_go(room: Room, victims: Sequence[Page]) -> bool:
     return True
 
 
-def _freeze(room: Room, process: Process, fault: Fault) -> bool:
+def _freeze(room: SimulatedRoom, process: Process, fault: Fault) -> bool:
     if process.frozen or not process.alive:
         return False
     process.freeze()
@@ -70,7 +70,10 @@ def _freeze(room: Room, process: Process, fault: Fault) -> bool:
 
 
 def _of_page(
-    what: Callable[[Room, Fault, Page], object], *, host: float = 0.0, ends: bool = False
+    what: Callable[[SimulatedRoom, Fault, SimulatedPage], object],
+    *,
+    host: float = 0.0,
+    ends: bool = False,
 ) -> Happens:
     """Make a fault that hits one page.
 
@@ -80,7 +83,7 @@ def _of_page(
         ends: the fault kills the page, which a careful schedule allows only if a quorum remains.
     """
 
-    def happens(room: Room, fault: Fault) -> bool:
+    def happens(room: SimulatedRoom, fault: Fault) -> bool:
         page = _host(room) if host else None
         if host < 1.0 and (page is None or fault.y >= host):
             page = pick(room.pages, fault.x)
@@ -91,47 +94,47 @@ def _of_page(
     return happens
 
 
-def _cut(room: Room, fault: Fault, page: Page) -> bool:
+def _cut(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> bool:
     return room.cut_link(page.link, up=True, down=True, lasts=fault.lasts)
 
 
-def _cut_one_way(room: Room, fault: Fault, page: Page) -> bool:
+def _cut_one_way(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> bool:
     up = fault.y < 0.5
     return room.cut_link(page.link, up=up, down=not up, lasts=fault.lasts)
 
 
-def _slow(room: Room, fault: Fault, page: Page) -> None:
+def _slow(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> None:
     for way in (page.link.up, page.link.down):
         way.slow = 2 + 10 * fault.y
         room.world.after(fault.lasts, setattr, way, "slow", 1.0)
 
 
-def _freeze_page(room: Room, fault: Fault, page: Page) -> bool:
+def _freeze_page(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> bool:
     return _freeze(room, page.process, fault)
 
 
-def _doom(room: Room, fault: Fault, page: Page) -> None:
+def _doom(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> None:
     page.process.doom(pick(HOST_POINTS, fault.x) or "", 1 + int(fault.y * 1_009) % 3)
 
 
-def _reload(room: Room, fault: Fault, page: Page) -> None:
+def _reload(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> None:
     page.crash()
     room.join(device=page.device, local=page.local, replica=fault.y < 0.9)
 
 
-def _duplicate(room: Room, fault: Fault, page: Page) -> bool:
+def _duplicate(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> bool:
     if len(room.pages) > 9:
         return False
     room.join(device=page.device, local=page.local)
     return True
 
 
-def _hide(room: Room, fault: Fault, page: Page) -> None:
+def _hide(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> None:
     page.process.do(page.show, not page.visible)
     room.world.after(fault.lasts, lambda: page.process.do(page.show, not page.visible))
 
 
-def _row_leaves(room: Room, fault: Fault) -> bool:
+def _row_leaves(room: SimulatedRoom, fault: Fault) -> bool:
     pages = list(room.pages)
     count = 2 + int(fault.y * 2)
     start = int(fault.x * len(pages))
@@ -143,7 +146,7 @@ def _row_leaves(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _page_in_the_middle(room: Room, fault: Fault) -> bool:
+def _page_in_the_middle(room: SimulatedRoom, fault: Fault) -> bool:
     pages = [page for page in room.pages if page.node is not None]
     host = _host(room)
     page = host if host is not None and fault.y < 0.6 else pick(pages, fault.x)
@@ -154,7 +157,7 @@ def _page_in_the_middle(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _page_restoring(room: Room, fault: Fault) -> bool:
+def _page_restoring(room: SimulatedRoom, fault: Fault) -> bool:
     """Crash a page while it restores a snapshot. The victim is a late joiner if joiners get
     snapshots, or else a page that enters the epoch of a restarted bridge."""
     plan = room.plan
@@ -171,14 +174,14 @@ def _page_restoring(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _join(room: Room, fault: Fault) -> bool:
+def _join(room: SimulatedRoom, fault: Fault) -> bool:
     if len(room.pages) > 9:
         return False
     room.join(local=fault.x < 0.2, visible=fault.y < 0.8)
     return True
 
 
-def _burst_of_joins(room: Room, fault: Fault) -> bool:
+def _burst_of_joins(room: SimulatedRoom, fault: Fault) -> bool:
     if len(room.pages) > 7:
         return False
     for _ in range(3):
@@ -186,7 +189,7 @@ def _burst_of_joins(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _clock_leap(room: Room, fault: Fault) -> bool:
+def _clock_leap(room: SimulatedRoom, fault: Fault) -> bool:
     host = _host(room)
     processes = [page.process for page in room.pages] + [room.bridge.process]
     process = host.process if host is not None and fault.y < 0.5 else pick(processes, fault.x)
@@ -199,7 +202,7 @@ def _clock_leap(room: Room, fault: Fault) -> bool:
 # --- the laptop -----------------------------------------------------------------------------
 
 
-def _laptop_sleeps(room: Room, fault: Fault) -> bool:
+def _laptop_sleeps(room: SimulatedRoom, fault: Fault) -> bool:
     if not room.bridge.process.alive:
         return False
     for page in list(room.pages):
@@ -208,7 +211,7 @@ def _laptop_sleeps(room: Room, fault: Fault) -> bool:
     return _freeze(room, room.bridge.process, fault)
 
 
-def _bridge_killed(room: Room, fault: Fault) -> bool:
+def _bridge_killed(room: SimulatedRoom, fault: Fault) -> bool:
     bridge = pick(room.bridges, fault.x)
     if bridge is None or not bridge.process.alive:
         return False
@@ -217,7 +220,7 @@ def _bridge_killed(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _bridge_in_the_middle(room: Room, fault: Fault) -> bool:
+def _bridge_in_the_middle(room: SimulatedRoom, fault: Fault) -> bool:
     bridge = pick(room.bridges, fault.x)
     if bridge is None or not bridge.process.alive:
         return False
@@ -229,7 +232,7 @@ def _bridge_in_the_middle(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _disk_full(room: Room, fault: Fault) -> bool:
+def _disk_full(room: SimulatedRoom, fault: Fault) -> bool:
     if not room.bridge.running:
         return False
     room.bridge.node.storage.full = True
@@ -237,7 +240,7 @@ def _disk_full(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _disk_damaged(room: Room, fault: Fault) -> bool:
+def _disk_damaged(room: SimulatedRoom, fault: Fault) -> bool:
     if not room.bridge.running or not room.plan.sqlite:
         return False
     room.bridge.damage_next = True
@@ -246,7 +249,7 @@ def _disk_damaged(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _power_cut(room: Room, fault: Fault) -> bool:
+def _power_cut(room: SimulatedRoom, fault: Fault) -> bool:
     if not room.bridge.running or not room.plan.sqlite:
         return False
     room.bridge.lose_power(1 + int(fault.x * 997) % 5)
@@ -257,7 +260,7 @@ def _power_cut(room: Room, fault: Fault) -> bool:
 # --- partitions that continue separately ------------------------------------------------------
 
 
-def _bridges_apart(room: Room, fault: Fault) -> bool:
+def _bridges_apart(room: SimulatedRoom, fault: Fault) -> bool:
     """Partition the bridges, each with its pages."""
     sides = 1 + int(fault.x * (2 ** len(room.bridges) - 2))
     side = [bridge for place, bridge in enumerate(room.bridges) if sides >> place & 1]
@@ -268,7 +271,7 @@ def _bridges_apart(room: Room, fault: Fault) -> bool:
     return bool(cut)
 
 
-def _bridge_cut_off(room: Room, fault: Fault) -> bool:
+def _bridge_cut_off(room: SimulatedRoom, fault: Fault) -> bool:
     """Cut tabs off from the bridge's side: all, all but one or two, or a random set."""
     near = (0, 0b1, 0b11, int(fault.y * 256))[int(fault.x * 4)]
     room.divide({page for place, page in enumerate(room.pages) if near >> place & 1})
@@ -276,7 +279,7 @@ def _bridge_cut_off(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _move(room: Room, fault: Fault) -> bool:
+def _move(room: SimulatedRoom, fault: Fault) -> bool:
     page, bridge = pick(room.pages, fault.x), pick(room.bridges, fault.y)
     if page is None or bridge is None:
         return False
@@ -287,7 +290,7 @@ def _move(room: Room, fault: Fault) -> bool:
 # --- the network ----------------------------------------------------------------------------
 
 
-def _partition(room: Room, fault: Fault) -> bool:
+def _partition(room: SimulatedRoom, fault: Fault) -> bool:
     names = room.names()
     bits = int(fault.x * 65_536)
     side = {name for place, name in enumerate(names) if bits >> place & 1}
@@ -297,7 +300,7 @@ def _partition(room: Room, fault: Fault) -> bool:
     )
 
 
-def _one_way(room: Room, fault: Fault) -> bool:
+def _one_way(room: SimulatedRoom, fault: Fault) -> bool:
     names = room.names()
     one, other = pick(names, fault.x), pick(names, fault.y)
     if one is None or other is None or one == other:
@@ -305,7 +308,7 @@ def _one_way(room: Room, fault: Fault) -> bool:
     return room.sever({(one, other)}, fault.lasts)
 
 
-def _overlapping(room: Room, fault: Fault) -> bool:
+def _overlapping(room: SimulatedRoom, fault: Fault) -> bool:
     """Two groups that cannot hear one another, and some who hear both."""
     names = room.names()
     bits = int(fault.x * 65_536), int(fault.y * 65_536)
@@ -322,7 +325,7 @@ def _overlapping(room: Room, fault: Fault) -> bool:
     )
 
 
-def _clogs(room: Room, fault: Fault) -> bool:
+def _clogs(room: SimulatedRoom, fault: Fault) -> bool:
     """Stall several link directions, and release each at a different time."""
     ways = [way for page in room.pages for way in (page.link.up, page.link.down)]
     chosen = [way for way in ways if not way.cut and room.world.random.random() < 0.3]
@@ -332,7 +335,7 @@ def _clogs(room: Room, fault: Fault) -> bool:
     return bool(chosen)
 
 
-def _wrong_hint(room: Room, fault: Fault) -> bool:
+def _wrong_hint(room: SimulatedRoom, fault: Fault) -> bool:
     leader = room.leader()
     about = leader.id if leader and fault.y < 0.5 else pick(room.names(), fault.x)
     if about is None:
@@ -343,7 +346,7 @@ def _wrong_hint(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _storm(room: Room, fault: Fault) -> bool:
+def _storm(room: SimulatedRoom, fault: Fault) -> bool:
     weather = room.network.weather
     if weather is room.storm:
         return False

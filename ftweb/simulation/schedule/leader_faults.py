@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from ftweb.protocol import frames
 from ftweb.raft import Configuration, Role, quorum
-from ftweb.simulation.actors.node import Node
+from ftweb.simulation.actors.node import SimulatedNode
 from ftweb.simulation.schedule.plan import Fault, pick
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 
 
-def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
+def voters_change(room: SimulatedRoom, fault: Fault, *, of: SimulatedNode | None = None) -> bool:
     """Make every node that thinks it leads, or only ``of``, add or remove one voter."""
     changed = False
     for node in room.nodes() if of is None else [of]:
@@ -27,7 +27,9 @@ def voters_change(room: Room, fault: Fault, *, of: Node | None = None) -> bool:
     return changed
 
 
-def _add_or_remove_voter(room: Room, leader: Node, fault: Fault) -> Configuration | None:
+def _add_or_remove_voter(
+    room: SimulatedRoom, leader: SimulatedNode, fault: Fault
+) -> Configuration | None:
     """Add or remove a voter. As in upkeep, a new voter must already know that it is a member. Nodes
     ignore unknown candidates, so the group could otherwise wait for ever."""
     old = leader.replica.node.configuration
@@ -55,7 +57,7 @@ def _add_or_remove_voter(room: Room, leader: Node, fault: Fault) -> Configuratio
     )
 
 
-def deaf_leader(room: Room, fault: Fault) -> bool:
+def deaf_leader(room: SimulatedRoom, fault: Fault) -> bool:
     """Drop consensus messages to the leader, but not those from it."""
     leader = room.leader()
     if leader is None:
@@ -65,7 +67,7 @@ def deaf_leader(room: Room, fault: Fault) -> bool:
     )
 
 
-def short_reigns(room: Room, fault: Fault) -> bool:
+def short_reigns(room: SimulatedRoom, fault: Fault) -> bool:
     """Mute each leader after a few messages, and tell the others that it is gone. In the hasty
     variant (45 % of cases) it sends fewer, and nearly always changes the voters."""
     if room.world.mute is not None:
@@ -73,7 +75,7 @@ def short_reigns(room: Room, fault: Fault) -> bool:
     hasty = fault.x >= 0.55
     left: dict[tuple[str, int, int], int] = {}
 
-    def mute(node: Node) -> bool:
+    def mute(node: SimulatedNode) -> bool:
         core = node.replica.node
         if core.role is not Role.LEADER:
             return False
@@ -99,7 +101,7 @@ def short_reigns(room: Room, fault: Fault) -> bool:
     return True
 
 
-def rival_changes(room: Room, fault: Fault) -> bool:
+def rival_changes(room: SimulatedRoom, fault: Fault) -> bool:
     """Two leaders change the voters, each heard by few; then the first one leads again. This tests
     Ongaro's fix for single-server changes (raft-dev, 10 July 2015): with four voters, 1 adds 5, 2
     removes 1, and then {2, 3} and {1, 4, 5} are disjoint majorities."""
@@ -113,7 +115,7 @@ def rival_changes(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _rivals(room: Room, first: Node, fault: Fault) -> None:
+def _rivals(room: SimulatedRoom, first: SimulatedNode, fault: Fault) -> None:
     old = first.replica.node.configuration.voters
     if room.world.mute is not None or len(old) % 2 or first is not room.leader():
         return
@@ -121,9 +123,9 @@ def _rivals(room: Room, first: Node, fault: Fault) -> None:
         return
     if not voters_change(room, Fault(at=0.0, kind="voters change", x=fault.x, y=0.0), of=first):
         return
-    second: Node | None = None
+    second: SimulatedNode | None = None
 
-    def mute(node: Node) -> bool:
+    def mute(node: SimulatedNode) -> bool:
         nonlocal second
         if node is first:
             return True
@@ -153,7 +155,7 @@ def _rivals(room: Room, first: Node, fault: Fault) -> None:
     room.world.after(250.0, swap)
 
 
-def _tell_lost(room: Room, about: str) -> None:
+def _tell_lost(room: SimulatedRoom, about: str) -> None:
     for node in room.nodes():
         if node.id != about:
             node.process.do(node.replica.receive, frames.Lost(node_id=about))

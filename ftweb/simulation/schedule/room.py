@@ -21,15 +21,15 @@ from ftweb.raft import NodeId, Role, Settings, quorum
 from ftweb.simulation.actors.bridge import LAPTOP, Bridge, Place
 from ftweb.simulation.actors.cable import Cable
 from ftweb.simulation.actors.liar import Liar
-from ftweb.simulation.actors.node import CheckedMachine, Node, Setting
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.node import CheckedMachine, Environment, SimulatedNode
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.authors_app import Person
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.schedule.plan import Fault, Plan
-from ftweb.simulation.world.disk import Disk, Kept
-from ftweb.simulation.world.network import Direction, Link, Network, Weather
+from ftweb.simulation.world.disk import Disk, MemoryDisk
+from ftweb.simulation.world.network import Direction, Network, NetworkPath, Weather
 from ftweb.simulation.world.world import World
 
 ELECTION_TIMEOUTS = 10
@@ -46,7 +46,7 @@ SPARE = 3
 """Extra votes to send, since a few of the pending ones will be refused."""
 
 
-class Room:
+class SimulatedRoom:
     """Carries out one plan. ``narrate`` receives the lines of a transcript."""
 
     def __init__(
@@ -67,7 +67,7 @@ class Room:
         )
         self.storm = Weather(low=12.5, high=62.5, loss=0.16, repeat=0.1, reorder=0.3)
         self.network = Network(self.world, self._usual)
-        self.setting = Setting(
+        self.setting = Environment(
             world=self.world,
             network=self.network,
             history=self.history,
@@ -96,9 +96,9 @@ class Room:
         ]
         self.bridge = self.bridges[0]
         self.cables = [Cable(self.network, *ends) for ends in combinations(self.bridges, 2)]
-        self._pages: list[Page] = []
-        self._all_pages: list[Page] = []
-        self._links: dict[str, Link] = {}
+        self._pages: list[SimulatedPage] = []
+        self._all_pages: list[SimulatedPage] = []
+        self._links: dict[str, NetworkPath] = {}
         self._pages_made = 0
         self._asked = 0
         self.healed = False
@@ -108,15 +108,15 @@ class Room:
     def _new_disk(self) -> Disk:
         plan = self.plan
         if not plan.sqlite:
-            return Kept()
-        from ftweb.simulation.world.sqlite_disk import KeptInSqlite  # Pyodide has no SQLite
+            return MemoryDisk()
+        from ftweb.simulation.world.sqlite_disk import SqliteDisk  # Pyodide has no SQLite
 
-        return KeptInSqlite(in_files=any(fault.kind == "power cut" for fault in plan.faults))
+        return SqliteDisk(in_files=any(fault.kind == "power cut" for fault in plan.faults))
 
     # --- who is there -----------------------------------------------------------------------
 
     @property
-    def pages(self) -> list[Page]:
+    def pages(self) -> list[SimulatedPage]:
         """The live pages."""
         living = [page for page in self._pages if page.process.alive]
         if len(living) < len(self._pages):
@@ -132,7 +132,7 @@ class Room:
         """The ids of the live replicas."""
         return [node.id for node in self.nodes()]
 
-    def nodes(self) -> list[Node]:
+    def nodes(self) -> list[SimulatedNode]:
         """The live replicas, bridges first."""
         nodes = [bridge.node for bridge in self.bridges if bridge.process.alive]
         return nodes + [page.node for page in self.pages if page.node is not None]
@@ -144,7 +144,7 @@ class Room:
         local: bool = False,
         replica: bool = True,
         visible: bool = True,
-    ) -> Page:
+    ) -> SimulatedPage:
         """Open a page on ``device``: by default the laptop if ``local``, or else a new phone."""
         self._pages_made += 1
         number = self._pages_made
@@ -152,8 +152,8 @@ class Room:
             device = LAPTOP if local else f"phone-{number}"
         link = self._links.get(device)
         if link is None or link.local:  # each tab on the laptop has its own loopback link
-            link = self._links[device] = Link(self.network, device, local=local)
-        page = Page(
+            link = self._links[device] = NetworkPath(self.network, device, local=local)
+        page = SimulatedPage(
             self.setting,
             self.bridges[number % len(self.bridges)],
             self._all_pages,
@@ -175,7 +175,7 @@ class Room:
 
     # --- what happens -----------------------------------------------------------------------
 
-    def run(self, happen: Callable[[Room, Fault], None]) -> None:
+    def run(self, happen: Callable[[SimulatedRoom, Fault], None]) -> None:
         """Run the whole schedule. ``happen`` injects a fault.
 
         Raises:
@@ -215,13 +215,13 @@ class Room:
         if pages:
             self.ask(pages[int(self.world.random.random() * len(pages))])
 
-    def ask(self, page: Page) -> None:
+    def ask(self, page: SimulatedPage) -> None:
         """The person at a page sends the app's next request."""
         payload = self.app.request(self._person(page), self.world.random)
         if payload is not None:
             page.process.do(page.ask, payload)
 
-    def _person(self, page: Page) -> Person:
+    def _person(self, page: SimulatedPage) -> Person:
         self._asked += 1
         return Person(
             device_id=page.device,
@@ -239,7 +239,7 @@ class Room:
             self.world.after(lasts, self.network.severed.difference_update, new)
         return bool(new)
 
-    def cut_link(self, link: Link, *, up: bool, down: bool, lasts: float) -> bool:
+    def cut_link(self, link: NetworkPath, *, up: bool, down: bool, lasts: float) -> bool:
         """Cut one or both directions of a link for a while."""
         ways: list[Direction] = [link.up] if up else []
         ways += [link.down] if down else []
@@ -249,7 +249,7 @@ class Room:
             self.world.after(lasts, self.network.release, way)
         return bool(ways)
 
-    def divide(self, near: set[Page]) -> None:
+    def divide(self, near: set[SimulatedPage]) -> None:
         """Only these pages reach their bridge, and only pages of one side reach one another."""
         for page in self._all_pages:
             page.near = page in near
@@ -388,7 +388,7 @@ class Room:
         self.world.say("the quorum is lost; the bridge is started again")
         self.restart_bridge(kill=True)
 
-    def leader(self) -> Node | None:
+    def leader(self) -> SimulatedNode | None:
         """The node that claims to lead in the highest (epoch, term)."""
         leading = [n for n in self.nodes() if n.replica.node.role is Role.LEADER]
         return max(leading, key=lambda n: (n.replica.epoch, n.replica.node.term), default=None)
@@ -417,7 +417,7 @@ class Room:
         there = self._alive()
         for bridge in self.bridges:
             lineage = bridge.node.replica.machine.lineage
-            missed = {voter for rest in lineage.rests for voter in rest.missed}
+            missed = {voter for rest in lineage.open_epochs for voter in rest.unaccounted}
             if bridge.life.replaying:
                 return False
             if lineage.unheard or not there.isdisjoint(missed):
@@ -437,7 +437,7 @@ class Room:
         )
         return not quorum.holds(best.replica.node.configuration.voters, alive)
 
-    def _quorum_is_here(self, *, without: Node | None = None) -> bool:
+    def _quorum_is_here(self, *, without: SimulatedNode | None = None) -> bool:
         """Whether a majority is alive in every configuration that some node holds."""
         alive = self._alive() - {without.replica.node_id if without else NodeId("")}
         return all(

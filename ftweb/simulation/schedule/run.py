@@ -10,7 +10,7 @@ from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.checks.workload import App, Votes, Workload
 from ftweb.simulation.schedule import faults, sleep
 from ftweb.simulation.schedule.plan import Plan
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -59,7 +59,7 @@ def run(
     """
     if app is None or type(app) is Workload:
         app = Votes() if plan.apart else Workload()
-    room = Room(plan, app, narrate=narrate)
+    room = SimulatedRoom(plan, app, narrate=narrate)
     violation: Violation | None = None
     try:
         room.run(faults.happen)

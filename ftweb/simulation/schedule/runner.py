@@ -34,7 +34,7 @@ ENOUGH_VOTES: Final = 50
 
 
 @dataclass(kw_only=True, slots=True)
-class Summary:
+class Totals:
     """The combined results of many schedules.
 
     Attributes:
@@ -203,7 +203,7 @@ def run_many(
     app_dir: Path | None = None,
     sleeping: bool = False,
     on_result: Callable[[Result], None] = lambda result: None,
-) -> Summary:
+) -> Totals:
     """Run many schedules.
 
     Args:
@@ -213,7 +213,7 @@ def run_many(
         sleeping: every schedule is a sleeping class.
         on_result: called with each result, in no particular order.
     """
-    summary = Summary()
+    summary = Totals()
     for results in _results(seeds, jobs, app_dir, sleeping):
         for result, seconds in results:
             summary.add(result, seconds)

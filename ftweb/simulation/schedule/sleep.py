@@ -19,11 +19,11 @@ import random
 from typing import Final
 
 from ftweb.protocol import frames
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.history import LIAR
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.schedule.plan import Fault, Plan, pick
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 
 LOCK_MS: Final = 30_000.0
 RESIGNED_MS: Final = 500.0
@@ -83,7 +83,7 @@ def draw_sleep(seed: int) -> Plan:
 # --- what happens -----------------------------------------------------------------------------
 
 
-def question(room: Room, fault: Fault) -> bool:
+def question(room: SimulatedRoom, fault: Fault) -> bool:
     """Every phone wakes, answers, and locks again. Many do so at almost the same moment."""
     draw = room.world.random
     spread = (20.0, 300.0)[fault.x < 0.5]
@@ -93,14 +93,14 @@ def question(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _tap(room: Room, page: Page) -> None:
+def _tap(room: SimulatedRoom, page: SimulatedPage) -> None:
     page.wake()
     room.ask(page)
     page.tapped_at = room.world.now
     room.world.after(room.plan.lock_after, _lock, room, page, page.tapped_at)
 
 
-def _lock(room: Room, page: Page, tapped_at: float) -> None:
+def _lock(room: SimulatedRoom, page: SimulatedPage, tapped_at: float) -> None:
     if page.tapped_at != tapped_at or room.healed or not page.process.alive:
         return
     how = room.world.random.choice(POLITE if room.plan.lesson == "polite" else LOCKS)
@@ -111,13 +111,13 @@ def _lock(room: Room, page: Page, tapped_at: float) -> None:
     page.lock(hidden=how != "stopped", frozen=how == "frozen", stops=how != "hidden")
 
 
-def _tabs_may_hold_votes(room: Room) -> bool:
+def _tabs_may_hold_votes(room: SimulatedRoom) -> bool:
     """What only tabs have is lost if they end, so none does once the laptop is in trouble."""
     began = (one.at for one in room.plan.faults if one.kind not in ("question", "group leaves"))
     return room.plan.lesson == "rough" and min(began, default=math.inf) <= room.world.now
 
 
-def group_leaves(room: Room, fault: Fault) -> bool:
+def group_leaves(room: SimulatedRoom, fault: Fault) -> bool:
     """Most phones close their tabs, or go out of range."""
     phones = [page for page in room.pages if not (page.local or page.process.frozen)]
     if _tabs_may_hold_votes(room) or not phones:
@@ -129,14 +129,14 @@ def group_leaves(room: Room, fault: Fault) -> bool:
     return True
 
 
-def _go(page: Page, silently: bool) -> None:
+def _go(page: SimulatedPage, silently: bool) -> None:
     if silently:
         page.vanish()
     elif not page.process.frozen:
         page.leave()
 
 
-def laptop_dies(room: Room, fault: Fault) -> bool:
+def laptop_dies(room: SimulatedRoom, fault: Fault) -> bool:
     """The bridge and its tab end together. Later the teacher starts both again."""
     room.bridge.crash()
     for page in list(room.pages):
@@ -151,7 +151,7 @@ def laptop_dies(room: Room, fault: Fault) -> bool:
     return True
 
 
-def forgery(room: Room, fault: Fault) -> bool:
+def forgery(room: SimulatedRoom, fault: Fault) -> bool:
     """A host runs a request that nobody has signed."""
     host = pick([page for page in room.pages if page.hosting], fault.x)
     if host is None or host.node is None:
@@ -169,7 +169,7 @@ def forgery(room: Room, fault: Fault) -> bool:
     return True
 
 
-def presenter_continues(room: Room, fault: Fault) -> bool:
+def presenter_continues(room: SimulatedRoom, fault: Fault) -> bool:
     """The presenter presses the button, whether or not there is a reason."""
     presenter = pick([page for page in room.pages if page.local], fault.x)
     if presenter is not None:
@@ -180,7 +180,7 @@ def presenter_continues(room: Room, fault: Fault) -> bool:
 # --- what must hold ---------------------------------------------------------------------------
 
 
-def judge_waits(room: Room) -> None:
+def judge_waits(room: SimulatedRoom) -> None:
     """Check the waits and replies of the first two sorts of lesson.
 
     Raises:

@@ -1,10 +1,10 @@
 """Storage for simulated replicas, which can fail or be damaged and reports what it saved.
 
-* :class:`Kept`: plain memory that outlives its process, for bridges.
-* :class:`ftweb.simulation.world.sqlite_disk.KeptInSqlite`: the bridge's real storage over a
+* :class:`MemoryDisk`: plain memory that outlives its process, for bridges.
+* :class:`ftweb.simulation.world.sqlite_disk.SqliteDisk`: the bridge's real storage over a
   database in memory. In a module of its own, since Pyodide has no SQLite.
 
-A replica gets either of them wrapped in :class:`Watched`.
+A replica gets either of them wrapped in :class:`FaultyStorage`.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class Disk(Durable, Protocol):
         return
 
 
-class Kept(MemoryStorage, Disk):
+class MemoryDisk(MemoryStorage, Disk):
     """Memory as a :class:`Disk`."""
 
     def __init__(self) -> None:
@@ -62,7 +62,7 @@ def at_once(write: Callable[[], None]) -> None:
     write()
 
 
-class Watched(Storage):
+class FaultyStorage(Storage):
     """Wraps a replica's storage, to report saves and inject faults.
 
     Args:

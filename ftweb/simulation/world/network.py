@@ -68,7 +68,7 @@ class Direction:
     """Frames waiting for a cut or clog to end; None stands for the first of ``ordered``."""
 
 
-class Link:
+class NetworkPath:
     """A page's network path to the bridge. It outlives its sockets."""
 
     def __init__(self, network: Network, name: str, *, local: bool) -> None:
@@ -87,7 +87,7 @@ class Link:
 class Socket:
     """One connection over a link."""
 
-    def __init__(self, link: Link, page: End, bridge: End) -> None:
+    def __init__(self, link: NetworkPath, page: End, bridge: End) -> None:
         self.link = link
         self._page: End | None = page
         self._bridge: End | None = bridge
@@ -176,7 +176,9 @@ class Network:
         self.world.counts["severed"] += 1
         return False
 
-    def carry(self, link: Link, way: Direction, text: str, deliver: Callable[[str], None]) -> None:
+    def carry(
+        self, link: NetworkPath, way: Direction, text: str, deliver: Callable[[str], None]
+    ) -> None:
         """Send a frame, subject to the current weather."""
         weather, draw, counts = self.weather, self.world.random.random, self.world.counts
         if not text.startswith(LOOSE):
@@ -197,14 +199,14 @@ class Network:
         if weather.reorder and draw() < weather.reorder:
             counts["reorder"] += 1
             delay += 4 * weather.high * draw()
-        self._arrive(way, delay, deliver, text)
+        self._finish_join(way, delay, deliver, text)
         if weather.repeat and draw() < weather.repeat:
             counts["repeat"] += 1
             again = delay + 10 * weather.high * draw()
-            self._arrive(way, again, deliver, text)
+            self._finish_join(way, again, deliver, text)
 
     def in_order[T](
-        self, link: Link, way: Direction, deliver: Callable[[T], None], what: T
+        self, link: NetworkPath, way: Direction, deliver: Callable[[T], None], what: T
     ) -> None:
         """Deliver after all earlier ordered frames in this direction."""
         way.ordered.append((deliver, what))
@@ -228,7 +230,7 @@ class Network:
             else:
                 self.world.at(way.last, self._deliver, way, *loose)
 
-    def _arrive(
+    def _finish_join(
         self, way: Direction, delay: float, deliver: Callable[[str], None], text: str
     ) -> None:
         if way.clogged:
@@ -249,7 +251,7 @@ class Network:
         else:
             deliver(text)
 
-    def _delay(self, link: Link, way: Direction) -> float:
+    def _delay(self, link: NetworkPath, way: Direction) -> float:
         weather = self.weather
         span = weather.low + (weather.high - weather.low) * self.world.random.random()
         return (0.2 * span if link.local else span) * way.slow

@@ -14,7 +14,7 @@ from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.simulation.world.disk import Disk
 
 
-class KeptInSqlite(SqliteStorage, Disk):
+class SqliteDisk(SqliteStorage, Disk):
     """The bridge's own storage.
 
     Args:

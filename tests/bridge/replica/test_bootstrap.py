@@ -14,13 +14,13 @@ from ftweb.bridge.replica.bootstrap import EPOCH_FILE, RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import first_index, generation_of
 from ftweb.errors import LimitError, StorageError
-from ftweb.limits import REST_SECONDS
+from ftweb.limits import OPEN_EPOCH_SECONDS
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId
 from ftweb.raft.snapshot import is_intact
-from ftweb.rejoin.genesis import Genesis, beginning
+from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.replica.storage import Saved
 
-GENESIS = Genesis(guid="a" * 32, name="vote", bundle="b" * 64, initial_state={"count": 0})
+GENESIS = AppIdentity(guid="a" * 32, name="vote", bundle="b" * 64, initial_state={"count": 0})
 CLIENT = "c" * 32
 
 
@@ -30,7 +30,7 @@ def storage(tmp_path: Path) -> Iterator[SqliteStorage]:
         yield opened
 
 
-def begin_epoch(storage: SqliteStorage, genesis: Genesis, *, data_dir: Path) -> NodeId:
+def begin_epoch(storage: SqliteStorage, genesis: AppIdentity, *, data_dir: Path) -> NodeId:
     records = RecordFiles(storage, genesis, data_dir)
     node_id = records.new_node_id()
     storage.save(records.next_epoch(node_id))
@@ -217,14 +217,14 @@ def test_ids_are_random(tmp_path: Path) -> None:
     assert all(len(node_id) == 32 for node_id in ids)
 
 
-@pytest.mark.parametrize("pause, first_host", [(60, "phone"), (REST_SECONDS + 1, "")])
+@pytest.mark.parametrize("pause, first_host", [(60, "phone"), (OPEN_EPOCH_SECONDS + 1, "")])
 def test_the_first_host_outlives_a_restart_but_not_the_lesson(
     pause: float, first_host: str
 ) -> None:
-    saved = beginning(None, GENESIS, epoch=1, node_id=NodeId("a"), at=0)
+    saved = build_epoch(None, GENESIS, epoch=1, node_id=NodeId("a"), at=0)
     data = {"voters": ["a"], "first_host": "phone"}
     named = Entry(index=3, term=1, kind=EntryKind.CONFIGURATION, data=data)
     saved = Saved(epoch=1, entries=[*saved.entries, named])
-    later = beginning(saved, GENESIS, epoch=2, node_id=NodeId("b"), at=1000 * pause)
+    later = build_epoch(saved, GENESIS, epoch=2, node_id=NodeId("b"), at=1000 * pause)
     assert later.snapshot is not None
     assert later.snapshot.configuration.first_host == first_host

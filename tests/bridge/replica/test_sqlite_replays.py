@@ -10,7 +10,7 @@ import pytest
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.raft import Entry, EntryKind, HardState
-from ftweb.replica.storage import Saved, Switching
+from ftweb.replica.storage import Saved, SwitchableStorage
 
 
 def saved(epoch: int) -> Saved:
@@ -24,7 +24,7 @@ def test_switching_epochs_is_atomic(tmp_path: Path) -> None:
     """The old replica stays on disk until the new one has caught up."""
     path = tmp_path / "replica.sqlite3"
     with SqliteStorage(path) as durable:
-        switching = Switching(durable)
+        switching = SwitchableStorage(durable)
         switching.save(Saved(epoch=7, hard_state=HardState(term=3, vote=None)))
         switching.leave()
         new = saved(5)
@@ -34,7 +34,7 @@ def test_switching_epochs_is_atomic(tmp_path: Path) -> None:
         found = durable.load()
         assert found is not None
         assert (found.epoch, durable.replays()) == (7, [])
-        switching = Switching(durable)
+        switching = SwitchableStorage(durable)
         switching.leave()
         switching.save(Saved(epoch=5, hard_state=new.hard_state, entries=new.entries))
         switching.arrive(["first", "second", "third"])
@@ -64,7 +64,7 @@ def test_new_replays_are_appended(tmp_path: Path) -> None:
 
 def test_an_abandoned_switch_restores_the_old_epoch(tmp_path: Path) -> None:
     with SqliteStorage(tmp_path / "replica.sqlite3") as durable:
-        switching = Switching(durable)
+        switching = SwitchableStorage(durable)
         switching.save(Saved(epoch=7))
         switching.leave()
         switching.save(Saved(epoch=5))

@@ -7,15 +7,15 @@ from typing import Any
 
 from ftweb.app import lineage as lineages
 from ftweb.app import sessions
-from ftweb.app.lineage import Lineage, Rest
+from ftweb.app.lineage import Lineage, OpenEpoch
 from ftweb.epochs import Summary, Verdict
 from ftweb.epochs import judge as real_judge
 from ftweb.protocol import frames
 from ftweb.rejoin import life
 from ftweb.rejoin.life import EpochLife
-from ftweb.rejoin.recall import Recalling
-from ftweb.replica.storage import Switching
-from ftweb.simulation.actors.page import Page
+from ftweb.rejoin.recall import RequestRecovery
+from ftweb.replica.storage import SwitchableStorage
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.schedule.plan import Fault, Plan, draw_apart, draw_cut_off
 from tests.simulation.planted.bugs import Patch, bug
 
@@ -74,7 +74,7 @@ def holes_forgotten(patch: Patch) -> None:
 
 @bug("election safety", within=20, aim=apart)
 def node_id_kept_in_the_other_epoch(patch: Patch) -> None:
-    original = EpochLife._leave
+    original = EpochLife._start_join
 
     def leave(self: EpochLife, mine: Summary, goal: Summary) -> bool:
         vars(self._records)["new_node_id"] = lambda: self._replica.node_id
@@ -83,7 +83,7 @@ def node_id_kept_in_the_other_epoch(patch: Patch) -> None:
         finally:
             del vars(self._records)["new_node_id"]
 
-    patch.setattr(EpochLife, "_leave", leave)
+    patch.setattr(EpochLife, "_start_join", leave)
 
 
 @bug("convergence", within=10, aim=apart)
@@ -97,20 +97,20 @@ def both_sides_keep(patch: Patch) -> None:
 
 @bug(*LOST, within=150, aim=killed_on_arrival)
 def pending_replay_not_durable(patch: Patch) -> None:
-    original = Switching.arrive
-    patch.setattr(Switching, "arrive", lambda self, replays: original(self, ()))
+    original = SwitchableStorage.arrive
+    patch.setattr(SwitchableStorage, "arrive", lambda self, replays: original(self, ()))
 
 
 @bug(*LOST, within=20, aim=reloaded_apart)
 def journal_dropped_on_leaving(patch: Patch) -> None:
     """It is written when the bridge leaves, and then forgotten when it goes back."""
-    original = EpochLife._leave
+    original = EpochLife._start_join
 
     def leave(self: EpochLife, mine: Summary, goal: Summary) -> bool:
         self._replica.machine.lineage.journal.clear()
         return original(self, mine, goal)
 
-    patch.setattr(EpochLife, "_leave", leave)
+    patch.setattr(EpochLife, "_start_join", leave)
 
 
 @bug(*LOST, within=100, aim=apart)
@@ -129,19 +129,19 @@ def end_of_the_saved_log_not_journaled(patch: Patch) -> None:
 def nobody_is_waited_for(patch: Patch) -> None:
     """The journal is given up too early, and then the bridge's data on a tab's word. Either one of
     them alone loses nothing."""
-    patch.setattr(life, "may_be", lambda told, mine: True)
-    patch.setattr(Rest, "lives", property(lambda self: False))
+    patch.setattr(life, "is_plausible", lambda told, mine: True)
+    patch.setattr(OpenEpoch, "may_commit", property(lambda self: False))
 
 
 @bug("exactly once", within=5, aim=cut_off)
 def bridges_neither_come_over_nor_ask(patch: Patch) -> None:
     """Either one of them alone loses little."""
-    patch.setattr(Recalling, "note", lambda self, connection, left: None)
-    original = Page._claim
+    patch.setattr(RequestRecovery, "note", lambda self, connection, left: None)
+    original = SimulatedPage._claim
 
-    def claim(self: Page) -> dict[str, Any]:
+    def claim(self: SimulatedPage) -> dict[str, Any]:
         claimed = original(self)
         leads = claimed.get("leads")
         return {**claimed, "leads": leads and frames.Leads(epoch=leads.epoch, term=leads.term)}
 
-    patch.setattr(Page, "_claim", claim)
+    patch.setattr(SimulatedPage, "_claim", claim)

@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 
 from ftweb.app import Machine
-from ftweb.app.sessions import Kept, Sessions, Standing
+from ftweb.app.sessions import CachedReply, RequestStatus, Sessions
 from ftweb.bridge.replica import sqlite as bridge_storage
 from ftweb.client.session import ClientSession
 from ftweb.raft import quorum, snapshot
@@ -31,7 +31,7 @@ from ftweb.raft.state import RaftState
 from ftweb.rejoin import genesis
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.schedule.plan import Fault, Plan, short_reigns
 
 type Patch = pytest.MonkeyPatch
@@ -156,13 +156,13 @@ def votes_for_shorter_logs(patch: Patch) -> None:
 @bug("election safety", "no exception", "convergence")
 def node_id_reused_with_an_empty_log(patch: Patch) -> None:
     """A reloaded tab comes back under its old node id, without its log and its vote."""
-    original = Page.__init__
+    original = SimulatedPage.__init__
 
-    def init(self: Page, *where: Any, **options: Any) -> None:
+    def init(self: SimulatedPage, *where: Any, **options: Any) -> None:
         original(self, *where, **options)
         self.node_id = f"node-of-{self.device}"
 
-    patch.setattr(Page, "__init__", init)
+    patch.setattr(SimulatedPage, "__init__", init)
 
 
 # --- the log --------------------------------------------------------------------------------
@@ -330,13 +330,13 @@ CHECKSUM = snapshot.checksum
 @bug("exactly once", "no exception")
 def repeated_requests_run_again(patch: Patch) -> None:
     """The replies are kept, and nobody looks."""
-    original = Sessions.look
+    original = Sessions.classify
 
-    def look(self: Sessions, *arguments: Any, **options: Any) -> Standing:
+    def classify(self: Sessions, *arguments: Any, **options: Any) -> RequestStatus:
         standing = original(self, *arguments, **options)
-        return Standing.NEW if standing is Standing.REPLIED else standing
+        return RequestStatus.NEW if standing is RequestStatus.REPLIED else standing
 
-    patch.setattr(Sessions, "look", look)
+    patch.setattr(Sessions, "classify", classify)
 
 
 @bug("acknowledged too early")
@@ -356,7 +356,7 @@ def replies_cached_by_serial_only(patch: Patch) -> None:
     patch.setattr(Machine, "reply_for", reply_for)
 
 
-def _replied(client_id: str, session: int, serial: int, kept: Kept) -> Any:
+def _replied(client_id: str, session: int, serial: int, kept: CachedReply) -> Any:
     from ftweb.app import Replied
 
     return Replied(

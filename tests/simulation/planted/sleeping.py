@@ -81,15 +81,17 @@ def resignations_ignored(patch: Patch) -> None:
 
 @bug("final reply", "exactly once", within=60, aim=cut_off)
 def silence_taken_for_resignation(patch: Patch) -> None:
-    original = EpochLife._begin
+    original = EpochLife._begin_epoch
 
     def begin(self: EpochLife, left: Any = None, *, hold: bool = False) -> Any:
         own = self._replica.position()
-        gone = [frames.Left(node=one, epoch=own.epoch, term=0, index=0) for one in own.voters]
+        gone = [
+            frames.FinalPosition(node=one, epoch=own.epoch, term=0, index=0) for one in own.voters
+        ]
         return original(self, gone, hold=hold)
 
-    patch.setattr(EpochLife, "_begin", begin)
-    patch.setattr("ftweb.rejoin.life.may_be", lambda told, mine: True)
+    patch.setattr(EpochLife, "_begin_epoch", begin)
+    patch.setattr("ftweb.rejoin.life.is_plausible", lambda told, mine: True)
 
 
 @bug("answered in time", within=30, aim=silent)

@@ -4,20 +4,22 @@ from __future__ import annotations
 
 import pytest
 
-from ftweb.app.sessions import Sessions, Standing
+from ftweb.app.sessions import RequestStatus, Sessions
 from ftweb.simulation.schedule.plan import draw_plan
 from ftweb.simulation.schedule.run import run
 from ftweb.simulation.schedule.shrink import from_json, shrink, to_json
 
 
 def test_the_smallest_plan_still_shows_the_violation(monkeypatch: pytest.MonkeyPatch) -> None:
-    original = Sessions.look
+    original = Sessions.classify
 
-    def look(self: Sessions, client_id: str, session: int, serial: int, *, at: int | None = None):  # type: ignore[no-untyped-def]
+    def classify(
+        self: Sessions, client_id: str, session: int, serial: int, *, at: int | None = None
+    ):  # type: ignore[no-untyped-def]
         standing = original(self, client_id, session, serial, at=at)
-        return Standing.NEW if standing is Standing.REPLIED else standing
+        return RequestStatus.NEW if standing is RequestStatus.REPLIED else standing
 
-    monkeypatch.setattr(Sessions, "look", look)
+    monkeypatch.setattr(Sessions, "classify", classify)
     plan = draw_plan(0)
     found = run(plan).violation
     assert found is not None

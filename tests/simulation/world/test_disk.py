@@ -11,13 +11,13 @@ import pytest
 from ftweb.errors import StorageError
 from ftweb.raft import Entry, EntryKind, HardState
 from ftweb.replica.storage import Saved
-from ftweb.simulation.world.disk import Kept
-from ftweb.simulation.world.sqlite_disk import KeptInSqlite
+from ftweb.simulation.world.disk import MemoryDisk
+from ftweb.simulation.world.sqlite_disk import SqliteDisk
 
 
 @pytest.fixture
-def disk() -> Iterator[KeptInSqlite]:
-    kept = KeptInSqlite(in_files=True)
+def disk() -> Iterator[SqliteDisk]:
+    kept = SqliteDisk(in_files=True)
     kept.save(Saved(epoch=1, hard_state=HardState(term=1, vote=None)))
     yield kept
     kept.close()
@@ -27,7 +27,7 @@ def vote(index: int) -> Entry:
     return Entry(term=1, index=index, kind=EntryKind.COMMAND, data={"vote": "A" * 50})
 
 
-def saving(disk: KeptInSqlite | Kept, index: int) -> Callable[[], None]:
+def saving(disk: SqliteDisk | MemoryDisk, index: int) -> Callable[[], None]:
     return lambda: disk.save(
         Saved(
             epoch=1,
@@ -38,7 +38,7 @@ def saving(disk: KeptInSqlite | Kept, index: int) -> Callable[[], None]:
 
 
 @pytest.mark.parametrize("seed", range(25))
-def test_a_torn_save_leaves_no_trace(disk: KeptInSqlite, seed: int) -> None:
+def test_a_torn_save_leaves_no_trace(disk: SqliteDisk, seed: int) -> None:
     draw = random.Random(seed).random
     torn = 0
     for index in range(1, 20, 2):
@@ -56,7 +56,7 @@ def test_a_torn_save_leaves_no_trace(disk: KeptInSqlite, seed: int) -> None:
     assert torn > 5
 
 
-def test_a_restarted_write_ahead_log_can_be_torn_too(disk: KeptInSqlite) -> None:
+def test_a_restarted_write_ahead_log_can_be_torn_too(disk: SqliteDisk) -> None:
     saving(disk, 1)()
     disk._db.execute("PRAGMA wal_checkpoint(RESTART)")
     before = disk.load()
@@ -64,8 +64,8 @@ def test_a_restarted_write_ahead_log_can_be_torn_too(disk: KeptInSqlite) -> None
     assert disk.load() == before
 
 
-@pytest.mark.parametrize("kept", [Kept, KeptInSqlite])
-def test_memory_has_no_writes_to_tear(kept: type[Kept] | type[KeptInSqlite]) -> None:
+@pytest.mark.parametrize("kept", [MemoryDisk, SqliteDisk])
+def test_memory_has_no_writes_to_tear(kept: type[MemoryDisk] | type[SqliteDisk]) -> None:
     disk = kept()
     assert not disk.tear(saving(disk, 1), lambda: 0.5)
     saved = disk.load()
@@ -75,7 +75,7 @@ def test_memory_has_no_writes_to_tear(kept: type[Kept] | type[KeptInSqlite]) -> 
 
 
 def test_files_are_removed_at_the_end() -> None:
-    disk = KeptInSqlite(in_files=True)
+    disk = SqliteDisk(in_files=True)
     assert disk._directory is not None
     path = Path(disk._directory.name)
     assert path.is_dir()
@@ -87,7 +87,7 @@ def test_files_are_removed_at_the_end() -> None:
     "how,drawn",
     [("row cut short in storage", [0.0, 0.5, 0.1]), ("bit flipped in storage", [0.0, 0.5, 0.9])],
 )
-def test_damage_is_noticed(disk: KeptInSqlite, how: str, drawn: list[float]) -> None:
+def test_damage_is_noticed(disk: SqliteDisk, how: str, drawn: list[float]) -> None:
     assert disk.damage(iter(drawn).__next__) == how
     with pytest.raises(StorageError, match="failed its checks"):
         disk.load()

@@ -5,7 +5,7 @@ from __future__ import annotations
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ftweb.simulation.world.network import Link, Network, Weather
+from ftweb.simulation.world.network import Network, NetworkPath, Weather
 from ftweb.simulation.world.world import World
 
 STEPS = st.lists(
@@ -23,7 +23,7 @@ def test_ordered_frames_arrive_once_and_in_order(
 ) -> None:
     world = World(seed)
     network = Network(world, Weather(low=1.0, high=10.0, loss=loss))
-    link = Link(network, "phone", local=False)
+    link = NetworkPath(network, "phone", local=False)
     way = link.up
     arrived: list[int] = []
     sent = 0

@@ -17,12 +17,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable
 
-from ftweb.app.lineage import Rest
-from ftweb.limits import LEAVERS
-from ftweb.protocol.frames import Left
+from ftweb.app.lineage import OpenEpoch
+from ftweb.limits import DEPARTURES
+from ftweb.protocol.frames import FinalPosition
 
 
-class Leavers:
+class Departures:
     """The reports that one relay has received.
 
     Args:
@@ -31,30 +31,35 @@ class Leavers:
     """
 
     def __init__(
-        self, *, wants: Callable[[Left], bool], elsewhere: Callable[[], Iterable[Left]] = tuple
+        self,
+        *,
+        wants: Callable[[FinalPosition], bool],
+        elsewhere: Callable[[], Iterable[FinalPosition]] = tuple,
     ) -> None:
         self._wants = wants
         self._elsewhere = elsewhere
-        self._said: dict[tuple[str, int], Left] = {}
+        self._said: dict[tuple[str, int], FinalPosition] = {}
         self._unproven: set[tuple[str, int]] = set()
         """Reports that anybody may have made."""
         self._devices: dict[str, str] = {}
         """Where each of the latest nodes has run."""
 
-    def runs_on(self, node_id: str, device_id: str, *, members: Collection[str]) -> bool:
+    def claim_node(self, node_id: str, device_id: str, *, members: Collection[str]) -> bool:
         """Record a node's device; False if it is known to be another. Members are not forgotten."""
-        if len(self._devices) > LEAVERS + len(members):
+        if len(self._devices) > DEPARTURES + len(members):
             del self._devices[next(node for node in self._devices if node not in members)]
         return self._devices.setdefault(node_id, device_id) == device_id
 
-    def note(self, node_id: str, left: Iterable[Left]) -> bool:
+    def note(self, node_id: str, left: Iterable[FinalPosition]) -> bool:
         """Store a node's reports about itself. Returns whether any is needed now."""
         own = [one for one in left if one.node == node_id]
         for one in own:
             self._keep(one)
         return any(self._wants(one) for one in own)
 
-    def note_from(self, device_id: str, node_id: str, left: Iterable[Left]) -> bool:
+    def note_for_gone_node(
+        self, device_id: str, node_id: str, left: Iterable[FinalPosition]
+    ) -> bool:
         """The same for a device's reports about a node that has gone (rule 3)."""
         known = self._devices.get(node_id)
         if known not in (None, device_id):
@@ -65,25 +70,25 @@ class Leavers:
             self._unproven.update((one.node, one.epoch) for one in new if one.node == node_id)
         return wanted
 
-    def _keep(self, left: Left) -> None:
+    def _keep(self, left: FinalPosition) -> None:
         key = (left.node, left.epoch)
         self._said.pop(key, None)
         self._unproven.discard(key)
         self._said[key] = left
-        while len(self._said) > LEAVERS:
+        while len(self._said) > DEPARTURES:
             oldest = next(iter(self._said))
             del self._said[oldest]
             self._unproven.discard(oldest)
 
-    def resigned(self, epoch: int) -> list[Left]:
+    def resigned(self, epoch: int) -> list[FinalPosition]:
         """The resignations from an epoch."""
         said = self._said.items()
         return [left for key, left in said if left.epoch == epoch and key not in self._unproven]
 
-    def ended(self, nodes: Iterable[str], known: Rest) -> None:
+    def ended(self, nodes: Iterable[str], known: OpenEpoch) -> None:
         """Record that this bridge's earlier nodes left their epoch at the end of the saved log."""
         for node_id in nodes:
-            left = Left(
+            left = FinalPosition(
                 node=node_id,
                 epoch=known.epoch,
                 term=known.term,
@@ -93,14 +98,14 @@ class Leavers:
             self._keep(left)
 
     @property
-    def said(self) -> list[Left]:
+    def said(self) -> list[FinalPosition]:
         """All reports: local ones, oldest first, then those from other relays."""
         return [*self._said.values(), *self._elsewhere()]
 
-    def wanted(self) -> list[Left]:
+    def wanted(self) -> list[FinalPosition]:
         """The reports that the leader needs (rule 2)."""
         return [left for left in self.said if self._wants(left)]
 
-    def told(self) -> list[Left]:
+    def wanted_local(self) -> list[FinalPosition]:
         """The needed reports that arrived here, for sending to other bridges."""
         return [left for left in self._said.values() if self._wants(left)]

@@ -39,7 +39,7 @@ OBJECTION_SECONDS: Final = 0.5
 """How long an objection waits: the bridge may yet refuse the same entry, and blame the host."""
 
 
-class Referee(Arbiter):
+class Disputes(Arbiter):
     """Settles disputes by overruling the epoch."""
 
     def __init__(
@@ -90,7 +90,7 @@ class Referee(Arbiter):
         _log.warning("Overruled node %a: %s.", node_id[:8], error)
         connection = self._registry.with_node(node_id)
         if connection is not None:
-            self._directory.bench(connection.device_id, BENCH_SECONDS)
+            self._directory.ban(connection.device_id, BENCH_SECONDS)
         if error.command is not None:
             key = _key(error.command)
             if key in self._disputed:

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ftweb.protocol import codec
-from ftweb.simulation.actors.apart import Apart
+from ftweb.simulation.actors.epoch_hold import EpochHold
 
 VECTORS = json.loads(
     (Path(__file__).parents[2] / "vectors" / "apart.json").read_text(encoding="utf-8")
@@ -23,7 +23,7 @@ def test_transcripts(transcript: dict[str, Any]) -> None:
     now = 0.0
     node = SimpleNamespace()
     constants = VECTORS["constants"]
-    apart = Apart(
+    apart = EpochHold(
         lambda: round(now, 6),
         node,
         hold=constants["hold_seconds"],

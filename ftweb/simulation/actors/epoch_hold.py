@@ -16,7 +16,7 @@ from typing import Literal, Protocol
 from ftweb.protocol import frames
 
 
-class Member(Protocol):
+class ReplicaView(Protocol):
     """The properties of the tab's replica that these rules need."""
 
     @property
@@ -31,11 +31,11 @@ class Member(Protocol):
         """It leads, and a quorum follows."""
 
 
-class Apart:
+class EpochHold:
     """Implements the rules above. ``time`` returns monotonic seconds."""
 
     def __init__(
-        self, time: Callable[[], float], node: Member, *, hold: float, meet: float
+        self, time: Callable[[], float], node: ReplicaView, *, hold: float, meet: float
     ) -> None:
         self._time = time
         self._node = node

@@ -13,12 +13,12 @@ from ftweb.app import Server
 from ftweb.protocol import codec, frames
 from ftweb.raft import Configuration, snapshot
 from ftweb.relay.inflight import POISONOUS
-from ftweb.simulation.actors.page import Page
+from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.history import Request
 from ftweb.simulation.checks.invariants import Checks
 from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule.plan import Plan, draw_cut_off, draw_plan
-from ftweb.simulation.schedule.room import Room
+from ftweb.simulation.schedule.room import SimulatedRoom
 from ftweb.simulation.schedule.run import run
 
 STUFFED = {"change": [{"op": "add", "path": "/votes/LIE", "value": 1}]}
@@ -43,7 +43,7 @@ class Class:
     """A bridge, four tabs, and a voter that records all that it receives."""
 
     def __init__(self, app: Active | None = None) -> None:
-        self.room = Room(Plan(seed=1, channels=True), app or Active())
+        self.room = SimulatedRoom(Plan(seed=1, channels=True), app or Active())
         self.bridge = self.room.bridge
         self.bridge.start()
         self.tabs = [self.room.join() for _ in range(4)]
@@ -63,7 +63,7 @@ class Class:
         assert self.vote("a").reply == 1
 
     @property
-    def host(self) -> Page:
+    def host(self) -> SimulatedPage:
         (host,) = (tab for tab in self.tabs if tab.hosting)
         return host
 

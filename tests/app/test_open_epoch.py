@@ -16,8 +16,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ftweb.app.lineage import Rest
-from ftweb.protocol.frames import Left
+from ftweb.app.lineage import OpenEpoch
+from ftweb.protocol.frames import FinalPosition
 from ftweb.rejoin import resignation
 
 EPOCH = 7
@@ -62,13 +62,13 @@ class Group:
         kinds = [self._elect, self._append, self._replicate, self._replicate, self._replicate]
         self.draw.choice(kinds)()
 
-    def leave(self, name: str) -> Left:
+    def leave(self, name: str) -> FinalPosition:
         """Stop a node for good, and return its report."""
         self.gone.add(name)
         member = self.members[name]
         term, index = member.end
         voters = list(member.configurations[-1])
-        return Left(node=name, epoch=EPOCH, term=term, index=index, voters=voters)
+        return FinalPosition(node=name, epoch=EPOCH, term=term, index=index, voters=voters)
 
     def _there(self) -> list[str]:
         return [name for name in NODES if name not in self.gone]
@@ -165,14 +165,14 @@ def play(seed: int, lives: list[bool] | None = None) -> bool:
     for _ in range(draw.randint(5, 120)):
         group.step()
     first = group.leave("bridge")
-    rest = Rest(
+    rest = OpenEpoch(
         epoch=EPOCH, term=first.term, index=first.index, voters=first.voters, gone=["bridge"]
     )
     leavers = draw.sample(NODES[1:], draw.randint(0, len(NODES) - 2))
     while True:
         if lives is not None:
-            lives.append(rest.lives)
-        if not rest.lives:
+            lives.append(rest.may_commit)
+        if not rest.may_commit:
             for _ in range(200):
                 group.step()
             logs = [group.members[name].log for name in group.gone]
@@ -200,14 +200,14 @@ def test_the_schedules_reach_both_verdicts_often() -> None:
     assert lives.count(True) > 400
 
 
-def majority(self: Rest) -> bool:
+def majority(self: OpenEpoch) -> bool:
     """Forgets that an even set and its neighbour have only half in common."""
-    return 2 * len(self.missed) > len(self.voters)
+    return 2 * len(self.unaccounted) > len(self.voters)
 
 
-def shorter(self: Rest, left: Left) -> Rest:
+def shorter(self: OpenEpoch, left: FinalPosition) -> OpenEpoch:
     """Forgets that a node that left may have had a longer log."""
-    return Rest(
+    return OpenEpoch(
         epoch=EPOCH,
         term=self.term,
         index=self.index,
@@ -220,26 +220,28 @@ def shorter(self: Rest, left: Left) -> Rest:
 def test_each_part_of_the_rule_is_needed(
     name: str, wrong: object, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Rest, name, wrong)
+    monkeypatch.setattr(OpenEpoch, name, wrong)
     assert not all(play(seed) for seed in range(2_600, 2_700))
 
 
 def test_a_report_counts_once_and_only_for_its_epoch() -> None:
-    rest = Rest(epoch=EPOCH, term=2, index=10, voters=["x", "y", "z"], gone=["x"])
-    left = Left(node="y", epoch=EPOCH, term=2, index=10)
-    assert rest.lives
-    assert rest.missed == {"y", "z"}
-    assert rest.without(Left(node="y", epoch=EPOCH + 1, term=2, index=10)) is rest
-    assert not rest.without(left).lives
+    rest = OpenEpoch(epoch=EPOCH, term=2, index=10, voters=["x", "y", "z"], gone=["x"])
+    left = FinalPosition(node="y", epoch=EPOCH, term=2, index=10)
+    assert rest.may_commit
+    assert rest.unaccounted == {"y", "z"}
+    assert rest.without(FinalPosition(node="y", epoch=EPOCH + 1, term=2, index=10)) is rest
+    assert not rest.without(left).may_commit
     assert rest.without(left).without(left) == rest.without(left)
-    longer = Left(node="y", epoch=EPOCH, term=2, index=11)
-    assert rest.without(longer).lives, "it does not say which configurations it knew"
+    longer = FinalPosition(node="y", epoch=EPOCH, term=2, index=11)
+    assert rest.without(longer).may_commit, "it does not say which configurations it knew"
 
 
 def test_a_bridge_that_was_the_only_voter_misses_nobody() -> None:
-    assert not Rest(epoch=EPOCH, term=1, index=2, voters=["bridge"], gone=["bridge"]).lives
-    assert Rest(epoch=EPOCH, term=1, index=2, voters=["x"], gone=["bridge"]).lives
-    assert not Rest(epoch=EPOCH, term=0, index=0, voters=[]).lives
+    assert not OpenEpoch(
+        epoch=EPOCH, term=1, index=2, voters=["bridge"], gone=["bridge"]
+    ).may_commit
+    assert OpenEpoch(epoch=EPOCH, term=1, index=2, voters=["x"], gone=["bridge"]).may_commit
+    assert not OpenEpoch(epoch=EPOCH, term=0, index=0, voters=[]).may_commit
 
 
 # --- resignation ------------------------------------------------------------------------------
@@ -260,7 +262,7 @@ def resign(seed: int, *, liar: bool, seen: Counter[str]) -> bool:
     resigned = []
     if liar:
         name = others.pop()
-        resigned.append(Left(node=name, epoch=EPOCH, term=99, index=99, voters=[name]))
+        resigned.append(FinalPosition(node=name, epoch=EPOCH, term=99, index=99, voters=[name]))
     while (proof := resignation.proof(own, resigned)) is None:
         if len(others) < 2:
             seen["no proof"] += 1
@@ -295,17 +297,17 @@ def test_a_proof_by_resignations_loses_nothing(liar: bool) -> None:
 
 @pytest.mark.parametrize("liar", [False, True])
 def test_a_longer_log_must_not_count(liar: bool, monkeypatch: pytest.MonkeyPatch) -> None:
-    def counted(own: Left, resigned: list[Left]) -> list[Left]:
-        return [Left(node=one.node, epoch=EPOCH, term=0, index=0) for one in resigned]
+    def counted(own: FinalPosition, resigned: list[FinalPosition]) -> list[FinalPosition]:
+        return [FinalPosition(node=one.node, epoch=EPOCH, term=0, index=0) for one in resigned]
 
     monkeypatch.setattr(resignation, "_not_longer", counted)
     assert not all(resign(seed, liar=liar, seen=Counter()) for seed in range(600))
 
 
 def test_a_liar_has_one_vote() -> None:
-    own = Left(node="bridge", epoch=EPOCH, term=2, index=10, voters=["bridge", *"abcd"])
-    lie = Left(node="a", epoch=EPOCH, term=9, index=99, voters=["a"])
-    b, c = (Left(node=name, epoch=EPOCH, term=2, index=10) for name in "bc")
+    own = FinalPosition(node="bridge", epoch=EPOCH, term=2, index=10, voters=["bridge", *"abcd"])
+    lie = FinalPosition(node="a", epoch=EPOCH, term=9, index=99, voters=["a"])
+    b, c = (FinalPosition(node=name, epoch=EPOCH, term=2, index=10) for name in "bc")
     assert resignation.proof(own, [lie, b]) is None
     assert resignation.proof(own, [lie, b, c]) == [b, c]
     assert resignation.would_prove(own, [lie, b], ["c"])

@@ -24,7 +24,7 @@ from ftweb.raft import Entry, EntryKind
 HTTP_DEVICE: Final = "http"
 
 
-class Verifier(Protocol):
+class ProofVerifier(Protocol):
     """A :class:`ftweb.protocol.proof.Verifier`, or a substitute in tabs and the simulator."""
 
     def request(self, proof: str, *, session: int, serial: int, payload: Any) -> Source:
@@ -35,7 +35,7 @@ class Verifier(Protocol):
         """
 
 
-class Asked(Protocol):
+class SignedRequest(Protocol):
     """A :class:`ftweb.app.lineage.Replayable` or :class:`ftweb.app.commands.Request`."""
 
     @property
@@ -50,7 +50,7 @@ class Asked(Protocol):
     def proof(self) -> str: ...
 
 
-def who_asked(asked: Asked, verifier: Verifier) -> Source | None:
+def verified_sender(asked: SignedRequest, verifier: ProofVerifier) -> Source | None:
     """Return the sender of a request, or None if it is forged."""
     if asked.client_id.startswith(HTTP_CLIENT):
         if isinstance(asked.request, dict) and asked.request.get("client") is not None:
@@ -65,7 +65,7 @@ def who_asked(asked: Asked, verifier: Verifier) -> Source | None:
     return source if source.client_id == asked.client_id else None
 
 
-def check_forwarded(forward: Forward, verifier: Verifier) -> None:
+def check_forwarded(forward: Forward, verifier: ProofVerifier) -> None:
     """Verify a request from another bridge. Serial 0 only opens a session and needs no proof.
 
     Raises:
@@ -78,11 +78,11 @@ def check_forwarded(forward: Forward, verifier: Verifier) -> None:
         request=forward.payload,
         proof=forward.proof,
     )
-    if forward.serial and who_asked(asked, verifier) != forward.source:
+    if forward.serial and verified_sender(asked, verifier) != forward.source:
         raise FrameError("This request was never made.", code="bad_proof")
 
 
-def is_forged(entry: Entry, verifier: Verifier) -> bool:
+def is_forged(entry: Entry, verifier: ProofVerifier) -> bool:
     """Whether a leader has invented the request in an entry, or granted one that its sender may
     not make (rule 4).
 
@@ -95,9 +95,9 @@ def is_forged(entry: Entry, verifier: Verifier) -> bool:
     return isinstance(command, commands.Request) and not _is_backed(command, verifier)
 
 
-def _is_backed(command: commands.Request, verifier: Verifier) -> bool:
+def _is_backed(command: commands.Request, verifier: ProofVerifier) -> bool:
     """Whether the sender made this request and, if it was granted, was entitled to it."""
-    source = who_asked(command, verifier)
+    source = verified_sender(command, verifier)
     if source is None:
         return False
     asked = trust.read(command.request)
