@@ -47,4 +47,4 @@ def test_the_table_has_as_many_distinct_cases_as_the_docs_say() -> None:
     assert len(set(names)) == len(names) >= 100
     assert set(DIFFERENT) <= set(names)
     docs = Path(__file__).parents[2].joinpath("docs", "flyweb.md").read_text(encoding="utf-8")
-    assert docs.count(f"{len(names)} WebSocket conversations") == 2
+    assert docs.count(f"{len(names)} WebSocket conversations") == 1
