@@ -27,15 +27,16 @@ mDNS record, so it needs no token.
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from importlib import metadata
 from typing import Any
 
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 
+from ftweb.bridge.group.group import Group
+from ftweb.bridge.member import Member
+from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.relay.connection import Registry
-from ftweb.relay.relay import Relay
 
 
 def version() -> str:
@@ -46,42 +47,49 @@ def version() -> str:
         return "unknown"
 
 
-def report(
-    *, name: str, relay: Relay, registry: Registry, failed: bool, storage_failed: bool
-) -> dict[str, Any]:
-    """The fields of the table above."""
-    hosting = relay.hosting
-    if failed or storage_failed:
-        status = "failed"
-    elif not hosting.quorum:
-        status = "no_quorum"
-    else:
-        status = "waiting" if hosting.host is None else "ok"
-    return {
-        "status": status,
-        "version": version(),
-        "name": name,
-        "epoch": hosting.epoch,
-        "term": hosting.term,
-        "host": hosting.host,
-        "nodes": 1 + len(registry.nodes()),
-        "standbys": relay.reach.standbys(),
-        "clients": len(registry),
-        "quorum": hosting.quorum,
-        "spare": relay.reach.spare(),
-        "storage": "failed" if storage_failed else "ok",
-    }
+class Health:
+    """The endpoint ``/healthz``."""
 
+    def __init__(
+        self, *, name: str, member: Member, registry: Registry, storage: SqliteStorage, group: Group
+    ) -> None:
+        self._name = name
+        self._member = member
+        self._registry = registry
+        self._storage = storage
+        self._group = group
 
-def endpoint(read: Callable[[], dict[str, Any]]) -> Callable[[Request], Any]:
-    """The route's handler. ``read`` makes the report."""
+    def report(self) -> dict[str, Any]:
+        """The fields of the table above."""
+        relay = self._member.relay
+        hosting, early = relay.hosting, relay.early.report()
+        if self._member.replica.status.failed or self._storage.failed:
+            status = "failed"
+        elif not hosting.quorum:
+            status = "no_quorum"
+        else:
+            status = "waiting" if hosting.host is None else "ok"
+        report = {
+            "status": status,
+            "version": version(),
+            "name": self._name,
+            "epoch": hosting.epoch,
+            "term": hosting.term,
+            "host": hosting.host,
+            "nodes": 1 + len(self._registry.nodes()),
+            "standbys": relay.reach.standbys(),
+            "clients": len(self._registry),
+            "quorum": hosting.quorum,
+            "spare": relay.reach.spare(),
+            "storage": "failed" if self._storage.failed else "ok",
+            **self._group.report(),
+        }
+        return report if early is None else {**report, "early": early}
 
-    async def healthz(request: Request) -> Response:
-        found = read()
+    async def answer(self, request: Request) -> Response:
+        report = self.report()
         return JSONResponse(
-            found,
-            status_code=503 if found["status"] == "failed" else 200,
+            report,
+            status_code=503 if report["status"] == "failed" else 200,
             headers={"cache-control": "no-store"},
         )
-
-    return healthz

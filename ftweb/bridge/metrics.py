@@ -12,7 +12,7 @@ from __future__ import annotations
 import math
 import time
 from collections.abc import Callable, Iterator
-from typing import Any, Final
+from typing import Final
 
 from prometheus_client import CollectorRegistry, Histogram, ProcessCollector, generate_latest
 from prometheus_client.core import GaugeMetricFamily
@@ -21,6 +21,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from ftweb.bridge.health import Health
 from ftweb.bridge.member import Member
 from ftweb.bridge.pages.assets import Assets
 from ftweb.epochs import generation_of
@@ -32,9 +33,7 @@ FRESH_SECONDS: Final = 1.0
 class Metrics(Collector):
     """See the rules above."""
 
-    def __init__(
-        self, member: Member, registry: Registry, health: Callable[[], dict[str, Any]]
-    ) -> None:
+    def __init__(self, member: Member, registry: Registry, health: Health) -> None:
         self._health = health
         self._member = member
         self._registry = registry
@@ -57,7 +56,7 @@ class Metrics(Collector):
 
     def collect(self) -> Iterator[GaugeMetricFamily]:
         relay, replica = self._member.relay, self._member.replica
-        hosting, machine, health = relay.hosting, replica.machine, self._health()
+        hosting, machine, health = relay.hosting, replica.machine, self._health.report()
         for name, meaning, value in (
             ("clients", "Pages and scripts at this bridge.", len(self._registry)),
             ("clients_limit", "Clients that this machine has room for.", self._registry.places),

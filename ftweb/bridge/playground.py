@@ -19,8 +19,7 @@ import json
 import re
 import secrets
 import zipfile
-from collections import defaultdict
-from collections.abc import AsyncIterator, Callable, MutableMapping
+from collections.abc import AsyncIterator, MutableMapping
 from dataclasses import replace
 from typing import Any, Final
 
@@ -72,9 +71,17 @@ type Event = dict[str, Any]
 class VirtualDevice:
     """One of the playground's devices. ``reachable`` is False while it is cut off."""
 
-    def __init__(self) -> None:
+    def __init__(self, name: str, playground: Playground) -> None:
+        self._name = name
+        self._playground = playground
         self.reachable = True
         self.wires: set[DeviceWire] = set()
+
+    def log(self, text: str) -> None:
+        """Show a frame in the playground, if it is of a kind that app authors care about."""
+        if _SHOWN.match(text):
+            event = {"event": "frame", "device": self._name, "frame": json.loads(text)}
+            self._playground.broadcast(event)
 
     def cut(self, *, off: bool, dead: bool = False) -> None:
         """Hold or release the device's traffic. ``dead`` also ends its sockets, as a crash does."""
@@ -87,14 +94,11 @@ class VirtualDevice:
 
 
 class DeviceWire:
-    """Wraps a device's socket for rule 3. ``note`` gets each text frame sent to the device."""
+    """Wraps a device's socket: logs its frames, and holds them while the device is cut off."""
 
-    def __init__(
-        self, wire: SocketWire, device: VirtualDevice, note: Callable[[str], None]
-    ) -> None:
+    def __init__(self, wire: SocketWire, device: VirtualDevice) -> None:
         self._wire = wire
         self._device = device
-        self._note = note
         self._held: list[Prepared | bytes] = []
 
     def __getattr__(self, name: str) -> Any:
@@ -116,7 +120,7 @@ class DeviceWire:
                 if isinstance(one, bytes):
                     self._wire.write_binary(one)
                 else:
-                    self._note(one.text)
+                    self._device.log(one.text)
                     self._wire.write(one)
 
 
@@ -124,17 +128,18 @@ class Playground:
     """Wraps the bridge's ASGI application during development.
 
     Args:
-        stop: set when the bridge has to stop.
-        restart: restarts the bridge with fresh data, from the given state or the app's initial one.
+        stop: set when the bridge has to stop. The playground sets it to ask for a restart.
     """
 
-    def __init__(self, *, stop: asyncio.Event, restart: Callable[[Any], None]) -> None:
+    def __init__(self, *, stop: asyncio.Event) -> None:
         self.room: dict[str, str] = {}
         """For the playground's page: ``name``, and ``presenter`` and ``join`` as paths."""
+        self.wants_restart = False
+        self.restart_state: Any = None
+        """The state to restart from, with fresh data; None for the app's initial one."""
         self._stop = stop
-        self._restart = restart
         self._run = secrets.token_hex(8)
-        self._devices: defaultdict[str, VirtualDevice] = defaultdict(VirtualDevice)
+        self._devices: dict[str, VirtualDevice] = {}
         self._listeners: set[asyncio.Queue[Event]] = set()
         self._error = ""
         self._bundle: Bundle | None = None
@@ -147,8 +152,8 @@ class Playground:
             ]
         )
 
-    def around(self, app: App, assets: Assets, machine: Machine) -> App:
-        """See :data:`ftweb.bridge.server.Around`."""
+    def wrap(self, app: App, assets: Assets, machine: Machine) -> App:
+        """Become middleware around the bridge's application."""
         self._app, self._assets, self._machine = app, assets, machine
         return self
 
@@ -181,12 +186,12 @@ class Playground:
                     self._send_new_app(wire)
         names = before.pages.keys() | bundle.pages.keys()
         changed = [name for name in names if before.pages.get(name) != bundle.pages.get(name)]
-        self._broadcast({"event": "version", "saved": saved, "pages": sorted(changed)})
+        self.broadcast({"event": "version", "saved": saved, "pages": sorted(changed)})
 
     def refuse(self, error: str) -> None:
         """Report an error in the saved version. The previous version keeps running."""
         self._error = error
-        self._broadcast({"event": "mistake", "message": error})
+        self.broadcast({"event": "mistake", "message": error})
 
     def _send_new_app(self, wire: DeviceWire) -> None:
         assert self._bundle is not None
@@ -199,11 +204,10 @@ class Playground:
             await self._own(scope, receive, send)
             return
         host = dict(scope["headers"])[b"host"].decode().lower()
-        name = host.partition(":")[0]
-        device = self._devices[name]
+        device = self._device(host.partition(":")[0])
         await self._wait_until_reachable(device)
         if scope["type"] == "websocket":
-            await self._socket(scope, receive, send, name.partition(".")[0], device)
+            await self._socket(scope, receive, send, device)
             return
 
         async def send_framed(message: MutableMapping[str, Any]) -> None:
@@ -222,32 +226,33 @@ class Playground:
 
         await self._app(scope, receive, send_framed)
 
+    def _device(self, host_name: str) -> VirtualDevice:
+        if host_name not in self._devices:
+            self._devices[host_name] = VirtualDevice(host_name.partition(".")[0], self)
+        return self._devices[host_name]
+
     async def _wait_until_reachable(self, device: VirtualDevice) -> None:
         """Wait while a device is cut off, unless the bridge is stopping."""
         while not (device.reachable or self._stop.is_set()):  # noqa: ASYNC110 (two of them)
             await asyncio.sleep(POLL_SECONDS)
 
     async def _socket(
-        self, scope: Scope, receive: Receive, send: Send, name: str, device: VirtualDevice
+        self, scope: Scope, receive: Receive, send: Send, device: VirtualDevice
     ) -> None:
-        def note(text: str) -> None:
-            if _SHOWN.match(text):
-                self._broadcast({"event": "frame", "device": name, "frame": json.loads(text)})
-
-        async def receive_noted() -> MutableMapping[str, Any]:
+        async def receive_logged() -> MutableMapping[str, Any]:
             message = await receive()
             await self._wait_until_reachable(device)
             text = message.get("text") or ""
-            note(text)
+            device.log(text)
             if text.startswith(_NODE_UP):
                 self._send_new_app(wire)
             return message
 
-        wire = DeviceWire(scope["extensions"][EXTENSION], device, note)
+        wire = DeviceWire(scope["extensions"][EXTENSION], device)
         scope["extensions"][EXTENSION] = wire
         device.wires.add(wire)
         try:
-            await self._app(scope, receive_noted, send)
+            await self._app(scope, receive_logged, send)
         finally:
             device.wires.discard(wire)
 
@@ -263,11 +268,13 @@ class Playground:
 
     async def _cut(self, request: Request) -> Response:
         asked = await request.json()
-        self._devices[asked["device"]].cut(off=asked["off"], dead=asked["dead"])
+        self._device(asked["device"]).cut(off=asked["off"], dead=asked["dead"])
         return Response(status_code=204)
 
     async def _restart_fresh(self, request: Request) -> Response:
-        self._restart(await request.json())
+        self.restart_state = await request.json()
+        self.wants_restart = True
+        self._stop.set()
         return Response(status_code=202)
 
     async def _news(self, request: Request) -> Response:
@@ -298,7 +305,8 @@ class Playground:
         finally:
             self._listeners.discard(queue)
 
-    def _broadcast(self, event: Event) -> None:
+    def broadcast(self, event: Event) -> None:
+        """Send an event to every page that listens."""
         for queue in self._listeners:
             queue.put_nowait(event)
 

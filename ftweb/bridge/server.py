@@ -19,21 +19,20 @@ import socket
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
 
-from ftweb.app import Machine
-from ftweb.bridge import health
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import make_private
-from ftweb.bridge.base.security import AllowedHosts, App
+from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.group.group import Group
+from ftweb.bridge.health import Health
 from ftweb.bridge.member import Member
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
+from ftweb.bridge.playground import Playground
 from ftweb.bridge.replica.archive import ArchivingStorage
 from ftweb.bridge.replica.bootstrap import next_start
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
@@ -49,10 +48,6 @@ from ftweb.relay.connection import Registry
 from ftweb.relay.identity import Hosting, RelayInfo
 
 _log = logging.getLogger(__name__)
-
-
-type Around = Callable[[App, Assets, Machine], App]
-"""Middleware that wraps the bridge's ASGI application, with access to its assets and state."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -86,7 +81,7 @@ async def serve(
     *,
     on_ready: Callable[[Started], None],
     on_moved: Callable[[Started], None] = lambda _: None,
-    around: Around = lambda app, _assets, _machine: app,
+    playground: Playground | None = None,
     stop: asyncio.Event | None = None,
 ) -> None:
     """Run a bridge until it is told to stop.
@@ -95,7 +90,7 @@ async def serve(
         config: see :class:`~ftweb.bridge.BridgeConfig`.
         on_ready: called once, when the bridge can be reached.
         on_moved: called when this machine's addresses change.
-        around: for ``ftweb dev``.
+        playground: for ``ftweb dev``.
         stop: set it to stop the bridge. SIGINT and SIGTERM set it too.
 
     Raises:
@@ -119,7 +114,7 @@ async def serve(
             assets=assets,
             bundle=bundle,
             storage=storage,
-            around=around,
+            playground=playground,
         )
         await bridge.run(listener, on_ready, on_moved, stop or asyncio.Event())
 
@@ -135,12 +130,12 @@ class _Bridge:
         assets: Assets,
         bundle: Bundle,
         storage: SqliteStorage,
-        around: Around,
+        playground: Playground | None,
     ) -> None:
         self._config = config
         self._started = started
         self._storage = storage
-        self._registry = Registry(raise_client_capacity())
+        registry = Registry(raise_client_capacity())
         self._hosts = AllowedHosts(
             port=started.port,
             names=[host_name(config.name).rstrip("."), *_names(config.host), *config.names],
@@ -169,7 +164,7 @@ class _Bridge:
             config=config,
             storage=storage,
             here=here,
-            registry=self._registry,
+            registry=registry,
             verifier=verifier,
             on_hosting=self._on_hosting,
             on_links=lambda: self._group.links_changed(),
@@ -183,16 +178,23 @@ class _Bridge:
             relay=self._member.relay,
             bundle=bundle.data,
         )
+        health = Health(
+            name=config.name,
+            member=self._member,
+            registry=registry,
+            storage=storage,
+            group=self._group,
+        )
         self._web = Web(
             config=config,
             assets=assets,
             hosts=self._hosts,
-            registry=self._registry,
+            registry=registry,
             verifier=verifier,
             member=self._member,
             links=self._group.endpoint,
-            report=self._report,
-            around=lambda app: around(app, assets, self._member.replica.machine),
+            health=health,
+            playground=playground,
         )
 
     async def run(
@@ -254,18 +256,6 @@ class _Bridge:
     def _on_hosting(self, hosting: Hosting) -> None:
         self._web.hosting_changed()
         self._group.hosting_changed(hosting)
-
-    def _report(self) -> dict[str, Any]:
-        report = health.report(
-            name=self._config.name,
-            relay=self._member.relay,
-            registry=self._registry,
-            failed=self._member.replica.status.failed,
-            storage_failed=self._storage.failed,
-        )
-        report |= self._group.report()
-        early = self._member.relay.early.report()
-        return report if early is None else {**report, "early": early}
 
 
 @contextlib.contextmanager

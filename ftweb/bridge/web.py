@@ -3,30 +3,25 @@
 from __future__ import annotations
 
 import asyncio
-import time
-from collections.abc import Callable
-from typing import Any
 
 from starlette.applications import Starlette
 from starlette.routing import Mount, Route, WebSocketRoute
 
-from ftweb.bridge import health
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import AllowedHosts, App, Guard
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
-from ftweb.bridge.group.links import LINK_PATH
+from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
+from ftweb.bridge.health import Health
 from ftweb.bridge.http.front import Front
 from ftweb.bridge.http.page_servers import PageServers
-from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.member import Member
 from ftweb.bridge.metrics import Metrics
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.join_code import JoinCodes
+from ftweb.bridge.playground import Playground
 from ftweb.bridge.sockets.clients import Sockets
-from ftweb.bridge.sockets.http_server import listen, serving
-from ftweb.mdns.addresses import shown_addresses
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import Registry
 
@@ -35,9 +30,7 @@ class Web:
     """Builds the bridge's ASGI application, ``app``.
 
     Args:
-        links: answers other bridges.
-        report: returns the body of ``/healthz``.
-        around: middleware, placed just inside :class:`Guard`.
+        playground: for ``ftweb dev``; it stands just inside :class:`Guard`.
     """
 
     def __init__(
@@ -49,51 +42,26 @@ class Web:
         registry: Registry,
         verifier: Verifier,
         member: Member,
-        links: App,
-        report: Callable[[], dict[str, Any]],
-        around: Callable[[App], App] = lambda app: app,
+        links: LinkEndpoint,
+        health: Health,
+        playground: Playground | None,
     ) -> None:
-        relay, replica = member.relay, member.replica
-        self._relay = relay
-        self._balance = not config.nats  # a page may be unable to reach the other rooms
+        self._relay = relay = member.relay
         self._sockets = Sockets(
-            registry=registry,
-            relay=relay,
-            identity=config.identity,
-            verifier=verifier,
-            owns_ip=hosts.owns_ip,
-            own_addresses=lambda: shown_addresses(config.host),
+            registry=registry, relay=relay, config=config, verifier=verifier, hosts=hosts
         )
         self._channels = Channels(
-            registry=registry,
-            identity=config.identity,
-            verifier=verifier,
-            host=lambda: relay.hosting.host,
-            elsewhere=relay.reach.host_elsewhere,
+            registry=registry, identity=config.identity, verifier=verifier, relay=relay
         )
         self._files = Files(
-            config.data_dir / "files",
-            identity=config.identity,
-            hosts=hosts,
-            state=lambda: replica.machine.state,
+            config.data_dir / "files", identity=config.identity, hosts=hosts, replica=member.replica
         )
-        self._page_servers = PageServers(
-            identity=config.identity,
-            listen=lambda: listen(config.host, 0),
-            serve=serving,
-            mdns=config.mdns,
-            interfaces=config.mdns_interfaces,
-            trusted=config.helpers is not None,
-        )
+        self._page_servers = PageServers(config)
         own = Starlette(
             routes=[
-                Route("/healthz", health.endpoint(report), methods=["GET"]),
-                *Metrics(member, registry, report).routes(assets),
-                Route(
-                    "/ftweb/join",
-                    JoinCodes(config.identity, now=time.monotonic).answer,
-                    methods=["POST"],
-                ),
+                Route("/healthz", health.answer, methods=["GET"]),
+                *Metrics(member, registry, health).routes(assets),
+                Route("/ftweb/join", JoinCodes(config.identity).answer, methods=["POST"]),
                 WebSocketRoute("/ftweb/socket", self._sockets),
                 WebSocketRoute("/ftweb/socket/{attempt:int}", self._sockets),
                 WebSocketRoute("/ftweb/http", self._channels),
@@ -103,19 +71,18 @@ class Web:
                 Mount("/", app=assets),
             ]
         )
-        front = Front(
-            own=own,
-            app=Forwarder(self._channels),
-            is_page=lambda path: assets.find(path) is not None,
-            serves_http=config.serves_http,
+        app: App = Front(
+            own=own, channels=self._channels, assets=assets, serves_http=config.serves_http
         )
-        self.app = Guard(around(front), hosts)
+        if playground is not None:
+            app = playground.wrap(app, assets, member.replica.machine)
+        self.app = Guard(app, hosts)
 
     async def run(self) -> None:
         """Look after sockets and files until cancelled."""
         async with asyncio.TaskGroup() as tasks:
-            tasks.create_task(self._sockets.watch(balance=self._balance), name="watch sockets")
-            tasks.create_task(Mirror(self._files, self._others).run(), name="files")
+            tasks.create_task(self._sockets.watch(), name="watch sockets")
+            tasks.create_task(Mirror(self._files).run(self._relay), name="files")
 
     async def close(self) -> None:
         """Close every socket with 1001."""
@@ -125,6 +92,3 @@ class Web:
 
     def hosting_changed(self) -> None:
         self._channels.hosting_changed()
-
-    def _others(self) -> list[str]:
-        return [url for each in self._relay.others() for url in each.urls]

@@ -87,9 +87,7 @@ class _Run:
         self._app_dir = options.app_dir.absolute()
         self._stop = asyncio.Event()
         self._next: StartMode | None = None
-        self._playground = Playground(
-            stop=self._stop, restart=lambda state: self._restart(StartMode(fresh=True, state=state))
-        )
+        self._playground = Playground(stop=self._stop)
 
     async def serve(self, start: StartMode) -> StartMode | None:
         """Serve until stopped. Return how to restart, or None to exit."""
@@ -123,10 +121,12 @@ class _Run:
 
         watching = asyncio.create_task(self._watch(facts, bundle))
         try:
-            await serve(config, on_ready=ready, around=self._playground.around, stop=self._stop)
+            await serve(config, on_ready=ready, playground=self._playground, stop=self._stop)
         finally:
             watching.cancel()
             await asyncio.wait([watching])
+        if self._playground.wants_restart:
+            return StartMode(fresh=True, state=self._playground.restart_state)
         return self._next
 
     async def _first_version(self) -> AppFacts:
@@ -157,10 +157,6 @@ class _Run:
         if first and self._options.open_browser and os.environ.get("BROWSER", "").lower() != "none":
             open_page(page)
 
-    def _restart(self, start: StartMode) -> None:
-        self._next = start
-        self._stop.set()
-
     async def _watch(self, running: AppFacts, bundle: Bundle) -> None:
         """Reload the app on each save, or report its error. The arguments describe the version that
         the bridge started with."""
@@ -186,7 +182,8 @@ class _Run:
                 continue
             if _fixed(facts, bundle) != fixed:
                 _say(f"{names}: restarting the bridge.")
-                self._restart(StartMode())
+                self._next = StartMode()
+                self._stop.set()
                 return
             _say(f"{names} taken up.")
 

@@ -14,8 +14,7 @@ import pytest
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.group.join import Presenter, ask
 from ftweb.bridge.nats.address import derive, parse
-from ftweb.bridge.nats.endpoint import Beacon, Endpoint
-from ftweb.bridge.nats.stream import NatsStream
+from ftweb.bridge.nats.endpoint import Endpoint, IncomingStream
 from ftweb.errors import ConnectError
 from ftweb.protocol import frames
 from tests.attacks.test_links import secrets_in
@@ -169,23 +168,25 @@ async def test_a_server_that_reorders_and_drops_changes_nothing(
 
 
 async def test_a_recording_opens_no_stream(stranger: Stranger) -> None:
-    accepted: list[NatsStream] = []
-    beacons: list[Beacon] = []
-    one, other, third = (
-        Endpoint(
-            parse(stranger.url), "x", heard=beacons.append, accept=lambda _, s: accepted.append(s)
-        )
-        for _ in range(3)
-    )
+    one, other, third = (Endpoint(parse(stranger.url), "x") for _ in range(3))
+    accepted: list[IncomingStream] = []
+
+    def count_accepted() -> int:
+        for endpoint in (one, other, third):
+            while not endpoint.events.empty():
+                if isinstance(event := endpoint.events.get_nowait(), IncomingStream):
+                    accepted.append(event)
+        return len(accepted)
+
     async with one, other:
-        await eventually(lambda: beacons)
+        await eventually(lambda: one.events.qsize() or other.events.qsize())  # a beacon
         one.open(other.id, "link").write_binary(b"hello")
-        await eventually(lambda: accepted)
+        await eventually(count_accepted)
     await stranger.flush()
     for _, data in stranger.heard:
         for endpoint in (one, other, third):
             endpoint.received(data)
-    assert len(accepted) == 1
+    assert count_accepted() == 1
 
 
 async def test_the_subject_and_the_login_do_not_let_anybody_join(

@@ -3,22 +3,28 @@
 from __future__ import annotations
 
 from types import SimpleNamespace
-from typing import cast
 
 import pytest
 
 from ftweb.bridge import health
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import Hosting
-from ftweb.relay.relay import Relay
 
 
-class Seen:
-    """The parts of a relay that the report reads."""
-
-    def __init__(self, host: str | None, quorum: bool) -> None:
-        self.hosting = Hosting(epoch=3, term=9, host=host, quorum=quorum)
-        self.reach = SimpleNamespace(spare=lambda: 2, standbys=lambda: 4)
+def report(host: str | None, quorum: bool, failed: bool, storage_failed: bool) -> dict:
+    relay = SimpleNamespace(
+        hosting=Hosting(epoch=3, term=9, host=host, quorum=quorum),
+        reach=SimpleNamespace(spare=lambda: 2, standbys=lambda: 4),
+        early=SimpleNamespace(report=lambda: None),
+    )
+    replica = SimpleNamespace(status=SimpleNamespace(failed=failed))
+    return health.Health(
+        name="vote",
+        member=SimpleNamespace(relay=relay, replica=replica),
+        registry=Registry(),
+        storage=SimpleNamespace(failed=storage_failed),
+        group=SimpleNamespace(report=dict),
+    ).report()
 
 
 @pytest.mark.parametrize(
@@ -35,13 +41,7 @@ class Seen:
 def test_status(
     host: str | None, quorum: bool, failed: bool, storage_failed: bool, status: str
 ) -> None:
-    found = health.report(
-        name="vote",
-        relay=cast(Relay, Seen(host, quorum)),
-        registry=Registry(),
-        failed=failed,
-        storage_failed=storage_failed,
-    )
+    found = report(host, quorum, failed, storage_failed)
     assert found["status"] == status
     assert (found["epoch"], found["term"], found["host"]) == (3, 9, host)
     assert found["storage"] == ("failed" if storage_failed else "ok")
@@ -50,13 +50,7 @@ def test_status(
 
 
 def test_every_field_is_documented() -> None:
-    found = health.report(
-        name="vote",
-        relay=cast(Relay, Seen(None, True)),
-        registry=Registry(),
-        failed=False,
-        storage_failed=False,
-    )
+    found = report(None, quorum=True, failed=False, storage_failed=False)
     assert health.__doc__ is not None
     for field in found:
         assert f"``{field}``" in health.__doc__, field

@@ -7,6 +7,7 @@ share the machine, so only loopback counts.
 from __future__ import annotations
 
 import ipaddress
+from types import SimpleNamespace
 from typing import Any
 from unittest import mock
 
@@ -17,7 +18,9 @@ from ftweb.cli import main
 
 class SocketsOfOneMachine(Sockets):
     def __init__(self, **arguments: Any) -> None:
-        arguments["owns_ip"] = lambda ip: ipaddress.ip_address(ip).is_loopback
+        arguments["hosts"] = SimpleNamespace(
+            owns_ip=lambda ip: ipaddress.ip_address(ip).is_loopback
+        )
         super().__init__(**arguments)
 
 

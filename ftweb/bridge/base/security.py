@@ -68,27 +68,15 @@ class AllowedHosts:
     Args:
         port: the port it listens on.
         names: host names besides ``localhost`` and the machine's own ``.local`` name.
-        fronted: see rule 2.
-        read_ips: returns the machine's addresses.
-        monotonic: the clock, in seconds.
+        fronted: another server on this machine may stand in front, so any port is allowed.
     """
 
-    def __init__(
-        self,
-        *,
-        port: int,
-        names: Iterable[str] = (),
-        fronted: bool = False,
-        read_ips: Callable[[], Iterable[str]] | None = None,
-        monotonic: Callable[[], float] = time.monotonic,
-    ) -> None:
+    def __init__(self, *, port: int, names: Iterable[str] = (), fronted: bool = False) -> None:
         self._port = port
         self.fronted = fronted
         self._names = {"localhost", _own_name(), *(name.lower() for name in names)}
-        self._read_ips = read_ips or _machine_ips
-        self._monotonic = monotonic
-        self._ips = _canonical(self._read_ips())
-        self._read_at = monotonic()
+        self._ips = _machine_ips()
+        self._read_at = time.monotonic()
         self._linked: frozenset[bytes] = frozenset()
         self._former: deque[bytes] = deque(maxlen=FORMER_ORIGINS)
 
@@ -135,11 +123,11 @@ class AllowedHosts:
             return True
         if ipaddress.ip_address(canonical).is_loopback:
             return True
-        now = self._monotonic()
+        now = time.monotonic()
         if now - self._read_at < REREAD_SECONDS:
             return False
         self._read_at = now
-        self._ips = _canonical(self._read_ips())
+        self._ips = _machine_ips()
         return canonical in self._ips
 
 
@@ -313,12 +301,9 @@ def _ip(text: str) -> str | None:
     return str(address)
 
 
-def _canonical(ips: Iterable[str]) -> frozenset[str]:
-    return frozenset(ip for text in ips if (ip := _ip(text.partition("%")[0])) is not None)
-
-
-def _machine_ips() -> list[str]:
-    return [address.ip for address in machine_addresses()]
+def _machine_ips() -> frozenset[str]:
+    found = (_ip(address.ip.partition("%")[0]) for address in machine_addresses())
+    return frozenset(ip for ip in found if ip is not None)
 
 
 def _own_name() -> str:

@@ -17,10 +17,11 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Final, Self, TypeGuard
 
+from ftweb.bridge.files.store import FileStore
 from ftweb.errors import FileError
 from ftweb.files import Manifest
 from ftweb.limits import (
@@ -117,16 +118,10 @@ class _Lease:
 
 
 class Keepers:
-    """Answers the reports of one bridge's tabs.
+    """Answers the reports of one bridge's tabs. ``now`` is monotonic, in seconds."""
 
-    Args:
-        clock: a monotonic clock, in seconds.
-        lacks: whether a part of a file is missing on this bridge.
-    """
-
-    def __init__(self, *, clock: Callable[[], float], lacks: Callable[[Manifest], bool]) -> None:
-        self._clock = clock
-        self._lacks = lacks
+    def __init__(self, store: FileStore) -> None:
+        self._store = store
         self._tabs: dict[str, _Tab] = {}
         self._keepers: dict[str, Counter[str]] = {}
         """File → browser → how many of its tabs have the file."""
@@ -136,18 +131,18 @@ class Keepers:
         """(File, browser) → when the browser may be asked again after a failed copy."""
         self._since = 0.0
 
-    def browsers(self, file_id: str) -> int:
+    def browsers(self, file_id: str, now: float) -> int:
         """How many browsers report that they hold a file."""
-        self._expire(self._clock())
+        self._expire(now)
         return len(self._keepers.get(file_id, ()))
 
-    def counts(self, files: Mapping[str, Manifest]) -> dict[str, int]:
+    def counts(self, files: Mapping[str, Manifest], now: float) -> dict[str, int]:
         """How many browsers hold each of these files. Omits files that none holds."""
-        self._expire(self._clock())
+        self._expire(now)
         return {one: len(browsers) for one, browsers in self._keepers.items() if one in files}
 
     def record(
-        self, report: FileReport, files: Mapping[str, Manifest], *, local: bool
+        self, report: FileReport, files: Mapping[str, Manifest], now: float, *, local: bool
     ) -> Assignment:
         """Record a tab's report, and decide what it should do.
 
@@ -155,7 +150,6 @@ class Keepers:
             files: the files that the app's state names, by id.
             near: whether the tab runs on this machine.
         """
-        now = self._clock()
         self._expire(now)
         if not self._tabs:
             self._since = now
@@ -191,7 +185,7 @@ class Keepers:
                 file_id not in self._copying
                 and len(self._keepers.get(file_id, ())) < FILE_BROWSERS
                 and self._can(report, file_id, manifest)
-                and not self._lacks(manifest)
+                and not self._store.missing(manifest)
                 and not (local and self._another_can(file_id, manifest))
             ):
                 until = now + FILE_COPY_SECONDS
@@ -217,7 +211,7 @@ class Keepers:
         wanted = []
         for file_id in sorted(report.files):
             asked = self._giving.get(file_id)
-            if (asked is None or asked.tab == report.tab) and self._lacks(files[file_id]):
+            if (asked is None or asked.tab == report.tab) and self._store.missing(files[file_id]):
                 until = now + FILES_TOLD_LEASE_SECONDS
                 self._giving[file_id] = asked or _Lease(report.browser, report.tab, until)
                 wanted.append(file_id)

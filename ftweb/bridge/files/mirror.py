@@ -16,7 +16,7 @@ import asyncio
 import logging
 import time
 from collections import Counter
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator
 from itertools import compress, islice
 
 from ftweb.bridge.files.routes import Files
@@ -24,6 +24,7 @@ from ftweb.client.fetch import fetch, get_chunks
 from ftweb.errors import FileError
 from ftweb.files import Holders, Manifest, Transfer, find_manifests
 from ftweb.limits import FILES_KEPT
+from ftweb.relay.relay import Relay
 
 MIRROR_SECONDS = 2.0
 RETRY_SECONDS_MOST = 60.0
@@ -35,11 +36,10 @@ _log = logging.getLogger(__name__)
 
 
 class Mirror:
-    """Keeps one bridge's files complete. ``origins`` returns those of the other bridges."""
+    """Keeps one bridge's files complete."""
 
-    def __init__(self, files: Files, origins: Callable[[], Iterable[str]]) -> None:
+    def __init__(self, files: Files) -> None:
         self._files = files
-        self._origins = origins
         self._asked: set[str] = set()
         """The bridges that were there in the last round."""
         self._failures: Counter[str] = Counter()
@@ -49,7 +49,7 @@ class Mirror:
         self._refused: set[str] = set()
         """Why files were not mirrored in the last round."""
 
-    async def run(self) -> None:
+    async def run(self, relay: Relay) -> None:
         """Delete unused files and fetch missing ones, until cancelled."""
         swept = time.monotonic()
         while True:
@@ -57,11 +57,10 @@ class Mirror:
             if time.monotonic() - swept >= SWEEP_SECONDS:
                 swept = time.monotonic()
                 self._files.sweep()
-            await self.round()
+            await self.round({url for bridge in relay.others() for url in bridge.urls})
 
-    async def round(self) -> None:
-        """Look at each file of the state once."""
-        origins = set(self._origins())
+    async def round(self, origins: set[str]) -> None:
+        """Look at each file of the state once. ``origins`` are those of the other bridges."""
         if origins - self._asked:
             self._failures.clear()
             self._later.clear()
@@ -69,7 +68,7 @@ class Mirror:
         if not origins:
             return
         refused: Counter[str] = Counter()
-        manifests = {m.id: m for m in islice(find_manifests(self._files.state()), FILES_KEPT)}
+        manifests = {m.id: m for m in islice(find_manifests(self._files.state), FILES_KEPT)}
         for file_id, manifest in manifests.items():
             if self._later.get(file_id, 0.0) > time.monotonic():
                 continue

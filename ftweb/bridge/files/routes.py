@@ -18,7 +18,7 @@ import contextlib
 import math
 import re
 import time
-from collections.abc import AsyncIterator, Callable, Iterable
+from collections.abc import AsyncIterator, Iterable
 from pathlib import Path
 from typing import Any, Final
 from urllib.parse import quote
@@ -34,6 +34,7 @@ from ftweb.bridge.files.store import READ_BYTES, FileStore
 from ftweb.errors import FileError
 from ftweb.files import Manifest, find_manifests, parse_manifest
 from ftweb.limits import FILE_DOWNLOADS, FILE_UPLOAD_SECONDS, FILE_UPLOADS
+from ftweb.replica.replica import Replica
 
 PREFIX: Final = "/ftweb/files/"
 
@@ -61,7 +62,7 @@ class Files:
     Args:
         folder: where chunks are kept.
         hosts: which pages may read from here.
-        state: returns the app's state as this bridge knows it.
+        replica: its state names the files.
 
     Raises:
         StorageError: the folder cannot be used.
@@ -73,23 +74,26 @@ class Files:
         *,
         identity: Identity,
         hosts: AllowedHosts,
-        state: Callable[[], Any],
+        replica: Replica,
     ) -> None:
-        self.store = FileStore(folder, clock=time.time)
+        self.store = FileStore(folder)
         self._identity = identity
         self._hosts = hosts
-        self.state = state
-        self.keepers = Keepers(
-            clock=time.monotonic, lacks=lambda manifest: bool(self.store.missing(manifest))
-        )
+        self._replica = replica
+        self.keepers = Keepers(self.store)
         self._named: dict[str, Manifest] = {}
         self._named_at = -NAMED_SECONDS
         self._downloads = Slots(FILE_DOWNLOADS, seconds=math.inf)
         self._uploads = Slots(FILE_UPLOADS, seconds=FILE_UPLOAD_SECONDS)
 
+    @property
+    def state(self) -> Any:
+        """The app's state as this bridge knows it."""
+        return self._replica.machine.state
+
     def sweep(self) -> None:
         """Delete the files that the state no longer names."""
-        self.store.sweep(manifest.id for manifest in find_manifests(self.state()))
+        self.store.sweep(manifest.id for manifest in find_manifests(self.state))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -173,7 +177,7 @@ class Files:
     def _at(self, names: list[str]) -> Manifest:
         """The manifest at a path in the app's state, or under its ``manifest`` key. Any client may
         ask, so hidden parts are excluded."""
-        value = None if any(name.startswith(view.HIDDEN) for name in names) else self.state()
+        value = None if any(name.startswith(view.HIDDEN) for name in names) else self.state
         for name in names:
             if isinstance(value, dict):
                 value = value.get(name)
@@ -196,7 +200,7 @@ class Files:
             "chunks": len(manifest.chunks),
             "missing": _runs(missing),
             "complete": not missing,
-            "browsers": self.keepers.browsers(manifest.id),
+            "browsers": self.keepers.browsers(manifest.id, time.monotonic()),
         }
 
     def _check_token(self, request: FileRequest) -> None:
@@ -213,12 +217,12 @@ class Files:
         now = time.monotonic()
         if now - self._named_at >= NAMED_SECONDS:
             # Tabs are asked to fetch these, so only public files are included.
-            self._named = {one.id: one for one in find_manifests(view.view(self.state()))}
+            self._named = {one.id: one for one in find_manifests(view.view(self.state))}
             self._named_at = now
         client = request.scope.get("client")
         local = client is not None and self._hosts.owns_ip(client[0])
-        answer = self.keepers.record(report, self._named, local=local)
-        counts = self.keepers.counts(self._named)
+        answer = self.keepers.record(report, self._named, now, local=local)
+        counts = self.keepers.counts(self._named, now)
         await request.send_json(200, answer.to_dict() | {"browsers": counts})
 
     async def _put_manifest(self, request: FileRequest, file_id: str) -> None:

@@ -27,7 +27,8 @@ import os
 import secrets
 import shutil
 import threading
-from collections.abc import Callable, Iterable
+import time
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 
@@ -53,7 +54,6 @@ class FileStore:
 
     Args:
         folder: made if it is missing.
-        clock: seconds since 1970.
         quota: bytes that chunks may take.
         free: bytes that must stay free on the disk.
 
@@ -62,15 +62,9 @@ class FileStore:
     """
 
     def __init__(
-        self,
-        folder: Path,
-        *,
-        clock: Callable[[], float],
-        quota: int = FILES_DISK_BYTES,
-        free: int = FILES_FREE_BYTES,
+        self, folder: Path, *, quota: int = FILES_DISK_BYTES, free: int = FILES_FREE_BYTES
     ) -> None:
         self._folder = folder
-        self._clock = clock
         self._quota = quota
         self._free = free
         self._manifests: dict[str, Manifest] = {}
@@ -101,7 +95,7 @@ class FileStore:
                 path.unlink()
                 continue
             self._manifests[manifest.id] = manifest
-            self._touched[manifest.id] = min(path.stat().st_mtime, self._clock())
+            self._touched[manifest.id] = min(path.stat().st_mtime, time.time())
         self._drop_orphans()
 
     # --- manifests --------------------------------------------------------------------------
@@ -122,7 +116,7 @@ class FileStore:
             FileError: ``files_full``.
         """
         if manifest.id in self._manifests:
-            self._touched[manifest.id] = self._clock()
+            self._touched[manifest.id] = time.time()
             return False
         if len(self._manifests) >= FILES_KEPT:
             raise FileError(
@@ -137,7 +131,7 @@ class FileStore:
         except OSError as error:
             raise _full(error) from error
         self._manifests[manifest.id] = manifest
-        self._touched[manifest.id] = self._clock()
+        self._touched[manifest.id] = time.time()
         return True
 
     def missing(self, manifest: Manifest) -> list[int]:
@@ -147,7 +141,7 @@ class FileStore:
     def sweep(self, named: Iterable[str]) -> None:
         """Delete the files that are not named. Spares those written to in the last
         FILES_UNNAMED_SECONDS, which may not have been announced yet."""
-        now = self._clock()
+        now = time.time()
         for file_id in self._manifests.keys() - set(named):
             if now - self._touched[file_id] >= FILES_UNNAMED_SECONDS:
                 del self._manifests[file_id], self._touched[file_id]

@@ -34,7 +34,6 @@ from ftweb.bridge.group.join import keep_bridges, known_bridges
 from ftweb.bridge.group.links import Dialer, LinkEndpoint
 from ftweb.bridge.group.nats_links import NatsLinks
 from ftweb.bridge.group.tls import TlsContexts
-from ftweb.errors import CODES, FrameError
 from ftweb.limits import LINKED_BRIDGES
 from ftweb.mdns.addresses import lan_addresses, url
 from ftweb.mdns.browser import Found, browse
@@ -73,7 +72,6 @@ class Group:
         self._config = config
         self._here = here
         self._port = port
-        self._presenter_page = presenter_page
         self._hosts = hosts
         self._relay = relay
         self._links = relay.links
@@ -96,7 +94,9 @@ class Group:
         self._has_seen_others = False
         """Other bridges have been seen, so the name already belongs to this group."""
         self._changed = asyncio.Event()
-        self.endpoint = LinkEndpoint(links=relay.links, contexts=contexts, welcome=self._welcome)
+        self.endpoint = LinkEndpoint(
+            config=config, here=here, presenter_page=presenter_page, relay=relay, contexts=contexts
+        )
         self._same_subnet: set[str] = set()
         """Ids of the bridges that were heard over mDNS."""
         self._nats: NatsLinks | None = None
@@ -182,26 +182,6 @@ class Group:
     def _dial(self, origins: list[str]) -> None:
         if self._config.checks is None:
             self._dialer.add(origins)
-
-    def _welcome(self) -> frames.LinkWelcome:
-        if self._config.checks is not None:  # a second bridge would get its state from a tab
-            raise FrameError(CODES["one_bridge_only"], code="one_bridge_only")
-        config, helpers = self._config, self._relay.trust.helpers
-        return frames.LinkWelcome(
-            bridge=self._here.bridge,
-            start=self._here.start,
-            guid=config.guid,
-            name=config.name,
-            join_token=config.identity.join_token,
-            bundle=self._here.bundle,
-            presenter_page=self._presenter_page,
-            on_quorum_loss=config.on_quorum_loss,
-            standbys=config.standbys,
-            ack=config.ack,
-            serves_http=config.serves_http,
-            helpers=None if helpers is None else list(helpers),
-            epoch=self._relay.hosting.epoch,
-        )
 
     # --- mDNS ---------------------------------------------------------------------------------
 

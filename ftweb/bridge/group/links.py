@@ -33,6 +33,7 @@ from websockets.asyncio.connection import Connection
 from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidURI
 from websockets.protocol import State
 
+from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import Receive, Scope, Send
 from ftweb.bridge.group.tls import (
     TLS_MESSAGE_BYTES,
@@ -43,7 +44,7 @@ from ftweb.bridge.group.tls import (
     TlsWire,
 )
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
-from ftweb.errors import ConnectError, FrameError, LimitError
+from ftweb.errors import CODES, ConnectError, FrameError, LimitError
 from ftweb.limits import (
     CLOSE_SECONDS,
     HELLO_SECONDS,
@@ -54,7 +55,9 @@ from ftweb.limits import (
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import TokenBucket
 from ftweb.relay.connection import SILENT, fail
+from ftweb.relay.identity import Here
 from ftweb.relay.links import Link, Links, Peer
+from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared, Wire
 
 _log = logging.getLogger(__name__)
@@ -82,14 +85,22 @@ _YIELD_EVERY: Final = 64
 
 
 class LinkEndpoint:
-    """ASGI application for LINK_PATH. ``welcome`` makes the answer to a bridge's hello."""
+    """ASGI application for LINK_PATH: accepts the links that other bridges open."""
 
     def __init__(
-        self, *, links: Links, contexts: TlsContexts, welcome: Callable[[], frames.LinkWelcome]
+        self,
+        *,
+        config: BridgeConfig,
+        here: Here,
+        presenter_page: str,
+        relay: Relay,
+        contexts: TlsContexts,
     ) -> None:
-        self._links = links
+        self._config = config
+        self._here = here
+        self._presenter_page = presenter_page
+        self._relay = relay
         self._contexts = contexts
-        self._welcome = welcome
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if (await receive())["type"] != "websocket.connect":
@@ -122,7 +133,7 @@ class LinkEndpoint:
             welcome = self._welcome()
             peer = _admit(hello, welcome)
             _write(wire, welcome)
-            await _carry(self._links, peer, wire)
+            await _carry(self._relay.links, peer, wire)
         except LinkEndedError:
             pass
         except TimeoutError:
@@ -130,6 +141,26 @@ class LinkEndpoint:
         except FrameError as error:
             _log.info("A link was refused or broke the protocol: %a", error.message)
             fail(wire, error.code, error.message)
+
+    def _welcome(self) -> frames.LinkWelcome:
+        if self._config.checks is not None:  # a second bridge would get its state from a tab
+            raise FrameError(CODES["one_bridge_only"], code="one_bridge_only")
+        config, helpers = self._config, self._relay.trust.helpers
+        return frames.LinkWelcome(
+            bridge=self._here.bridge,
+            start=self._here.start,
+            guid=config.guid,
+            name=config.name,
+            join_token=config.identity.join_token,
+            bundle=self._here.bundle,
+            presenter_page=self._presenter_page,
+            on_quorum_loss=config.on_quorum_loss,
+            standbys=config.standbys,
+            ack=config.ack,
+            serves_http=config.serves_http,
+            helpers=None if helpers is None else list(helpers),
+            epoch=self._relay.hosting.epoch,
+        )
 
 
 def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:

@@ -60,10 +60,7 @@ class NatsLinks:
         self._endpoint = Endpoint(
             self._servers,
             config.identity.presenter_token,
-            heard=self._heard,
-            accept=self._accept,
-            bridge=config.bridge_id,
-            urls=lambda: relay.urls,
+            relay=relay,
             here="127.0.0.1" if config.host in ("", "0.0.0.0", "::") else config.host,
         )
 
@@ -79,7 +76,12 @@ class NatsLinks:
             self._start(run_server(host=host, port=port, login=login, data_dir=data_dir))
         try:
             async with self._endpoint:
-                await asyncio.Event().wait()
+                while True:
+                    event = await self._endpoint.events.get()
+                    if isinstance(event, Beacon):
+                        self._heard(event)
+                    else:
+                        self._start(self._answer(event.service, event.stream))
         finally:
             for task in self._tasks:
                 task.cancel()
@@ -111,9 +113,6 @@ class NatsLinks:
         finally:
             self._dialed.discard(beacon.sender)
 
-    def _accept(self, service: Service, stream: NatsStream) -> None:
-        self._start(self._answer(service, stream))
-
     async def _answer(self, service: Service, stream: NatsStream) -> None:
         with contextlib.closing(stream):
             if service == "link":
@@ -131,18 +130,19 @@ async def visit(
     Raises:
         ConnectError: ``connect_failed``.
     """
-    beacons: asyncio.Queue[Beacon] = asyncio.Queue()
 
     async def find(seconds: float, wanted: Callable[[Beacon], bool]) -> Beacon | None:
         with contextlib.suppress(TimeoutError):
             async with asyncio.timeout(seconds):
                 while True:
-                    beacon = await beacons.get()
-                    if beacon.to != EVERYBODY and wanted(beacon):  # an answer cannot be a replay
-                        return beacon
+                    event = await endpoint.events.get()
+                    if not isinstance(event, Beacon):
+                        event.stream.close()
+                    elif event.to != EVERYBODY and wanted(event):  # an answer cannot be a replay
+                        return event
         return None
 
-    async with Endpoint(servers, presenter_token, heard=beacons.put_nowait) as endpoint:
+    async with Endpoint(servers, presenter_token) as endpoint:
         found = await find(FIND_SECONDS, lambda _: True)
         if found is None:
             raise ConnectError(

@@ -12,34 +12,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.http.refusals import redirect
+from ftweb.bridge.http.requests import Forwarder
+from ftweb.bridge.http.tabs import Channels
+from ftweb.bridge.pages.assets import Assets
 from ftweb.mdns.addresses import url
 
 
 class Front:
-    """ASGI application that applies the rules above.
+    """ASGI application that hands each request to the bridge's ``own`` routes, or to the tab.
 
     Args:
-        own: answers the runtime's addresses and the page files.
-        app: passes on to the tab.
-        is_page: whether there is a page file at a path.
+        assets: has the page files.
         serves_http: whether the app answers HTTP at all.
     """
 
-    def __init__(
-        self,
-        *,
-        own: App,
-        app: App,
-        is_page: Callable[[str], bool],
-        serves_http: bool,
-    ) -> None:
+    def __init__(self, *, own: App, channels: Channels, assets: Assets, serves_http: bool) -> None:
         self._own = own
-        self._app = app
-        self._is_page = is_page
+        self._forwarder = Forwarder(channels)
+        self._assets = assets
         self._serves_http = serves_http
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
@@ -48,14 +40,14 @@ class Front:
         elif origin := _redirect_origin(scope):
             await redirect(scope, send, origin)
         else:
-            await self._app(scope, receive, send)
+            await self._forwarder(scope, receive, send)
 
     def _for_app(self, scope: Scope) -> bool:
         path = scope["path"]
         if path == "/healthz" or path.startswith("/ftweb/"):
             return False
         reads = scope["type"] == "http" and scope["method"] in ("GET", "HEAD")
-        return not (reads and self._is_page(path))
+        return not (reads and self._assets.find(path) is not None)
 
 
 def _redirect_origin(scope: Scope) -> str | None:

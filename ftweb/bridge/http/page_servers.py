@@ -27,21 +27,21 @@ import asyncio
 import contextlib
 import logging
 import math
-import socket
-from collections.abc import AsyncIterator, Callable, MutableMapping
-from contextlib import AbstractAsyncContextManager, AbstractContextManager
+from collections.abc import AsyncIterator, MutableMapping
 from dataclasses import dataclass
 from typing import Annotated, Any, Final
 
 import msgspec
 
+from ftweb.alarm import Alarm
 from ftweb.app import payload
 from ftweb.app.server import check_name
-from ftweb.bridge.base.config import Identity
+from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import AllowedHosts, App, Guard, Receive, Scope, Send, may_join
 from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channel, TabStream
+from ftweb.bridge.sockets.http_server import listen, serving
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError, LimitError
 from ftweb.flyweb.wire import Headers
@@ -65,9 +65,6 @@ ANNOUNCE_SECONDS: Final = 3.0
 """How long a page waits for the announcement; where mDNS does not work the address still does."""
 
 REFUSED: Final = 4403
-
-type Serve = Callable[[App, socket.socket], AbstractAsyncContextManager[None]]
-"""Serves an application on a listening socket while the context lasts."""
 
 
 class Publish(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
@@ -193,33 +190,10 @@ class _Refused(Exception):  # noqa: N818 - carries what the page is told
 
 
 class PageServers:
-    """ASGI application for the WebSocket ``/ftweb/publish``.
+    """ASGI application for the WebSocket ``/ftweb/publish``."""
 
-    Args:
-        identity: holds the join token.
-        listen: opens a listening socket on a port of the system's choice.
-        serve: see :data:`Serve`.
-        mdns: whether to announce.
-        interfaces: addresses to announce on; None for those of the LAN.
-        trusted: whether the presenter decides who may host.
-    """
-
-    def __init__(
-        self,
-        *,
-        identity: Identity,
-        listen: Callable[[], AbstractContextManager[socket.socket]],
-        serve: Serve,
-        mdns: bool,
-        interfaces: tuple[str, ...] | None,
-        trusted: bool,
-    ) -> None:
-        self._identity = identity
-        self._listen = listen
-        self._serve = serve
-        self._mdns = mdns
-        self._interfaces = interfaces
-        self._trusted = trusted
+    def __init__(self, config: BridgeConfig) -> None:
+        self._config = config
         self._servers: dict[str, _Pages] = {}
         self._slots = Slots(PAGE_SERVERS, seconds=math.inf)
         self._standbys = Slots(PAGE_STANDBYS, seconds=math.inf)
@@ -274,7 +248,8 @@ class PageServers:
     async def _stand_by(
         self, pages: _Pages, wanted: Publish, page: Channel, address: str, receive: Receive
     ) -> None:
-        if wanted.state is None or pages.state is None or (self._trusted and address != pages.home):
+        barred = self._config.helpers is not None and address != pages.home
+        if wanted.state is None or pages.state is None or barred:
             text = f"A server called {wanted.name!r} is published already."
             raise _Refused("server_name_taken", text)
         slot = self._standbys.take(address, lambda: page.socket.close(REFUSED, "too_many_servers"))
@@ -307,19 +282,19 @@ class PageServers:
             payload.check(wanted.state, what="The state", limit=PAGE_STATE_BYTES)
         except (msgspec.MsgspecError, RecursionError, ValueError, LimitError) as error:
             raise _Refused("bad_frame", str(error)) from None
-        if not may_join(wanted.token, self._identity):
+        if not may_join(wanted.token, self._config.identity):
             raise _Refused("bad_token", "This page has not joined: its token is missing or wrong.")
         return msgspec.structs.replace(wanted, name=name)
 
     @contextlib.asynccontextmanager
     async def _published(self, wanted: Publish, pages: _Pages) -> AsyncIterator[None]:
         async with contextlib.AsyncExitStack() as stack:
-            listener = stack.enter_context(self._listen())
+            listener = stack.enter_context(listen(self._config.host, 0))
             port: int = listener.getsockname()[1]
             hosts = AllowedHosts(port=port, names=[host_name(wanted.name).rstrip(".")])
             app = Guard(_without_cookies(Forwarder(pages)), hosts)
-            await stack.enter_async_context(self._serve(app, listener))
-            if self._mdns:
+            await stack.enter_async_context(serving(app, listener))
+            if self._config.mdns:
                 await stack.enter_async_context(self._announced(wanted, port, hosts))
             pages.open(port)
             yield
@@ -339,7 +314,7 @@ class PageServers:
             name=wanted.name,
             port=port,
             record=record,
-            interfaces=self._interfaces,
+            interfaces=self._config.mdns_interfaces,
             on_host_name=named,
         ):
             with contextlib.suppress(TimeoutError):
@@ -351,17 +326,16 @@ class PageServers:
         """Read a page's messages until it has gone."""
         loop, wire = asyncio.get_running_loop(), page.socket
         heard_at = loop.time()
-        asking: asyncio.TimerHandle
 
-        def ask() -> None:
-            nonlocal asking
+        def ping() -> None:
             if loop.time() - heard_at >= PAGE_SILENCE_SECONDS:
                 wire.close(SILENT, "nothing heard")  # gives the reader its disconnect
                 return
             _send_json(wire, {"type": "ping"})
-            asking = loop.call_later(PAGE_PING_SECONDS, ask)
+            alarm.set(PAGE_PING_SECONDS)
 
-        asking = loop.call_later(PAGE_PING_SECONDS, ask)
+        alarm = Alarm(loop, ping)
+        alarm.set(PAGE_PING_SECONDS)
         try:
             while (message := await receive())["type"] == "websocket.receive":
                 heard_at = loop.time()
@@ -373,7 +347,7 @@ class PageServers:
             _log.warning("Closed the server of a page: %s", error)
             wire.close(CLOSE_CODES["bad_frame"], "bad_frame")
         finally:
-            asking.cancel()
+            alarm.cancel()
             pages.leave(page)
 
 

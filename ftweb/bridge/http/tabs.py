@@ -14,7 +14,6 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable
 from typing import Final, Protocol
 
 from ftweb.bridge.base.config import Identity
@@ -27,6 +26,7 @@ from ftweb.flyweb.wire import Kind
 from ftweb.limits import HELLO_SECONDS, HTTP_FRAME_BYTES, HTTP_STREAM_FRAMES, HTTP_UPLOAD_WINDOW
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import CLOSE_CODES, GOING_AWAY, REPLACED, Registry
+from ftweb.relay.relay import Relay
 
 _log = logging.getLogger(__name__)
 
@@ -178,35 +178,27 @@ class Channel:
 
 
 class Channels:
-    """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts.
-
-    Args:
-        host: returns the host's node id, or None.
-        elsewhere: returns the origin of the host's bridge, if that is another one.
-    """
+    """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts."""
 
     def __init__(
-        self,
-        *,
-        registry: Registry,
-        identity: Identity,
-        verifier: Verifier,
-        host: Callable[[], str | None],
-        elsewhere: Callable[[], str | None] = lambda: None,
+        self, *, registry: Registry, identity: Identity, verifier: Verifier, relay: Relay
     ) -> None:
         self._registry = registry
         self._identity = identity
         self._verifier = verifier
-        self._host = host
-        self.elsewhere = elsewhere
+        self._relay = relay
         self._channels: dict[str, Channel] = {}
         self._changed = asyncio.Event()
 
     # --- finding the host -------------------------------------------------------------------
 
+    def elsewhere(self) -> str | None:
+        """The origin of the host's bridge, if that is another one."""
+        return self._relay.reach.host_elsewhere()
+
     def hosting(self) -> Channel | None:
         """The channel to the tab that hosts, if it is there."""
-        node_id = self._host()
+        node_id = self._relay.hosting.host
         return None if node_id is None else self._channels.get(node_id)
 
     async def host(self, seconds: float) -> Channel | None:

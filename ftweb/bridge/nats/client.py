@@ -42,7 +42,7 @@ class _HardenedConnection(nats.aio.client.Client):
     fit the library.
     """
 
-    def __init__(self, received: Callable[[bytes], None], wake: Callable[[], None]) -> None:
+    def __init__(self, received: Callable[[bytes], None], wake: asyncio.Event) -> None:
         super().__init__()
         self._received = received
         self._wake = wake
@@ -60,7 +60,7 @@ class _HardenedConnection(nats.aio.client.Client):
     async def _process_op_err(self, e: Exception) -> None:
         # The library would close here, and wait without limit for a server that does not read.
         self.failure = e
-        self._wake()
+        self._wake.set()
 
     async def open(self, url: str, address: NatsAddress, login: str) -> None:
         def token() -> str:
@@ -141,7 +141,7 @@ class NatsClient:
         """Connect and reconnect until cancelled."""
         failures = -2 if self._address.embedded else 0  # it needs a moment to start
         while True:
-            connection = _HardenedConnection(self._received, self._wake.set)
+            connection = _HardenedConnection(self._received, self._wake)
             try:
                 await connection.open(self._url, self._address, self._login)
                 level = logging.INFO if failures > 0 else logging.DEBUG

@@ -14,8 +14,8 @@ from __future__ import annotations
 import asyncio
 import itertools
 import secrets
-from collections.abc import Callable, Sequence
-from typing import Final, Literal, Self
+from collections.abc import Sequence
+from typing import Final, Literal, NamedTuple, Self
 
 import msgspec
 from nacl.exceptions import CryptoError
@@ -23,6 +23,7 @@ from nacl.secret import SecretBox
 
 from ftweb.bridge.nats.address import NatsAddress, derive
 from ftweb.bridge.nats.stream import PACKET_BYTES, NatsStream
+from ftweb.relay.relay import Relay
 
 BEACON_SECONDS: Final = 1.0
 
@@ -55,16 +56,20 @@ class Segment(msgspec.Struct, frozen=True, kw_only=True, array_like=True, tag=1)
     data: bytes
 
 
+class IncomingStream(NamedTuple):
+    """A stream that another endpoint has opened."""
+
+    service: Service
+    stream: NatsStream
+
+
 class Endpoint:
     """See the rules above. Use as an async context manager.
 
     Args:
         servers: to connect to.
         presenter_token: of the ftweb server.
-        heard: gets each new beacon.
-        accept: gets each stream that another endpoint opens.
-        bridge: this bridge's id; empty for a newcomer.
-        urls: returns its origins.
+        relay: this bridge's, whose id and origins the beacons carry; None for a newcomer.
         here: the address at which an embedded server listens.
     """
 
@@ -73,19 +78,15 @@ class Endpoint:
         servers: Sequence[NatsAddress],
         presenter_token: str,
         *,
-        heard: Callable[[Beacon], None],
-        accept: Callable[[Service, NatsStream], None] = lambda _, stream: stream.close(),
-        bridge: str = "",
-        urls: Callable[[], Sequence[str]] = tuple,
+        relay: Relay | None = None,
         here: str = "127.0.0.1",
     ) -> None:
         from ftweb.bridge.nats.client import NatsClient  # needs the extra
 
         self.id = secrets.token_hex(12)
-        self._heard = heard
-        self._accept = accept
-        self._bridge = bridge
-        self._urls = urls
+        self.events: asyncio.Queue[Beacon | IncomingStream] = asyncio.Queue()
+        """Each new beacon, and each stream that another endpoint opens."""
+        self._relay = relay
         self._prefix = f"ftweb.{derive('subject', presenter_token)[:8].hex()}."
         self._box = SecretBox(derive("key", presenter_token))
         self._decoder = msgspec.msgpack.Decoder(Beacon | Segment)
@@ -126,8 +127,9 @@ class Endpoint:
 
     def announce(self, to: str = EVERYBODY) -> None:
         """Send a beacon."""
-        number, urls = next(self._numbers), self._urls()
-        self._send(Beacon(sender=self.id, to=to, number=number, bridge=self._bridge, urls=urls))
+        relay, number = self._relay, next(self._numbers)
+        bridge, urls = ("", ()) if relay is None else (relay.links.bridge, relay.urls)
+        self._send(Beacon(sender=self.id, to=to, number=number, bridge=bridge, urls=urls))
 
     def open(self, to: str, service: Service) -> NatsStream:
         """A stream to another endpoint, which learns of it from the first bytes."""
@@ -145,14 +147,14 @@ class Endpoint:
             return
         if isinstance(packet, Beacon):
             if self._is_new(packet.sender, "beacon", packet.number):
-                self._heard(packet)
+                self.events.put_nowait(packet)
             return
         stream = self._streams.get((packet.sender, -packet.stream))
         if stream is None:
             if not self._is_new(packet.sender, "stream", packet.stream):
                 return
             stream = self._add_stream(packet.sender, -packet.stream, packet.service)
-            self._accept(packet.service, stream)
+            self.events.put_nowait(IncomingStream(packet.service, stream))
         stream.arrived(packet.number, packet.read, packet.data)
 
     def _is_new(self, sender: str, kind: str, number: int) -> bool:

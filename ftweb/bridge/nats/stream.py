@@ -17,7 +17,7 @@ from collections import deque
 from collections.abc import Callable
 from typing import Final
 
-from ftweb.bridge.group.tls import LinkSocket
+from ftweb.alarm import Alarm
 
 PACKET_BYTES: Final = 16 * 1024
 """The largest NATS message. Servers allow 1 MiB by default."""
@@ -36,7 +36,7 @@ RESEND_SECONDS: Final = 0.5
 RESENDS: Final = 3
 
 
-class NatsStream(LinkSocket):
+class NatsStream:
     """See the rules above.
 
     Args:
@@ -56,8 +56,9 @@ class NatsStream(LinkSocket):
         self._read_acknowledged = 0
         self._readable = asyncio.Event()
         self._flushing: asyncio.Handle | None = None
-        self._acking: asyncio.Handle | None = None
-        self._resending: asyncio.Handle | None = None
+        self._acking = Alarm(self._loop, lambda: self._transmit(0, b""))
+        self._resending = Alarm(self._loop, self._resend)
+        self._resends = 0
         self._closing = False
         self._sent_all = False
         self._ended = False
@@ -87,9 +88,8 @@ class NatsStream(LinkSocket):
             return
         self._closing = self._sent_all = self._ended = True
         self._readable.set()
-        for timer in (self._acking, self._resending):
-            if timer is not None:
-                timer.cancel()
+        self._acking.cancel()
+        self._resending.cancel()
         self._on_ended()
 
     async def receive(self) -> bytes | None:
@@ -104,7 +104,7 @@ class NatsStream(LinkSocket):
             if not data or self._read - self._read_acknowledged >= WINDOW // 4:
                 self._transmit(0, b"")
             else:
-                self._ack_later()
+                self._acking.set_if_idle(ACK_SECONDS)
             if data:
                 return data
             self.abort()
@@ -118,14 +118,13 @@ class NatsStream(LinkSocket):
             self._arrived[number] = data
             self._readable.set()
         elif number:
-            self._ack_later()  # our acknowledgement may have been lost
+            self._acking.set_if_idle(ACK_SECONDS)  # our acknowledgement may have been lost
         if 0 < read - self._acknowledged <= len(self._unacknowledged):
             for _ in range(read - self._acknowledged):
                 self._unacknowledged.popleft()
             self._acknowledged = read
-            if self._resending is not None:
-                self._resending.cancel()
-                self._resending = None
+            self._resending.cancel()
+            self._resends = 0
             self._flush()
 
     def _flush(self) -> None:
@@ -137,26 +136,21 @@ class NatsStream(LinkSocket):
             self._sent_all = not data
             waiting.append(data)
             self._transmit(self._acknowledged + len(waiting), data)
-        if waiting and self._resending is None:
-            self._resending = self._loop.call_later(RESEND_SECONDS, self._resend, 1)
-        elif self._sent_all and not waiting:
+        if waiting and not self._ended:
+            self._resending.set_if_idle(RESEND_SECONDS)
+        elif self._sent_all:
             self.abort()
 
-    def _resend(self, attempt: int) -> None:
-        if attempt > RESENDS:
+    def _resend(self) -> None:
+        self._resends += 1
+        if self._resends > RESENDS:
             self.abort()
             return
-        wait = RESEND_SECONDS * 2**attempt
-        self._resending = self._loop.call_later(wait, self._resend, attempt + 1)
+        self._resending.set(RESEND_SECONDS * 2**self._resends)
         for number, data in enumerate(self._unacknowledged, self._acknowledged + 1):
             self._transmit(number, data)
 
-    def _ack_later(self) -> None:
-        self._acking = self._acking or self._loop.call_later(ACK_SECONDS, self._transmit, 0, b"")
-
     def _transmit(self, number: int, data: bytes) -> None:
-        if self._acking is not None:
-            self._acking.cancel()
-            self._acking = None
+        self._acking.cancel()
         self._read_acknowledged = self._read
         self._send(number, self._read, data)

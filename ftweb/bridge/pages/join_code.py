@@ -15,7 +15,7 @@ Rules:
 from __future__ import annotations
 
 import hmac
-from collections.abc import Callable
+import time
 from typing import Final
 
 from starlette.requests import ClientDisconnect, Request
@@ -33,15 +33,14 @@ _SAYS: Final = {
 
 
 class JoinCodes:
-    """The endpoint ``/ftweb/join``. ``now`` is a clock in seconds."""
+    """The endpoint ``/ftweb/join``."""
 
-    def __init__(self, identity: Identity, *, now: Callable[[], float]) -> None:
+    def __init__(self, identity: Identity) -> None:
         self._token = identity.join_token
         self._code = code_of(identity.join_token)
-        self._now = now
         rate = 1 / JOIN_CODE_SECONDS
         self._each = TokenBuckets(rate=rate, burst=JOIN_CODE_GUESSES)
-        self._all = TokenBucket(rate=10 * rate, burst=10 * JOIN_CODE_GUESSES, now=now())
+        self._all = TokenBucket(rate=10 * rate, burst=10 * JOIN_CODE_GUESSES, now=time.monotonic())
         self._first: dict[str, int] = {}
         """How many of its first guesses an address has used."""
 
@@ -71,7 +70,7 @@ class JoinCodes:
         if known and used < JOIN_CODE_FIRST:
             self._first[address] = used + cost
             return True
-        now = self._now()
+        now = time.monotonic()
         return self._each.take(address, now, cost=cost) and self._all.take(now, cost=cost)
 
 

@@ -19,12 +19,11 @@ from __future__ import annotations
 
 import asyncio
 import logging
-from collections.abc import Callable, Sequence
 
 import msgspec
 
-from ftweb.bridge.base.config import Identity
-from ftweb.bridge.base.security import Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
 from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
@@ -36,6 +35,7 @@ from ftweb.limits import (
     REPLICA_FRAMES_PER_SECOND,
     SILENCE_SECONDS,
 )
+from ftweb.mdns.addresses import shown_addresses
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.bucket import TokenBucket
@@ -51,29 +51,22 @@ queue never yields."""
 
 
 class Sockets:
-    """ASGI application for ``websocket`` scopes.
-
-    Args:
-        owns_ip: whether an address is this machine's own.
-        own_addresses: returns this machine's addresses on the LAN, best first.
-    """
+    """ASGI application for ``websocket`` scopes."""
 
     def __init__(
         self,
         *,
         registry: Registry,
         relay: Relay,
-        identity: Identity,
+        config: BridgeConfig,
         verifier: Verifier,
-        owns_ip: Callable[[str], bool],
-        own_addresses: Callable[[], Sequence[str]] = tuple,
+        hosts: AllowedHosts,
     ) -> None:
         self._registry = registry
         self._relay = relay
-        self._identity = identity
+        self._config = config
         self._verifier = verifier
-        self._owns_ip = owns_ip
-        self._own_addresses = own_addresses
+        self._hosts = hosts
         self._wires: set[Wire] = set()
         self._stopping = False
         self._empty = asyncio.Event()
@@ -114,7 +107,7 @@ class Sockets:
     async def _join(
         self, wire: SocketWire, scope: Scope, address: str, receive: Receive
     ) -> tuple[Connection, frames.Hello] | None:
-        nonce = challenge(wire, self._identity)
+        nonce = challenge(wire, self._config.identity)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
                 message = await receive()
@@ -131,13 +124,13 @@ class Sockets:
                 nonce=nonce,
                 proof=hello.proof,
                 token=hello.token,
-                identity=self._identity,
+                identity=self._config.identity,
                 verifier=self._verifier,
             )
         except FrameError as error:
             fail(wire, error.code, error.message)
             return None
-        local = self._owns_ip(address)
+        local = self._hosts.owns_ip(address)
         connection = Connection(
             wire=BatchingWire(wire),
             client_id=source.client_id,
@@ -146,7 +139,7 @@ class Sockets:
             local=local,
             last_heard=_now(),
             address=address,
-            addresses=tuple(self._own_addresses()) if local else (address,),
+            addresses=shown_addresses(self._config.host) if local else (address,),
         )
         return connection, hello
 
@@ -198,15 +191,15 @@ class Sockets:
 
     # --- ending -----------------------------------------------------------------------------
 
-    async def watch(self, *, balance: bool) -> None:
-        """Close silent sockets until cancelled (rule 3). With ``balance``, share clients evenly."""
+    async def watch(self) -> None:
+        """Close silent sockets and share clients evenly among bridges, until cancelled."""
         while True:
             due = _now() + 1
             await asyncio.sleep(1)
             now = _now()
             if now - due < LATE_SECONDS:  # after a stall, frames may still be waiting to be read
                 self._close_silent(now - SILENCE_SECONDS)
-            if balance:
+            if not self._config.nats:  # a page may be unable to reach the other rooms
                 self._relay.balance.consider()
 
     def _close_silent(self, deadline: float) -> None:

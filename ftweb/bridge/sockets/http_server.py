@@ -14,6 +14,7 @@ import h11
 import uvicorn
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
+from ftweb.alarm import Alarm
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.base.slots import Slot, Slots
 from ftweb.bridge.sockets.websocket import SocketWire, is_handshake
@@ -52,7 +53,7 @@ class HttpConnection(H11Protocol):
         super().__init__(app_state={**app_state, _CONNECTION: self}, **others)
         self._answering = 0
         self._paused = False
-        self._timer: asyncio.TimerHandle | None = None
+        self._timeout = Alarm(self.loop, lambda: self.transport.abort())
         self._lost = asyncio.Event()
         self._socket: SocketWire | None = None
         self._slot: Slot | None = None
@@ -99,14 +100,12 @@ class HttpConnection(H11Protocol):
             self._slot.release()
 
     def _set_timer(self) -> None:
-        if self._timer is not None:
-            self._timer.cancel()
+        self._timeout.cancel()
         if self._lost.is_set() or self._socket is not None:
             return
         if self._paused or not self._answering:
             unsent = self.transport.get_write_buffer_size()
-            seconds = HTTP_STALL_SECONDS if unsent else HELLO_SECONDS
-            self._timer = self.loop.call_later(seconds, self.transport.abort)
+            self._timeout.set(HTTP_STALL_SECONDS if unsent else HELLO_SECONDS)
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import socket
+from types import SimpleNamespace
 
 import httpx
 import pytest
 from starlette.responses import PlainTextResponse
 
+from ftweb.bridge.base import security
 from ftweb.bridge.base.config import Identity
 from ftweb.bridge.base.security import (
     REREAD_SECONDS,
@@ -28,22 +30,26 @@ KEY = "5" * 32
 class Machine:
     """A machine whose addresses and clock the test sets."""
 
-    def __init__(self, *ips: str) -> None:
-        self.ips = list(ips)
+    def __init__(self) -> None:
+        self.ips: list[str] = []
         self.reads = 0
         self.now = 0.0
 
-    def read(self) -> list[str]:
+    def read(self) -> list[SimpleNamespace]:
         self.reads += 1
-        return self.ips
+        return [SimpleNamespace(ip=ip) for ip in self.ips]
 
-    def hosts(self, port: int = PORT, **kwargs: object) -> AllowedHosts:
-        return AllowedHosts(
-            port=port,
-            names=["classroom-vote.local"],
-            read_ips=self.read,
-            monotonic=lambda: self.now,
-        )
+    def hosts(self, *ips: str, port: int = PORT) -> AllowedHosts:
+        self.ips = list(ips)
+        return AllowedHosts(port=port, names=["classroom-vote.local"])
+
+
+@pytest.fixture
+def machine(monkeypatch: pytest.MonkeyPatch) -> Machine:
+    made = Machine()
+    monkeypatch.setattr(security, "machine_addresses", made.read)
+    monkeypatch.setattr(security, "time", SimpleNamespace(monotonic=lambda: made.now))
+    return made
 
 
 @pytest.mark.parametrize(
@@ -59,8 +65,8 @@ class Machine:
         f"{socket.gethostname().partition('.')[0]}.local:8765",
     ],
 )
-def test_its_own_addresses_and_names_are_allowed(host: str) -> None:
-    hosts = Machine("127.0.0.1", "192.0.2.7", "2001:db8::7").hosts()
+def test_its_own_addresses_and_names_are_allowed(machine: Machine, host: str) -> None:
+    hosts = machine.hosts("127.0.0.1", "192.0.2.7", "2001:db8::7")
     assert hosts.allows_host(host.encode())
     assert hosts.allows_origin(b"http://" + host.encode())
 
@@ -105,14 +111,14 @@ def test_its_own_addresses_and_names_are_allowed(host: str) -> None:
         ":8765",
     ],
 )
-def test_everything_else_is_refused_and_nothing_raises(host: str) -> None:
-    hosts = Machine("127.0.0.1", "192.0.2.7", "2001:db8::7").hosts()
+def test_everything_else_is_refused_and_nothing_raises(machine: Machine, host: str) -> None:
+    hosts = machine.hosts("127.0.0.1", "192.0.2.7", "2001:db8::7")
     assert not hosts.allows_host(host.encode())
     assert not hosts.allows_origin(b"http://" + host.encode())
 
 
-def test_bytes_that_are_not_text_are_refused() -> None:
-    hosts = Machine("127.0.0.1").hosts()
+def test_bytes_that_are_not_text_are_refused(machine: Machine) -> None:
+    hosts = machine.hosts("127.0.0.1")
     for value in (b"\xff\xfe:8765", b"localhost\xc3\xa9:8765", None, bytes(range(256))):
         assert not hosts.allows_host(value)
 
@@ -133,8 +139,8 @@ def test_bytes_that_are_not_text_are_refused() -> None:
         b"http://http://localhost:8765",
     ],
 )
-def test_foreign_origins_are_refused(origin: bytes) -> None:
-    assert not Machine("127.0.0.1", "192.0.2.7").hosts().allows_origin(origin)
+def test_foreign_origins_are_refused(machine: Machine, origin: bytes) -> None:
+    assert not machine.hosts("127.0.0.1", "192.0.2.7").allows_origin(origin)
 
 
 @pytest.mark.parametrize(
@@ -160,16 +166,15 @@ async def test_behind_a_proxy_the_origin_must_match_the_host(
     assert answer.status_code == status
 
 
-def test_port_80_may_be_left_out() -> None:
-    hosts = Machine("192.0.2.7").hosts(port=80)
+def test_port_80_may_be_left_out(machine: Machine) -> None:
+    hosts = machine.hosts("192.0.2.7", port=80)
     assert hosts.allows_host(b"192.0.2.7")
     assert hosts.allows_host(b"192.0.2.7:80")
     assert not hosts.allows_host(b"192.0.2.7:8765")
 
 
-def test_an_address_that_the_machine_got_later_is_found() -> None:
-    machine = Machine("127.0.0.1")
-    hosts = machine.hosts()
+def test_an_address_that_the_machine_got_later_is_found(machine: Machine) -> None:
+    hosts = machine.hosts("127.0.0.1")
     machine.now += REREAD_SECONDS
     assert not hosts.allows_host(b"192.0.2.50:8765")
     machine.ips.append("192.0.2.50")
@@ -177,24 +182,23 @@ def test_an_address_that_the_machine_got_later_is_found() -> None:
     assert hosts.allows_host(b"192.0.2.50:8765")
 
 
-def test_unknown_hosts_do_not_make_it_read_the_interfaces_again_and_again() -> None:
-    machine = Machine("127.0.0.1")
-    hosts = machine.hosts()
+def test_unknown_hosts_do_not_make_it_read_the_interfaces_again_and_again(machine: Machine) -> None:
+    hosts = machine.hosts("127.0.0.1")
     machine.now += REREAD_SECONDS
     for last in range(250):
         hosts.allows_host(f"198.51.100.{last}:8765".encode())
     assert machine.reads == 2
 
 
-def test_a_name_published_over_mdns_becomes_allowed() -> None:
-    hosts = Machine("127.0.0.1").hosts()
+def test_a_name_published_over_mdns_becomes_allowed(machine: Machine) -> None:
+    hosts = machine.hosts("127.0.0.1")
     assert not hosts.allows_host(b"classroom-vote-2.local:8765")
     hosts.add_name("Classroom-Vote-2.local.")
     assert hosts.allows_host(b"classroom-vote-2.local:8765")
 
 
-def test_the_machine_recognises_its_own_addresses() -> None:
-    hosts = Machine("192.0.2.7", "fe80::1%eth0").hosts()
+def test_the_machine_recognises_its_own_addresses(machine: Machine) -> None:
+    hosts = machine.hosts("192.0.2.7", "fe80::1%eth0")
     for own in ("127.0.0.1", "127.8.8.8", "::1", "192.0.2.7", "::ffff:192.0.2.7", "fe80::1"):
         assert hosts.owns_ip(own), own
     for other in ("192.0.2.8", "", "localhost", "10.0.0.1"):

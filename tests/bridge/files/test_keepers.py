@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -30,7 +31,8 @@ class Room:
         self.now = 0.0
         self.files = {one.id: one for one in files}
         self.lacking: set[str] = set()
-        self.keepers = Keepers(clock=lambda: self.now, lacks=lambda one: one.id in self.lacking)
+        store = SimpleNamespace(missing=lambda one: [0] if one.id in self.lacking else [])
+        self.keepers = Keepers(store)
 
     def report(
         self,
@@ -42,7 +44,7 @@ class Room:
         room: int = FILES_COPIED_BYTES,
     ) -> Assignment:
         report = FileReport(browser, tab or browser, most, room, frozenset(one.id for one in held))
-        return self.keepers.record(report, self.files, local=local)
+        return self.keepers.record(report, self.files, self.now, local=local)
 
     def after_grace(self) -> None:
         """Skip the grace period in which browsers report their files."""
@@ -70,7 +72,7 @@ def test_one_more_browser_is_asked_and_no_third(room: Room) -> None:
     assert room.report("bob").copy == SLIDES.id, "still"
     assert room.report("bob", SLIDES) == Assignment(None, (), (SLIDES.id,))
     assert room.report("eve").copy is None
-    assert room.keepers.browsers(SLIDES.id) == 2
+    assert room.keepers.browsers(SLIDES.id, room.now) == 2
 
 
 def test_nobody_is_asked_before_all_have_had_time_to_report(room: Room) -> None:
@@ -109,7 +111,7 @@ def test_tabs_of_one_browser_count_as_one(room: Room) -> None:
     room.report("ada", SLIDES)
     room.report("ada", SLIDES, tab="another")
     room.after_grace()
-    assert room.keepers.browsers(SLIDES.id) == 1
+    assert room.keepers.browsers(SLIDES.id, room.now) == 1
     assert room.report("ada", tab="third").copy is None, "its browser has it"
     assert room.report("bob", tab="one").copy == SLIDES.id
     assert room.report("bob", tab="other").copy is None, "its other tab is at it"
@@ -121,9 +123,9 @@ def test_a_browser_counts_while_any_of_its_tabs_is_open(room: Room) -> None:
     room.now += FILES_TOLD_LEASE_SECONDS - 1
     room.report("ada", SLIDES, tab="two")
     room.now += 1
-    assert room.keepers.browsers(SLIDES.id) == 1
+    assert room.keepers.browsers(SLIDES.id, room.now) == 1
     room.now += FILES_TOLD_LEASE_SECONDS
-    assert room.keepers.browsers(SLIDES.id) == 0
+    assert room.keepers.browsers(SLIDES.id, room.now) == 0
 
 
 @pytest.mark.parametrize(
@@ -193,7 +195,7 @@ def test_a_file_the_bridge_lacks_is_requested_from_one_tab_and_not_copied(room: 
 
 def test_files_that_the_state_does_not_name_are_ignored(room: Room) -> None:
     assert room.report("ada", PHOTO, SLIDES).named == (SLIDES.id,)
-    assert room.keepers.browsers(PHOTO.id) == 0
+    assert room.keepers.browsers(PHOTO.id, room.now) == 0
     room.after_grace()
     assert room.report("bob").copy == SLIDES.id
     room.files.clear()
@@ -204,7 +206,7 @@ def test_the_number_of_tabs_is_bounded(room: Room) -> None:
     for number in range(CONNECTIONS):
         room.report(f"phone {number}")
     assert room.report("one more", SLIDES) == Assignment()
-    assert room.keepers.browsers(SLIDES.id) == 0
+    assert room.keepers.browsers(SLIDES.id, room.now) == 0
     assert room.report("phone 0", SLIDES).named == (SLIDES.id,)
 
 
@@ -236,7 +238,7 @@ def test_counts_leave_out_browsers_that_have_gone(room: Room) -> None:
     room.report("ada", SLIDES, PHOTO)
     room.report("ada", SLIDES, tab="second")
     room.report("bob", SLIDES)
-    assert room.keepers.counts(room.files) == {SLIDES.id: 2}
-    assert room.keepers.counts({}) == {}, "the id of a hidden file is its key"
+    assert room.keepers.counts(room.files, room.now) == {SLIDES.id: 2}
+    assert room.keepers.counts({}, room.now) == {}, "the id of a hidden file is its key"
     room.later(FILES_TOLD_LEASE_SECONDS, bob=(SLIDES,))
-    assert room.keepers.counts(room.files) == {SLIDES.id: 1}
+    assert room.keepers.counts(room.files, room.now) == {SLIDES.id: 1}

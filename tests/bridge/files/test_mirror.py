@@ -18,7 +18,7 @@ from ftweb.errors import FileError
 from ftweb.files import Manifest, check_manifest, describe
 from tests.bridge.conftest import PATIENCE, Bridge
 
-from .test_routes import CONTENT, MANIFEST, Remote
+from .test_routes import CONTENT, MANIFEST, Remote, replica_with
 
 STATE: dict[str, Any] = {"files": {"f1": {"manifest": MANIFEST.to_dict()}}}
 
@@ -30,22 +30,20 @@ async def remote(bridge: Bridge) -> AsyncIterator[Remote]:
     await made.http.aclose()
 
 
-def mirroring(config: BridgeConfig, *origins: str, state: Any = STATE) -> tuple[Files, Mirror]:
+def mirroring(config: BridgeConfig, state: Any = STATE) -> tuple[Files, Mirror]:
     files = Files(
         config.data_dir / "mirrored",
         identity=config.identity,
         hosts=AllowedHosts(port=80),
-        state=lambda: state,
+        replica=replica_with(state),
     )
-    return files, Mirror(files, lambda: origins)
+    return files, Mirror(files)
 
 
 async def test_files_named_in_the_state_are_fetched(remote: Remote, config: BridgeConfig) -> None:
     await remote.put_all()
-    files, mirror = mirroring(
-        config, "http://127.0.0.1:9", f"http://127.0.0.1:{remote.bridge.port}"
-    )
-    await mirror.round()
+    files, mirror = mirroring(config)
+    await mirror.round({"http://127.0.0.1:9", remote.origin})
     assert files.store.missing(MANIFEST) == []
     got = b"".join(files.store.path(sha256).read_bytes() for sha256 in MANIFEST.chunks)
     assert got == CONTENT
@@ -58,11 +56,11 @@ async def test_missing_chunks_are_fetched_in_a_later_round(
     await remote.put_manifest()
     for index in (0, 1, 3):
         await remote.put_chunk(index)
-    files, mirror = mirroring(config, f"http://127.0.0.1:{remote.bridge.port}")
-    await mirror.round()
+    files, mirror = mirroring(config)
+    await mirror.round({remote.origin})
     assert files.store.missing(MANIFEST) == [2]
     await remote.put_chunk(2)
-    await mirror.round()
+    await mirror.round({remote.origin})
     assert files.store.missing(MANIFEST) == []
 
 
@@ -73,14 +71,14 @@ async def test_a_full_disk_is_logged_once(
     caplog: pytest.LogCaptureFixture,
 ) -> None:
     await remote.put_all()
-    files, mirror = mirroring(config, f"http://127.0.0.1:{remote.bridge.port}")
+    files, mirror = mirroring(config)
 
     def full(*_: object) -> None:
         raise FileError("The bridge's disk is full.", code="files_full")
 
     monkeypatch.setattr(files.store, "receive", full)
     for _ in range(2):
-        await mirror.round()
+        await mirror.round({remote.origin})
     assert caplog.text.count("disk is full") == 1, "said once"
 
 
@@ -93,9 +91,8 @@ async def test_files_that_nobody_has_hold_nobody_up(
         describe(f"{number}", "text/plain", [b"%d" % number], chunk_bytes=65536).to_dict()
         for number in range(10_000)
     ]
-    origin = f"http://127.0.0.1:{remote.bridge.port}"
     state = {"files": [*phantoms, MANIFEST.to_dict()]}  # new ones come last
-    files, mirror = mirroring(config, origin, state=state)
+    files, mirror = mirroring(config, state=state)
     asked: list[str] = []
 
     async def ask(origin: str, manifest: Manifest) -> set[int]:
@@ -105,28 +102,27 @@ async def test_files_that_nobody_has_hold_nobody_up(
     monkeypatch.setattr("ftweb.bridge.files.mirror.get_chunks", ask)
     monkeypatch.setattr("ftweb.bridge.files.mirror.FILES_KEPT", 50)
     async with asyncio.timeout(PATIENCE):
-        await mirror.round()
+        await mirror.round({remote.origin})
         assert len(asked) == len(set(asked)) == 50
         assert files.store.missing(MANIFEST) == []
         assert files.store.used == len(CONTENT)
         while asked:
             asked.clear()
-            await mirror.round()  # less and less often
+            await mirror.round({remote.origin})  # less and less often
 
     async def other(origin: str, manifest: Manifest) -> set[int]:
         asked.append(origin)
         return set()
 
     monkeypatch.setattr("ftweb.bridge.files.mirror.get_chunks", other)
-    mirror._origins = lambda: [origin, "http://127.0.0.1:9"]
-    await mirror.round()
+    await mirror.round({remote.origin, "http://127.0.0.1:9"})
     assert len(asked) == 49 * 2, "a bridge has come: all are asked at once"
 
 
 async def test_a_lone_bridge_fetches_nothing(config: BridgeConfig) -> None:
     files, mirror = mirroring(config)
     async with asyncio.timeout(1):
-        await mirror.round()
+        await mirror.round(set())
     assert files.store.get(MANIFEST.id) is None
 
 
@@ -179,8 +175,8 @@ async def test_two_linked_bridges_hold_the_same_files(remote: Remote) -> None:
 async def test_a_file_that_is_missing_for_days_does_not_end_the_bridge(
     config: BridgeConfig,
 ) -> None:
-    _, mirror = mirroring(config, "http://127.0.0.1:9")
-    await mirror.round()
+    _, mirror = mirroring(config)
+    await mirror.round({"http://127.0.0.1:9"})
     mirror._failures[MANIFEST.id] = 5_000
-    await mirror.round()
+    await mirror.round({"http://127.0.0.1:9"})
     assert mirror._failures[MANIFEST.id] == 5_001

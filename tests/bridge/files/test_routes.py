@@ -8,6 +8,7 @@ import random
 import subprocess
 from collections.abc import AsyncIterator
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import httpx
@@ -25,12 +26,18 @@ CONTENT = random.Random(2).randbytes(200_000)
 MANIFEST = describe("Folien “2”.pdf", "application/pdf", [CONTENT], chunk_bytes=65536)
 
 
+def replica_with(state: Any) -> Any:
+    """As much of a replica as the routes read."""
+    return SimpleNamespace(machine=SimpleNamespace(state=state))
+
+
 class Remote:
     """An HTTP client for a bridge's files, with the join token."""
 
     def __init__(self, bridge: Bridge) -> None:
         self.bridge = bridge
-        self.base = f"http://127.0.0.1:{bridge.port}/ftweb/files"
+        self.origin = f"http://127.0.0.1:{bridge.port}"
+        self.base = f"{self.origin}/ftweb/files"
         self.http = httpx.AsyncClient(verify=False, trust_env=False, timeout=PATIENCE)
         self.token = {"authorization": f"Bearer {bridge.config.identity.join_token}"}
 
@@ -393,7 +400,7 @@ async def test_a_file_can_be_fetched_by_its_path_in_the_state(config: BridgeConf
         config.data_dir / "files",
         identity=config.identity,
         hosts=AllowedHosts(port=80),
-        state=lambda: state,
+        replica=replica_with(state),
     )
     token = {"authorization": f"Bearer {config.identity.join_token}"}
     base = "http://localhost/ftweb/files"
@@ -441,7 +448,7 @@ async def test_a_tab_reports_its_files_and_is_counted(config: BridgeConfig) -> N
         config.data_dir / "files",
         identity=config.identity,
         hosts=AllowedHosts(port=80),
-        state=lambda: {"files": [MANIFEST.to_dict()], "_key": hidden.to_dict()},
+        replica=replica_with({"files": [MANIFEST.to_dict()], "_key": hidden.to_dict()}),
     )
     token = {"authorization": f"Bearer {config.identity.join_token}"}
     base = "http://localhost/ftweb/files"

@@ -9,6 +9,7 @@ import os
 import random
 import threading
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -34,7 +35,7 @@ class Rig:
         self.store = self.open()
 
     def open(self, **limits: int) -> FileStore:
-        self.store = FileStore(self.folder, clock=lambda: self.now, **limits)
+        self.store = FileStore(self.folder, **limits)
         return self.store
 
     def put(self, index: int, data: bytes | None = None, manifest: Manifest = MANIFEST) -> None:
@@ -53,8 +54,10 @@ class Rig:
 
 
 @pytest.fixture
-def rig(tmp_path: Path) -> Rig:
-    return Rig(tmp_path / "files")
+def rig(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Rig:
+    made = Rig(tmp_path / "files")
+    monkeypatch.setattr("ftweb.bridge.files.store.time", SimpleNamespace(time=lambda: made.now))
+    return made
 
 
 def test_chunks_survive_a_restart(rig: Rig) -> None:

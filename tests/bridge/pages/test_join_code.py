@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import httpx
 import pytest
 from starlette.applications import Starlette
@@ -47,9 +49,11 @@ async def test_a_wrong_code_is_refused(bridge: Bridge) -> None:
 class Guessers:
     """Submits codes from any address, on a clock that the test sets."""
 
-    def __init__(self) -> None:
+    def __init__(self, monkeypatch: pytest.MonkeyPatch) -> None:
         self.time = 0.0
-        codes = JoinCodes(IDENTITY, now=lambda: self.time)
+        clock = SimpleNamespace(monotonic=lambda: self.time)
+        monkeypatch.setattr("ftweb.bridge.pages.join_code.time", clock)
+        codes = JoinCodes(IDENTITY)
         self._app = Starlette(routes=[Route("/", codes.answer, methods=["POST"])])
 
     async def guess(self, code: str, address: str = "192.0.2.1") -> httpx.Response:
@@ -68,38 +72,42 @@ RIGHT = code_of(IDENTITY.join_token)
 AT_ONCE = JOIN_CODE_FIRST + JOIN_CODE_GUESSES
 
 
-async def test_guesses_from_one_address_are_rate_limited() -> None:
-    those = Guessers()
-    assert await those.wrong("192.0.2.1", AT_ONCE + 1) == [403] * AT_ONCE + [429]
-    refused = await those.guess(RIGHT)
+async def test_guesses_from_one_address_are_rate_limited(monkeypatch: pytest.MonkeyPatch) -> None:
+    guessers = Guessers(monkeypatch)
+    assert await guessers.wrong("192.0.2.1", AT_ONCE + 1) == [403] * AT_ONCE + [429]
+    refused = await guessers.guess(RIGHT)
     assert (refused.status_code, refused.json()["code"]) == (429, "too_many_guesses")
     assert float(refused.headers["retry-after"]) == JOIN_CODE_SECONDS
-    those.time += JOIN_CODE_SECONDS
-    assert (await those.guess(RIGHT)).status_code == 200
-    assert await those.wrong("192.0.2.1", 2) == [403, 429]
+    guessers.time += JOIN_CODE_SECONDS
+    assert (await guessers.guess(RIGHT)).status_code == 200
+    assert await guessers.wrong("192.0.2.1", 2) == [403, 429]
 
 
-async def test_the_overall_limit_on_guesses_locks_out_no_new_address() -> None:
-    those = Guessers()
+async def test_the_overall_limit_on_guesses_locks_out_no_new_address(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    guessers = Guessers(monkeypatch)
     many = [f"198.51.100.{n}" for n in range(20)]
-    answers = [await those.wrong(address, AT_ONCE) for address in many]
+    answers = [await guessers.wrong(address, AT_ONCE) for address in many]
     let_through = sum(answer.count(403) for answer in answers)
     assert let_through == 20 * JOIN_CODE_FIRST + 10 * JOIN_CODE_GUESSES
-    assert await those.wrong("192.0.2.1", JOIN_CODE_FIRST - 1) == [403] * (JOIN_CODE_FIRST - 1)
-    assert (await those.guess(RIGHT)).status_code == 200
+    assert await guessers.wrong("192.0.2.1", JOIN_CODE_FIRST - 1) == [403] * (JOIN_CODE_FIRST - 1)
+    assert (await guessers.guess(RIGHT)).status_code == 200
 
 
-async def test_a_whole_school_behind_one_address_joins_at_once() -> None:
-    those = Guessers()
+async def test_a_whole_school_behind_one_address_joins_at_once(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    guessers = Guessers(monkeypatch)
     for _ in range(3 * AT_ONCE):
-        assert (await those.guess(RIGHT)).status_code == 200
+        assert (await guessers.guess(RIGHT)).status_code == 200
 
 
 async def test_untracked_addresses_get_no_free_guesses(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr("ftweb.bridge.pages.join_code.BUCKETS_KEPT", 20)
-    those = Guessers()
+    guessers = Guessers(monkeypatch)
     many = [f"198.51.100.{n}" for n in range(200)]
-    let_through = [status for each in many for status in await those.wrong(each, 8)].count(403)
+    let_through = [status for each in many for status in await guessers.wrong(each, 8)].count(403)
     assert let_through == 20 * JOIN_CODE_FIRST + 10 * JOIN_CODE_GUESSES

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import Any, cast
 
-from ftweb.bridge.playground import DeviceWire, VirtualDevice
+from ftweb.bridge.playground import DeviceWire, Playground, VirtualDevice
 from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.limits import PAYLOAD_BYTES
 from ftweb.protocol import codec, frames
@@ -61,8 +61,7 @@ async def test_large_requests_do_not_make_a_frame_that_the_host_refuses() -> Non
 
 async def test_a_batch_passes_through_the_playground() -> None:
     socket, reply = Socket(), frames.Reply(serial=1)
-    socket.wire = BatchingWire(
-        cast(Any, DeviceWire(cast(Any, socket), VirtualDevice(), lambda _: None))
-    )
+    device = VirtualDevice("phone1", Playground(stop=asyncio.Event()))
+    socket.wire = BatchingWire(cast(Any, DeviceWire(cast(Any, socket), device)))
     socket.send(reply, frames.Pong(n=1))
     assert socket.writes == [[reply], [frames.Pong(n=1)]]
