@@ -1,10 +1,10 @@
 """``GET /metrics``: this bridge's figures for Prometheus (``docs/campus.md`` lists them).
 
-1. Anybody who reaches the bridge may read them, like ``/healthz``. They are counts and times, with
-   no ids, addresses or state. A token would travel in the clear with every scrape.
-2. They are collected at most once a second, so a flood of scrapes costs no more than other pages.
-3. An app that answers HTTP, or has a page of that name, keeps ``/metrics``. ``/ftweb/metrics`` is
-   always the bridge's.
+- Anybody who reaches the bridge may read them, like ``/healthz``. They are counts and times, with
+  no ids, addresses or state. A token would travel in the clear with every scrape.
+- They are collected at most once a second, so a flood of scrapes costs no more than other pages.
+- An app that answers HTTP, or has a page of that name, keeps ``/metrics``. ``/ftweb/metrics`` is
+  always the bridge's.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ FRESH_SECONDS: Final = 1.0
 
 
 class Metrics(Collector):
-    """See the rules above."""
+    """Collects the figures and serves them."""
 
     def __init__(self, member: Member, registry: Registry, health: Health) -> None:
         self._health = health
@@ -50,7 +50,7 @@ class Metrics(Collector):
         self._collected_at = -math.inf
 
     def routes(self, assets: Assets) -> list[Route]:
-        """Rule 3."""
+        """``/ftweb/metrics``, and ``/metrics`` unless the app has a page of that name."""
         paths = ["/ftweb/metrics", *(["/metrics"] if assets.find("/metrics") is None else [])]
         return [Route(path, self._answer, methods=["GET"]) for path in paths]
 

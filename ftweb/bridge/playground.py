@@ -1,13 +1,13 @@
 """``ftweb dev``: pages reload on save, and a *playground* shows devices side by side.
 
-1. Each device has an address of its own, ``http://phone1.ftweb.localhost:8765``. To a browser that
-   is another origin with its own storage, so to ftweb it is another device. They share one site
-   with the playground, since browsers may deny storage to frames of other sites.
-2. Every page of the app also loads :data:`SCRIPT`, which listens for new versions and errors, and
-   reports the page's status to the playground.
-3. Sockets pass through :class:`DeviceWire`. It logs requests, replies and messages, and holds all
-   traffic while a device is *cut off*. To both ends that looks like a Wi-Fi failure.
-4. There is no access control, so the bridge must listen only on the loopback interface.
+- Each device has an address of its own, ``http://phone1.ftweb.localhost:8765``. To a browser that
+  is another origin with its own storage, so to ftweb it is another device. They share one site
+  with the playground, since browsers may deny storage to frames of other sites.
+- Every page of the app also loads :data:`SCRIPT`, which listens for new versions and errors, and
+  reports the page's status to the playground.
+- Sockets pass through :class:`DeviceWire`. It logs requests, replies and messages, and holds all
+  traffic while a device is *cut off*. To both ends that looks like a Wi-Fi failure.
+- There is no access control, so the bridge must listen only on the loopback interface.
 """
 
 from __future__ import annotations
@@ -160,7 +160,7 @@ class Playground:
     # --- new versions ---------------------------------------------------------------------------
 
     def prepare(self, bundle: Bundle) -> Bundle:
-        """Make this the current version, and add :data:`SCRIPT` to its pages (rule 2)."""
+        """Make this the current version, and add :data:`SCRIPT` to its pages."""
         self._bundle = bundle
         pages = {
             name: content.replace(b"<head>", b"<head>" + SCRIPT, 1)

@@ -1,10 +1,10 @@
 """The command line.
 
-1. Exit status: 0 done, or stopped by a signal; 1 it failed; 2 the command was not understood.
-2. An error is one line on stderr: what is wrong, whose fault it is, what to do, and its code in
-   brackets. ``FTWEB_DEBUG=1`` shows tracebacks and debug logs.
-3. With ``--json`` stdout has only JSON; text for people goes to stderr.
-4. Each command imports what it needs when it runs, so that ``--help`` is immediate.
+- Exit status: 0 done, or stopped by a signal; 1 it failed; 2 the command was not understood.
+- An error is one line on stderr: what is wrong, whose fault it is, what to do, and its code in
+  brackets. ``FTWEB_DEBUG=1`` shows tracebacks and debug logs.
+- With ``--json`` stdout has only JSON; text for people goes to stderr.
+- Each command imports what it needs when it runs, so that ``--help`` is immediate.
 
 =======================  ==============================================================
 module                   concept

@@ -1,10 +1,10 @@
 """Tells people in the terminal what happens: who hosts, how many are here, what is wrong.
 
-1. A change of the host, the quorum or the storage is reported at once.
-2. Head counts are reported at most every ``COUNT_SECONDS``, so that a class that joins takes three
-   lines, not thirty.
-3. Pages without a host are reported only after the time that any tab needs to boot.
-4. The facts come from ``GET /healthz``, which scripts can read as well.
+- A change of the host, the quorum or the storage is reported at once.
+- Head counts are reported at most every ``COUNT_SECONDS``, so that a class that joins takes three
+  lines, not thirty.
+- Pages without a host are reported only after the time that any tab needs to boot.
+- The facts come from ``GET /healthz``, which scripts can read as well.
 """
 
 from __future__ import annotations

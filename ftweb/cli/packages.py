@@ -1,13 +1,13 @@
 """Installs the packages in an app's ``requirements.txt``, in versions that tabs can run.
 
-1. uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
-   their hashes. It does so again when ``requirements.txt`` has changed. Authors commit both files.
-2. The packages are kept in ``.ftweb`` in the app's directory, so later runs need no network.
-   ``tabs`` travels with the app; another folder lets this machine import the app, to check it.
-3. A package without a wheel for tabs is built from source. The first attempt uses no compiler,
-   since many C extensions have a Python fallback. The second uses pyodide-build, whose wheels go to
-   ``wheels`` and should be committed too.
-4. ftweb and msgspec are left out, since tabs already have them.
+- uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
+  their hashes. It does so again when ``requirements.txt`` has changed. Authors commit both files.
+- The packages are kept in ``.ftweb`` in the app's directory, so later runs need no network.
+  ``tabs`` travels with the app; another folder lets this machine import the app, to check it.
+- A package without a wheel for tabs is built from source. The first attempt uses no compiler,
+  since many C extensions have a Python fallback. The second uses pyodide-build, whose wheels go to
+  ``wheels`` and should be committed too.
+- ftweb and msgspec are left out, since tabs already have them.
 """
 
 from __future__ import annotations

@@ -1,10 +1,10 @@
 """``ftweb simulate``: many seeded fault schedules, or one of them with its transcript.
 
-1. The report goes to stdout, the progress bar to stderr. The report does not depend on the number
-   of processes or on their speed.
-2. After a violation the status is 1, and the report has the smallest schedule that still shows it,
-   with the command that replays it. The status is also 1 if an author's app acknowledged nothing,
-   since such a run proves nothing.
+- The report goes to stdout, the progress bar to stderr. The report does not depend on the number
+  of processes or on their speed.
+- After a violation the status is 1, and the report has the smallest schedule that still shows it,
+  with the command that replays it. The status is also 1 if an author's app acknowledged nothing,
+  since such a run proves nothing.
 """
 
 from __future__ import annotations

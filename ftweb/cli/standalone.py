@@ -1,11 +1,11 @@
 """The entry point of the single file that ``make standalone`` builds with PyInstaller.
 
-1. With arguments it is the ``ftweb`` command. Without any, as after a double click, it runs the
-   vote on the first free port. If that vote is running already, it opens its page again.
-2. Closing the terminal window stops it. File managers on Linux give it no window, so it opens one.
-3. After an error the window stays until Enter is pressed.
-4. There is no Python beside it, so it also plays the part of ftweb's helper processes.
-5. ``--licenses`` prints the licences of everything in the file.
+- With arguments it is the ``ftweb`` command. Without any, as after a double click, it runs the
+  vote on the first free port. If that vote is running already, it opens its page again.
+- Closing the terminal window stops it. File managers on Linux give it no window, so it opens one.
+- After an error the window stays until Enter is pressed.
+- There is no Python beside it, so it also plays the part of ftweb's helper processes.
+- ``--licenses`` prints the licences of everything in the file.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ def _restore_library_path() -> None:
 
 
 def _run_in_terminal() -> bool:
-    """Rule 2; False if no window is needed, or there is no terminal program."""
+    """Start again in a terminal window. False if none is needed, or none can be opened."""
     desktop = os.environ.get("DISPLAY") or os.environ.get("WAYLAND_DISPLAY")
     if desktop and not (sys.stdin.isatty() or sys.stdout.isatty()):
         for terminal in TERMINALS:
@@ -83,7 +83,7 @@ def _run_in_terminal() -> bool:
 
 
 def _vote() -> None:
-    """Rule 1."""
+    """Run the vote on the first free port, or open its page if it is running already."""
     click.echo("Starting the vote. Keep this window open; close it to stop.")
     # Imported late: the process that checks an app must not load the bridge.
     from ftweb.app.loader import load_app

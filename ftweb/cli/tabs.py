@@ -3,12 +3,12 @@
 This machine's Python checks the app, and has more to import: other packages, and the whole standard
 library. An import that works here but in no tab would leave the class without a host.
 
-1. ``import`` statements in the app's own files and in its packages are checked. A package may cope
-   without a module of the standard library, as it does in a tab.
-2. Pyodide itself has listed the modules at build time (``scripts/list_modules.py``).
-3. A module that tabs lack is looked up in the app's packages and its directory before this
-   machine's own copy.
-4. Threads cannot be started, as in a tab.
+- ``import`` statements in the app's own files and in its packages are checked. A package may cope
+  without a module of the standard library, as it does in a tab.
+- Pyodide itself has listed the modules at build time (``scripts/list_modules.py``).
+- A module that tabs lack is looked up in the app's packages and its directory before this
+  machine's own copy.
+- Threads cannot be started, as in a tab.
 """
 
 from __future__ import annotations

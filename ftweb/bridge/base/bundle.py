@@ -1,15 +1,13 @@
 """The app as one file: a zip that is the same, byte for byte, wherever it is made.
 
-Rules:
-
-1. It holds every file in the app's directory except hidden files, ``__pycache__``, compiled Python,
-   wheels and development files (:data:`NOT_SENT`). Symbolic links are followed only inside the
-   directory. The app's dependencies are in ``site-packages``.
-2. Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
-   compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
-3. Its name is the SHA-256 of its bytes.
-4. Names that differ only in case or Unicode form are refused, since some machines would take them
-   for one file.
+- It holds every file in the app's directory except hidden files, ``__pycache__``, compiled Python,
+  wheels and development files (:data:`NOT_SENT`). Symbolic links are followed only inside the
+  directory. The app's dependencies are in ``site-packages``.
+- Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
+  compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
+- Its name is the SHA-256 of its bytes.
+- Names that differ only in case or Unicode form are refused, since some machines would take them
+  for one file.
 """
 
 from __future__ import annotations

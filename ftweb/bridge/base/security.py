@@ -1,27 +1,27 @@
 """Decides who may use this bridge: Host, Origin, tokens, ids.
 
-1. **Host** (against DNS rebinding): a request must name this machine by an IP address of one of its
-   interfaces, by ``localhost``, or by one of its ``.local`` names, with the port. Otherwise the
-   answer is 421 (``bad_host``).
-2. **Origin** (against cross-site WebSockets and posts): on WebSockets, and on every method except
-   GET and HEAD, an ``Origin`` must be ``http://`` and an allowed host. Browsers always send one
-   there. Python clients send none, but still need the token. WebSockets and files also accept the
-   origins of this server's other bridges, learned over proven links, since pages move here when
-   their own bridge is gone. Otherwise the answer is 403 (``bad_origin``). Under ``ftweb dev``
-   another server on this machine, such as Vite's, may stand in front. Then any port is allowed,
-   but a page may only ask the very Host that it came from.
-3. A pure ASGI middleware in front of everything checks both, using the parsed ``scope`` and never a
-   URL rebuilt from it. It also limits the head of a request to HTTP_HEADER_BYTES, or answers 431
-   (``head_too_large``), and takes only targets that begin with a slash, or answers 400
-   (``bad_target``). Targets are appended to the origins of other bridges, where a leading ``@``
-   would change the host.
-4. **The join token** is compared in constant time. A presenter needs none: it proves that it has
-   the presenter token, which is never sent (:mod:`ftweb.protocol.proof`). A page that cannot tell
-   which token it has sends a fingerprint (:mod:`ftweb.protocol.tokens`), which admits it as the
-   join token does.
-5. A **hello** proves who is joining. The proof covers the endpoint, the Host, and a nonce that the
-   bridge sent on that socket. So an eavesdropper cannot replay it, and another bridge cannot
-   forward it.
+- **Host** (against DNS rebinding): a request must name this machine by an IP address of one of its
+  interfaces, by ``localhost``, or by one of its ``.local`` names, with the port. Otherwise the
+  answer is 421 (``bad_host``).
+- **Origin** (against cross-site WebSockets and posts): on WebSockets, and on every method except
+  GET and HEAD, an ``Origin`` must be ``http://`` and an allowed host. Browsers always send one
+  there. Python clients send none, but still need the token. WebSockets and files also accept the
+  origins of this server's other bridges, learned over proven links, since pages move here when
+  their own bridge is gone. Otherwise the answer is 403 (``bad_origin``). Under ``ftweb dev``
+  another server on this machine, such as Vite's, may stand in front. Then any port is allowed,
+  but a page may only ask the very Host that it came from.
+- A pure ASGI middleware in front of everything checks both, using the parsed ``scope`` and never a
+  URL rebuilt from it. It also limits the head of a request to HTTP_HEADER_BYTES, or answers 431
+  (``head_too_large``), and takes only targets that begin with a slash, or answers 400
+  (``bad_target``). Targets are appended to the origins of other bridges, where a leading ``@``
+  would change the host.
+- **The join token** is compared in constant time. A presenter needs none: it proves that it has
+  the presenter token, which is never sent (:mod:`ftweb.protocol.proof`). A page that cannot tell
+  which token it has sends a fingerprint (:mod:`ftweb.protocol.tokens`), which admits it as the
+  join token does.
+- A **hello** proves who is joining. The proof covers the endpoint, the Host, and a nonce that the
+  bridge sent on that socket. So an eavesdropper cannot replay it, and another bridge cannot
+  forward it.
 """
 
 from __future__ import annotations
@@ -132,7 +132,7 @@ class AllowedHosts:
 
 
 class Guard:
-    """Middleware that enforces rules 1 to 3, and adds security headers to every response."""
+    """Middleware that checks Host, Origin and the request's head, and adds security headers."""
 
     def __init__(self, app: App, hosts: AllowedHosts) -> None:
         self._app = app
@@ -180,7 +180,7 @@ class Guard:
 _ALWAYS = (
     (b"x-content-type-options", b"nosniff"),
     # With "no-referrer", browsers post even same-origin forms with ``Origin: null`` (Fetch, "append
-    # a request Origin header"), and rule 2 would refuse them.
+    # a request Origin header"), and the Origin check would refuse them.
     (b"referrer-policy", b"same-origin"),
     (b"cross-origin-resource-policy", b"same-origin"),
 )
@@ -215,7 +215,7 @@ async def _refuse(scope: Scope, send: Send, status: int, code: str, text: str) -
 
 
 def may_join(token: str, identity: Identity) -> bool:
-    """Whether this is the join token, or the fingerprint of either token (rule 4)."""
+    """Whether this is the join token, or the fingerprint of either token."""
     given = token.encode("utf-8", "surrogatepass")
     join, presenter = identity.join_token, identity.presenter_token
     right = join, fingerprint(join, BEARER), fingerprint(presenter, BEARER)
@@ -223,7 +223,7 @@ def may_join(token: str, identity: Identity) -> bool:
 
 
 def challenge(wire: Wire, identity: Identity) -> str:
-    """Send a socket's first frame. Returns the nonce that the hello must sign (rule 5)."""
+    """Send a socket's first frame. Returns the nonce that the hello must sign."""
     nonce = secrets.token_hex(16)
     frame = Challenge(
         nonce=nonce,
@@ -244,7 +244,7 @@ def who_joins(
     identity: Identity,
     verifier: Verifier,
 ) -> Source:
-    """Authenticate a hello's ``proof`` and ``token``, behind :class:`Guard` (rule 5).
+    """Authenticate a hello's ``proof`` and ``token``, behind :class:`Guard`.
 
     Raises:
         FrameError: ``bad_proof`` or ``bad_token``.

@@ -1,10 +1,10 @@
 """Shares slots among addresses, so that one device cannot take them all.
 
-1. When no slot is free, a newcomer takes the oldest slot of the address that holds the most. So
-   an address that floods the bridge disslots only itself.
-2. Devices behind a router share one address, and one of them may be flooding. So newcomers also
-   displace holders at their own address, but not within the first ``seconds``. Otherwise many slow
-   clients would displace one another for ever.
+- When no slot is free, a newcomer takes the oldest slot of the address that holds the most. So
+  an address that floods the bridge disslots only itself.
+- Devices behind a router share one address, and one of them may be flooding. So newcomers also
+  displace holders at their own address, but not within the first ``seconds``. Otherwise many slow
+  clients would displace one another for ever.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ class Slot:
 
 
 class Slots:
-    """Hands out up to ``most`` slots by the rules above."""
+    """Hands out up to ``most`` slots, and evicts a holder when a newcomer needs one."""
 
     def __init__(self, most: int, *, seconds: float = 0.0) -> None:
         self._most = most

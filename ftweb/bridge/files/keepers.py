@@ -1,16 +1,16 @@
 """Tracks which browsers keep which files, and chooses who keeps one more.
 
-1. Every FILES_TOLD_SECONDS a tab reports its complete files and its free space. A report is valid
-   for FILES_TOLD_LEASE_SECONDS. Tabs of one browser share its storage, so they count as one.
-2. If this bridge has a file of the app's state, but fewer than FILE_BROWSERS browsers do, the next
-   tab that reports and has room is asked to fetch it. For FILE_COPY_SECONDS it counts as a holder;
-   then another tab is asked. No tab fetches two files at a time.
-3. A browser on this machine is lost together with it. It counts, but is asked only if no other can
-   be.
-4. After a start nobody is asked until all tabs have had time to report.
-5. If this bridge lacks a file that browsers have, it asks one tab at a time for it.
-6. All this is kept in memory, since tabs report again. False reports can cost a file a copy, but
-   never change its content.
+- Every FILES_TOLD_SECONDS a tab reports its complete files and its free space. A report is valid
+  for FILES_TOLD_LEASE_SECONDS. Tabs of one browser share its storage, so they count as one.
+- If this bridge has a file of the app's state, but fewer than FILE_BROWSERS browsers do, the next
+  tab that reports and has room is asked to fetch it. For FILE_COPY_SECONDS it counts as a holder;
+  then another tab is asked. No tab fetches two files at a time.
+- A browser on this machine is lost together with it. It counts, but is asked only if no other can
+  be.
+- After a start nobody is asked until all tabs have had time to report.
+- If this bridge lacks a file that browsers have, it asks one tab at a time for it.
+- All this is kept in memory, since tabs report again. False reports can cost a file a copy, but
+  never change its content.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
 """Fetches files that the app names and this bridge lacks from the other bridges.
 
-1. The replicated state names the files, so no list is exchanged. If there are more than FILES_KEPT,
-   the last ones count.
-2. It checks every MIRROR_SECONDS and fetches one file at a time with two streams, since people's
-   downloads come first and all bridges do this at once.
-3. It first asks the others what they have of a file, so that a file that nobody has does not hold
-   up the rest. After each failure it waits longer, up to RETRY_SECONDS_MOST, but tries again at
-   once when a new bridge appears.
-4. A download is given up after STALL_SECONDS without a byte.
+- The replicated state names the files, so no list is exchanged. If there are more than FILES_KEPT,
+  the last ones count.
+- It checks every MIRROR_SECONDS and fetches one file at a time with two streams, since people's
+  downloads come first and all bridges do this at once.
+- It first asks the others what they have of a file, so that a file that nobody has does not hold
+  up the rest. After each failure it waits longer, up to RETRY_SECONDS_MOST, but tries again at
+  once when a new bridge appears.
+- A download is given up after STALL_SECONDS without a byte.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
 """Conditional and range requests as RFC 9110 defines them, for content with a strong ETag.
 
-1. The order of conditions is that of section 13.2.2. There are no modification dates, so
-   conditions on dates are ignored, and an ``If-Range`` with a date never matches.
-2. A ``Range`` that is malformed, or in another unit, is ignored, and the answer is the whole file
-   with 200.
-3. One satisfiable range is answered 206, several as ``multipart/byteranges`` in the order asked
-   for, none with 416.
-4. More than ``FILE_RANGES``, or more than two that overlap, is refused with 416, as section 14.2
-   allows, since such requests can overload a server.
+- The order of conditions is that of section 13.2.2. There are no modification dates, so
+  conditions on dates are ignored, and an ``If-Range`` with a date never matches.
+- A ``Range`` that is malformed, or in another unit, is ignored, and the answer is the whole file
+  with 200.
+- One satisfiable range is answered 206, several as ``multipart/byteranges`` in the order asked
+  for, none with 416.
+- More than ``FILE_RANGES``, or more than two that overlap, is refused with 416, as section 14.2
+  allows, since such requests can overload a server.
 """
 
 from __future__ import annotations

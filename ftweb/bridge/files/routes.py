@@ -1,14 +1,14 @@
 """Files over HTTP: ``/ftweb/files/…``. docs/files.md has the table of routes.
 
-1. Anybody who knows a file's id, the hash of its manifest, can read it; those who have joined see
-   manifests in the app's state. Everything else needs the join token (``Authorization: Bearer``).
-2. ``…/<id>`` never changes, so its ETag is the id. ``…/at/<path in the state>`` is the file that is
-   there now. If it is replaced, the ETag changes and a download with ``If-Range`` starts again.
-3. Content goes from the disk to the socket piece by piece. So memory is limited to FILE_DOWNLOADS ×
-   READ_BYTES and FILE_UPLOADS × READ_BYTES, whatever the size of the files.
-4. Uploads must never run as a page or a script of this origin, so they are always sent as sandboxed
-   attachments with a media type that no browser executes.
-5. Pages from another bridge may read files if :meth:`AllowedHosts.allows_page` knows them.
+- Anybody who knows a file's id, the hash of its manifest, can read it; those who have joined see
+  manifests in the app's state. Everything else needs the join token (``Authorization: Bearer``).
+- ``…/<id>`` never changes, so its ETag is the id. ``…/at/<path in the state>`` is the file that is
+  there now. If it is replaced, the ETag changes and a download with ``If-Range`` starts again.
+- Content goes from the disk to the socket piece by piece. So memory is limited to FILE_DOWNLOADS ×
+  READ_BYTES and FILE_UPLOADS × READ_BYTES, whatever the size of the files.
+- Uploads must never run as a page or a script of this origin, so they are always sent as sandboxed
+  attachments with a media type that no browser executes.
+- Pages from another bridge may read files if :meth:`AllowedHosts.allows_page` knows them.
 """
 
 from __future__ import annotations

@@ -6,15 +6,15 @@
     files/chunks/ab/<sha256>      each chunk once, however many files have it
     files/incoming/               what is being written; emptied at the start
 
-1. A chunk gets its name in one step, once it is complete and its hash is right. So there are no
-   partial chunks, and two clients may send the same one.
-2. Chunks are not flushed to the disk. After each start a chunk is checked before its first byte is
-   sent. If a power cut damaged it, it is dropped, and others send it again.
-3. Space is reserved before the first byte is written. :mod:`ftweb.limits` has the quota, the number
-   of files, and the space that must stay free.
-4. A file that the app's state no longer names is deleted later, see :meth:`FileStore.sweep`.
-5. The tables are in memory and belong to the event loop. Only reading and writing chunks runs in
-   threads.
+- A chunk gets its name in one step, once it is complete and its hash is right. So there are no
+  partial chunks, and two clients may send the same one.
+- Chunks are not flushed to the disk. After each start a chunk is checked before its first byte is
+  sent. If a power cut damaged it, it is dropped, and others send it again.
+- Space is reserved before the first byte is written. :mod:`ftweb.limits` has the quota, the number
+  of files, and the space that must stay free.
+- A file that the app's state no longer names is deleted later, see :meth:`FileStore.sweep`.
+- The tables are in memory and belong to the event loop. Only reading and writing chunks runs in
+  threads.
 """
 
 from __future__ import annotations

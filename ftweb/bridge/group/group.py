@@ -1,20 +1,21 @@
 """Connects this bridge with the other bridges of its server.
 
-1. It links with every bridge that it hears of: at the start, from an earlier run, from linked
-   bridges, or by mDNS. It saves their addresses.
-2. Pages from all of these bridges may connect here, even if their bridge is gone. This includes the
-   other laptops' own tabs (``localhost``) and the server's ``.local`` name.
-3. Of the linked bridges the one that started first publishes the server over mDNS, so that the name
-   rarely moves. When it is gone, the next one claims the name at once, without checking that it is
-   free.
-4. If two bridges publish without being linked, as after a partition, the one with the higher
-   (epoch, term) keeps the name. The other withdraws until they are linked or the name is free.
-   :mod:`ftweb.mdns.rivals` finds out who answers for the name. A bridge that has withdrawn keeps
-   asking, since the other may crash.
-5. If two bridges publish the same records, a goodbye removes them from every cache. So the other
-   bridge announces them again.
-6. With NATS, links go over NATS, and rules 1 and 3 apply only to bridges that were heard over mDNS.
-   So each subnet has its own publisher, and its bridges link directly when NATS is gone.
+- It links with every bridge that it hears of: at the start, from an earlier run, from linked
+  bridges, or by mDNS. It saves their addresses.
+- Pages from all of these bridges may connect here, even if their bridge is gone. This includes the
+  other laptops' own tabs (``localhost``) and the server's ``.local`` name.
+- Of the linked bridges the one that started first publishes the server over mDNS, so that the name
+  rarely moves. When it is gone, the next one claims the name at once, without checking that it is
+  free.
+- If two bridges publish without being linked, as after a partition, the one with the higher
+  (epoch, term) keeps the name. The other withdraws until they are linked or the name is free.
+  :mod:`ftweb.mdns.rivals` finds out who answers for the name. A bridge that has withdrawn keeps
+  asking, since the other may crash.
+- If two bridges publish the same records, a goodbye removes them from every cache. So the other
+  bridge announces them again.
+- With NATS, links go over NATS, and only bridges that were heard over mDNS are dialed directly or
+  compete to publish. So each subnet has its own publisher, and its bridges stay linked when NATS
+  is gone.
 """
 
 from __future__ import annotations
@@ -56,7 +57,7 @@ BROWSE_AGAIN_SECONDS: Final = 30.0
 
 
 class Group:
-    """See the rules above. ``bundle`` is the app, for newcomers on NATS."""
+    """Keeps the links, and decides who publishes. ``bundle`` is the app, for newcomers on NATS."""
 
     def __init__(
         self,
@@ -157,11 +158,11 @@ class Group:
         self._changed.set()
 
     def _nearby(self, states: Iterable[frames.LinkState]) -> list[frames.LinkState]:
-        """Rule 6."""
+        """With NATS, only the bridges of this subnet; otherwise all."""
         return [each for each in states if self._nats is None or each.bridge in self._same_subnet]
 
     def _note_subnet(self, heard: set[str]) -> None:
-        """These origins were heard over mDNS (rule 6)."""
+        """Count the bridges at these origins, heard over mDNS, as part of this subnet."""
         if self._nats is None or not heard:
             return
         for state in self._links.routes.bridges:
@@ -171,7 +172,7 @@ class Group:
                 self._changed.set()
 
     def _pages(self, origins: list[str]) -> set[str]:
-        """Origins that pages of other bridges may have (rule 2)."""
+        """Origins that pages of other bridges may have."""
         found = set(origins)
         for origin in origins:
             port = urlsplit(origin).port or 80

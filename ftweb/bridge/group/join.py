@@ -1,13 +1,13 @@
 """Gets everything that the bridge of a second laptop needs.
 
-1. From the first bridge, over a link: the server's GUID, name and join token. Both sides have
-   proved by then that they know the presenter token (:mod:`ftweb.bridge.group.tls`).
-2. From the same address, over HTTP: the app's bundle, checked by its hash.
-3. Both are saved in the data directory with the addresses of known bridges, so that the next start
-   needs no other bridge. Only the owner can read the tokens. The replica follows by itself, since
-   upkeep makes every bridge a member.
-4. A data directory always belongs to the same server.
-5. With NATS, the link and the bundle both come over NATS, from any bridge of the server.
+- From the first bridge, over a link: the server's GUID, name and join token. Both sides have
+  proved by then that they know the presenter token (:mod:`ftweb.bridge.group.tls`).
+- From the same address, over HTTP: the app's bundle, checked by its hash.
+- Both are saved in the data directory with the addresses of known bridges, so that the next start
+  needs no other bridge. Only the owner can read the tokens. The replica follows by itself, since
+  upkeep makes every bridge a member.
+- A data directory always belongs to the same server.
+- With NATS, the link and the bundle both come over NATS, from any bridge of the server.
 """
 
 from __future__ import annotations
@@ -107,7 +107,7 @@ def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
 
 
 async def ask(presenter: Presenter) -> frames.LinkWelcome:
-    """Ask the first bridge about its server (rule 1).
+    """Ask the first bridge about its server.
 
     Raises:
         ConnectError: it cannot be reached, or the token is wrong.
@@ -128,7 +128,7 @@ async def ask(presenter: Presenter) -> frames.LinkWelcome:
 
 
 async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path) -> Bundle:
-    """Save everything that the bridge needs to start in a data directory (rules 2 to 4).
+    """Save everything that the bridge needs to start in a data directory.
 
     Raises:
         StorageError: it cannot be written, or belongs to another server.

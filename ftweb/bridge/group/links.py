@@ -2,20 +2,18 @@
 
 Links over NATS begin and are read by the same code (:mod:`ftweb.bridge.group.nats_links`).
 
-Rules:
-
-1. Both sides prove that they know the presenter token before anything else is said, and everything
-   after that is sealed (:mod:`ftweb.bridge.group.tls`). Then the side that opened the link sends
-   ``link_hello``, and the other answers ``link_welcome``. All of this takes HELLO_SECONDS at most.
-2. Every known bridge that can be reached is linked directly. If two bridges learn of one another at
-   the same time, the one with the lower id connects first.
-3. A link that ended is reopened, with full jitter and after at most RETRY_MOST seconds. A bridge
-   that refused is asked again only every REFUSED_SECONDS.
-4. Anybody can announce addresses, so the list of bridges to reach is bounded. When it is full, the
-   oldest address at which no bridge has proved itself gives way to the next.
-5. A bridge does not link with itself, with one that has the same id (a copied data directory), with
-   one of another server, or with one that speaks another version of the protocol.
-6. Frames and bytes are limited as everywhere, and a link that breaks the protocol is closed.
+- Both sides prove that they know the presenter token before anything else is said, and everything
+  after that is encrypted (:mod:`ftweb.bridge.group.tls`). Then the side that opened the link sends
+  ``link_hello``, and the other answers ``link_welcome``. All of this takes HELLO_SECONDS at most.
+- Every known bridge that can be reached is linked directly. If two bridges learn of one another at
+  the same time, the one with the lower id connects first.
+- A link that ended is reopened, with full jitter and after at most RETRY_MOST seconds. A bridge
+  that refused is asked again only every REFUSED_SECONDS.
+- Anybody can announce addresses, so the list of bridges to reach is bounded. When it is full, the
+  oldest address at which no bridge has proved itself gives way to the next.
+- A bridge does not link with itself, with one that has the same id (a copied data directory), with
+  one of another server, or with one that speaks another version of the protocol.
+- Frames and bytes are limited as everywhere, and a link that breaks the protocol is closed.
 """
 
 from __future__ import annotations
@@ -75,7 +73,7 @@ REFUSED_SECONDS: Final = 15.0
 """A bridge that has refused a link is unlikely to accept one soon."""
 
 YIELD_SECONDS: Final = 0.5
-"""How long the higher id leaves the first attempt to the lower (rule 2)."""
+"""How long the higher id leaves the first attempt to the lower."""
 
 _YIELD_EVERY: Final = 64
 """Frames of one link handled in a row before others get their turn."""
@@ -112,7 +110,7 @@ class LinkEndpoint:
             message = await receive()
             data: bytes | str | None = message.get("bytes", message.get("text"))
             if isinstance(data, str):
-                fail(socket, "bad_frame", UNENCRYPTED)  # outside the seal, so that it can be read
+                fail(socket, "bad_frame", UNENCRYPTED)  # outside TLS, so that it can be read
             return data
 
         await self.answer(socket, read, proven=lambda: socket.joined(size=TLS_MESSAGE_BYTES))
@@ -164,7 +162,7 @@ class LinkEndpoint:
 
 
 def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
-    """Decide whether a bridge that knows the presenter token may link (rule 5).
+    """Decide whether a bridge that knows the presenter token may link.
 
     Raises:
         FrameError: ``version_mismatch``, ``same_bridge``, ``other_server``.
@@ -196,7 +194,7 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
 
 
 async def greet(wire: TlsWire, hello: frames.LinkHello, where: str) -> frames.LinkWelcome:
-    """Begin a link that we have opened (rule 1).
+    """Begin a link that we have opened.
 
     Raises:
         ConnectError: ``connect_failed``, or the code of a refusal.
@@ -326,7 +324,7 @@ class _Target:
 
 
 class Dialer:
-    """Keeps this bridge linked with all others that it knows (rules 2 to 4).
+    """Keeps this bridge linked with all others that it knows.
 
     Use as an async context manager. ``own`` are this bridge's origins, which are never dialed.
     """

@@ -1,10 +1,10 @@
 """Links with the bridges that announce themselves on NATS.
 
-1. Of two bridges without a link, the one with the lower id opens a stream when it hears the other's
-   beacon. The higher one answers a beacon with its own, so that nobody waits for the next.
-2. The stream carries exactly what a WebSocket would (:mod:`ftweb.bridge.group.links`).
-3. A newcomer has the lowest id of all, so every bridge answers it. It prefers the bridge whose
-   address it was given, since others may have an older version of the app.
+- Of two bridges without a link, the one with the lower id opens a stream when it hears the other's
+  beacon. The higher one answers a beacon with its own, so that nobody waits for the next.
+- The stream carries exactly what a WebSocket would (:mod:`ftweb.bridge.group.links`).
+- A newcomer has the lowest id of all, so every bridge answers it. It prefers the bridge whose
+  address it was given, since others may have an older version of the app.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ PREFER_SECONDS: Final = 1.0
 
 
 class NatsLinks:
-    """See the rules above. ``answering`` accepts links, and ``bundle`` is the app for newcomers."""
+    """Opens and accepts links over NATS, and gives newcomers the app's ``bundle``."""
 
     def __init__(
         self,
@@ -125,7 +125,7 @@ class NatsLinks:
 async def visit(
     servers: Sequence[NatsAddress], presenter_token: str, service: Service, *, prefer: str
 ) -> AsyncIterator[NatsStream]:
-    """A newcomer's stream to a bridge (rule 3).
+    """A newcomer's stream to a bridge.
 
     Raises:
         ConnectError: ``connect_failed``.

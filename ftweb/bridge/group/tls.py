@@ -1,14 +1,12 @@
-"""Seals the links between bridges: TLS 1.3 inside their WebSocket or NATS stream.
+"""Protects the links between bridges: TLS 1.3 inside their WebSocket or NATS stream.
 
-Rules:
-
-1. Both sides show the same certificate, whose key is derived from the presenter token, and accept
-   no other. So nobody can be either end without knowing the token. Somebody in the middle can read
-   nothing, and the link ends if they change, repeat, drop or reorder anything.
-2. The bridge that was asked proves itself first, so an impostor at its address learns nothing.
-3. TLS protects a stream of bytes, not the messages that carry it. So the length of each frame is
-   sent before it, inside TLS.
-4. The certificate never expires, since laptops without internet may have wrong clocks.
+- Both sides show the same certificate, whose key is derived from the presenter token, and accept
+  no other. So nobody can be either end without knowing the token. Somebody in the middle can read
+  nothing, and the link ends if they change, repeat, drop or reorder anything.
+- The bridge that was asked proves itself first, so an impostor at its address learns nothing.
+- TLS protects a stream of bytes, not the messages that carry it. So the length of each frame is
+  sent before it, inside TLS.
+- The certificate never expires, since laptops without internet may have wrong clocks.
 """
 
 from __future__ import annotations
@@ -53,7 +51,7 @@ _LENGTH_BYTES: Final = 4
 
 
 class TlsContexts:
-    """The TLS certificate and contexts derived from a presenter token (rule 1)."""
+    """The TLS certificate and contexts derived from a presenter token."""
 
     def __init__(self, presenter_token: str) -> None:
         key = key_pair("link", presenter_token)
@@ -105,7 +103,7 @@ class LinkEndedError(Exception):
 
 
 class LinkSocket(Protocol):
-    """What carries a link below the seal: a WebSocket, or a stream over NATS."""
+    """What carries a link below TLS: a WebSocket, or a stream over NATS."""
 
     @property
     def backlog(self) -> int: ...

@@ -1,9 +1,9 @@
 """The body of a client's request: read on demand, limited in size, and kept for a while.
 
-1. It has at most ``limit`` bytes, and a piece must arrive every HTTP_STALL_SECONDS.
-2. The first HTTP_REPLAY_BYTES are kept. If no more was read, the body can be read again from the
-   start, for the next host.
-3. After the end, waiting for more means waiting for the client to leave.
+- It has at most ``limit`` bytes, and a piece must arrive every HTTP_STALL_SECONDS.
+- The first HTTP_REPLAY_BYTES are kept. If no more was read, the body can be read again from the
+  start, for the next host.
+- After the end, waiting for more means waiting for the client to leave.
 """
 
 from __future__ import annotations

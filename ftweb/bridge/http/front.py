@@ -1,13 +1,13 @@
 """Decides what answers a request: the bridge itself, the app's page files, or the app in the tab.
 
-1. ``/healthz`` and everything below ``/ftweb/`` belong to the bridge.
-2. A page file of the bundle answers GET and HEAD.
-3. Everything else belongs to the app, if it declares that it answers HTTP: other addresses, other
-   methods, WebSockets. For an app that does not, no tab can answer anything.
-4. The presenter's page keeps its token at ``localhost``, and the host controls the app's responses.
-   So those are never shown as pages at ``localhost``: the browser is redirected to ``127.0.0.1``,
-   which is the same bridge but another origin. Requests from a page's scripts are answered, since
-   those responses are not executed.
+- ``/healthz`` and everything below ``/ftweb/`` belong to the bridge.
+- A page file of the bundle answers GET and HEAD.
+- Everything else belongs to the app, if it declares that it answers HTTP: other addresses, other
+  methods, WebSockets. For an app that does not, no tab can answer anything.
+- The presenter's page keeps its token at ``localhost``, and the host controls the app's responses.
+  So those are never shown as pages at ``localhost``: the browser is redirected to ``127.0.0.1``,
+  which is the same bridge but another origin. Requests from a page's scripts are answered, since
+  those responses are not executed.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ class Front:
 
 
 def _redirect_origin(scope: Scope) -> str | None:
-    """The origin to redirect a navigation to, if rule 4 applies."""
+    """Where to redirect a navigation at ``localhost``; None for any other request."""
     headers = dict(scope["headers"])
     name, _, port = headers[b"host"].decode("ascii").partition(":")
     # Older browsers send no Sec-Fetch-Mode. Nor does curl, but it does not ask for HTML.

@@ -4,21 +4,21 @@ A page has a WebSocket ``/ftweb/publish`` for each server. The first message and
 and say what to publish. After that the socket carries the frames of :mod:`ftweb.flyweb.wire`, like
 a tab's socket for HTTP.
 
-1. The page must have the join token, and a person must have agreed.
-2. Each server has its own port and so its own origin, which keeps its pages' storage apart from
-   that of others. ``Host`` and ``Origin`` are checked as at the bridge. Cookies ignore ports, so
-   none are passed on: those of visitors belong to the app, and a page's would reach the app.
-3. It is announced as ``_flyweb._tcp`` with ``path`` in TXT, and then the page is told
-   ``published``.
-4. A name that this bridge already publishes is refused, unless both pages give a state. Then the
-   later one stands by, and hears ``published``, with the present state, when it is its turn. If the
-   presenter decides who may host, only pages of the device that published the server stand by.
-5. When the last page has gone, so have the announcement, the port and all connections. All
-   addresses share the slots for servers and for pages that stand by
-   (:mod:`ftweb.bridge.base.slots`), so one device cannot take them all.
-6. The bridge checks with ``ping`` that the page is still there. The page itself answers, since a
-   frozen page still answers WebSocket pings. After PAGE_SILENCE_SECONDS of silence it counts as
-   gone.
+- The page must have the join token, and a person must have agreed.
+- Each server has its own port and so its own origin, which keeps its pages' storage apart from
+  that of others. ``Host`` and ``Origin`` are checked as at the bridge. Cookies ignore ports, so
+  none are passed on: those of visitors belong to the app, and a page's would reach the app.
+- It is announced as ``_flyweb._tcp`` with ``path`` in TXT, and then the page is told
+  ``published``.
+- A name that this bridge already publishes is refused, unless both pages give a state. Then the
+  later one stands by, and hears ``published``, with the present state, when it is its turn. If the
+  presenter decides who may host, only pages of the device that published the server stand by.
+- When the last page has gone, so have the announcement, the port and all connections. All
+  addresses share the slots for servers and for pages that stand by
+  (:mod:`ftweb.bridge.base.slots`), so one device cannot take them all.
+- The bridge checks with ``ping`` that the page is still there. The page itself answers, since a
+  frozen page still answers WebSocket pings. After PAGE_SILENCE_SECONDS of silence it counts as
+  gone.
 """
 
 from __future__ import annotations

@@ -1,22 +1,22 @@
 """Passes HTTP requests to the hosting tab, and copes with its loss.
 
-Every request for the app comes through here, except those for its page files. Rules:
+Every request for the app comes through here, except those for its page files.
 
-1. Limits are checked before a tab hears of a request: 413, 429, 503 (with ``Retry-After``).
-2. Without a host a request waits for HTTP_HOST_SECONDS, which is longer than a takeover, and then
-   gets 503. If the host is at another bridge, the client is sent there with 307, which keeps method
-   and body.
-3. Any request that the tab refused before it began goes to the next host.
-4. If the host dies before the response begins, the request goes to the next host only if that is
-   safe: its method is idempotent (RFC 9110, section 9.2.2) or it has an ``Idempotency-Key``, and
-   the body can be sent again. Otherwise the client gets 503, since the request may have taken
-   effect.
-5. If the host dies during a download, the next host continues from the next byte, provided that the
-   app allows it (:mod:`ftweb.bridge.http.resume`). Otherwise the client's connection is closed
-   early, so that nobody takes a part for the whole.
-6. After HOST_DEATHS_PER_REQUEST hosts have died with a request, it is not tried again: 502.
-7. A tab has HTTP_HEAD_SECONDS to begin its response, or the client gets 504. If it breaks off
-   before that, the client gets 502.
+- Limits are checked before a tab hears of a request: 413, 429, 503 (with ``Retry-After``).
+- Without a host a request waits for HTTP_HOST_SECONDS, which is longer than a takeover, and then
+  gets 503. If the host is at another bridge, the client is sent there with 307, which keeps method
+  and body.
+- Any request that the tab refused before it began goes to the next host.
+- If the host dies before the response begins, the request goes to the next host only if that is
+  safe: its method is idempotent (RFC 9110, section 9.2.2) or it has an ``Idempotency-Key``, and
+  the body can be sent again. Otherwise the client gets 503, since the request may have taken
+  effect.
+- If the host dies during a download, the next host continues from the next byte, provided that the
+  app allows it (:mod:`ftweb.bridge.http.resume`). Otherwise the client's connection is closed
+  early, so that nobody takes a part for the whole.
+- After HOST_DEATHS_PER_REQUEST hosts have died with a request, it is not tried again: 502.
+- A tab has HTTP_HEAD_SECONDS to begin its response, or the client gets 504. If it breaks off
+  before that, the client gets 502.
 """
 
 from __future__ import annotations

@@ -2,11 +2,11 @@
 
 This needs a response that allows a request for the rest of the same bytes:
 
-1. It answers a GET with 200, a strong ``ETag``, ``Content-Length``, and ``Accept-Ranges: bytes``;
-   or with 206 of one range, with a strong ``ETag`` and ``Content-Range``. It is not encoded.
-2. The rest is requested with ``Range`` and ``If-Range`` (RFC 9110, sections 13.1.5 and 14). A host
-   with the same file answers 206. Any other answer aborts the download, so two files are never
-   mixed.
+- It answers a GET with 200, a strong ``ETag``, ``Content-Length``, and ``Accept-Ranges: bytes``;
+  or with 206 of one range, with a strong ``ETag`` and ``Content-Range``. It is not encoded.
+- The rest is requested with ``Range`` and ``If-Range`` (RFC 9110, sections 13.1.5 and 14). A host
+  with the same file answers 206. Any other answer aborts the download, so two files are never
+  mixed.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
 """The tabs' sockets for HTTP, and the streams on them: the bridge's side of ``/ftweb/http``.
 
-1. A socket belongs to a node at this bridge. Its hello must come from the client that runs the
-   node, or nothing is sent to it.
-2. A node has one such socket, and a newer one replaces it.
-3. A tab may send only as much as its credit allows. If it sends more, the socket is closed, and the
-   tab opens a new one. Credit counts bytes, so small pieces are joined while they wait, and a
-   stream with more than HTTP_STREAM_FRAMES waiting frames is ended.
-4. Reading never waits for a client. Data waits in the stream's inbox, and credit is returned when
-   the client has taken it.
+- A socket belongs to a node at this bridge. Its hello must come from the client that runs the
+  node, or nothing is sent to it.
+- A node has one such socket, and a newer one replaces it.
+- A tab may send only as much as its credit allows. If it sends more, the socket is closed, and the
+  tab opens a new one. Credit counts bytes, so small pieces are joined while they wait, and a
+  stream with more than HTTP_STREAM_FRAMES waiting frames is ended.
+- Reading never waits for a client. Data waits in the stream's inbox, and credit is returned when
+  the client has taken it.
 """
 
 from __future__ import annotations

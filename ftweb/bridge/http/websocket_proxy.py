@@ -1,16 +1,16 @@
 """Forwards a WebSocket to another bridge, message by message, if the host is there.
 
 Requests are redirected to the other bridge with 307, but browsers do not follow that for a
-WebSocket. Rules:
+WebSocket.
 
-1. The other bridge acts as an ordinary WebSocket server: it checks the request, waits for the host,
-   and asks the tab. The client gets its answer to the handshake.
-2. A handshake is forwarded only once, and ``Via`` (RFC 9110, section 7.6.3) marks it. Otherwise two
-   bridges that each expect the host at the other would forward it for ever.
-3. Each side waits for the other, so only one message is under way in each direction, apart from the
-   sockets' buffers.
-4. If the other bridge goes away, the client gets 1012 (service restart) and reconnects, as if the
-   tab had gone.
+- The other bridge acts as an ordinary WebSocket server: it checks the request, waits for the host,
+  and asks the tab. The client gets its answer to the handshake.
+- A handshake is forwarded only once, and ``Via`` (RFC 9110, section 7.6.3) marks it. Otherwise two
+  bridges that each expect the host at the other would forward it for ever.
+- Each side waits for the other, so only one message is under way in each direction, apart from the
+  sockets' buffers.
+- If the other bridge goes away, the client gets 1012 (service restart) and reconnects, as if the
+  tab had gone.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ _NO_CLOSE_FRAME: Final = (1005, 1006)
 
 
 def was_proxied(scope: Scope) -> bool:
-    """Whether another bridge has passed this handshake on (rule 2)."""
+    """Whether another bridge has passed this handshake on."""
     return any(name == b"via" and b"ftweb" in value for name, value in scope["headers"])
 
 
@@ -152,7 +152,7 @@ async def _talk(socket: ClientConnection, receive: Receive, send: Send) -> None:
 
     reading = asyncio.get_running_loop().create_task(up())
     try:
-        # The client has gone or broken a rule, or the other bridge broke the protocol.
+        # The client has gone or misbehaved, or the other bridge broke the protocol.
         with contextlib.suppress(OSError, RuntimeError, ValueError, WebSocketException):
             await down()
     finally:

@@ -1,15 +1,15 @@
 """Passes a WebSocket to the hosting tab.
 
-1. It waits for a host like a request, and goes to the next one only if the tab has never seen it.
-2. If the tab dies, the client gets 1012 (service restart) and reconnects, to the next host.
-3. Messages are limited by FRAME_BYTES, like every other frame to a bridge, and by the receiver's
-   credit.
-4. If the host is at another bridge, the WebSocket is forwarded there
-   (:mod:`ftweb.bridge.http.websocket_proxy`).
-5. If a client leaves before it gets an answer, the tab is told, since the app might otherwise wait
-   for ever.
-6. If a tab breaks the WebSocket protocol, with a wrong close code or header, the socket is closed,
-   as under uvicorn.
+- It waits for a host like a request, and goes to the next one only if the tab has never seen it.
+- If the tab dies, the client gets 1012 (service restart) and reconnects, to the next host.
+- Messages are limited by FRAME_BYTES, like every other frame to a bridge, and by the receiver's
+  credit.
+- If the host is at another bridge, the WebSocket is forwarded there
+  (:mod:`ftweb.bridge.http.websocket_proxy`).
+- If a client leaves before it gets an answer, the tab is told, since the app might otherwise wait
+  for ever.
+- If a tab breaks the WebSocket protocol, with a wrong close code or header, the socket is closed,
+  as under uvicorn.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ async def serve_websocket(
             await client.leave(stream)
             return
         except (WebSocketException, RuntimeError, ValueError, FrameError) as error:
-            # This also happens if the bridge has closed the socket because the client broke a rule.
+            # This also happens if the bridge has closed the socket of a client that misbehaved.
             _log.info("The app's side of the WebSocket %s has ended: %s", scope["path"], error)
             stream.cancel()
             return

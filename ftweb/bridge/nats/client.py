@@ -100,7 +100,7 @@ class _HardenedConnection(nats.aio.client.Client):
 
 
 class NatsClient:
-    """See the module.
+    """The connection to one server, which is reopened whenever it ends.
 
     Args:
         address: of the server.

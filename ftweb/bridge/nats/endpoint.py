@@ -1,12 +1,12 @@
 """One process on the NATS servers: it announces itself, and opens and accepts streams.
 
-1. It is a client of every server at once, and sends each packet over all of them. So the loss of
-   one server delays nothing, and the servers need not form a cluster.
-2. Each packet is encrypted and authenticated with a key derived from the presenter token. Anything
-   else is dropped here, and cannot end a link.
-3. A recorded packet has no effect when it is replayed. An endpoint's id is random and never reused,
-   each packet names its receiver, and beacons, streams and segments are numbered. The exception is
-   an old beacon that the receiver has not heard before: it leads to a stream that nobody answers.
+- It is a client of every server at once, and sends each packet over all of them. So the loss of
+  one server delays nothing, and the servers need not form a cluster.
+- Each packet is encrypted and authenticated with a key derived from the presenter token. Anything
+  else is dropped here, and cannot end a link.
+- A recorded packet has no effect when it is replayed. An endpoint's id is random and never reused,
+  each packet names its receiver, and beacons, streams and segments are numbered. The exception is
+  an old beacon that the receiver has not heard before: it leads to a stream that nobody answers.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class IncomingStream(NamedTuple):
 
 
 class Endpoint:
-    """See the rules above. Use as an async context manager.
+    """Sends and receives this process's packets. Use as an async context manager.
 
     Args:
         servers: to connect to.

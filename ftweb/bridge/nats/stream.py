@@ -2,12 +2,12 @@
 
 NATS delivers at most once, and each packet travels over every server. So:
 
-1. Segments are numbered from 1. The first copy counts. One that comes early waits for its turn.
-2. Every segment says how many its sender has read. A segment numbered 0 says only that.
-3. At most WINDOW segments are unacknowledged. They are sent again after RESEND_SECONDS without
-   progress, then after twice as long. The stream ends after RESENDS attempts.
-4. What is written in one turn of the event loop travels together.
-5. A numbered segment without data ends the stream, in both directions.
+- Segments are numbered from 1. The first copy counts. One that comes early waits for its turn.
+- Every segment says how many its sender has read. A segment numbered 0 says only that.
+- At most WINDOW segments are unacknowledged. They are sent again after RESEND_SECONDS without
+  progress, then after twice as long. The stream ends after RESENDS attempts.
+- What is written in one turn of the event loop travels together.
+- A numbered segment without data ends the stream, in both directions.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ PACKET_BYTES: Final = 16 * 1024
 """The largest NATS message. Servers allow 1 MiB by default."""
 
 SEGMENT_BYTES: Final = PACKET_BYTES - 256
-"""Leaves room for addresses, numbers and the seal."""
+"""Leaves room for addresses, numbers and the encryption."""
 
 WINDOW: Final = 64
 
@@ -37,7 +37,7 @@ RESENDS: Final = 3
 
 
 class NatsStream:
-    """See the rules above.
+    """One end of a stream. A link uses it as it would a WebSocket.
 
     Args:
         send: sends a segment: its number, the count of segments read, and its data.

@@ -11,16 +11,14 @@ pages of the app                   the same
 ``/favicon.ico``                   the same; a plain icon, if neither pages nor app have one
 =================================  ==========================================================
 
-Rules:
-
-1. A request path is looked up in a table and never becomes a path of the file system. Paths below
-   ``/ftweb/`` belong to the runtime, all others to the app.
-2. Bodies are compressed with gzip where that helps, either at build time (``.gz`` files) or once
-   here. Brotli is never used: Chromium does not accept it over plain HTTP.
-3. A body is sent in pieces, one at a time, so that a slow phone takes up one piece of memory and
-   not a whole runtime.
-4. Pages get a Content-Security-Policy that forbids other origins and inline scripts. Worker scripts
-   carry their own policy, since a worker uses that of its script.
+- A request path is looked up in a table and never becomes a path of the file system. Paths below
+  ``/ftweb/`` belong to the runtime, all others to the app.
+- Bodies are compressed with gzip where that helps, either at build time (``.gz`` files) or once
+  here. Brotli is never used: Chromium does not accept it over plain HTTP.
+- A body is sent in pieces, one at a time, so that a slow phone takes up one piece of memory and
+  not a whole runtime.
+- Pages get a Content-Security-Policy that forbids other origins and inline scripts. Worker scripts
+  carry their own policy, since a worker uses that of its script.
 """
 
 from __future__ import annotations

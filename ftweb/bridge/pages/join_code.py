@@ -3,13 +3,11 @@
 ``POST /ftweb/join`` with the code answers with the join token. All bridges of a server have the
 same code, since it is made from the token; it does not give the token away.
 
-Rules:
-
-1. Guessing is slow. An address has JOIN_CODE_GUESSES at once and then one every JOIN_CODE_SECONDS,
-   all addresses together ten times as many. So a tenth of all codes takes weeks.
-2. A flood of guesses locks out no other address. Clients that have joined or scan the QR code need
-   no code, and each address has JOIN_CODE_FIRST guesses that no other can use up.
-3. The right code costs no guess, so a class of any size may come from one address.
+- Guessing is slow. An address has JOIN_CODE_GUESSES at once and then one every JOIN_CODE_SECONDS,
+  all addresses together ten times as many. So a tenth of all codes takes weeks.
+- A flood of guesses locks out no other address. Clients that have joined or scan the QR code need
+  no code, and each address has JOIN_CODE_FIRST guesses that no other can use up.
+- The right code costs no guess, so a class of any size may come from one address.
 """
 
 from __future__ import annotations

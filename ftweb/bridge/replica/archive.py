@@ -1,10 +1,10 @@
 """Archives the log entries that a replica drops, for ``ftweb audit``. This needs ``ftweb run
 --audit``, since entries hold everything ever sent, even what the app has deleted.
 
-1. Before a snapshot or a new epoch replaces entries, they are written to a numbered file, with the
-   snapshot that they follow. So each file can be checked by itself.
-2. The oldest files are deleted when all together exceed ARCHIVE_BYTES.
-3. A file that cannot be written does not stop the class. The audit reports the gap.
+- Before a snapshot or a new epoch replaces entries, they are written to a numbered file, with the
+  snapshot that they follow. So each file can be checked by itself.
+- The oldest files are deleted when all together exceed ARCHIVE_BYTES.
+- A file that cannot be written does not stop the class. The audit reports the gap.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ ARCHIVE: Final = "audit"
 
 
 class ArchivingStorage(SqliteStorage):
-    """See the rules above."""
+    """Storage that archives log entries before it drops them."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(path)

@@ -1,14 +1,14 @@
 """Begins a history, or continues it after the bridge was away.
 
-1. :mod:`ftweb.rejoin.genesis` has the first entries. At first this bridge is the only voter.
-2. A restarted bridge is a new node with a new id, and tabs that are still there join its new epoch.
-   No acknowledged request is lost, since a bridge saves an entry before it releases the reply.
-   It may be unknown whether the last entries were committed. They count as committed, and a client
-   that repeats such a request gets the reply from them.
-3. A running bridge does the same when its voters are gone (:mod:`ftweb.rejoin.life`).
-4. Epochs only rise, even if a replica was lost or restored, so the last number has a separate
-   file. Another file has the ids of this bridge's last nodes: voters with these ids cannot go on
-   without it.
+- :mod:`ftweb.rejoin.genesis` has the first entries. At first this bridge is the only voter.
+- A restarted bridge is a new node with a new id, and tabs that are still there join its new epoch.
+  No acknowledged request is lost, since a bridge saves an entry before it releases the reply.
+  It may be unknown whether the last entries were committed. They count as committed, and a client
+  that repeats such a request gets the reply from them.
+- A running bridge does the same when its voters are gone (:mod:`ftweb.rejoin.life`).
+- Epochs only rise, even if a replica was lost or restored, so the last number has a separate
+  file. Another file has the ids of this bridge's last nodes: voters with these ids cannot go on
+  without it.
 """
 
 from __future__ import annotations

@@ -1,22 +1,20 @@
 """Stores a bridge's replica in SQLite.
 
-Rules:
-
-1. Each save is one transaction, and is on the disk when the call returns (write-ahead log,
-   ``synchronous=FULL``). The driver saves once in each turn, so a class that votes at once costs a
-   few flushes, not hundreds. On a virtual disk (ext4, two busy cores) a save takes 2 to 6 ms, and
-   18 ms at the 99th percentile, for 1 entry as for 50. ``NORMAL`` would take 0.1 ms, but lose
-   acknowledged votes if the power fails.
-2. Every row has a checksum over its kind, its index and its content. This reveals rows that were
-   damaged, swapped or left over.
-3. A damaged file is not used at all, not even in part (:class:`DamageError`). An empty log under a
-   known identity would be worse than none.
-4. A save that fails, on a full disk for example, saves nothing, and the replica stops
-   (``storage_failed``).
-5. Only one process can open the file; others are refused at once.
-6. SQLite takes a write-ahead log that was cut short for one whose last writes never finished. So
-   the saves are counted twice: in the database, and afterwards in a small file beside it. That file
-   is not flushed. It may lag after a power cut, but is ahead only if saves were lost.
+- Each save is one transaction, and is on the disk when the call returns (write-ahead log,
+  ``synchronous=FULL``). The driver saves once in each turn, so a class that votes at once costs a
+  few flushes, not hundreds. On a virtual disk (ext4, two busy cores) a save takes 2 to 6 ms, and
+  18 ms at the 99th percentile, for 1 entry as for 50. ``NORMAL`` would take 0.1 ms, but lose
+  acknowledged votes if the power fails.
+- Every row has a checksum over its kind, its index and its content. This reveals rows that were
+  damaged, swapped or left over.
+- A damaged file is not used at all, not even in part (:class:`DamageError`). An empty log under a
+  known identity would be worse than none.
+- A save that fails, on a full disk for example, saves nothing, and the replica stops
+  (``storage_failed``).
+- Only one process can open the file; others are refused at once.
+- SQLite takes a write-ahead log that was cut short for one whose last writes never finished. So
+  the saves are counted twice: in the database, and afterwards in a small file beside it. That file
+  is not flushed. It may lag after a power cut, but is ahead only if saves were lost.
 """
 
 from __future__ import annotations
@@ -100,7 +98,7 @@ def in_use(folder: Path) -> StorageError:
 
 
 class SqliteStorage(Durable):
-    """See the rules above. Use as a context manager, or call :meth:`close`.
+    """The replica's database. Use as a context manager, or call :meth:`close`.
 
     Args:
         path: the database file; made if it is missing.

@@ -5,14 +5,12 @@ The life of a socket::
     open ──challenge──▶ hello ──token, version──▶ admit ──▶ joined ──frames──▶ closed
                          │4400 4401 4408 4409       │4503      │4400 4429 1013 1001
 
-Rules:
-
-1. A valid ``hello`` must come first, within HELLO_SECONDS. It answers this socket's ``challenge``.
-2. Each socket has a token bucket. It is small, and grows if the tab runs a replica.
-3. A socket is closed after SILENCE_SECONDS without a frame.
-4. A client that breaks the protocol gets an ``error`` frame with the reason, and its socket is
-   closed. Others are not affected.
-5. Each frame is handled at once, without waiting, so no peer can hold up another.
+- A valid ``hello`` must come first, within HELLO_SECONDS. It answers this socket's ``challenge``.
+- Each socket has a token bucket. It is small, and grows if the tab runs a replica.
+- A socket is closed after SILENCE_SECONDS without a frame.
+- A client that breaks the protocol gets an ``error`` frame with the reason, and its socket is
+  closed. Others are not affected.
+- Each frame is handled at once, without waiting, so no peer can hold up another.
 """
 
 from __future__ import annotations

@@ -4,11 +4,11 @@ ASGI's ``send`` waits while a peer does not read. So each of 500 clients would n
 queue, the same change would be framed 500 times, and a peer that never reads could not be
 disconnected. Besides ASGI a :class:`SocketWire` therefore offers more:
 
-1. It writes to the transport directly. The transport's buffer is the outgoing queue.
-   :attr:`SocketWire.backlog` says how full it is, and the caller sets the limit.
-2. :func:`framed` frames a text once for any number of clients. This works because no extension is
-   negotiated and frames from a server are not masked.
-3. Every close has a deadline, so that a peer that does not read is disconnected.
+- It writes to the transport directly. The transport's buffer is the outgoing queue.
+  :attr:`SocketWire.backlog` says how full it is, and the caller sets the limit.
+- :func:`framed` frames a text once for any number of clients. This works because no extension is
+  negotiated and frames from a server are not masked.
+- Every close has a deadline, so that a peer that does not read is disconnected.
 
 The ``websockets`` library handles the WebSocket protocol, without its I/O. Fragments and control
 frames, which ASGI does not show, are limited here.
