@@ -141,24 +141,7 @@ class _Bridge:
             names=[host_name(config.name).rstrip("."), *_names(config.host), *config.names],
             fronted=config.fronted,
         )
-        here = RelayInfo(
-            bridge=config.bridge_id,
-            device_id=config.bridge_id,
-            name=config.name,
-            guid=config.guid,
-            bundle=bundle.sha256,
-            runtime_url=assets.runtime_url,
-            join_url=started.join_url,
-            join_code=started.join_code,
-            sealing_key=KeyPair("presenter", config.identity.presenter_token).public,
-            urls=started.origins,
-            start=next_start(config.data_dir),
-            sets_clock=config.app_dir is not None and config.checks is None,
-            helpers=config.helpers,
-            standbys=config.standbys,
-            ack=config.ack,
-            continues=config.on_quorum_loss == "continue",
-        )
+        here = _relay_info(config, started, assets, bundle)
         verifier = Verifier(guid=config.guid, presenter_token=config.identity.presenter_token)
         self._member = Member(
             config=config,
@@ -272,6 +255,27 @@ def _stop_on_signals(stop: asyncio.Event) -> Iterator[None]:
     finally:
         for number in taken:
             loop.remove_signal_handler(number)
+
+
+def _relay_info(config: BridgeConfig, started: Started, assets: Assets, bundle: Bundle) -> RelayInfo:
+    return RelayInfo(
+        bridge=config.bridge_id,
+        device_id=config.bridge_id,
+        name=config.name,
+        guid=config.guid,
+        bundle=bundle.sha256,
+        runtime_url=assets.runtime_url,
+        join_url=started.join_url,
+        join_code=started.join_code,
+        sealing_key=KeyPair("presenter", config.identity.presenter_token).public,
+        urls=started.origins,
+        start=next_start(config.data_dir),
+        sets_clock=config.app_dir is not None and config.checks is None,
+        helpers=config.helpers,
+        standbys=config.standbys,
+        ack=config.ack,
+        continues=config.on_quorum_loss == "continue",
+    )
 
 
 def _home(bundle: Bundle) -> str:
