@@ -26,7 +26,7 @@ test-more: ## All other tests: commands, attacks, further browsers, rare faults,
 	@sh scripts/setup test
 	@sh scripts/test more
 
-lint: ## Only ruff, mypy, tsc, oxlint, prettier
+lint: ## Only ruff, import-linter, mypy, tsc, oxlint, prettier
 	@sh scripts/setup test
 	@sh scripts/lint
 

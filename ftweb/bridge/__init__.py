@@ -9,15 +9,15 @@ In dependency order::
     pages/       the files that it serves, with their headers
     sockets/     the sockets of pages and scripts: joining, limits and the reading loop
     replica/     the replica in SQLite, and its start
+    nats/        ordered streams over NATS servers
     data/        checks of the saved data, dated copies and backups
     files/       files, stored as chunks
     http/        passes HTTP and WebSockets to a tab
-    group/       other bridges of the same server
-    nats/        links between bridges over NATS
+    group/       other bridges of the same server, and the links to them
+    playground   simulated devices and live reload, for ``ftweb dev``
     member       the bridge's replica and relay, through all epochs
     health       the state of the bridge
     metrics      its figures for Prometheus
-    playground   simulated devices and live reload, for ``ftweb dev``
     web          everything that answers at its port
     server       starts and stops all parts in order
 

@@ -1,1 +1,1 @@
-"""Links between bridges over NATS, for rooms that cannot reach one another (docs/campus.md)."""
+"""Streams over NATS servers, for rooms that cannot reach one another (docs/campus.md)."""
