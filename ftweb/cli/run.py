@@ -50,7 +50,7 @@ from ftweb.errors import FtwebError
 
 _LOG = logging.getLogger("ftweb.cli")
 
-LOOK_SECONDS = 1.0
+POLL_SECONDS = 1.0
 """How often the bridge's health is polled."""
 
 PORTS_TRIED = 20
@@ -244,7 +244,7 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
                 break
         else:
             other = 0
-        running = _server_on(port)
+        running = _health("127.0.0.1", port, POLL_SECONDS).get("name")
         if running is not None and running == name:
             said = (
                 f"{name} is running already, on port {port} of this laptop: use that one. For "
@@ -258,16 +258,17 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
         raise FtwebError(said, code="port_in_use") from None
 
 
-def _server_on(port: int) -> str | None:
-    """The name of the ftweb server on this local port, if there is one."""
-    connection = http.client.HTTPConnection("127.0.0.1", port, timeout=LOOK_SECONDS)
+def _health(host: str, port: int, seconds: float) -> dict[str, Any]:
+    """``GET /healthz``; empty if no ftweb server answers. Blocks."""
+    connection = http.client.HTTPConnection(host, port, timeout=seconds)
     try:
         connection.request("GET", "/healthz")
-        return str(json.loads(connection.getresponse().read(64 * 1024))["name"])
-    except (OSError, http.client.HTTPException, ValueError, KeyError, TypeError):
-        return None
+        report = json.loads(connection.getresponse().read(64 * 1024))
+    except (OSError, http.client.HTTPException, ValueError):
+        return {}
     finally:
         connection.close()
+    return report if isinstance(report, dict) else {}
 
 
 def _bind(host: str, port: int) -> None:
@@ -302,32 +303,12 @@ def open_page(url: str) -> threading.Thread:
 async def _watch(started: Started) -> None:
     clock = asyncio.get_running_loop().time
     narrator = Narrator(now=clock())
+    host = urlsplit(started.local_url).hostname or "localhost"
     while True:
-        report = await _ask(started)
-        if report is not None:
+        if report := await asyncio.to_thread(_health, host, started.port, 5 * POLL_SECONDS):
             for line in narrator.take(report, clock()):
                 _LOG.info("%s", line)
-        await asyncio.sleep(LOOK_SECONDS)
-
-
-async def _ask(started: Started) -> dict[str, Any] | None:
-    """``GET /healthz``; None if the request fails."""
-    here = urlsplit(started.local_url)
-    try:
-        async with asyncio.timeout(LOOK_SECONDS * 5):
-            reader, writer = await asyncio.open_connection(here.hostname, started.port)
-            try:
-                request = (
-                    f"GET /healthz HTTP/1.1\r\nHost: {here.netloc}\r\nConnection: close\r\n\r\n"
-                )
-                writer.write(request.encode("ascii"))
-                answer = await reader.read()
-            finally:
-                writer.close()
-        report = json.loads(answer.partition(b"\r\n\r\n")[2])
-    except (OSError, ValueError):
-        return None
-    return report if isinstance(report, dict) else None
+        await asyncio.sleep(POLL_SECONDS)
 
 
 def set_up_logs() -> None:
