@@ -50,7 +50,7 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
         StorageError: there is no data, it is damaged, or the file cannot be written.
     """
     data_dir = options.directory() or _only_data_dir(options.name)
-    if file.exists() and not force and not _agrees(f"{file} exists. Replace it?"):
+    if file.exists() and not force and not _confirm(f"{file} exists. Replace it?"):
         raise StorageError(f"{file} exists. Choose another name, or replace it with --force.")
     with read_database(data_dir) as database:
         if database.loss:
@@ -113,7 +113,7 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
     if data_dir is None:
         raise click.UsageError("The backup does not name its app. Give --app or --data.")
     question = f"{data_dir} has data. Set it aside, and restore the backup?"
-    if has_data(data_dir) and not force and not _agrees(question):
+    if has_data(data_dir) and not force and not _confirm(question):
         raise StorageError(
             f"{data_dir} has data, so nothing was restored. Give an empty directory with --data, "
             "or add --force, which sets that data aside."
@@ -142,13 +142,13 @@ def offering_copy(run: Callable[[], None]) -> None:
     try:
         run()
     except DataLostError as error:
-        if error.copy is None or not _agrees(f"{error.found}\nGo on from that copy?"):
+        if error.copy is None or not _confirm(f"{error.found}\nGo on from that copy?"):
             raise
         aside = restore(error.copy, error.data_dir)
         click.echo(f"The damaged files are kept in {aside}.", err=True)
         run()
 
 
-def _agrees(question: str) -> bool:
+def _confirm(question: str) -> bool:
     """False if there is nobody to ask."""
     return sys.stdin is not None and sys.stdin.isatty() and click.confirm(question, err=True)

@@ -65,7 +65,7 @@ def run_bridge(options: BridgeOptions) -> None:
 async def _run(options: BridgeOptions) -> None:
     check_nats(options.nats)
     check_port(options.host, options.port)
-    data_dir, presenter = await _whom_to_join(options)
+    data_dir, presenter = await _choose_server(options)
     if presenter is not None:
         data_dir = await _join(dataclasses.replace(presenter, nats=options.nats), data_dir)
     assert data_dir is not None, "either is known"
@@ -97,7 +97,7 @@ async def _run(options: BridgeOptions) -> None:
     )
 
 
-async def _whom_to_join(options: BridgeOptions) -> tuple[Path | None, Presenter | None]:
+async def _choose_server(options: BridgeOptions) -> tuple[Path | None, Presenter | None]:
     """Return the data directory, if known, and the bridge to contact, if one is needed."""
     data_dir = options.data.absolute() if options.data else None
     if options.address is not None:

@@ -45,12 +45,12 @@ def browse_network(*, timeout: float, as_json: bool) -> None:
         ) from error
 
 
-async def _listen(timeout: float, tell: Callable[[Iterable[Found]], None]) -> list[Found]:
+async def _listen(timeout: float, on_change: Callable[[Iterable[Found]], None]) -> list[Found]:
     """Return the servers that are still present after ``timeout``, sorted by name."""
     servers: dict[str, Found] = {}
     async for found in browse(timeout):
         servers[found.guid] = found
-        tell(_present(servers))
+        on_change(_present(servers))
     return _present(servers)
 
 
@@ -94,11 +94,11 @@ def _show(timeout: float) -> None:
             contextlib.suppress(KeyboardInterrupt),  # Ctrl-C ends the search early
         ):
 
-            def tell(servers: Iterable[Found]) -> None:
+            def on_change(servers: Iterable[Found]) -> None:
                 found[:] = servers
                 live.update(table(found), refresh=True)
 
-            asyncio.run(_listen(timeout, tell))
+            asyncio.run(_listen(timeout, on_change))
     else:
         found = asyncio.run(_listen(timeout, lambda servers: None))
     if found:

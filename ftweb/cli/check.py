@@ -102,7 +102,7 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
     raise AppLoadError(message, code=code)
 
 
-def tell(app_dir: str, runtime: str | None = None) -> int:
+def print_facts(app_dir: str, runtime: str | None = None) -> int:
     """Run in the subprocess: import the app, print the result and exit."""
     # Redirect the app's output to stderr, including output from C code.
     told = os.fdopen(os.dup(1), "w", encoding="utf-8")
@@ -137,4 +137,4 @@ def tell(app_dir: str, runtime: str | None = None) -> int:
 
 
 if __name__ == "__main__":
-    tell(*sys.argv[1:])
+    print_facts(*sys.argv[1:])

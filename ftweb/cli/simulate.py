@@ -68,7 +68,7 @@ def simulate(options: SimulateOptions) -> int:
             report["smallest"] = json.loads(shrink.to_json(smallest))
         click.echo(json.dumps(report))
     else:
-        _tell(summary, options, smallest, time.monotonic() - started)
+        _print_summary(summary, options, smallest, time.monotonic() - started)
     if options.app_dir is not None and not summary.votes:
         click.secho(
             "No request was acknowledged, so this shows nothing of the app. What its @requests "
@@ -132,7 +132,13 @@ def _smallest(result: Result, app: App, sleeping: bool) -> Plan:
     )
 
 
+<<<<<<< HEAD
 def _tell(summary: Totals, options: SimulateOptions, smallest: Plan | None, seconds: float) -> None:
+=======
+def _print_summary(
+    summary: Summary, options: SimulateOptions, smallest: Plan | None, seconds: float
+) -> None:
+>>>>>>> 8f5b860 (Use plain verbs in the command line's code)
     share = max(1, summary.schedules) / 100
     click.echo(
         f"{summary.schedules} schedules (seeds {options.seed} to"

@@ -43,7 +43,7 @@ def main() -> None:
     multiprocessing.freeze_support()
     arguments = sys.argv[1:]
     if tuple(arguments[: len(check.PYTHON_OPTIONS)]) == check.PYTHON_OPTIONS:
-        check.tell(*arguments[len(check.PYTHON_OPTIONS) :])
+        check.print_facts(*arguments[len(check.PYTHON_OPTIONS) :])
     if sys.platform == "linux":
         _restore_library_path()
     if sys.platform != "win32":

@@ -37,10 +37,10 @@ def guard(folder: Path, runtime: Path) -> None:
         (runtime / "pyodide" / name).read_text("ascii").split()
         for name in ("modules.txt", "more_modules.txt")
     )
-    tabs = _Tabs([str(place) for place in (packages, folder) if place], modules)
+    tabs = _TabModules([str(place) for place in (packages, folder) if place], modules)
     original = builtins.__import__
 
-    def judged(
+    def checked_import(
         name: str,
         globals: Mapping[str, object] | None = None,  # noqa: A002 - their real names
         locals: Mapping[str, object] | None = None,  # noqa: A002
@@ -55,16 +55,16 @@ def guard(folder: Path, runtime: Path) -> None:
             if standard and name not in more and packages in Path(file).parents:
                 raise _missing([name], by=file)
             return original(name, globals, locals, fromlist or (), level)
-        if tabs.lack(name):
-            raise _missing(sorted({name, *filter(tabs.lack, _imports(Path(file)))}))
+        if tabs.is_missing(name):
+            raise _missing(sorted({name, *filter(tabs.is_missing, _imports(Path(file)))}))
         module = original(name, globals, locals, fromlist or (), level)
         for item in fromlist or ():
             submodule = f"{name}.{item}"
-            if submodule in sys.modules and tabs.lack(submodule):
+            if submodule in sys.modules and tabs.is_missing(submodule):
                 raise _missing([submodule])
         return module
 
-    builtins.__import__ = judged
+    builtins.__import__ = checked_import
     sys.meta_path.insert(0, tabs)
     for name in list(sys.modules):
         if tabs.find_spec(name.partition(".")[0]):
@@ -72,7 +72,7 @@ def guard(folder: Path, runtime: Path) -> None:
     setattr(threading.Thread, "start", _no_threads)  # noqa: B010 - mypy forbids assigning it
 
 
-class _Tabs:
+class _TabModules:
     """What an app can import in a tab. Finds the app's own modules, which come last there."""
 
     def __init__(self, places: Sequence[str], modules: Sequence[str]) -> None:
@@ -87,7 +87,7 @@ class _Tabs:
             return None
         return PathFinder.find_spec(name, self._places)
 
-    def lack(self, name: str) -> bool:
+    def is_missing(self, name: str) -> bool:
         """Whether neither the runtime nor the app provides this module."""
         return name not in self._modules and not self.find_spec(name.partition(".")[0])
 

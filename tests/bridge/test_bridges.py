@@ -34,7 +34,7 @@ def config(config: BridgeConfig, nats: str) -> BridgeConfig:
     return dataclasses.replace(config, nats=nats)
 
 
-async def told(client: Client, test: Callable[[frames.Status], bool]) -> frames.Status:
+async def wait_for_status(client: Client, test: Callable[[frames.Status], bool]) -> frames.Status:
     """Wait until the latest status passes a test."""
 
     def latest() -> frames.Status | None:
@@ -66,13 +66,15 @@ async def test_both_bridges_list_each_other_and_count_each_device_once(
     far = await second.join(second.prover(device_key=shared))
     another = await second.join()
     for client, own, other in ((near, first, second), (far, second, first)):
-        status = await told(client, lambda s: s.participants == 3)  # the host's tab is one
+        status = await wait_for_status(
+            client, lambda s: s.participants == 3
+        )  # the host's tab is one
         assert [bridge.urls for bridge in status.bridges] == [[own.origin], [other.origin]]
         assert (await client.wait(frames.Welcome)).bridge == status.bridges[0].node_id
-    counted = await told(near, lambda s: [b.clients for b in s.bridges] == [2, 2])
+    counted = await wait_for_status(near, lambda s: [b.clients for b in s.bridges] == [2, 2])
     assert counted.quorum
     await another.close()
-    await told(near, lambda s: s.participants == 2)
+    await wait_for_status(near, lambda s: s.participants == 2)
 
 
 async def test_a_tab_at_the_second_bridge_takes_over_and_serves_both(
@@ -86,7 +88,7 @@ async def test_a_tab_at_the_second_bridge_takes_over_and_serves_both(
     await eventually(lambda: spare.node_id in host.replica.node.configuration.voters)
     await host.kill()
     await spare.hosts()
-    await told(client, lambda s: s.host == spare.node_id)
+    await wait_for_status(client, lambda s: s.host == spare.node_id)
     assert (await client.request({"add": 1})).payload == {"count": 2}
 
 
@@ -112,7 +114,7 @@ async def test_voting_survives_the_loss_of_the_first_bridge_and_its_host(
     await eventually(lambda: members <= set(host.replica.node.configuration.voters))
     await host.kill()
     await first.end()
-    status = await told(client, lambda s: s.host in {spare.node_id for spare in spares})
+    status = await wait_for_status(client, lambda s: s.host in {spare.node_id for spare in spares})
     assert status.quorum
     assert [bridge.urls for bridge in status.bridges] == [[second.origin]]
     assert (await client.request({"add": 1})).payload == {"count": 2}
@@ -125,7 +127,7 @@ async def test_tabs_at_another_bridge_count_as_standbys(pair: tuple[Bridge, Brid
     first, second = pair
     spare = await first.tab()
     *invited, last = pages = [await second.join() for _ in range(STANDBYS - 1)]
-    await told(last, lambda s: s.standbys == 1)
+    await wait_for_status(last, lambda s: s.standbys == 1)
     for page in pages:
         page.link.send(frames.Volunteer(visible=True))
         await page.ask(frames.Ping(n=1), frames.Pong)
@@ -151,7 +153,7 @@ async def test_a_host_that_moves_to_another_bridge_keeps_hosting(
     await Client.open(host)
     host.link.send(frames.NodeUp(node_id=host.node_id, visible=True))
     del vars(host)["send"]
-    await told(client, lambda s: [b.clients for b in s.bridges] == [2, 1])
+    await wait_for_status(client, lambda s: [b.clients for b in s.bridges] == [2, 1])
     assert (await client.request({"add": 1})).payload == {"count": 2}
     await old.close()
     assert (await client.request({"add": 1})).payload == {"count": 3}
@@ -185,7 +187,7 @@ async def test_three_bridges_find_one_another_through_one(pair: tuple[Bridge, Br
     await third.start()
     try:
         client = await third.join()
-        status = await told(client, lambda s: len(s.bridges) == 3 and s.host is not None)
+        status = await wait_for_status(client, lambda s: len(s.bridges) == 3 and s.host is not None)
         assert {bridge.urls[0] for bridge in status.bridges} == {
             first.origin,
             second.origin,
@@ -193,7 +195,7 @@ async def test_three_bridges_find_one_another_through_one(pair: tuple[Bridge, Br
         }
         assert (await client.request({"add": 1})).payload == {"count": 1}
         await second.end()  # the one through which they met
-        await told(client, lambda s: len(s.bridges) == 2)
+        await wait_for_status(client, lambda s: len(s.bridges) == 2)
         assert (await client.request({"add": 1})).payload == {"count": 2}
     finally:
         await third.stop()
@@ -218,7 +220,7 @@ async def test_clients_are_told_to_resend_when_the_link_to_the_host_breaks(
     try:
         await eventually(lambda: sum(len(links.direct) for links in bridges) == 6)
         client = await third.join()
-        await told(client, lambda s: len(s.bridges) == 3 and s.host is not None)
+        await wait_for_status(client, lambda s: len(s.bridges) == 3 and s.host is not None)
         await client.request({"add": 1})
         before, broken = len(client.of(frames.Status)), True
         for links in bridges:
@@ -226,7 +228,7 @@ async def test_clients_are_told_to_resend_when_the_link_to_the_host_breaks(
                 if {links.bridge, link.peer.bridge} == ends:
                     link.wire.close(SILENT, "broken")
         await eventually(lambda: any(s.host is None for s in client.of(frames.Status)[before:]))
-        await told(client, lambda s: s.host is not None)
+        await wait_for_status(client, lambda s: s.host is not None)
         assert (await client.request({"add": 1})).payload == {"count": 2}
     finally:
         await third.stop()
@@ -235,7 +237,7 @@ async def test_clients_are_told_to_resend_when_the_link_to_the_host_breaks(
 async def test_a_page_from_one_bridge_may_connect_to_another(pair: tuple[Bridge, Bridge]) -> None:
     first, second = pair
     client = await second.join()
-    await told(client, lambda s: len(s.bridges) == 2)
+    await wait_for_status(client, lambda s: len(s.bridges) == 2)
 
     async def opens(origin: str) -> bool:
         try:
@@ -252,7 +254,7 @@ async def test_a_page_from_one_bridge_may_connect_to_another(pair: tuple[Bridge,
     answer = await second.get("/", origin=first.origin)
     assert answer.status_code == 200
     await first.end()
-    await told(client, lambda s: len(s.bridges) == 1)
+    await wait_for_status(client, lambda s: len(s.bridges) == 1)
     assert await opens(first.origin), "also after it has died"
 
 
@@ -286,7 +288,7 @@ async def test_nobody_can_take_over_a_node_of_another_client_at_another_bridge(
     own = (await client.wait(frames.Welcome)).bridge
     for node_id in (host.node_id, own):
         thief = await second.join()
-        await told(thief, lambda s: s.host == host.node_id and len(s.bridges) == 2)
+        await wait_for_status(thief, lambda s: s.host == host.node_id and len(s.bridges) == 2)
         thief.link.send(frames.NodeUp(node_id=node_id, visible=True))
         assert await thief.wait_closed() == 4400
         assert (await thief.wait(frames.Error)).code == "node_id_in_use"
@@ -300,7 +302,7 @@ async def test_a_frame_too_large_for_a_link_does_not_end_it(
     first, second = pair
     _, host = hosted
     near, far = await first.join(), await second.tab()
-    await told(near, lambda s: len(s.bridges) == 2)
+    await wait_for_status(near, lambda s: len(s.bridges) == 2)
     epoch = host.replica.epoch
     told_before = len(near.of(frames.Status))
 
@@ -329,15 +331,15 @@ async def test_a_frame_too_large_for_a_link_does_not_end_it(
 async def test_a_link_that_is_cut_comes_back(pair: tuple[Bridge, Bridge]) -> None:
     first, second = pair
     client = await first.join()
-    await told(client, lambda s: len(s.bridges) == 2)
+    await wait_for_status(client, lambda s: len(s.bridges) == 2)
     await second.end()
-    await told(client, lambda s: len(s.bridges) == 1)
+    await wait_for_status(client, lambda s: len(s.bridges) == 1)
     again = first.another("second", port=0)
     await again.start()
     try:
-        await told(client, lambda s: len(s.bridges) == 2)
+        await wait_for_status(client, lambda s: len(s.bridges) == 2)
         far = await again.join()
-        await told(far, lambda s: s.host is not None and len(s.bridges) == 2)
+        await wait_for_status(far, lambda s: s.host is not None and len(s.bridges) == 2)
         assert (await far.request({"add": 1})).payload == {"count": 1}
     finally:
         await again.stop()
@@ -349,7 +351,7 @@ async def test_signals_go_to_tabs_at_other_bridges_and_back(
     _, second = pair
     _, host = hosted
     client = await second.join()
-    await told(client, lambda s: s.host == host.node_id)
+    await wait_for_status(client, lambda s: s.host == host.node_id)
     mine = (await client.wait(frames.Welcome)).client_id
     client.link.send(frames.Signal(to=host.node_id, link="l1", kind="offer", sdp="v=0"))
     offer = await host.wait(frames.Signal)
@@ -379,7 +381,7 @@ async def test_clients_are_shared_evenly(
             await script.send({"add": 1})
         watching = await first.join()
         # Eight scripts, this one, and the host's tab, which stays.
-        await told(watching, lambda s: [b.clients for b in s.bridges] == [5, 5])
+        await wait_for_status(watching, lambda s: [b.clients for b in s.bridges] == [5, 5])
         moved = [script for script in scripts if script.status.bridge == second.origin]
         assert len(moved) == 5
         for script in scripts:
@@ -399,7 +401,7 @@ async def test_fan_out_costs_the_host_one_frame_for_each_bridge(
     await sender.open_session()
     bridges = set()
     for bridge in (first, second):
-        status = await told(await bridge.join(), lambda s: len(s.bridges) == 2)
+        status = await wait_for_status(await bridge.join(), lambda s: len(s.bridges) == 2)
         bridges.add(status.bridges[0].node_id)
     everybody = {host.node_id, *bridges}
     await eventually(lambda: set(host.replica.node.configuration.voters) == everybody)
@@ -453,7 +455,7 @@ async def test_a_bridge_that_stops_leaves_its_pages_the_list_of_the_others(
     pair: tuple[Bridge, Bridge], which: int
 ) -> None:
     client = await pair[which].join()
-    await told(client, lambda s: len(s.bridges) == 2)
+    await wait_for_status(client, lambda s: len(s.bridges) == 2)
     await pair[which].end()
     await client.wait_closed()
     assert len(client.of(frames.Status)[-1].bridges) == 2

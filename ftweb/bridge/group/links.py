@@ -53,7 +53,7 @@ from ftweb.limits import (
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import TokenBucket
 from ftweb.relay.connection import SILENT, fail
-from ftweb.relay.identity import Here
+from ftweb.relay.identity import RelayInfo
 from ftweb.relay.links import Link, Links, Peer
 from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared, Wire
@@ -89,7 +89,7 @@ class LinkEndpoint:
         self,
         *,
         config: BridgeConfig,
-        here: Here,
+        here: RelayInfo,
         presenter_page: str,
         relay: Relay,
         contexts: TlsContexts,

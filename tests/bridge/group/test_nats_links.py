@@ -19,7 +19,7 @@ from ftweb.bridge.nats.stream import PACKET_BYTES
 from ftweb.errors import ConnectError
 from ftweb.protocol import frames
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
-from tests.bridge.test_bridges import told
+from tests.bridge.test_bridges import wait_for_status
 from tests.lan.campus import NatsServer, free_port
 
 
@@ -73,7 +73,7 @@ async def test_a_vote_waits_while_all_servers_are_gone(
     await client.request({"add": 1})
     for server in servers:
         server.kill()
-    await told(client, lambda s: len(s.bridges) == 1)
+    await wait_for_status(client, lambda s: len(s.bridges) == 1)
     vote = asyncio.create_task(client.request({"add": 1}))
     await servers[1].start()
     assert (await vote).payload == {"count": 2}
@@ -94,7 +94,7 @@ async def test_rooms_continue_alone_and_merge_again(
         await far.request({"add": 1})
         for server in servers:
             server.kill()
-        epoch = (await told(far, lambda s: len(s.bridges) == 1)).epoch
+        epoch = (await wait_for_status(far, lambda s: len(s.bridges) == 1)).epoch
         await eventually(lambda: far.of(frames.Status)[-1].epoch != epoch, patience=3 * PATIENCE)
         await (await second.tab()).hosts()
         assert (await near.request({"add": 10})).payload == {"count": 11}
@@ -152,7 +152,7 @@ async def test_a_newcomer_gets_a_large_app_over_nats_alone(
         ("authorization { token: other }", "Authorization Violation"),
     ],
 )
-async def test_a_newcomer_is_told_why_a_server_is_of_no_use(
+async def test_a_newcomer_is_told_why_a_server_cannot_be_used(
     settings: str, reason: str, caplog: pytest.LogCaptureFixture, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     caplog.set_level(logging.DEBUG)

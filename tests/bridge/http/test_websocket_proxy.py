@@ -125,7 +125,7 @@ async def test_the_app_sees_a_vanished_client_disconnect(
 
 
 @pytest.mark.parametrize("behind", [0, 1])
-async def test_a_client_that_breaks_a_rule_while_the_app_talks(
+async def test_a_client_that_misbehaves_while_the_app_sends(
     host: Tab,
     pair: tuple[Bridge, Bridge],
     talks: Talks,
