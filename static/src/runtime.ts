@@ -3,12 +3,12 @@
  * the status.
  *
  * Timers and sockets run in a worker, because a hidden page gets only one tick a minute. The page
- * gets its answers through `tell`.
+ * gets its answers through `toPage`.
  */
 
 import type { HttpAccess, NetToPage, PageToNet } from "./protocol/workers";
 import { Alarm, type Clock } from "./clock";
-import { ReconnectingSocket, type Payload } from "./client/reconnecting-socket";
+import { ReconnectingSocket, type AppFrame } from "./client/reconnecting-socket";
 import {
   BridgeAddress,
   PROTOCOL_VERSION,
@@ -23,102 +23,117 @@ import {
 import { Prover } from "./protocol/proof";
 import { fingerprint } from "./protocol/tokens";
 import type { NodeWorker } from "./tab/node";
-import type { Page, Standby } from "./tab/standby";
-import { follow, NOWHERE, type Position } from "./client/state";
-import { Heard, Session } from "./client/session";
-import { StatusKeeper } from "./client/status";
-import { Bridges, isTab, type Socket, type Target } from "./client/targets";
-import { IDLE_WATCH_MS, LEAP_MS, WATCH_MS } from "./timing";
-import { Unanswered, type Left, type UnansweredEvents } from "./client/unanswered";
+import type { StandbyDependencies, Standby } from "./tab/standby";
+import { classifyFrame, NO_POSITION, type Position } from "./client/state";
+import { MessageDeduplicator, Session } from "./client/session";
+import { StatusTracker } from "./client/status";
+import { BridgeTargets, isTab, type Socket, type Target } from "./client/targets";
+import { IDLE_TICK_MS, CLOCK_JUMP_MS, TICK_MS } from "./timing";
+import {
+  UnansweredRequests,
+  type StoredRequests,
+  type UnansweredEvents,
+} from "./client/unanswered";
 
 /** Supplied by the worker. */
-export interface World {
+export interface RuntimeDependencies {
   readonly clock: Clock;
   openSocket(url: string): Socket;
   spawnNode(url: string): NodeWorker;
-  tell(message: NetToPage): void;
+  toPage(message: NetToPage): void;
   /** Load the standby code, and call `loaded` once it is there. */
-  loadStandby(loaded: (make: new (page: Page) => Standby) => void): void;
+  loadStandby(loaded: (make: new (deps: StandbyDependencies) => Standby) => void): void;
 }
 
 type Start = Extract<PageToNet, { kind: "start" }>;
 
 export class Runtime {
-  private readonly bridges: Bridges;
+  private readonly bridges: BridgeTargets;
   private readonly socket: ReconnectingSocket;
   private readonly session = new Session();
-  private readonly status: StatusKeeper;
+  private readonly status: StatusTracker;
   /** Undefined until it has been loaded. */
   private standby: Standby | undefined;
   private visible: boolean;
-  private stream: Position = NOWHERE;
+  private stream: Position = NO_POSITION;
   private resyncing = false;
   /** The epoch that the bridge last reported. */
   private epoch = 0;
-  private readonly heard = new Heard();
-  private readonly watch: Alarm;
+  private readonly messages = new MessageDeduplicator();
+  private readonly ticker: Alarm;
   /** The wall clock minus the monotonic one. It changes when the device sleeps. */
-  private offset: number;
-  private readonly unanswered: Unanswered;
+  private clockOffset: number;
+  private readonly unanswered: UnansweredRequests;
   private prover: Prover;
   /** The token that may be sent: empty until a bridge has shown that it is the join token. */
   private joinToken = "";
 
   constructor(
-    private readonly world: World,
+    private readonly deps: RuntimeDependencies,
     private readonly start: Start,
   ) {
-    const { clock } = world;
-    this.status = new StatusKeeper(clock, (status) => world.tell({ kind: "status", status }));
+    const { clock } = deps;
+    this.status = new StatusTracker(clock, (status) => deps.toPage({ kind: "status", status }));
     const home = new URL(start.socketUrl.replace(/^ws/, "http")).origin;
     const remembered = readStored(BridgeAddress, start.bridges);
-    this.bridges = new Bridges(home, (url) => world.openSocket(url), clock, remembered);
+    this.bridges = new BridgeTargets(home, (url) => deps.openSocket(url), clock, remembered);
     this.socket = new ReconnectingSocket(this.bridges, clock, {
       hello: (target, challenge) => this.hello(target, challenge),
-      welcomed: (welcome, target) => this.welcomed(welcome, target),
-      received: (frame) => this.received(frame),
+      welcomed: (welcome, target) => this.handleWelcome(welcome, target),
+      received: (frame) => this.handleFrame(frame),
       forNode: (text) => this.standby?.forNode(text),
-      lost: () => this.lost(),
-      refused: (error, final) => this.refused(error, final),
+      lost: () => this.handleDisconnect(),
+      refused: (error, final) => this.handleError(error, final),
     });
-    const theirs = new Bridges(home, (url) => world.openSocket(url), clock, remembered);
-    const leftEvents: UnansweredEvents = {
+    const earlierBridges = new BridgeTargets(
+      home,
+      (url) => deps.openSocket(url),
+      clock,
+      remembered,
+    );
+    const events: UnansweredEvents = {
       hello: (target, challenge, before) => this.hello(target, challenge, before),
       sign: (before, guid, frame) => this.prover.sign(before, guid, frame),
-      own: () => this.left,
-      store: (unanswered) => world.tell({ kind: "unanswered", unanswered }),
-      goOn: () => this.goOn(),
+      currentRequests: () => this.requestsToStore,
+      store: (unanswered) => deps.toPage({ kind: "unanswered", unanswered }),
+      unblocked: () => this.followHost(),
     };
-    this.unanswered = new Unanswered(start.unanswered, clock, theirs, leftEvents, start.page);
+    this.unanswered = new UnansweredRequests(
+      start.unanswered,
+      clock,
+      earlierBridges,
+      events,
+      start.page,
+    );
     this.visible = start.visible;
-    this.offset = clock.wall() - clock.now();
-    this.watch = new Alarm(clock, (late) => this.tick(late));
+    this.clockOffset = clock.wall() - clock.now();
+    this.ticker = new Alarm(clock, (late) => this.tick(late));
     this.socket.start();
     this.prover = new Prover(start.secrets); // slow on a phone, so do it while the socket opens
   }
 
   /** Handle a message from the page. */
-  hear(message: Exclude<PageToNet, Start>): void {
+  handlePageMessage(message: Exclude<PageToNet, Start>): void {
     switch (message.kind) {
       case "painted":
-        this.world.loadStandby((make) => this.standBy(make, message.barred));
+        this.deps.loadStandby((make) => this.startStandby(make, message.barred));
         break;
       case "channel":
       case "described":
       case "undone":
-        this.standby?.hear(message);
+        this.standby?.handleRtcReport(message);
         break;
       case "request": {
-        const limit = this.status.known.welcome?.limits.pending_requests ?? 0;
+        const limit = this.status.facts.welcome?.limits.pending_requests ?? 0;
         this.session.request(message.id, message.payload, limit, this.now());
         break;
       }
       case "abort":
         this.session.abort(message.id);
-        this.unanswered.note(); // before the page is told, so that a reload cannot send it
+        this.unanswered.save(); // before the page is told, so that a reload cannot send it
         break;
       case "visible":
-        this.show(message.visible);
+        this.setVisible(message.visible);
         if (message.visible) this.probe();
         break;
       case "probe":
@@ -134,12 +149,12 @@ export class Runtime {
         this.leave();
         break;
       case "return":
-        this.show(message.visible);
+        this.setVisible(message.visible);
         this.socket.start();
         this.unanswered.resume(message.unanswered);
         break;
       case "close":
-        this.status.learn({ ended: true });
+        this.status.update({ ended: true });
         this.session.close();
         this.leave();
         break;
@@ -147,10 +162,10 @@ export class Runtime {
     this.flush();
   }
 
-  private standBy(make: new (page: Page) => Standby, barred = false): void {
-    const { world, start, bridges, socket, status, visible } = this;
+  private startStandby(make: new (deps: StandbyDependencies) => Standby, barred = false): void {
+    const { deps, start, bridges, socket, status, visible } = this;
     this.standby = new make({
-      clock: world.clock,
+      clock: deps.clock,
       bridges,
       socket,
       status,
@@ -159,18 +174,18 @@ export class Runtime {
       positions: start.positions ?? "",
       visible,
       barred,
-      spawnNode: (url) => world.spawnNode(url),
-      tell: (message) => world.tell(message),
-      access: (origin, nonce) => this.access("http", origin, nonce),
-      received: (frame) => this.received(frame),
+      spawnNode: (url) => deps.spawnNode(url),
+      toPage: (message) => deps.toPage(message),
+      credentials: (origin, nonce) => this.credentials("http", origin, nonce),
+      handleFrame: (frame) => this.handleFrame(frame),
       resync: () => this.resync(),
-      changed: () => this.expect(),
+      nodeChanged: () => this.scheduleTick(),
     });
   }
 
-  private show(visible: boolean): void {
+  private setVisible(visible: boolean): void {
     this.visible = visible;
-    this.standby?.show(visible);
+    this.standby?.setVisible(visible);
   }
 
   private probe(): void {
@@ -185,11 +200,11 @@ export class Runtime {
   }
 
   private now(): number {
-    return this.world.clock.now();
+    return this.deps.clock.now();
   }
 
   /** The credentials that answer a bridge's challenge. */
-  private access(
+  private credentials(
     endpoint: "socket" | "http",
     origin: string,
     nonce: string,
@@ -210,46 +225,46 @@ export class Runtime {
 
   private hello({ name }: Target, challenge?: Challenge, page?: string): Hello {
     if (challenge !== undefined) this.recogniseToken(challenge);
-    const message_index = this.heard.since;
+    const message_index = this.messages.replayAfter;
     return {
       type: "hello",
       version: PROTOCOL_VERSION,
       ...(challenge === undefined || isTab(name)
         ? {}
-        : this.access("socket", name, challenge.nonce, page)),
+        : this.credentials("socket", name, challenge.nonce, page)),
       ...(this.stream.epoch > 0 ? { epoch: this.stream.epoch } : {}),
       ...(this.stream.index > 0 ? { state_index: this.stream.index } : {}),
       ...(message_index > 0 ? { message_index } : {}),
     };
   }
 
-  private welcomed(welcome: Welcome, target: Target): void {
-    const before = this.status.known.welcome;
+  private handleWelcome(welcome: Welcome, target: Target): void {
+    const before = this.status.facts.welcome;
     const another = before !== undefined && before.guid !== welcome.guid;
     this.resyncing = false;
-    this.standby?.arrived(target);
+    this.standby?.beforeWelcome(target);
     if (isTab(target.name) && before !== undefined) {
       // Keep the fields that only a bridge can supply.
       const { join_url, join_code, runtime, local } = before;
       welcome = { ...welcome, join_url, join_code, runtime, local };
     }
     welcome = { ...welcome, sealing_key: this.sealingKey(welcome, target) };
-    this.status.learn({
+    this.status.update({
       welcome,
       connected: true,
       via: target.name,
-      bridges: this.bridges.shown,
-      heard: false,
+      bridges: this.bridges.publicAddresses,
+      statusFresh: false,
       error: undefined,
     });
-    this.world.tell({ kind: "welcome", welcome, another });
+    this.deps.toPage({ kind: "welcome", welcome, another });
     if (another) {
       this.session.reset();
       this.epoch = 0;
-      this.heard.forget();
+      this.messages.reset();
       this.resync();
     }
-    this.standby?.welcomed(welcome, target.name);
+    this.standby?.handleWelcome(welcome, target.name);
     this.flush();
   }
 
@@ -258,54 +273,55 @@ export class Runtime {
    * origin may replace it, since the page's scripts come from there too.
    */
   private sealingKey({ guid, sealing_key }: Welcome, target: Target): string {
-    const before = this.status.known.welcome;
+    const before = this.status.facts.welcome;
     if (before === undefined) return sealing_key;
     const home = new URL(this.start.runtime).origin;
     return before.guid !== guid && target.name === home ? sealing_key : before.sealing_key;
   }
 
-  private received(frame: Payload): void {
-    const { heard } = this.status.known;
-    if (this.standby?.isForeign(frame) === true) return;
+  private handleFrame(frame: AppFrame): void {
+    const { statusFresh } = this.status.facts;
+    if (this.standby?.isFromOtherHistory(frame) === true) return;
     switch (frame.type) {
       case "session":
-        this.session.opened(frame.session, this.now());
+        this.session.handleSession(frame.session, this.now());
         break;
       case "reply":
-        this.session.replied(frame, this.now());
+        this.session.handleReply(frame, this.now());
         break;
       case "outcome":
-        this.session.outcome(frame, this.now());
+        this.session.handleOutcome(frame, this.now());
         break;
       case "message":
-        this.message(frame);
+        this.deliverMessage(frame);
         break;
       case "status":
-        this.enter(frame.epoch);
-        if (!isTab(this.status.known.via) || frame.bridges.length > 0) this.learn(frame.bridges);
-        this.readdress(frame);
-        this.status.learn({ status: frame, heard: true });
-        this.unanswered.hosted(frame.host !== null);
-        this.goOn();
-        this.standby?.followed(frame, !heard);
+        this.enterEpoch(frame.epoch);
+        if (!isTab(this.status.facts.via) || frame.bridges.length > 0)
+          this.updateBridgeList(frame.bridges);
+        this.updateJoinUrl(frame);
+        this.status.update({ status: frame, statusFresh: true });
+        this.unanswered.setHostKnown(frame.host !== null);
+        this.followHost();
+        this.standby?.handleStatus(frame, !statusFresh);
         break;
       case "invite":
-        this.standby?.invited();
+        this.standby?.handleInvite();
         break;
       case "resign":
-        this.standby?.askedToResign(frame);
+        this.standby?.handleResign(frame);
         break;
       case "signal":
-        this.standby?.signalled(frame);
+        this.standby?.handleSignal(frame);
         break;
       case "state":
       case "change":
-        this.enter(frame.epoch);
-        switch (follow(this.stream, frame)) {
+        this.enterEpoch(frame.epoch);
+        switch (classifyFrame(this.stream, frame)) {
           case "apply":
             this.stream = { epoch: frame.epoch, index: frame.index };
             if (frame.type === "state") this.resyncing = false;
-            this.world.tell({ kind: "stream", frame });
+            this.deps.toPage({ kind: "stream", frame });
             break;
           case "gap":
             this.resync();
@@ -318,112 +334,112 @@ export class Runtime {
   }
 
   /** Enter an epoch. Log indexes from different epochs cannot be compared. */
-  private enter(epoch: number): void {
+  private enterEpoch(epoch: number): void {
     // 0 means that the bridge has just started and does not know the epoch yet.
     if (epoch === this.epoch || epoch === 0) return;
-    if (this.epoch > 0) this.heard.forget();
+    if (this.epoch > 0) this.messages.reset();
     this.epoch = epoch;
-    this.session.enter(epoch);
+    this.session.enterEpoch(epoch);
   }
 
-  private learn(bridges: Status["bridges"]): void {
+  private updateBridgeList(bridges: Status["bridges"]): void {
     const text = JSON.stringify(bridges);
     if (text === JSON.stringify(this.bridges.list)) return;
-    this.bridges.learn(bridges, this.status.known.via);
-    this.unanswered.learn(bridges);
-    this.world.tell({ kind: "bridges", bridges: text });
+    this.bridges.setList(bridges, this.status.facts.via);
+    this.unanswered.setBridges(bridges);
+    this.deps.toPage({ kind: "bridges", bridges: text });
   }
 
   /** Update the join URL if the laptop's address has changed. A bridge lists itself first. */
-  private readdress({ bridges: [own] }: Status): void {
-    const { welcome, via } = this.status.known;
+  private updateJoinUrl({ bridges: [own] }: Status): void {
+    const { welcome, via } = this.status.facts;
     if (!welcome?.join_url || isTab(via) || own === undefined) return;
     const { origin } = new URL(welcome.join_url);
     const [best] = own.urls;
     if (best === undefined || own.urls.includes(origin)) return;
     const moved = { ...welcome, join_url: best + welcome.join_url.slice(origin.length) };
-    this.status.learn({ welcome: moved });
-    this.world.tell({ kind: "welcome", welcome: moved, another: false });
+    this.status.update({ welcome: moved });
+    this.deps.toPage({ kind: "welcome", welcome: moved, another: false });
   }
 
-  private message(frame: Message): void {
-    if (this.heard.note(frame)) this.world.tell({ kind: "message", payload: frame.payload });
+  private deliverMessage(frame: Message): void {
+    if (this.messages.accept(frame)) this.deps.toPage({ kind: "message", payload: frame.payload });
   }
 
-  private refused(error: ErrorFrame, final: boolean): void {
+  private handleError(error: ErrorFrame, final: boolean): void {
     const { code, message } = error;
-    this.standby?.refused(code);
+    this.standby?.handleError(code);
     if (error.fatal) {
-      this.status.learn({ error: { code, message }, ended: final });
-      this.session.refused({ code, message });
+      this.status.update({ error: { code, message }, ended: final });
+      this.session.handleRefusal({ code, message });
     } else if (code !== "epoch_over") {
       console.warn(`ftweb: ${message}`);
     }
     if (final) {
       this.leave();
       this.session.close({ code, message });
-      this.world.tell({ kind: "refused", code, message });
+      this.deps.toPage({ kind: "refused", code, message });
     }
     this.flush();
   }
 
-  private lost(): void {
-    this.unanswered.hosted(false);
+  private handleDisconnect(): void {
+    this.unanswered.setHostKnown(false);
     this.session.disconnected();
-    this.status.learn({ connected: false, heard: false });
-    this.standby?.lost();
+    this.status.update({ connected: false, statusFresh: false });
+    this.standby?.handleDisconnect();
   }
 
   /** Ask for the whole state, unless we are already waiting for it. */
   private resync(): void {
-    this.stream = NOWHERE;
+    this.stream = NO_POSITION;
     if (this.resyncing) return;
     this.resyncing = this.socket.connected;
     this.socket.resync();
   }
 
   /** Tell the socket whether to expect frames, and schedule the next tick. */
-  private expect(): void {
-    this.socket.expect(this.session.size > 0 || this.standby?.member === true);
-    if (this.session.size > 0 || this.standby?.unsettled === true) this.watch.within(WATCH_MS);
-    else if (this.visible || this.unanswered.comesFirst) this.watch.within(IDLE_WATCH_MS);
+  private scheduleTick(): void {
+    this.socket.setExpecting(this.session.size > 0 || this.standby?.member === true);
+    if (this.session.size > 0 || this.standby?.needsTicks === true) this.ticker.within(TICK_MS);
+    else if (this.visible || this.unanswered.blocksNewRequests) this.ticker.within(IDLE_TICK_MS);
   }
 
   /** Send the session's frames, and pass its results to the page. */
   private flush(): void {
-    const { frames, results, turned } = this.session.drain();
+    const { frames, results, changedReplies } = this.session.drain();
     const { page } = this.start;
-    const guid = this.status.known.welcome?.guid ?? "";
+    const guid = this.status.facts.welcome?.guid ?? "";
     for (const frame of frames) this.socket.send(this.prover.sign(page, guid, frame));
-    this.expect();
+    this.scheduleTick();
     // This runs for every frame, so rebuild the status only if the count has changed.
     const pending = this.session.size;
-    if (pending !== this.status.known.pending) this.status.learn({ pending });
-    this.unanswered.noteSoon(pending);
-    for (const result of results) this.world.tell({ kind: "result", ...result });
-    for (const one of turned) this.world.tell({ kind: "turned", turned: one });
+    if (pending !== this.status.facts.pending) this.status.update({ pending });
+    this.unanswered.saveSoon(pending);
+    for (const result of results) this.deps.toPage({ kind: "result", ...result });
+    for (const turned of changedReplies) this.deps.toPage({ kind: "turned", turned });
   }
 
   /** What the next load of this tab has to repeat. */
-  private get left(): Left | undefined {
-    const { nodeId, welcome } = this.status.known;
+  private get requestsToStore(): StoredRequests | undefined {
+    const { nodeId, welcome } = this.status.facts;
     if (welcome === undefined || this.session.size === 0) return undefined;
     const { page } = this.start;
     return { page, guid: welcome.guid, nodeId, ...this.session.unanswered };
   }
 
   /** Release requests to the host, unless those of an earlier page load come first. */
-  private goOn(): void {
-    const { heard, status } = this.status.known;
-    if (this.unanswered.comesFirst || !heard || status === undefined) return;
-    this.session.status(status, this.now());
+  private followHost(): void {
+    const { statusFresh, status } = this.status.facts;
+    if (this.unanswered.blocksNewRequests || !statusFresh || status === undefined) return;
+    this.session.followHost(status, this.now());
     this.flush();
   }
 
   private tick(late: number): void {
-    const offset = this.world.clock.wall() - this.now();
-    if (Math.abs(offset - this.offset + late) > LEAP_MS) this.probe();
-    this.offset = offset;
+    const offset = this.deps.clock.wall() - this.now();
+    if (Math.abs(offset - this.clockOffset + late) > CLOCK_JUMP_MS) this.probe();
+    this.clockOffset = offset;
     this.session.tick(this.now());
     this.unanswered.tick();
     this.standby?.tick();

@@ -17,7 +17,7 @@ export const DIAL_MS = 5_000;
  * from the fourth time on a new socket asks sooner. Firefox also counts a socket that has waited
  * for 20 s as failed, and delays the next ones more and more (see `Origin` in client/targets.ts).
  */
-export const KEEP_MS = 12_000;
+export const CONNECTING_MS = 12_000;
 
 /** If an address does not answer, the next one is tried in parallel after this: ten round trips. */
 export const DIAL_NEXT_MS = 150;
@@ -81,28 +81,28 @@ export const STABLE_MS = 5_000;
 export const BUSY_MS = 1_000;
 
 /** How often the runtime checks pending requests and an unsettled connection. */
-export const WATCH_MS = 1_000;
+export const TICK_MS = 1_000;
 
 /** How often an idle page checks for clock jumps. A hidden one probes when it is shown instead. */
-export const IDLE_WATCH_MS = 5_000;
+export const IDLE_TICK_MS = 5_000;
 
 /** All pages reconnect to a restarted bridge within this time: see RETRY_CAP_MS. */
-export const RETURN_MS = 5_000;
+export const RECONNECTED_MS = 5_000;
 
 /** A wall clock jump this large means that the device has slept, or its clock was set. */
-export const LEAP_MS = 3_000;
+export const CLOCK_JUMP_MS = 3_000;
 
 /** A request that has waited this long is repeated, even if nothing suggests that it was lost. */
 export const REPEAT_MS = 5_000;
 
 /** A request is saved in the tab's storage after this long. Most are answered by then. */
-export const NOTE_MS = 200;
+export const SAVE_REQUEST_MS = 200;
 
 /**
  * While there is a host, a page's requests wait this long for those of the previous page load,
  * which need one round trip. If those cannot get through, the new ones must not wait for ever.
  */
-export const ORDER_MS = 5_000;
+export const EARLIER_REQUESTS_MS = 5_000;
 
 /** How long the connection may be down before the page says so: most reconnects are quicker. */
 export const OFFLINE_MS = 750;
@@ -117,7 +117,7 @@ export const TAKING_OVER_MS = 150;
 export const NO_BRIDGE_MS = 500;
 
 /** A bridge with another history adopts ours within this time, if at all. */
-export const MEET_MS = 3_000;
+export const EPOCH_MERGE_MS = 3_000;
 
 /** How long a stopping node may take to hand in. It needs a few milliseconds, unless it hangs. */
 export const HAND_IN_MS = 2_000;
@@ -126,13 +126,13 @@ export const HAND_IN_MS = 2_000;
  * A hand-in is also sent to the next bridge, unless its socket has lasted this long after it. It may
  * be the only copy, and a dead socket takes seconds to notice.
  */
-export const HANDED_MS = 30_000;
+export const REPEAT_HAND_IN_MS = 30_000;
 
 /**
  * How long a member does not follow another history after its group was last seen working without a
  * bridge. An election without one takes two or three seconds, also when a laptop vanishes.
  */
-export const HOLD_MS = 10_000;
+export const KEEP_EPOCH_MS = 10_000;
 
 /**
  * How long there may be no quorum before the page says so. An app that continues without one has
@@ -145,10 +145,10 @@ export const REBOOT_BASE_MS = 500;
 export const REBOOT_CAP_MS = 30_000;
 
 /** How often a node worker is asked whether it is alive. */
-export const PULSE_MS = 5_000;
+export const LIVENESS_MS = 5_000;
 
 /** A node worker that has not answered for this long hangs. A phone needs 2 s to restore 4 MiB. */
-export const PULSE_LIMIT_MS = 15_000;
+export const LIVENESS_LIMIT_MS = 15_000;
 
 /** After this many crashes within CRASHES_MS the tab no longer tries to run a replica. */
 export const CRASHES = 3;
@@ -236,7 +236,7 @@ export const PROBE_MS = 250;
  * For this long after losing its bridge, a tab keeps asking whether the host is alive: when a
  * laptop shuts down or runs out of power, its processes end one after the other within this time.
  */
-export const DOUBT_MS = 1_000;
+export const PROBE_HOST_MS = 1_000;
 
 /** How often a channel is checked until it is open, and how soon after a change all of them are. */
 export const OPENING_TICK_MS = 100;

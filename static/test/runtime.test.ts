@@ -9,7 +9,7 @@ import type { FtwebStatus } from "../src/protocol/page-status";
 import type { Json } from "../src/protocol/json";
 import type { NodeWorker } from "../src/tab/node";
 import { Standby } from "../src/tab/standby";
-import { Runtime, type World } from "../src/runtime";
+import { Runtime, type RuntimeDependencies } from "../src/runtime";
 import { Bridge, openSocket, pageOf, STATUS, WELCOME, type Peer } from "./support/bridge";
 import { fastClock, ManualClock } from "./support/clock";
 import { until } from "./support/until";
@@ -80,7 +80,7 @@ interface Running {
 /** A running net worker whose clock runs four times as fast. */
 async function running(
   t: TestContext,
-  world: Partial<World> = {},
+  deps: Partial<RuntimeDependencies> = {},
   start: Partial<Extract<PageToNet, { kind: "start" }>> = {},
 ): Promise<Running> {
   const bridge = await Bridge.start();
@@ -90,9 +90,9 @@ async function running(
       clock: fastClock(4),
       openSocket,
       spawnNode: spawnThread,
-      tell: (message) => page.tell(message),
+      toPage: (message) => page.tell(message),
       loadStandby: (loaded) => loaded(Standby),
-      ...world,
+      ...deps,
     },
     {
       kind: "start",
@@ -109,7 +109,7 @@ async function running(
     },
   );
   t.after(async () => {
-    runtime.hear({ kind: "close" });
+    runtime.handlePageMessage({ kind: "close" });
     await bridge.stop();
   });
   return { bridge, page, runtime };
@@ -118,10 +118,10 @@ async function running(
 /** Welcomed, with a host and a client session. */
 async function joined(
   t: TestContext,
-  world: Partial<World> = {},
+  deps: Partial<RuntimeDependencies> = {},
   welcome: object = {},
 ): Promise<Running & { peer: Peer }> {
-  const all = await running(t, world);
+  const all = await running(t, deps);
   const peer = await all.bridge.accept();
   await peer.welcome(welcome);
   peer.say(STATUS);
@@ -136,7 +136,7 @@ function request(id: number, payload: Json): Exclude<PageToNet, { kind: "start" 
 
 test("a request, its reply, and the status on the way", async (t) => {
   const { page, runtime, peer } = await joined(t);
-  runtime.hear(request(1, { choice: "B" }));
+  runtime.handlePageMessage(request(1, { choice: "B" }));
   const { proof, ...sent } = await peer.next();
   assert.equal(pageOf({ proof }), PAGE);
   assert.deepEqual(sent, {
@@ -162,18 +162,18 @@ test("a presenter's page never sends its secrets to a bridge", async (t) => {
   peer.say(STATUS);
   heard.push(await peer.expect("open_session"));
   peer.say({ type: "session", session: 7 });
-  runtime.hear(request(1, "next question"));
+  runtime.handlePageMessage(request(1, "next question"));
   heard.push(await peer.expect("request"));
   assert.ok(!JSON.stringify(heard).includes("secret"), JSON.stringify(heard));
 });
 
 test("votes sent while the bridge restarts are delivered when it is back", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
-  runtime.hear(request(1, "before"));
+  runtime.handlePageMessage(request(1, "before"));
   await peer.expect("request");
   peer.socket.terminate();
   await until(() => page.status?.bridge === null, "the loss");
-  runtime.hear(request(2, "during"));
+  runtime.handlePageMessage(request(2, "during"));
   const again = await bridge.accept();
   await again.welcome();
   again.say({ ...STATUS, host: null });
@@ -196,7 +196,7 @@ test("another server at the same address: nothing of the old one is carried over
   const { bridge, page, runtime, peer } = await joined(t);
   peer.say({ type: "state", epoch: 3, index: 40, value: { old: true } });
   peer.say({ type: "message", index: 39, position: 0, payload: "old" });
-  runtime.hear(request(1, "sent"));
+  runtime.handlePageMessage(request(1, "sent"));
   await peer.expect("request");
   await until(() => page.of("message").length === 1, "the message");
   peer.socket.close();
@@ -222,7 +222,7 @@ test("with trusted hosting, a node boots only after its device is admitted", asy
   const helper = { device_id: WELCOME.device_id, number: 1 };
   peer.say({ ...STATUS, helpers: [helper] });
   await until(() => page.status?.helpers?.[0]?.trusted === false, "the status");
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   assert.equal(spawned, 0);
   assert.equal(page.of("replica").length, 0);
   peer.say({ ...STATUS, helpers: [{ ...helper, trusted: true }] });
@@ -275,14 +275,14 @@ test("a page seals to the same presenters, whatever bridges say later", async (t
 test("a node boots after the paint, is announced, and answers the bridge", async (t) => {
   const { page, runtime, peer } = await joined(t);
   assert.equal(page.status?.ready, false);
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   const up = await peer.expect("node_up");
   assert.equal(page.status?.nodeId, up["node_id"]);
   assert.equal(page.status?.ready, true);
   const source = { client_id: "c9", device_id: "d9" };
   peer.say({ type: "forward", epoch: 1, term: 1, source, session: 8, serial: 1, payload: "run" });
   await peer.expect("raft");
-  runtime.hear({ kind: "visible", visible: false });
+  runtime.handlePageMessage({ kind: "visible", visible: false });
   assert.deepEqual(await peer.next(), {
     type: "node_update",
     node_id: up["node_id"] ?? "",
@@ -293,7 +293,7 @@ test("a node boots after the paint, is announced, and answers the bridge", async
 test("no node boots before the invitation", async (t) => {
   const { page, runtime, peer } = await joined(t);
   peer.invites = false;
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   await until(() => peer.volunteers.length === 1, "the volunteer");
   assert.deepEqual([page.status?.standby, page.of("replica")], ["waiting", []]);
   peer.say({ type: "invite" });
@@ -304,7 +304,7 @@ test("no node boots before the invitation", async (t) => {
 
 test("a barred device neither volunteers nor follows an invitation", async (t) => {
   const { page, runtime, peer } = await joined(t);
-  runtime.hear({ kind: "painted", barred: true });
+  runtime.handlePageMessage({ kind: "painted", barred: true });
   peer.say({ type: "invite" }, { type: "ping", n: 1 });
   await peer.expect("pong");
   assert.deepEqual([peer.volunteers, page.of("replica")], [[], []]);
@@ -313,7 +313,7 @@ test("a barred device neither volunteers nor follows an invitation", async (t) =
 
 test("a handler that hangs takes its worker with it, and a new node comes", async (t) => {
   const { page, runtime, peer } = await joined(t);
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   const up = await peer.expect("node_up");
   const source = { client_id: "c9", device_id: "d9" };
   const forward = { type: "forward", epoch: 1, term: 1, source, session: 8, serial: 2 };
@@ -336,7 +336,7 @@ test("a handler that hangs takes its worker with it, and a new node comes", asyn
 
 test("a node that ended while the bridge was down is reported later", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   const up = await peer.expect("node_up");
   await until(() => page.status?.ready === true, "the node");
   const source = { client_id: "c9", device_id: "d9" };
@@ -356,7 +356,7 @@ test("a node that ended while the bridge was down is reported later", async (t) 
 test("a taken node id starts a new node and leaves no error in the status", async (t) => {
   const warned = t.mock.method(console, "warn", () => undefined);
   const { page, runtime, peer } = await joined(t);
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   const up = await peer.expect("node_up");
   peer.say({ type: "error", code: "node_id_in_use", message: "Taken.", fatal: false });
   const down = await peer.expect("node_down");
@@ -384,17 +384,17 @@ test("the presenter's join address follows the laptop's new address", async (t) 
 
 test("leaving: the node goes down, goodbye, closed; coming back joins with the same client", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   const up = await peer.expect("node_up");
-  runtime.hear(request(1, "kept"));
+  runtime.handlePageMessage(request(1, "kept"));
   await peer.expect("request");
-  runtime.hear({ kind: "leave" });
+  runtime.handlePageMessage({ kind: "leave" });
   const down = await peer.expect("node_down");
   assert.deepEqual([down["node_id"], down["reason"]], [up["node_id"], "leaving"]);
   await peer.expect("bye");
   assert.equal(await peer.closed, 1000);
   assert.equal(page.status?.nodeId, null);
-  runtime.hear({ kind: "return", visible: true, unanswered: "" });
+  runtime.handlePageMessage({ kind: "return", visible: true, unanswered: "" });
   const again = await bridge.accept();
   const hello = await again.welcome();
   assert.equal(pageOf(hello), PAGE);
@@ -413,10 +413,10 @@ const QUIET = { limits: { ...WELCOME.limits, ping_seconds: 1_000_000 } };
 test("a page that is shown again, or on another network, probes its link", async (t) => {
   const { runtime, peer } = await joined(t, {}, QUIET);
   await until(() => peer.pings === 1, "the first ping");
-  runtime.hear({ kind: "visible", visible: false });
-  runtime.hear({ kind: "visible", visible: true });
+  runtime.handlePageMessage({ kind: "visible", visible: false });
+  runtime.handlePageMessage({ kind: "visible", visible: true });
   await until(() => peer.pings === 2, "a ping for being shown");
-  runtime.hear({ kind: "probe" });
+  runtime.handlePageMessage({ kind: "probe" });
   await until(() => peer.pings === 3, "a ping for the network");
 });
 
@@ -424,8 +424,8 @@ test("an idle hidden page has only its ping timer", async (t) => {
   const clock = new ManualClock();
   const { runtime, peer } = await joined(t, { clock }, QUIET);
   peer.invites = false;
-  runtime.hear({ kind: "painted" });
-  runtime.hear({ kind: "visible", visible: false });
+  runtime.handlePageMessage({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "visible", visible: false });
   peer.say({ type: "ping", n: 1 });
   await peer.expect("pong");
   clock.pass(60_000);
@@ -446,7 +446,7 @@ test("a clock jump, as after a sleep, probes the link", async (t) => {
 
 test("a request that got lost on the way is repeated", async (t) => {
   const { runtime, peer } = await joined(t);
-  runtime.hear(request(1, "lost"));
+  runtime.handlePageMessage(request(1, "lost"));
   const first = await peer.expect("request");
   assert.deepEqual(await peer.expect("request"), first);
 });
@@ -460,7 +460,7 @@ test("consensus frames are dropped while the socket is choked, requests are not"
       return socket;
     },
   });
-  runtime.hear({ kind: "painted" });
+  runtime.handlePageMessage({ kind: "painted" });
   await peer.expect("node_up");
   choked = true;
   const source = { client_id: "c9", device_id: "d9" };
@@ -470,7 +470,7 @@ test("consensus frames are dropped while the socket is choked, requests are not"
   peer.say({ ...forward, serial: 2, payload: "hang" });
   const down = await peer.expect("node_down");
   assert.equal(down["reason"], "stuck");
-  runtime.hear(request(1, "vote"));
+  runtime.handlePageMessage(request(1, "vote"));
   let frame = await peer.next();
   if (frame.type === "node_up") frame = await peer.next();
   assert.equal(frame.type, "request");
@@ -479,7 +479,7 @@ test("consensus frames are dropped while the socket is choked, requests are not"
 
 test("a token refused after a reconnect ends the connection and its pending requests", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
-  runtime.hear(request(1, "waiting"));
+  runtime.handlePageMessage(request(1, "waiting"));
   await peer.expect("request");
   peer.socket.close();
   const again = await bridge.accept();
@@ -488,7 +488,7 @@ test("a token refused after a reconnect ends the connection and its pending requ
   await until(() => page.of("refused").length === 1, "the refusal");
   assert.equal(page.status?.state, "offline");
   assert.equal(page.status?.text, "Scan the QR code again.");
-  runtime.hear(request(2, "late"));
+  runtime.handlePageMessage(request(2, "late"));
   assert.equal(page.results, "1=bad_token 2=closed");
 });
 
@@ -502,10 +502,10 @@ async function bothOf(bridge: Bridge): Promise<{ readonly old: Peer; readonly ow
 
 test("a vote that a discarded page left unanswered is repeated by the next one, before its own", async (t) => {
   const first = await joined(t);
-  first.runtime.hear(request(1, "first"));
+  first.runtime.handlePageMessage(request(1, "first"));
   await first.peer.expect("request");
   first.peer.socket.terminate();
-  first.runtime.hear(request(2, "offline"));
+  first.runtime.handlePageMessage(request(2, "offline"));
   await until(() => (first.page.of("unanswered").at(-1)?.unanswered ?? "").includes("offline"));
   const unanswered = first.page.of("unanswered").at(-1)?.unanswered ?? "";
 
@@ -513,7 +513,7 @@ test("a vote that a discarded page left unanswered is repeated by the next one, 
   const { old, own } = await bothOf(bridge);
   own.say(STATUS);
   await until(() => page.status?.hostId === "n1", "the status");
-  runtime.hear(request(1, "newer"));
+  runtime.handlePageMessage(request(1, "newer"));
   old.say(STATUS);
   const repeated = [await old.expect("request"), await old.expect("request")];
   assert.deepEqual(
@@ -539,9 +539,9 @@ test("a withdrawn request is not left to the next page", async (t) => {
   const left = (): string => page.of("unanswered").at(-1)?.unanswered ?? "";
   peer.socket.terminate();
   await until(() => page.status?.bridge === null, "the loss");
-  runtime.hear(request(1, "hasty"));
+  runtime.handlePageMessage(request(1, "hasty"));
   await until(() => left().includes("hasty"), "it is noted");
-  runtime.hear({ kind: "abort", id: 1 });
+  runtime.handlePageMessage({ kind: "abort", id: 1 });
   assert.deepEqual([page.results, left()], ["1=withdrawn", ""]);
 });
 
@@ -550,7 +550,7 @@ test("a previous page that is still alive keeps its requests", async (t) => {
   const start = { page: NEXT, unanswered: JSON.stringify(left) };
   const { bridge, runtime } = await running(t, {}, start);
   const { old, own } = await bothOf(bridge);
-  runtime.hear(request(1, "newer"));
+  runtime.handlePageMessage(request(1, "newer"));
   own.say(STATUS);
   old.socket.close(4000);
   await own.expect("open_session");

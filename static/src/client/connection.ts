@@ -42,7 +42,7 @@ export type Answer<Requests, Type extends keyof Requests> = unknown extends Requ
  *
  * @internal
  */
-export interface Port {
+export interface WorkerPort {
   postMessage(message: PageToNet): void;
   /** Loads the sealing script on first use. */
   sealer(): Promise<Sealer>;
@@ -60,7 +60,7 @@ class Subscribers<T> {
     return () => void this.all.delete(subscription);
   }
 
-  tell(value: T): void {
+  notify(value: T): void {
     for (const subscriber of this.all) callSafely(subscriber, value);
   }
 }
@@ -86,17 +86,17 @@ export interface Outcome {
   readonly before: { readonly reply: Json; readonly error: RequestError | null };
 }
 
-interface Waiting {
-  readonly asker: object;
+interface PendingReply {
+  readonly owner: object;
   resolve(reply: Json): void;
   reject(error: RequestError): void;
 }
 
 /** What the connections of a page share. */
-class Line {
+class SharedConnection {
   readonly connections = new Set<object>();
   readonly state = new StateCopy();
-  readonly waiting = new Map<number, Waiting>();
+  readonly waiting = new Map<number, PendingReply>();
   readonly receivers = new Subscribers<Json>();
   readonly stateWatchers = new Subscribers<Json>();
   readonly statusWatchers = new Subscribers<FtwebStatus>();
@@ -105,7 +105,7 @@ class Line {
   private chosenJoinUrl: string | undefined;
 
   constructor(
-    readonly port: Port,
+    readonly port: WorkerPort,
     public welcome: Welcome,
     public status: FtwebStatus,
   ) {}
@@ -124,7 +124,7 @@ class Line {
   nextJoinUrl(): void {
     const urls = this.joinUrls;
     this.chosenJoinUrl = urls[(urls.indexOf(this.joinUrl) + 1) % urls.length];
-    this.statusWatchers.tell(this.status);
+    this.statusWatchers.notify(this.status);
   }
 
   connect(): Connection {
@@ -133,29 +133,29 @@ class Line {
     return connection;
   }
 
-  hear(message: NetToPage): void {
+  handleWorkerMessage(message: NetToPage): void {
     switch (message.kind) {
       case "welcome": {
         const { joinUrl } = this;
         this.welcome = message.welcome;
         if (message.another) this.state.reset();
         // The join URL is shown with the status, so notify even if the status is the same.
-        if (this.joinUrl !== joinUrl) this.statusWatchers.tell(this.status);
+        if (this.joinUrl !== joinUrl) this.statusWatchers.notify(this.status);
         break;
       }
       case "status":
         this.status = message.status;
-        this.statusWatchers.tell(message.status);
+        this.statusWatchers.notify(message.status);
         break;
       case "stream": {
-        const outcome = this.state.take(message.frame);
+        const outcome = this.state.apply(message.frame);
         const { value } = this.state;
         if (outcome === "gap") this.port.postMessage({ kind: "resync" });
-        if (outcome === "changed" && value !== undefined) this.stateWatchers.tell(value);
+        if (outcome === "changed" && value !== undefined) this.stateWatchers.notify(value);
         break;
       }
       case "message":
-        this.receivers.tell(message.payload);
+        this.receivers.notify(message.payload);
         break;
       case "result": {
         const waiting = this.waiting.get(message.id);
@@ -166,7 +166,7 @@ class Line {
       }
       case "turned": {
         const { request, reply, error, before } = message.turned;
-        this.outcomeWatchers.tell({
+        this.outcomeWatchers.notify({
           request,
           reply,
           error: toError(error),
@@ -193,48 +193,48 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
   private readonly subscriptions = new Set<Unsubscribe>();
 
   /** @internal */
-  constructor(private readonly line: Line) {}
+  constructor(private readonly shared: SharedConnection) {}
 
   get clientId(): string {
-    return this.line.welcome.client_id;
+    return this.shared.welcome.client_id;
   }
 
   get deviceId(): string {
-    return this.line.welcome.device_id;
+    return this.shared.welcome.device_id;
   }
 
   get presenter(): boolean {
-    return this.line.welcome.presenter;
+    return this.shared.welcome.presenter;
   }
 
   /** The published server's name. */
   get name(): string {
-    return this.line.welcome.name;
+    return this.shared.welcome.name;
   }
 
   /** The URL that phones open, with the token. Empty unless this is a presenter. */
   get joinUrl(): string {
-    return this.line.joinUrl;
+    return this.shared.joinUrl;
   }
 
   /** A join URL for each network that the laptop is on, the likeliest first. */
   get joinUrls(): readonly string[] {
-    return this.line.joinUrls;
+    return this.shared.joinUrls;
   }
 
   /** The code that people can type instead of the token. Empty unless this is a presenter. */
   get joinCode(): string {
-    return this.line.welcome.join_code;
+    return this.shared.welcome.join_code;
   }
 
   /** This page with the presenter's token, for the presenter's own phone; empty for all others. */
   get presenterUrl(): string {
-    return this.joinUrl && new URL(this.line.port.presenterPath(), this.joinUrl).href;
+    return this.joinUrl && new URL(this.shared.port.presenterPath(), this.joinUrl).href;
   }
 
   /** Switch `joinUrl` to the next of `joinUrls` for the whole page, if phones cannot open it. */
   nextJoinUrl(): void {
-    this.line.nextJoinUrl();
+    this.shared.nextJoinUrl();
   }
 
   /**
@@ -242,16 +242,16 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    * enough of them are back. Does nothing while there is a quorum, or unless this is a presenter.
    */
   continueWithoutThem(): void {
-    this.line.port.postMessage({ kind: "continue" });
+    this.shared.port.postMessage({ kind: "continue" });
   }
 
   /** The latest state, frozen; undefined until the first one arrives. */
   get state(): State | undefined {
-    return this.line.state.value as State | undefined;
+    return this.shared.state.value as State | undefined;
   }
 
   status(): FtwebStatus {
-    return this.line.status;
+    return this.shared.status;
   }
 
   /**
@@ -267,15 +267,15 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     payload: Payload<Requests, Type>,
     { signal }: { readonly signal?: AbortSignal } = {},
   ): Promise<Answer<Requests, Type>> {
-    const { line } = this;
+    const { shared } = this;
     return new Promise<Json>((resolve, reject) => {
-      if (!line.connections.has(this)) throw closed();
+      if (!shared.connections.has(this)) throw closed();
       if (signal?.aborted === true) throw new RequestError("withdrawn", "The signal was aborted.");
-      const id = ++line.lastId;
-      const checked = toPayload(payload, line.welcome.limits);
-      line.waiting.set(id, { asker: this, resolve, reject });
-      line.port.postMessage({ kind: "request", id, payload: checked });
-      signal?.addEventListener("abort", () => line.port.postMessage({ kind: "abort", id }));
+      const id = ++shared.lastId;
+      const checked = toPayload(payload, shared.welcome.limits);
+      shared.waiting.set(id, { owner: this, resolve, reject });
+      shared.port.postMessage({ kind: "request", id, payload: checked });
+      signal?.addEventListener("abort", () => shared.port.postMessage({ kind: "abort", id }));
     }) as Promise<Answer<Requests, Type>>;
   }
 
@@ -286,7 +286,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    * @throws RequestError - the value cannot be sent, or the key is not that device's.
    */
   async seal(value: unknown, to?: Addressee): Promise<string> {
-    const { welcome, port } = this.line;
+    const { welcome, port } = this.shared;
     const checked = toPayload(value, welcome.limits); // copy now: the caller may change it later
     const sealer = await port.sealer();
     return sealer.seal(checked, to ?? welcome.sealing_key);
@@ -299,30 +299,30 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    * @throws RequestError - `bad_seal`: it was sealed for somebody else, or damaged.
    */
   open(sealed: string): Promise<Json> {
-    return this.line.port.sealer().then((sealer) => sealer.open(sealed));
+    return this.shared.port.sealer().then((sealer) => sealer.open(sealed));
   }
 
   /** This device's public key (64 hex digits), which others need to seal values for it. */
   sealingKey(): Promise<string> {
-    return this.line.port.sealer().then(({ key }) => key);
+    return this.shared.port.sealer().then(({ key }) => key);
   }
 
   /** Call `receiver` with each message that the server sends. */
   onReceive(receiver: (message: Message) => void): Unsubscribe {
-    return this.subscribe(this.line.receivers, receiver as (message: Json) => void);
+    return this.subscribe(this.shared.receivers, receiver as (message: Json) => void);
   }
 
   /** Call `watcher` with the state, now if there is one, and after each change. */
   onState(watcher: (state: State) => void): Unsubscribe {
-    const unsubscribe = this.subscribe(this.line.stateWatchers, watcher as (state: Json) => void);
+    const unsubscribe = this.subscribe(this.shared.stateWatchers, watcher as (state: Json) => void);
     if (this.state !== undefined) callSafely(watcher, this.state);
     return unsubscribe;
   }
 
   /** Call `watcher` with the status, now and after each change. */
   onStatus(watcher: (status: FtwebStatus) => void): Unsubscribe {
-    const unsubscribe = this.subscribe(this.line.statusWatchers, watcher);
-    callSafely(watcher, this.line.status);
+    const unsubscribe = this.subscribe(this.shared.statusWatchers, watcher);
+    callSafely(watcher, this.shared.status);
     return unsubscribe;
   }
 
@@ -331,7 +331,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    * merges again.
    */
   onOutcome(listener: (outcome: Outcome) => void): Unsubscribe {
-    return this.subscribe(this.line.outcomeWatchers, listener);
+    return this.subscribe(this.shared.outcomeWatchers, listener);
   }
 
   /**
@@ -339,11 +339,11 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    * The page leaves with its last connection.
    */
   close(): void {
-    const { connections, waiting, port } = this.line;
+    const { connections, waiting, port } = this.shared;
     for (const unsubscribe of this.subscriptions) unsubscribe();
     if (!connections.delete(this)) return;
     for (const [id, one] of waiting) {
-      if (one.asker !== this) continue;
+      if (one.owner !== this) continue;
       waiting.delete(id);
       one.reject(closed());
     }
@@ -377,11 +377,11 @@ function toError(failure: Failure | null): RequestError | null {
 }
 
 /** @internal */
-export interface Joining {
+export interface Connector {
   /** Each caller gets its own connection. */
   readonly connect: () => Promise<Connection>;
   /** Handles a message from the net worker. */
-  readonly hear: (message: NetToPage) => void;
+  readonly handleWorkerMessage: (message: NetToPage) => void;
 }
 
 /**
@@ -389,24 +389,24 @@ export interface Joining {
  *
  * @internal
  */
-export function joining(port: Port, initial: FtwebStatus): Joining {
-  let line: Line | undefined;
+export function createConnector(port: WorkerPort, initial: FtwebStatus): Connector {
+  let shared: SharedConnection | undefined;
   let status = initial;
   let asking: { resolve(connection: Connection): void; reject(error: ConnectError): void }[] = [];
   return {
     connect: () =>
       new Promise((resolve, reject) => {
-        if (line === undefined) asking.push({ resolve, reject });
-        else resolve(line.connect());
+        if (shared === undefined) asking.push({ resolve, reject });
+        else resolve(shared.connect());
       }),
-    hear(message) {
-      if (line !== undefined) {
-        line.hear(message);
+    handleWorkerMessage(message) {
+      if (shared !== undefined) {
+        shared.handleWorkerMessage(message);
       } else if (message.kind === "status") {
         status = message.status;
       } else if (message.kind === "welcome") {
-        line = new Line(port, message.welcome, status);
-        for (const one of asking) one.resolve(line.connect());
+        shared = new SharedConnection(port, message.welcome, status);
+        for (const one of asking) one.resolve(shared.connect());
         asking = [];
       } else if (message.kind === "refused") {
         const { code, message: text } = message;

@@ -11,15 +11,15 @@
  * - A socket that is still connecting is kept for the next round, which opens no second one to the
  *   same target. On bad Wi-Fi, or at a busy bridge, a new attempt would start over what the old
  *   one had almost finished. The socket is taken whenever it opens.
- * - After KEEP_MS it is replaced. `afresh` replaces all but the newest, since the device may have
- *   slept, and a socket from before that never opens.
+ * - After CONNECTING_MS it is replaced. `dropStaleAttempts` replaces all but the newest, since the
+ *   device may have slept, and a socket from before that never opens.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";
 import type { Socket, Target } from "./targets";
-import { DIAL_MS, DIAL_NEXT_MS, KEEP_MS, SPREAD_MS, SUSPECT_MS } from "../timing";
+import { DIAL_MS, DIAL_NEXT_MS, CONNECTING_MS, SPREAD_MS, SUSPECT_MS } from "../timing";
 
-export interface Dialed {
+export interface DialerEvents {
   opened(socket: Socket, target: Target): void;
   failed(): void;
 }
@@ -28,7 +28,7 @@ export interface Dialed {
 interface Attempt {
   readonly socket: Socket;
   readonly begun: number;
-  /** Cancels its KEEP_MS timer. */
+  /** Cancels its CONNECTING_MS timer. */
   readonly cancel: Cancel;
 }
 
@@ -44,7 +44,7 @@ export class Dialer {
 
   constructor(
     private readonly clock: Clock,
-    private readonly events: Dialed,
+    private readonly events: DialerEvents,
   ) {}
 
   get dialing(): boolean {
@@ -57,21 +57,21 @@ export class Dialer {
     this.round = new Set();
     this.begun = 0;
     this.spreadUntil = this.clock.now() + this.clock.random() * SPREAD_MS;
-    this.next();
+    this.dialNext();
   }
 
   /** Drop all but the most recent attempts. */
-  afresh(): void {
+  dropStaleAttempts(): void {
     const now = this.clock.now();
     for (const [name, { begun }] of this.attempts) {
-      if (now - begun > SUSPECT_MS) this.forget(name);
+      if (now - begun > SUSPECT_MS) this.closeAttempt(name);
     }
   }
 
   /** Give up all attempts. */
   stop(): void {
     this.endRound();
-    for (const name of this.attempts.keys()) this.forget(name);
+    for (const name of this.attempts.keys()) this.closeAttempt(name);
   }
 
   private endRound(): void {
@@ -81,7 +81,7 @@ export class Dialer {
     this.round = undefined;
   }
 
-  private next(): void {
+  private dialNext(): void {
     this.cancel();
     const target = this.waiting.shift();
     if (target === undefined) {
@@ -89,23 +89,23 @@ export class Dialer {
       return;
     }
     this.begun += 1;
-    const wait = this.waiting.length > 0 ? Math.max(DIAL_NEXT_MS, this.spread()) : DIAL_MS;
-    this.cancel = this.clock.after(wait, () => this.next());
+    const wait = this.waiting.length > 0 ? Math.max(DIAL_NEXT_MS, this.jitterLeft()) : DIAL_MS;
+    this.cancel = this.clock.after(wait, () => this.dialNext());
     this.round?.add(target.name);
     if (this.attempts.has(target.name)) return;
     let socket: Socket;
     try {
       socket = target.open();
     } catch {
-      this.over(target.name);
+      this.attemptFailed(target.name);
       return;
     }
     this.attempts.set(target.name, {
       socket,
       begun: this.clock.now(),
-      cancel: this.clock.after(KEEP_MS, () => {
-        this.forget(target.name);
-        this.over(target.name);
+      cancel: this.clock.after(CONNECTING_MS, () => {
+        this.closeAttempt(target.name);
+        this.attemptFailed(target.name);
       }),
     });
     socket.onopen = () => {
@@ -116,24 +116,24 @@ export class Dialer {
       this.events.opened(socket, target);
     };
     socket.onclose = () => {
-      this.forget(target.name);
-      this.over(target.name);
+      this.closeAttempt(target.name);
+      this.attemptFailed(target.name);
     };
   }
 
   /** An attempt has failed. */
-  private over(name: string): void {
+  private attemptFailed(name: string): void {
     if (this.round?.delete(name) !== true) return;
     if (this.waiting.length > 0) {
       this.cancel();
-      this.cancel = this.clock.after(this.spread(), () => this.next());
+      this.cancel = this.clock.after(this.jitterLeft(), () => this.dialNext());
     } else if (this.round.size === 0) {
       this.fail();
     }
   }
 
   /** The remaining jitter delay. */
-  private spread(): number {
+  private jitterLeft(): number {
     return this.begun > 1 ? 0 : Math.max(0, this.spreadUntil - this.clock.now());
   }
 
@@ -142,7 +142,7 @@ export class Dialer {
     this.events.failed();
   }
 
-  private forget(name: string): void {
+  private closeAttempt(name: string): void {
     const attempt = this.attempts.get(name);
     if (attempt === undefined) return;
     this.attempts.delete(name);

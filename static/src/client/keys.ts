@@ -23,7 +23,7 @@ export function randomKey(): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
-export interface Place {
+export interface TokenSources {
   readonly fragment: string;
   readonly path: string;
   /** In lookup order. */
@@ -53,7 +53,7 @@ function keptKey(store: Store, name: string): string {
 }
 
 /** Find this page's tokens: from the app, else from the URL, else from storage. */
-export function findTokens(place: Place, given: Tokens): Tokens {
+export function findTokens(place: TokenSources, given: Tokens): Tokens {
   const fragment = new URLSearchParams(place.fragment.replace(/^#/, ""));
   const find = (name: "join" | "presenter"): string | undefined => {
     const fresh = given[name] ?? fragment.get(name) ?? "";
@@ -71,7 +71,7 @@ export function findTokens(place: Place, given: Tokens): Tokens {
 }
 
 /** Forget a refused token, so that the next page does not try it again. */
-export function forgetToken(place: Place, token: string): void {
+export function forgetToken(place: TokenSources, token: string): void {
   for (const name of ["join", "presenter"] as const) {
     const key = storedAs(name, place);
     for (const store of place.stores) {
@@ -81,7 +81,7 @@ export function forgetToken(place: Place, token: string): void {
 }
 
 /** Store the token from the presenter's join URL, so that this browser can join as a voter too. */
-export function keepJoinToken(place: Place, joinUrl: string): void {
+export function keepJoinToken(place: TokenSources, joinUrl: string): void {
   const token = new URLSearchParams(joinUrl.split("#")[1] ?? "").get("join");
   if (token === null) return;
   for (const store of place.stores) store.setItem("ftweb.join", token);
@@ -94,6 +94,6 @@ export function withoutToken(fragment: string, name: keyof Tokens): string {
   return rest === "" ? "" : `#${rest}`;
 }
 
-function storedAs(name: "join" | "presenter", place: Place): string {
+function storedAs(name: "join" | "presenter", place: TokenSources): string {
   return name === "join" ? "ftweb.join" : `ftweb.presenter:${place.path}`;
 }

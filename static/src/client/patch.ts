@@ -25,7 +25,7 @@ export type Operation = Readonly<Record<string, Json>>;
  * @throws PatchError - an operation is malformed or its path does not exist; nothing is applied.
  */
 export function applyPatch(document: Json, patch: readonly Operation[]): Json {
-  const fresh = new Fresh();
+  const fresh = new CopyOnWrite();
   return freeze(patch.reduce((value, operation) => fresh.apply(value, operation), document));
 }
 
@@ -39,7 +39,7 @@ export function freeze(value: Json): Json {
 }
 
 /** Applies one patch, copying on write. */
-class Fresh {
+class CopyOnWrite {
   /** Containers that this patch created and that are not shared, so they may be mutated. */
   private made = new WeakSet();
 

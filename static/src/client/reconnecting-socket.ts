@@ -3,7 +3,7 @@
  * (targets.ts says where, dialer.ts how).
  *
  * - A socket is usable once its `welcome` arrives. Without one it is dropped after WELCOME_MS.
- * - It is pinged every `ping_seconds`, and while an answer is `expected`, after QUIET_MS of
+ * - It is pinged every `ping_seconds`, and while an answer is expected, after QUIET_MS of
  *   silence. A socket that carries the host's heartbeats needs no pings.
  * - If a bridge is silent for SUSPECT_MS after a ping, the page tries another bridge, if there is
  *   one, and after ROAM_MS a tab as well. It keeps the socket until the new one is open. After
@@ -34,7 +34,7 @@ import {
   type Sent,
   type Welcome,
 } from "../protocol/frames";
-import { isTab, type Occasion, type Socket, type Target, type Targets } from "./targets";
+import { isTab, type DialReason, type Socket, type Target, type Targets } from "./targets";
 import {
   BUSY_MS,
   LATE_MS,
@@ -54,7 +54,7 @@ import {
 const MOVE = 4002;
 
 /** Frames that the socket passes on to its owner. */
-export type Payload = Exclude<
+export type AppFrame = Exclude<
   Received,
   { type: "challenge" | "welcome" | "error" | "ping" | "pong" }
 >;
@@ -63,7 +63,7 @@ export interface ReconnectingEvents {
   /** Build the hello for a new socket. A tab sends no challenge. */
   hello(target: Target, challenge?: Challenge): Hello;
   welcomed(welcome: Welcome, target: Target): void;
-  received(frame: Payload): void;
+  received(frame: AppFrame): void;
   /** A frame for the node in this tab. */
   forNode(text: string): void;
   /** A welcomed socket was lost. `code` is the bridge's close code, if any. */
@@ -84,7 +84,7 @@ export class ReconnectingSocket {
   private busy = false;
   private openedAt = 0;
   private heardAt = 0;
-  private expects = false;
+  private expecting = false;
   private pings = 0;
   private pingedAt: number | undefined;
   private nextPing = 0;
@@ -114,9 +114,9 @@ export class ReconnectingSocket {
   }
 
   /** Set whether a frame is expected soon. */
-  expect(expected: boolean): void {
-    if (expected === this.expects) return;
-    this.expects = expected;
+  setExpecting(expected: boolean): void {
+    if (expected === this.expecting) return;
+    this.expecting = expected;
     if (this.connected && this.pingedAt === undefined) this.pingLater();
   }
 
@@ -126,7 +126,7 @@ export class ReconnectingSocket {
   }
 
   /** Milliseconds since the last frame. */
-  get quiet(): number {
+  get silentFor(): number {
     return this.clock.now() - this.heardAt;
   }
 
@@ -138,7 +138,7 @@ export class ReconnectingSocket {
   }
 
   /** Dial again because there is a new target. The current socket stays until another opens. */
-  seek(): void {
+  redial(): void {
     if (this.running) this.dial("lost");
   }
 
@@ -178,14 +178,14 @@ export class ReconnectingSocket {
     if (!this.running) return;
     if (this.connected) this.ping(true);
     else if (this.socket === undefined) {
-      this.dialer.afresh();
+      this.dialer.dropStaleAttempts();
       this.dial("lost");
     }
   }
 
-  private dial(occasion: Occasion): void {
+  private dial(reason: DialReason): void {
     if (this.socket === undefined) this.cancel();
-    this.dialer.dial(this.targets.round(occasion, this.target));
+    this.dialer.dial(this.targets.round(reason, this.target));
   }
 
   private opened(socket: Socket, target: Target): void {
@@ -261,7 +261,7 @@ export class ReconnectingSocket {
     this.busy = false;
     this.loading = { since: this.openedAt, until: "status" };
     if (this.target === undefined) return;
-    this.targets.arrived(this.target, welcome.bridge);
+    this.targets.welcomedAt(this.target, welcome.bridge);
     this.events.welcomed(welcome, this.target);
     // The first ping comes at once: consensus timing and ranking want a round trip early.
     this.ping();
@@ -278,31 +278,32 @@ export class ReconnectingSocket {
     this.events.refused(error, final);
   }
 
-  private ping(doubted = false): void {
+  private ping(probing = false): void {
     this.cancel();
     this.pings += 1;
     const now = (this.pingedAt = this.clock.now());
     const rtt = Math.round(this.rtt * 100) / 100;
     this.send({ type: "ping", n: this.pings, ...(rtt > 0 ? { rtt } : {}) });
     const { several, severalBridges } = this.targets;
-    const patience = severalBridges || doubted ? SUSPECT_MS : several ? ROAM_MS : PONG_MS;
-    this.cancel = this.clock.after(patience, () => this.judge(now + patience));
+    const patience = severalBridges || probing ? SUSPECT_MS : several ? ROAM_MS : PONG_MS;
+    this.cancel = this.clock.after(patience, () => this.pongOverdue(now + patience));
   }
 
   /** The last ping has not been answered. */
-  private judge(expected: number): void {
+  private pongOverdue(expected: number): void {
     const now = this.clock.now();
     const pingedAt = this.pingedAt ?? now;
     const roams = now - pingedAt < ROAM_MS;
     if (now - expected > LATE_MS) this.ping(expected < pingedAt + ROAM_MS);
     else if (this.heardAt > pingedAt) this.pingLater();
     else if (now - pingedAt >= PONG_MS) {
-      if (this.loads(now)) this.ping();
+      if (this.isLoadingState(now)) this.ping();
       else this.giveUp();
     } else {
-      if (!this.loads(now) && !(roams && this.dialer.dialing)) this.dial(roams ? "silent" : "gone");
+      if (!this.isLoadingState(now) && !(roams && this.dialer.dialing))
+        this.dial(roams ? "silent" : "gone");
       const due = pingedAt + (roams ? ROAM_MS : PONG_MS);
-      this.cancel = this.clock.after(due - now, () => this.judge(due));
+      this.cancel = this.clock.after(due - now, () => this.pongOverdue(due));
     }
   }
 
@@ -310,7 +311,7 @@ export class ReconnectingSocket {
     return (this.welcome?.limits.ping_seconds ?? 0) * 1000;
   }
 
-  private loads(now: number): boolean {
+  private isLoadingState(now: number): boolean {
     return this.loading !== undefined && now - this.loading.since < LOADING_MS;
   }
 
@@ -320,7 +321,7 @@ export class ReconnectingSocket {
     if (this.pingedAt !== undefined) this.nextPing = now + this.pingEvery;
     this.pingedAt = undefined;
     this.cancel();
-    const quiet = this.expects ? this.heardAt + QUIET_MS : Infinity;
+    const quiet = this.expecting ? this.heardAt + QUIET_MS : Infinity;
     const due = Math.min(this.nextPing, quiet);
     this.cancel = this.clock.after(Math.max(0, due - now), () => {
       if (this.heardAt + QUIET_MS > this.clock.now() && this.clock.now() < this.nextPing) {
@@ -334,11 +335,11 @@ export class ReconnectingSocket {
     this.drop(code);
     // Let a round continue that started while the socket was silent.
     if (this.dialer.dialing) return;
-    const occasion = code === MOVE ? "move" : "lost";
+    const reason = code === MOVE ? "move" : "lost";
     if (welcomed && this.targets.several && !this.busy && this.attempts === 0) {
       this.attempts = 1;
-      this.dial(occasion);
-    } else this.retry(occasion);
+      this.dial(reason);
+    } else this.retry(reason);
   }
 
   private drop(code?: number): void {
@@ -359,10 +360,10 @@ export class ReconnectingSocket {
     }
   }
 
-  private retry(occasion: Occasion = "again"): void {
+  private retry(reason: DialReason = "again"): void {
     if (!this.running) return;
     this.cancel();
-    this.cancel = this.clock.after(this.delay(), () => this.dial(occasion));
+    this.cancel = this.clock.after(this.delay(), () => this.dial(reason));
   }
 
   private delay(): number {

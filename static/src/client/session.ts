@@ -28,7 +28,7 @@
 
 import type { Failure, Message, Outcome, Reply, Sent, Status } from "../protocol/frames";
 import type { Json } from "../protocol/json";
-import type { Turned } from "../protocol/workers";
+import type { ChangedReply } from "../protocol/workers";
 import { PROVISIONAL_KEPT, REPEAT_MS } from "../timing";
 
 export interface Result {
@@ -46,7 +46,7 @@ interface Pending {
 }
 
 /** What another `Session` needs to repeat the unanswered requests. */
-export interface SessionLeft {
+export interface PendingRequests {
   /** Null if none was open: then nothing has been sent yet. */
   readonly session: number | null;
   readonly requests: readonly (readonly [serial: number, payload: Json])[];
@@ -65,7 +65,7 @@ export class Session {
   private expired = 0;
   private askedAt: number | undefined;
   private epoch = 0;
-  private turnedAt = 0;
+  private lastOutcomeIndex = 0;
   private readonly provisional = new Map<number, { request: Json; reply: Reply }>();
   /** "epoch term host" that requests go to; undefined while there is no host. */
   private route: string | undefined;
@@ -73,12 +73,12 @@ export class Session {
   private closed = false;
   private out: Sent[] = [];
   private results: Result[] = [];
-  private turned: Turned[] = [];
+  private changedReplies: ChangedReply[] = [];
 
-  /** @param left - the requests of an earlier page load, to repeat (unanswered.ts). */
-  constructor(left?: SessionLeft) {
-    this.session = left?.session ?? undefined;
-    for (const [serial, payload] of left?.requests ?? []) {
+  /** @param earlier - the requests of an earlier page load, to repeat (unanswered.ts). */
+  constructor(earlier?: PendingRequests) {
+    this.session = earlier?.session ?? undefined;
+    for (const [serial, payload] of earlier?.requests ?? []) {
       this.pending.set(serial, { id: serial, payload, sentAt: undefined });
       this.lastSerial = serial;
     }
@@ -89,7 +89,7 @@ export class Session {
     return this.pending.size;
   }
 
-  get unanswered(): SessionLeft {
+  get unanswered(): PendingRequests {
     const requests = Array.from(
       this.pending,
       ([serial, { payload }]) => [serial, payload] as const,
@@ -101,12 +101,16 @@ export class Session {
   drain(): {
     frames: readonly Sent[];
     results: readonly Result[];
-    turned: readonly Turned[];
+    changedReplies: readonly ChangedReply[];
   } {
-    const drained = { frames: this.out, results: this.results, turned: this.turned };
+    const drained = {
+      frames: this.out,
+      results: this.results,
+      changedReplies: this.changedReplies,
+    };
     this.out = [];
     this.results = [];
-    this.turned = [];
+    this.changedReplies = [];
     return drained;
   }
 
@@ -123,7 +127,7 @@ export class Session {
       return;
     }
     // The limit is a window of serials, not a count: replicas forget older replies.
-    if (this.lastSerial + 1 - this.lowest() >= limit) {
+    if (this.lastSerial + 1 - this.lowestSerial() >= limit) {
       this.fail(id, {
         code: "too_many_pending",
         message: `${limit} requests are unanswered, the most that are kept. Wait for replies first.`,
@@ -134,7 +138,7 @@ export class Session {
     const pending: Pending = { id, payload, sentAt: undefined };
     this.pending.set(serial, pending);
     if (this.route === undefined) return;
-    if (this.session === undefined) this.ask(now);
+    if (this.session === undefined) this.requestSession(now);
     else this.send(serial, pending, now);
   }
 
@@ -151,27 +155,27 @@ export class Session {
     }
   }
 
-  status(status: Status, now: number): void {
-    if (status.epoch > 0) this.enter(status.epoch);
+  followHost(status: Status, now: number): void {
+    if (status.epoch > 0) this.enterEpoch(status.epoch);
     const route =
       status.host === null ? undefined : `${status.epoch} ${status.term} ${status.host}`;
     if (route === this.route) return;
     this.route = route;
     if (route === undefined) return;
     // Open the session early, so that the first request needs only one commit.
-    if (this.session === undefined) this.ask(now, true);
+    if (this.session === undefined) this.requestSession(now, true);
     else this.sendAll(now);
   }
 
   /** Enter an epoch. Log indexes from different epochs cannot be compared. */
-  enter(epoch: number): void {
+  enterEpoch(epoch: number): void {
     if (epoch === this.epoch) return;
     this.epoch = epoch;
     this.expired = 0;
-    this.turnedAt = 0;
+    this.lastOutcomeIndex = 0;
   }
 
-  opened(session: number, now: number): void {
+  handleSession(session: number, now: number): void {
     // A late answer may name the expired session. A lower number may still be newer, since another
     // part of a split group may have issued the expired one.
     if (this.session !== undefined || session === this.expired) return;
@@ -180,37 +184,37 @@ export class Session {
     if (this.route !== undefined) this.sendAll(now);
   }
 
-  replied(reply: Reply, now: number): void {
+  handleReply(reply: Reply, now: number): void {
     this.refusals = 0;
     const pending = this.pending.get(reply.serial);
     if (pending === undefined) return;
     this.pending.delete(reply.serial);
     this.results.push({ id: pending.id, payload: reply.payload, error: reply.error });
-    if (reply.provisional) this.keep(reply, pending.payload);
+    if (reply.provisional) this.keepProvisional(reply, pending.payload);
     if (reply.error?.code === "session_expired" && reply.error.refusal !== true) {
       this.expire(reply.error, now);
     }
   }
 
   /** A provisional reply has changed. Outcomes may be sent again, so duplicates are dropped. */
-  outcome(outcome: Outcome, now: number): void {
-    if (outcome.index <= this.turnedAt) return;
-    this.turnedAt = outcome.index;
+  handleOutcome(outcome: Outcome, now: number): void {
+    if (outcome.index <= this.lastOutcomeIndex) return;
+    this.lastOutcomeIndex = outcome.index;
     const { serial, payload, error } = outcome;
     if (this.pending.has(serial)) {
       // The provisional reply never arrived, so this is the reply.
-      this.replied({ type: "reply", serial, payload, error, provisional: false }, now);
+      this.handleReply({ type: "reply", serial, payload, error, provisional: false }, now);
       return;
     }
     const kept = this.provisional.get(serial);
     if (kept === undefined) return;
     this.provisional.delete(serial);
     const before = { reply: kept.reply.payload, error: kept.reply.error };
-    this.turned.push({ request: kept.request, reply: payload, error, before });
+    this.changedReplies.push({ request: kept.request, reply: payload, error, before });
   }
 
   /** The bridge closed the connection with this error. */
-  refused(failure: Failure): void {
+  handleRefusal(failure: Failure): void {
     if (!OUR_FAULT.has(failure.code)) return;
     this.refusals += 1;
     if (this.refusals < REFUSALS) return;
@@ -225,7 +229,7 @@ export class Session {
       message: "Another server answers here now; whether this request was handled is unknown.",
     });
     this.session = undefined;
-    this.enter(0);
+    this.enterEpoch(0);
     this.provisional.clear();
     this.askedAt = undefined;
   }
@@ -241,7 +245,8 @@ export class Session {
   tick(now: number): void {
     if (this.route === undefined) return;
     if (this.session === undefined) {
-      if (this.askedAt !== undefined && now - this.askedAt >= REPEAT_MS) this.ask(now, true);
+      if (this.askedAt !== undefined && now - this.askedAt >= REPEAT_MS)
+        this.requestSession(now, true);
       return;
     }
     for (const [serial, pending] of this.pending) {
@@ -251,7 +256,7 @@ export class Session {
     }
   }
 
-  private keep(reply: Reply, request: Json): void {
+  private keepProvisional(reply: Reply, request: Json): void {
     this.provisional.set(reply.serial, { request, reply });
     for (const serial of this.provisional.keys()) {
       if (this.provisional.size <= PROVISIONAL_KEPT) break;
@@ -266,13 +271,13 @@ export class Session {
       type: "request",
       session: this.session,
       serial,
-      acknowledged: this.lowest() - 1,
+      acknowledged: this.lowestSerial() - 1,
       payload: pending.payload,
     });
   }
 
   /** The lowest pending serial. A Map iterates in insertion order. */
-  private lowest(): number {
+  private lowestSerial(): number {
     for (const serial of this.pending.keys()) return serial;
     return this.lastSerial + 1;
   }
@@ -281,7 +286,7 @@ export class Session {
     for (const [serial, pending] of this.pending) this.send(serial, pending, now);
   }
 
-  private ask(now: number, again = false): void {
+  private requestSession(now: number, again = false): void {
     if (this.askedAt !== undefined && !again) return;
     this.askedAt = now;
     this.out.push({ type: "open_session" });
@@ -292,7 +297,7 @@ export class Session {
     this.expired = this.session ?? this.expired;
     this.session = undefined;
     this.failSent(failure);
-    if (this.route !== undefined) this.ask(now, true);
+    if (this.route !== undefined) this.requestSession(now, true);
   }
 
   private failSent(failure: Failure): void {
@@ -309,19 +314,19 @@ export class Session {
 }
 
 /** Drops duplicate messages within an epoch. */
-export class Heard {
+export class MessageDeduplicator {
   /** The last message handled. */
   private index = 0;
   private position = -1;
 
   /** The index after which a bridge should replay messages; 0 for no replay. */
-  get since(): number {
+  get replayAfter(): number {
     // One index back: the socket may have closed between two messages of one index.
     return Math.max(0, this.index - 1);
   }
 
   /** Record a message. Returns false for a duplicate. */
-  note({ index, position }: Message): boolean {
+  accept({ index, position }: Message): boolean {
     if (index < this.index || (index === this.index && position <= this.position)) return false;
     this.index = index;
     this.position = position;
@@ -329,7 +334,7 @@ export class Heard {
   }
 
   /** Reset for a new epoch, whose indexes are unrelated. */
-  forget(): void {
+  reset(): void {
     this.index = 0;
     this.position = -1;
   }

@@ -21,10 +21,10 @@ export interface Position {
   readonly index: number;
 }
 
-export const NOWHERE: Position = { epoch: 0, index: 0 };
+export const NO_POSITION: Position = { epoch: 0, index: 0 };
 
 /** Classify a frame of the stream for a reader at position `at`. */
-export function follow(at: Position, frame: State | Change): "apply" | "seen" | "gap" {
+export function classifyFrame(at: Position, frame: State | Change): "apply" | "seen" | "gap" {
   const same = at.epoch === frame.epoch;
   if (same && frame.index <= at.index) return "seen";
   if (frame.type === "state") return "apply";
@@ -33,15 +33,15 @@ export function follow(at: Position, frame: State | Change): "apply" | "seen" | 
 
 export class StateCopy {
   private held: Json | undefined;
-  private at: Position = NOWHERE;
+  private at: Position = NO_POSITION;
 
   /** Frozen; undefined until the first state arrives. */
   get value(): Json | undefined {
     return this.held;
   }
 
-  take(frame: State | Change): "changed" | "seen" | "gap" {
-    const verdict = follow(this.at, frame);
+  apply(frame: State | Change): "changed" | "seen" | "gap" {
+    const verdict = classifyFrame(this.at, frame);
     if (verdict !== "apply") return verdict;
     if (frame.type === "state") {
       this.held = freeze(frame.value);
@@ -60,6 +60,6 @@ export class StateCopy {
 
   /** Forget the position, because a different server's state comes next. */
   reset(): void {
-    this.at = NOWHERE;
+    this.at = NO_POSITION;
   }
 }

@@ -9,8 +9,8 @@
  * - "provisional": all is well here, but part of the group is unreachable.
  * - "connected": all is well.
  *
- * Short interruptions are not shown: the first four appear only after a delay (see PATIENCE). Until
- * then the previous state stays.
+ * Short interruptions are not shown: the first four appear only after a delay (see SHOW_AFTER).
+ * Until then the previous state stays.
  */
 
 import type { NodeStatus } from "../protocol/workers";
@@ -28,12 +28,12 @@ export interface Facts {
   via: string | undefined;
   /** The origins at which a bridge could be restarted. */
   bridges: readonly string[];
-  /** The latest status. Until `heard`, it is from the previous connection. */
+  /** The latest status. Until `statusFresh`, it is from the previous connection. */
   status: Status | undefined;
   /** A status has come over this connection. */
-  heard: boolean;
+  statusFresh: boolean;
   /** A host has been seen. */
-  hosted: boolean;
+  hostSeen: boolean;
   nodeId: string | undefined;
   node: NodeStatus | undefined;
   standby: Readiness;
@@ -56,8 +56,8 @@ export const NOTHING_KNOWN: Facts = {
   via: undefined,
   bridges: [],
   status: undefined,
-  heard: false,
-  hosted: false,
+  statusFresh: false,
+  hostSeen: false,
   nodeId: undefined,
   node: undefined,
   standby: "waiting",
@@ -72,14 +72,14 @@ export const NOTHING_KNOWN: Facts = {
 type Trouble = Exclude<Condition, "connected" | "provisional">;
 
 /** How long each problem must last before it is shown, the most serious first. */
-const PATIENCE: readonly (readonly [Trouble, number])[] = [
+const SHOW_AFTER: readonly (readonly [Trouble, number])[] = [
   ["offline", OFFLINE_MS],
   ["no-quorum", NO_QUORUM_MS],
   ["taking-over", TAKING_OVER_MS],
   ["no-bridge", NO_BRIDGE_MS],
 ];
 
-const WELL: ReadonlySet<Condition> = new Set(["connected", "provisional"]);
+const HEALTHY: ReadonlySet<Condition> = new Set(["connected", "provisional"]);
 
 const SENTENCES: Readonly<Record<Condition, string>> = {
   connected: "Connected.",
@@ -92,7 +92,7 @@ const SENTENCES: Readonly<Record<Condition, string>> = {
 
 const NOT_JOINED = "Connecting…";
 
-/** Build the status that a page sees. `StatusKeeper` chooses `state` and `text`. */
+/** Build the status that a page sees. `StatusTracker` chooses `state` and `text`. */
 export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): FtwebStatus {
   const { welcome, status, node, connected } = facts;
   return {
@@ -113,7 +113,7 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
     epoch: status?.epoch ?? 0,
     term: status?.term ?? 0,
     hostId: status?.host ?? null,
-    hostSeen: facts.hosted,
+    hostSeen: facts.hostSeen,
     successors: status?.successors ?? [],
     bridge: connected && !isTab(facts.via) ? (facts.via ?? null) : null,
     addresses: isTab(facts.via) ? [] : (status?.bridges[0]?.urls ?? []),
@@ -151,7 +151,7 @@ function describe(facts: Facts, state: Condition): string {
   const storage = storageError(facts);
   if (storage !== undefined) return storage.message;
   if (state === "offline" && facts.welcome === undefined) return NOT_JOINED;
-  if (state === "taking-over" && !facts.hosted) return "Getting ready: no device hosts yet.";
+  if (state === "taking-over" && !facts.hostSeen) return "Getting ready: no device hosts yet.";
   // Only presenters are told; see shownState.
   if (state === "provisional" && facts.welcome?.presenter !== true) {
     return describe(facts, "connected");
@@ -162,8 +162,8 @@ function describe(facts: Facts, state: Condition): string {
 }
 
 /** Derives the status from the facts, and reports each change. */
-export class StatusKeeper {
-  private facts = NOTHING_KNOWN;
+export class StatusTracker {
+  private current = NOTHING_KNOWN;
   private state: Condition = "offline";
   private since: Record<Trouble, number | undefined> = {
     offline: -Infinity,
@@ -171,65 +171,65 @@ export class StatusKeeper {
     "taking-over": undefined,
     "no-bridge": undefined,
   };
-  private told = "";
+  private lastReported = "";
   private cancel: Cancel = nothing;
 
   constructor(
     private readonly clock: Clock,
-    private readonly tell: (status: FtwebStatus) => void,
+    private readonly report: (status: FtwebStatus) => void,
   ) {}
 
-  get known(): Readonly<Facts> {
-    return this.facts;
+  get facts(): Readonly<Facts> {
+    return this.current;
   }
 
-  learn(news: Partial<Facts>): void {
-    const hosted = this.facts.hosted || typeof news.status?.host === "string";
-    this.facts = { ...this.facts, ...news, hosted };
-    const { connected, heard, status } = this.facts;
+  update(news: Partial<Facts>): void {
+    const hostSeen = this.current.hostSeen || typeof news.status?.host === "string";
+    this.current = { ...this.current, ...news, hostSeen };
+    const { connected, statusFresh, status } = this.current;
     const now = this.clock.now();
-    const up = connected && heard;
+    const up = connected && statusFresh;
     const lasts = (is: boolean, since: number | undefined): number | undefined =>
       is ? (since ?? now) : undefined;
     this.since = {
       offline: lasts(!up, this.since.offline),
       "no-quorum": lasts(up && status?.quorum === false, this.since["no-quorum"]),
       "taking-over": lasts(up && status?.host === null && status.quorum, this.since["taking-over"]),
-      "no-bridge": lasts(up && isTab(this.facts.via), this.since["no-bridge"]),
+      "no-bridge": lasts(up && isTab(this.current.via), this.since["no-bridge"]),
     };
-    this.decide();
+    this.refresh();
   }
 
-  private decide(): void {
+  private refresh(): void {
     this.cancel();
     this.cancel = nothing;
     const now = this.clock.now();
-    const troubles = PATIENCE.flatMap(([state, time]) => {
+    const troubles = SHOW_AFTER.flatMap(([state, time]) => {
       const since = this.since[state];
       return since === undefined ? [] : [{ state, due: since + time }];
     });
     const lasting = troubles.find(({ due }) => due <= now);
-    if (this.facts.ended) this.state = "offline";
-    else if (storageError(this.facts) !== undefined) this.state = "no-quorum";
-    else if (lasting?.state === "no-quorum" && isTab(this.facts.via)) this.state = "offline";
+    if (this.current.ended) this.state = "offline";
+    else if (storageError(this.current) !== undefined) this.state = "no-quorum";
+    else if (lasting?.state === "no-quorum" && isTab(this.current.via)) this.state = "offline";
     else if (lasting !== undefined) this.state = lasting.state;
     else if (!troubles.some(({ state }) => state === this.state)) {
       // The problem shown is over. If there is still no host, say so without another delay.
-      const hostless = this.state === "offline" && this.facts.status?.host === null;
+      const hostless = this.state === "offline" && this.current.status?.host === null;
       const hosted = this.since["taking-over"] === undefined && !hostless;
-      if (!WELL.has(this.state)) this.state = hosted ? "connected" : "taking-over";
+      if (!HEALTHY.has(this.state)) this.state = hosted ? "connected" : "taking-over";
     }
-    if (WELL.has(this.state)) {
-      this.state = this.facts.status?.provisional === true ? "provisional" : "connected";
+    if (HEALTHY.has(this.state)) {
+      this.state = this.current.status?.provisional === true ? "provisional" : "connected";
     }
     const due = troubles.map((trouble) => trouble.due).filter((time) => time > now);
-    if (due.length > 0 && !this.facts.ended) {
-      this.cancel = this.clock.after(Math.max(1, Math.min(...due) - now), () => this.decide());
+    if (due.length > 0 && !this.current.ended) {
+      this.cancel = this.clock.after(Math.max(1, Math.min(...due) - now), () => this.refresh());
     }
-    const status = toStatus(this.facts, this.state, describe(this.facts, this.state));
+    const status = toStatus(this.current, this.state, describe(this.current, this.state));
     const text = JSON.stringify(status);
-    if (text === this.told) return;
-    this.told = text;
-    this.tell(status);
+    if (text === this.lastReported) return;
+    this.lastReported = text;
+    this.report(status);
   }
 }

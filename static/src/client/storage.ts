@@ -6,7 +6,7 @@
 export type Store = Pick<Storage, "getItem" | "setItem" | "removeItem">;
 
 /** @param open - called on each use, since merely accessing disabled storage throws. */
-export function forgiving(open: () => Store): Store {
+export function safeStorage(open: () => Store): Store {
   const attempt = <T>(act: (store: Store) => T): T | null => {
     try {
       return act(open());
@@ -21,5 +21,5 @@ export function forgiving(open: () => Store): Store {
   };
 }
 
-export const tabStorage = forgiving(() => sessionStorage);
-export const browserStorage = forgiving(() => localStorage);
+export const tabStorage = safeStorage(() => sessionStorage);
+export const browserStorage = safeStorage(() => localStorage);

@@ -2,7 +2,7 @@
  * Where a page can connect to, and in which order it tries.
  *
  * A *target* is anything to which a `Socket` can be opened: a bridge's origin, or something else
- * that carries the same frames, such as a data channel to a tab that relays. `Bridges.add` adds
+ * that carries the same frames, such as a data channel to a tab that relays. `addFallback` adds
  * those.
  *
  * - The page's own origin, its *home*, is always a target, since its bridge may come back.
@@ -15,7 +15,7 @@
  *   clients: everybody who lost the same bridge chooses from the same list at the same moment.
  *   A page that is asked to move takes the one with the fewest: its bridge counts on that.
  * - A bridge may have several addresses; each round tries the next one of each.
- * - Extra targets (`add`) are a fallback, so they come after all bridges. They are left
+ * - Extra targets are a fallback, so they come after all bridges. They are left
  *   out as long as the bridge may only be silent because this phone roams.
  */
 
@@ -46,7 +46,7 @@ export function isTab(name: string | undefined): boolean {
 }
 
 /** The reason for dialing. */
-export type Occasion =
+export type DialReason =
   /** The page has just been opened, or is back. */
   | "start"
   /** The socket was lost. */
@@ -67,8 +67,8 @@ export interface Targets {
   /** There is more than one bridge, so a silent one is abandoned sooner. */
   readonly severalBridges: boolean;
   /** Called on each welcome, whether the target is a bridge or a tab. */
-  arrived(target: Target, bridge: string): void;
-  round(occasion: Occasion, present: Target | undefined): readonly Target[];
+  welcomedAt(target: Target, bridge: string): void;
+  round(reason: DialReason, present: Target | undefined): readonly Target[];
 }
 
 const ORIGIN = /^https?:\/\/[^/?#@]+$/;
@@ -96,14 +96,14 @@ class Origin implements Target {
   }
 }
 
-export class Bridges implements Targets {
+export class BridgeTargets implements Targets {
   private listed: readonly BridgeAddress[];
-  private readonly ways: (() => readonly Target[])[] = [];
+  private readonly fallbacks: (() => readonly Target[])[] = [];
   private rounds = 0;
   /** The number of sockets opened to each origin since its last welcome. */
   private readonly attempts = new Map<string, number>();
   /** Which bridge answered at which origin: a page may use a name that is in no list. */
-  private readonly met = new Map<string, string>();
+  private readonly bridgeAt = new Map<string, string>();
 
   /**
    * @param home - the origin of the page.
@@ -127,19 +127,19 @@ export class Bridges implements Targets {
   /**
    * Replace the list with the one that a bridge sent. A bridge lists itself first.
    *
-   * @param teller - that bridge's origin. Its id changes with the epoch.
+   * @param sender - that bridge's origin. Its id changes with the epoch.
    */
-  learn(bridges: readonly BridgeAddress[], teller?: string): void {
+  setList(bridges: readonly BridgeAddress[], sender?: string): void {
     this.listed = bridges;
     const [own] = bridges;
-    if (own !== undefined && teller !== undefined && this.met.has(teller)) {
-      this.met.set(teller, own.node_id);
+    if (own !== undefined && sender !== undefined && this.bridgeAt.has(sender)) {
+      this.bridgeAt.set(sender, own.node_id);
     }
   }
 
   /** Add a source of extra targets, which is consulted in each round. */
-  add(way: () => readonly Target[]): void {
-    this.ways.push(way);
+  addFallback(fallback: () => readonly Target[]): void {
+    this.fallbacks.push(fallback);
   }
 
   /** One origin for each known bridge, home first. */
@@ -148,42 +148,42 @@ export class Bridges implements Targets {
   }
 
   /** The bridges' addresses to show to people: those that others can reach, not `localhost`. */
-  get shown(): readonly string[] {
+  get publicAddresses(): readonly string[] {
     const listed = this.listed.flatMap(({ urls }) => urls.find((url) => ORIGIN.test(url)) ?? []);
     return listed.length > 0 ? listed : [this.home];
   }
 
   get several(): boolean {
-    return this.severalBridges || this.ways.some((way) => way().length > 0);
+    return this.severalBridges || this.fallbacks.some((fallback) => fallback().length > 0);
   }
 
   get severalBridges(): boolean {
     return this.listed.length > 1;
   }
 
-  arrived(target: Target, bridge: string): void {
+  welcomedAt(target: Target, bridge: string): void {
     if (!(target instanceof Origin)) return;
-    this.met.set(target.name, bridge);
+    this.bridgeAt.set(target.name, bridge);
     this.attempts.delete(target.name);
   }
 
-  round(occasion: Occasion, present: Target | undefined): readonly Target[] {
-    const further = occasion === "silent" ? [] : this.ways.flatMap((way) => way());
+  round(reason: DialReason, present: Target | undefined): readonly Target[] {
+    const fallbacks = reason === "silent" ? [] : this.fallbacks.flatMap((fallback) => fallback());
     const elsewhere = present !== undefined && !(present instanceof Origin);
     const last = present === undefined || elsewhere ? this.home : present.name;
-    const others = this.others(last, occasion);
+    const others = this.others(last, reason);
     if (last !== this.home) others.push(this.home);
-    const elsewhereFirst = ["move", "silent", "gone"].includes(occasion);
+    const elsewhereFirst = ["move", "silent", "gone"].includes(reason);
     const origins = elsewhereFirst ? [...others, last] : [last, ...others];
     // After a failed round there is no reason to prefer the last bridge.
-    if (occasion === "again") origins.push(...origins.splice(0, this.rounds % origins.length));
+    if (reason === "again") origins.push(...origins.splice(0, this.rounds % origins.length));
     this.rounds += 1;
     const bridges = [...new Set(origins)].map(
       (origin) => new Origin(origin, this.open, (name) => this.attempt(name)),
     );
-    return elsewhere && (occasion === "lost" || occasion === "gone")
-      ? [...further, ...bridges]
-      : [...bridges, ...further];
+    return elsewhere && (reason === "lost" || reason === "gone")
+      ? [...fallbacks, ...bridges]
+      : [...bridges, ...fallbacks];
   }
 
   private attempt(origin: string): number {
@@ -199,19 +199,19 @@ export class Bridges implements Targets {
   }
 
   /** The origins of all bridges except the one at `last`. The first is chosen by load. */
-  private others(last: string, occasion: Occasion): string[] {
+  private others(last: string, reason: DialReason): string[] {
     const is = ({ node_id, urls }: BridgeAddress): boolean =>
-      node_id === this.met.get(last) || urls.includes(last);
+      node_id === this.bridgeAt.get(last) || urls.includes(last);
     const left = this.listed.filter((bridge) => !is(bridge));
     const lost = this.listed.find(is)?.clients ?? 1;
     left.sort((one, other) => one.clients - other.clients);
-    const first = occasion === "move" ? 0 : this.draw(left, lost);
+    const first = reason === "move" ? 0 : this.pickByLoad(left, lost);
     if (first > 0) left.unshift(...left.splice(first, 1));
     return left.flatMap((bridge) => this.addresses(bridge));
   }
 
   /** Pick an index at random, weighted by how far each bridge is below an even load. */
-  private draw(bridges: readonly BridgeAddress[], lost: number): number {
+  private pickByLoad(bridges: readonly BridgeAddress[], lost: number): number {
     const total = bridges.reduce((sum, { clients }) => sum + clients, lost);
     const shares = bridges.map(({ clients }) => Math.max(0, total / bridges.length - clients));
     let chance = this.clock.random() * shares.reduce((sum, share) => sum + share, 0);

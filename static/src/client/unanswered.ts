@@ -2,13 +2,13 @@
  * Repeats the unanswered requests of an earlier load of this tab. Phones discard hidden pages, tabs
  * crash, and people reload.
  *
- * - Each load leaves its requests in the tab's storage, with its page, session and serials
- *   ({@link Left}). The next load repeats them as that client, over a separate socket. So each
+ * - Each load leaves its requests in the tab's storage, with its page, session and serials ({@link
+ *   StoredRequests}). The next load repeats them as that client, over a separate socket. So each
  *   takes effect exactly once, whether or not it did before.
  * - Nothing new is sent as that client. If it is still alive, as when a tab was duplicated with
  *   its storage, it takes its connection back and repeats the requests itself.
  * - Nobody gets the answers. Requests of the new page wait for them, so that an older vote does not
- *   replace a newer one; but only for ORDER_MS while there is a host.
+ *   replace a newer one; but only for EARLIER_REQUESTS_MS while there is a host.
  * - A bridge keeps the replica of a client that reconnects. The replica of the earlier load is
  *   gone, so the bridge is told at once. Otherwise a dead host would seem alive.
  * - If another server answers at the same address, it does not know that session, and the requests
@@ -18,7 +18,7 @@
 import * as v from "valibot";
 
 import { Alarm, type Clock } from "../clock";
-import { ReconnectingSocket, type Payload } from "./reconnecting-socket";
+import { ReconnectingSocket, type AppFrame } from "./reconnecting-socket";
 import {
   count,
   json,
@@ -28,11 +28,11 @@ import {
   type Hello,
   type Sent,
 } from "../protocol/frames";
-import { Session, type SessionLeft } from "./session";
-import type { Bridges, Target } from "./targets";
-import { NOTE_MS, ORDER_MS } from "../timing";
+import { Session, type PendingRequests } from "./session";
+import type { BridgeTargets, Target } from "./targets";
+import { SAVE_REQUEST_MS, EARLIER_REQUESTS_MS } from "../timing";
 
-const Left = v.object({
+const StoredRequests = v.object({
   page: v.string(),
   guid: v.string(),
   nodeId: v.optional(v.string()),
@@ -41,7 +41,7 @@ const Left = v.object({
 });
 
 /** The requests of one page load. */
-export interface Left extends SessionLeft {
+export interface StoredRequests extends PendingRequests {
   /** The id of the page load, which identifies its client (proof.ts). */
   readonly page: string;
   /** The server's GUID. */
@@ -59,80 +59,80 @@ export interface UnansweredEvents {
   /** Sign that client's frame for the server with this GUID. */
   sign(page: string, guid: string, frame: Sent): Sent;
   /** The current page's unanswered requests, if any. */
-  own(): Left | undefined;
+  currentRequests(): StoredRequests | undefined;
   /** Write to the tab's storage. */
   store(text: string): void;
   /** The current page's requests may be sent now. */
-  goOn(): void;
+  unblocked(): void;
 }
 
-export class Unanswered {
+export class UnansweredRequests {
   /** The oldest first. */
-  private loads: readonly Left[];
+  private loads: readonly StoredRequests[];
   private readonly socket: ReconnectingSocket;
   private session = new Session();
   /** Ends the wait of the current page's requests. */
-  private readonly patience: Alarm;
-  private waitedFor = true;
-  private readonly noting: Alarm;
+  private readonly unblockAlarm: Alarm;
+  private blocking = true;
+  private readonly saveAlarm: Alarm;
 
   constructor(
     private stored: string,
     private readonly clock: Clock,
-    private readonly bridges: Bridges,
+    private readonly bridges: BridgeTargets,
     private readonly events: UnansweredEvents,
     /** The id of the current page load. */
     private readonly page: string,
   ) {
-    this.loads = readStored(Left, stored);
-    this.noting = new Alarm(clock, () => this.note());
-    this.patience = new Alarm(clock, () => {
-      this.waitedFor = false;
-      events.goOn();
+    this.loads = readStored(StoredRequests, stored);
+    this.saveAlarm = new Alarm(clock, () => this.save());
+    this.unblockAlarm = new Alarm(clock, () => {
+      this.blocking = false;
+      events.unblocked();
     });
     this.socket = new ReconnectingSocket(bridges, clock, {
       hello: (target, challenge) => events.hello(target, challenge, this.loads[0]?.page ?? page),
       welcomed: ({ guid }) => {
         const node_id = this.loads[0]?.nodeId;
-        if (guid !== this.loads[0]?.guid) this.end();
+        if (guid !== this.loads[0]?.guid) this.finishLoad();
         else if (node_id !== undefined) {
           // Otherwise the bridge would take this socket for a sign that the node is alive.
           this.socket.send({ type: "node_down", node_id, reason: "crashed" });
         }
       },
-      received: (frame) => this.received(frame),
+      received: (frame) => this.handleFrame(frame),
       forNode: () => undefined,
       lost: (code) => {
         this.session.disconnected();
-        if (code === REPLACED) this.end(); // that page is alive, and repeats them itself
+        if (code === REPLACED) this.finishLoad(); // that page is alive, and repeats them itself
       },
       refused: (error, final) => {
-        if (error.fatal) this.session.refused(error);
-        if (final) this.end();
+        if (error.fatal) this.session.handleRefusal(error);
+        if (final) this.finishLoad();
         else this.flush();
       },
     });
-    this.begin();
+    this.beginLoad();
   }
 
   /** The current page's requests have to wait. */
-  get comesFirst(): boolean {
-    return this.waitedFor && this.loads.length > 0;
+  get blocksNewRequests(): boolean {
+    return this.blocking && this.loads.length > 0;
   }
 
   /** Update the storage soon, given how many requests the current page has pending. */
-  noteSoon(pending: number): void {
-    if (pending > 0 || this.stored !== "") this.noting.within(NOTE_MS);
+  saveSoon(pending: number): void {
+    if (pending > 0 || this.stored !== "") this.saveAlarm.within(SAVE_REQUEST_MS);
   }
 
   /** Set whether the current page knows of a host. */
-  hosted(there: boolean): void {
-    if (!there) this.patience.end();
-    else if (this.comesFirst) this.patience.within(ORDER_MS);
+  setHostKnown(known: boolean): void {
+    if (!known) this.unblockAlarm.end();
+    else if (this.blocksNewRequests) this.unblockAlarm.within(EARLIER_REQUESTS_MS);
   }
 
-  learn(bridges: readonly BridgeAddress[]): void {
-    this.bridges.learn(bridges);
+  setBridges(bridges: readonly BridgeAddress[]): void {
+    this.bridges.setList(bridges);
   }
 
   probe(): void {
@@ -146,9 +146,9 @@ export class Unanswered {
       return;
     }
     this.stored = stored;
-    this.loads = readStored(Left, stored).filter(({ page }) => page !== this.page);
-    this.waitedFor = true;
-    this.begin();
+    this.loads = readStored(StoredRequests, stored).filter(({ page }) => page !== this.page);
+    this.blocking = true;
+    this.beginLoad();
   }
 
   stop(): void {
@@ -161,7 +161,7 @@ export class Unanswered {
     this.flush();
   }
 
-  private begin(): void {
+  private beginLoad(): void {
     this.session = new Session(this.loads[0]);
     this.start();
   }
@@ -170,12 +170,12 @@ export class Unanswered {
     if (this.loads.length > 0) this.socket.start();
   }
 
-  private received(frame: Payload): void {
+  private handleFrame(frame: AppFrame): void {
     const now = this.clock.now();
-    if (frame.type === "session") this.session.opened(frame.session, now);
-    else if (frame.type === "status") this.session.status(frame, now);
-    else if (frame.type === "reply") this.session.replied(frame, now);
-    else if (frame.type === "outcome") this.session.outcome(frame, now);
+    if (frame.type === "session") this.session.handleSession(frame.session, now);
+    else if (frame.type === "status") this.session.followHost(frame, now);
+    else if (frame.type === "reply") this.session.handleReply(frame, now);
+    else if (frame.type === "outcome") this.session.handleOutcome(frame, now);
     this.flush();
   }
 
@@ -186,33 +186,33 @@ export class Unanswered {
       const { page, guid } = load;
       for (const frame of frames) this.socket.send(this.events.sign(page, guid, frame));
     }
-    this.socket.expect(this.session.size > 0);
-    if (this.session.size === 0) this.end();
-    else if (results.length > 0) this.note();
+    this.socket.setExpecting(this.session.size > 0);
+    if (this.session.size === 0) this.finishLoad();
+    else if (results.length > 0) this.save();
   }
 
   /** Move on to the next load. Deferred, since this may run inside a callback of the socket. */
-  private end(): void {
+  private finishLoad(): void {
     const [first] = this.loads;
     this.clock.after(0, () => {
       if (first === undefined || first !== this.loads[0]) return;
       this.loads = this.loads.slice(1);
       this.socket.stop();
-      this.begin();
-      this.note();
-      if (!this.comesFirst) this.events.goOn();
+      this.beginLoad();
+      this.save();
+      if (!this.blocksNewRequests) this.events.unblocked();
     });
   }
 
   /** Store all unanswered requests. */
-  note(): void {
+  save(): void {
     const [first, ...others] = this.loads;
-    const own = this.events.own();
-    const left = [
+    const own = this.events.currentRequests();
+    const loads = [
       ...(first === undefined ? [] : [{ ...first, ...this.session.unanswered }, ...others]),
       ...(own === undefined ? [] : [own]),
     ];
-    const text = left.length === 0 ? "" : JSON.stringify(left);
+    const text = loads.length === 0 ? "" : JSON.stringify(loads);
     if (text !== this.stored) this.events.store(text);
     this.stored = text;
   }

@@ -8,12 +8,12 @@
 
 import type { FromRtc, NetToPage, PageToNet, ToRtc } from "../protocol/workers";
 import type { FtwebStatus } from "../protocol/page-status";
-import { ANSWER, ASK, Crashes } from "../tab/crashes";
+import { ANSWER, ASK, CrashTracker } from "../tab/crashes";
 import { ConnectError, RequestError } from "../protocol/errors";
 import type { Welcome } from "../protocol/frames";
 import type { Json } from "../protocol/json";
 import type { Secrets } from "../protocol/proof";
-import { defineStatusElement } from "../client/element";
+import { defineStatusElement } from "../client/status-element";
 import {
   deviceKey,
   findTokens,
@@ -21,14 +21,14 @@ import {
   keepJoinToken,
   randomKey,
   withoutToken,
-  type Place,
+  type TokenSources,
   type Tokens,
 } from "../client/keys";
 import {
-  joining,
+  createConnector,
   type AnyConnection,
   type Connection,
-  type Joining,
+  type Connector,
   type Outcome,
   type Unsubscribe,
 } from "../client/connection";
@@ -71,7 +71,7 @@ const DEVICE_KEY = deviceKey(browserStorage);
 
 let status: FtwebStatus = toStatus(NOTHING_KNOWN, "offline");
 const watchers = new Set<(status: FtwebStatus) => void>();
-let presence: Presence | undefined;
+let pageClient: PageClient | undefined;
 
 function watchStatus(watcher: (status: FtwebStatus) => void): Unsubscribe {
   watchers.add(watcher);
@@ -92,18 +92,18 @@ export function connect<State = Json, Requests = unknown, Message = Json>(
   _name?: string,
   options: ConnectOptions = {},
 ): Promise<Connection<State, Requests, Message>> {
-  presence ??= new Presence(options);
-  return presence.connect() as Promise<Connection<State, Requests, Message>>;
+  pageClient ??= new PageClient(options);
+  return pageClient.connect() as Promise<Connection<State, Requests, Message>>;
 }
 
 /**
  * Owns everything that lasts from joining to leaving: the worker, the page's listeners, the crash
  * mark and the channels to other tabs. They end together, and the next `connect` starts over.
  */
-class Presence {
+class PageClient {
   /** Aborting it removes the listeners. */
-  private readonly life = new AbortController();
-  private readonly place: Place = {
+  private readonly lifetime = new AbortController();
+  private readonly place: TokenSources = {
     fragment: location.hash,
     path: location.pathname,
     stores: [tabStorage, browserStorage],
@@ -113,19 +113,19 @@ class Presence {
     type: "module",
     name: "ftweb-net",
   });
-  private readonly crashes = watchCrashes(randomKey(), this.life.signal);
-  private readonly direct = peerConnections((message, transfer) =>
+  private readonly crashes = watchCrashes(randomKey(), this.lifetime.signal);
+  private readonly rtc = peerConnections((message, transfer) =>
     this.worker.postMessage(message, transfer),
   );
-  private readonly page: Joining;
+  private readonly connector: Connector;
   private sealing: Promise<Sealing.Sealer> | undefined;
   /** The worker has sent a message, so its script has loaded. */
-  private runs = false;
+  private workerLoaded = false;
 
   constructor(private readonly options: ConnectOptions) {
     const given = { join: options.token, presenter: options.presenterToken };
     this.tokens = findTokens(this.place, given);
-    this.page = joining(
+    this.connector = createConnector(
       {
         postMessage: (message) => this.post(message),
         sealer: () => this.sealer(),
@@ -135,10 +135,10 @@ class Presence {
     );
     hideFromAddress("presenter");
     this.worker.onmessage = (event: MessageEvent<NetToPage>) => {
-      this.runs = true;
-      this.hear(event.data);
+      this.workerLoaded = true;
+      this.handleWorkerMessage(event.data);
     };
-    this.worker.onerror = () => this.broken();
+    this.worker.onerror = () => this.workerFailed();
     const socketUrl = new URL("/ftweb/socket", RUNTIME);
     socketUrl.protocol = socketUrl.protocol.replace("http", "ws");
     this.post({
@@ -154,18 +154,18 @@ class Presence {
       positions: tabStorage.getItem(POSITIONS) ?? "",
       rtc: typeof RTCPeerConnection === "function",
     });
-    followPage((message) => this.post(message), this.crashes, this.life.signal);
+    followPage((message) => this.post(message), this.crashes, this.lifetime.signal);
   }
 
   connect(): Promise<Connection> {
-    return this.page.connect();
+    return this.connector.connect();
   }
 
   private get secrets(): Secrets {
     return { deviceKey: DEVICE_KEY, presenterToken: this.tokens.presenter ?? "" };
   }
 
-  private welcomed({ presenter, join_url: joinUrl }: Welcome): void {
+  private handleWelcome({ presenter, join_url: joinUrl }: Welcome): void {
     performance.mark("ftweb:welcome");
     const { join } = this.tokens;
     if (presenter && join !== undefined && (this.tokens.presenter ?? join) === join) {
@@ -190,29 +190,29 @@ class Presence {
 
   private post(message: PageToNet): void {
     this.worker.postMessage(message);
-    if (message.kind === "leave") this.direct.endAll();
+    if (message.kind === "leave") this.rtc.endAll();
     if (message.kind === "close") this.end();
   }
 
-  private hear(message: NetToPage): void {
+  private handleWorkerMessage(message: NetToPage): void {
     switch (message.kind) {
       case "rtc":
-        this.direct.obey(message);
+        this.rtc.execute(message);
         return;
       case "welcome":
-        this.welcomed(message.welcome);
+        this.handleWelcome(message.welcome);
         break;
       case "replica":
-        this.crashes.run(message.running);
+        this.crashes.setRunning(message.running);
         break;
       case "barred":
-        this.crashes.failed();
+        this.crashes.barDevice();
         break;
       case "bridges":
         remember(BRIDGES, message.bridges);
         break;
       case "unanswered":
-        if (!this.life.signal.aborted) remember(UNANSWERED, message.unanswered);
+        if (!this.lifetime.signal.aborted) remember(UNANSWERED, message.unanswered);
         break;
       case "positions":
         remember(POSITIONS, message.positions);
@@ -231,31 +231,34 @@ class Presence {
         break;
       case "status":
         // Ignore the old worker's last status if the page has joined again.
-        if (presence !== undefined && presence !== this) return;
+        if (pageClient !== undefined && pageClient !== this) return;
         if (message.status.ready && !status.ready) performance.mark("ftweb:ready");
         status = message.status;
         for (const watcher of watchers) watcher(status);
         break;
       default:
     }
-    this.page.hear(message);
+    this.connector.handleWorkerMessage(message);
   }
 
-  private broken(): void {
+  private workerFailed(): void {
     // An error in a running worker goes to the console and does not stop it.
-    if (this.runs) return;
+    if (this.workerLoaded) return;
     const code = "connect_failed";
     const message = "The page's worker could not be loaded; reload the page.";
-    this.hear({ kind: "status", status: { ...status, text: message, error: { code, message } } });
-    this.hear({ kind: "refused", code, message });
+    this.handleWorkerMessage({
+      kind: "status",
+      status: { ...status, text: message, error: { code, message } },
+    });
+    this.handleWorkerMessage({ kind: "refused", code, message });
   }
 
   private end(): void {
-    if (presence === this) presence = undefined;
-    this.life.abort();
-    this.crashes.show(false);
-    this.direct.endAll();
-    if (this.runs) remember(UNANSWERED, ""); // their promises have been rejected
+    if (pageClient === this) pageClient = undefined;
+    this.lifetime.abort();
+    this.crashes.setVisible(false);
+    this.rtc.endAll();
+    if (this.workerLoaded) remember(UNANSWERED, ""); // their promises have been rejected
     setTimeout(() => this.worker.terminate(), LAST_WORDS_MS);
   }
 }
@@ -284,7 +287,7 @@ function remember(key: string, text: string): void {
 
 /** A proxy for rtc.js, which is loaded when the first data channel is needed. */
 function peerConnections(tell: (message: FromRtc, transfer: Transferable[]) => void): {
-  obey(order: ToRtc): void;
+  execute(order: ToRtc): void;
   endAll(): void;
 } {
   let made: Rtc.PeerConnections | undefined;
@@ -295,10 +298,10 @@ function peerConnections(tell: (message: FromRtc, transfer: Transferable[]) => v
     return made;
   };
   return {
-    obey(order) {
+    execute(order) {
       loading ??= load();
       loading.then(
-        (loaded) => loaded.obey(order),
+        (loaded) => loaded.execute(order),
         () => {
           loading = undefined;
           tell({ kind: "undone", link: order.link }, []);
@@ -312,33 +315,33 @@ function peerConnections(tell: (message: FromRtc, transfer: Transferable[]) => v
 /** Tell the net worker what happens to the page. */
 function followPage(
   post: (message: PageToNet) => void,
-  crashes: Crashes,
+  crashes: CrashTracker,
   signal: AbortSignal,
 ): void {
   let gone = false;
   const leave = (frozen: boolean): void => {
     if (gone) return;
     gone = true;
-    crashes.show(false);
+    crashes.setVisible(false);
     post({ kind: "leave" });
     if (frozen) busyWait(LEAVING_MS);
   };
   const back = (): void => {
     if (gone) post({ kind: "return", visible: isVisible(), unanswered: storedUnanswered() });
     gone = false;
-    crashes.show(isVisible());
+    crashes.setVisible(isVisible());
   };
   afterPaint(async () => {
     if (signal.aborted) return;
-    const may = await crashes.judge();
+    const may = await crashes.mayRunReplica();
     if (signal.aborted) return;
-    crashes.show(isVisible() && !gone);
+    crashes.setVisible(isVisible() && !gone);
     post({ kind: "painted", barred: !may });
   });
   const listen = (target: EventTarget, type: string, listener: (event: Event) => void): void =>
     target.addEventListener(type, listener, { signal });
   listen(document, "visibilitychange", () => {
-    crashes.show(isVisible() && !gone);
+    crashes.setVisible(isVisible() && !gone);
     post({ kind: "visible", visible: isVisible() });
     if (!isVisible() && status.role !== "observer") busyWait(LEAVING_MS); // its node resigns
   });
@@ -354,13 +357,13 @@ function followPage(
 const ANSWER_MS = 300;
 
 /** Tabs talk through the browser's storage. Without it a copied mark counts as a crash. */
-function watchCrashes(id: string, signal: AbortSignal): Crashes {
+function watchCrashes(id: string, signal: AbortSignal): CrashTracker {
   const answer = ({ key, newValue }: StorageEvent): void => {
     if (key === ASK && newValue?.split(" ")[0] === id) tellTabs(ANSWER, id);
   };
   window.addEventListener("storage", answer, { signal });
   const stores = { session: tabStorage, local: browserStorage };
-  return new Crashes({ ...stores, now: () => Date.now(), lives }, id);
+  return new CrashTracker({ ...stores, now: () => Date.now(), isAlive }, id);
 }
 
 /** Only other tabs get the storage event. The timestamp makes every write a change. */
@@ -369,7 +372,7 @@ function tellTabs(key: string, id: string): void {
 }
 
 /** Whether the page with this id answers from another tab. */
-function lives(id: string): Promise<boolean> {
+function isAlive(id: string): Promise<boolean> {
   return new Promise((resolve) => {
     const hear = ({ key, newValue }: StorageEvent): void => {
       if (key === ANSWER && newValue?.split(" ")[0] === id) end(true);

@@ -6,7 +6,7 @@
 // oxlint-disable-next-line import/no-absolute-path -- the page's own copy, with its connection
 import { connect } from "/ftweb/client.js";
 import type { FtwebStatus } from "../protocol/page-status";
-import { mayContinue, showLine, shownState } from "../client/shown";
+import { mayContinue, showLine, shownState } from "../client/status-line";
 import type { StayAwake } from "../kit/awake";
 import { h, setAttribute, setChildren, setText } from "../kit/dom";
 import { defineJoinElement } from "../kit/join";

@@ -3,14 +3,14 @@
 import type { PageToNet } from "../protocol/workers";
 import { realClock } from "../clock";
 import { loadModule } from "../module";
-import { Runtime, type World } from "../runtime";
+import { Runtime, type RuntimeDependencies } from "../runtime";
 import { RETRY_CAP_MS } from "../timing";
 import type * as Later from "./standby";
 
 let runtime: Runtime | undefined;
 
 /** Retries until it succeeds: the bridge may be down, or the Wi-Fi bad. */
-const loadStandby: World["loadStandby"] = (loaded) => {
+const loadStandby: RuntimeDependencies["loadStandby"] = (loaded) => {
   loadModule<typeof Later>("standby.js", self.location.href).then(
     ({ Standby }) => loaded(Standby),
     () => realClock.after(RETRY_CAP_MS, () => loadStandby(loaded)),
@@ -20,7 +20,7 @@ const loadStandby: World["loadStandby"] = (loaded) => {
 self.onmessage = (event: MessageEvent<PageToNet>) => {
   const message = event.data;
   if (message.kind !== "start") {
-    runtime?.hear(message);
+    runtime?.handlePageMessage(message);
     return;
   }
   runtime ??= new Runtime(
@@ -28,7 +28,7 @@ self.onmessage = (event: MessageEvent<PageToNet>) => {
       clock: realClock,
       openSocket: (url) => new WebSocket(url),
       spawnNode: (url) => new Worker(url, { type: "module", name: "ftweb-node" }),
-      tell: (news) => self.postMessage(news),
+      toPage: (news) => self.postMessage(news),
       loadStandby,
     },
     message,

@@ -15,7 +15,7 @@
 import type { FromRtc, ToRtc } from "../protocol/workers";
 import { CHANNEL_BACKLOG_BYTES, GATHER_MS } from "../timing";
 
-export type Tell = (message: FromRtc, transfer: Transferable[]) => void;
+export type ToWorker = (message: FromRtc, transfer: Transferable[]) => void;
 
 /** Firefox ends a connection that has no candidates after 5 s, and logs an error. */
 const KEEPS_SPARES = !navigator.userAgent.includes("Firefox/");
@@ -23,12 +23,12 @@ const KEEPS_SPARES = !navigator.userAgent.includes("Firefox/");
 export class PeerConnections {
   private readonly all = new Map<string, RTCPeerConnection>();
 
-  constructor(private readonly tell: Tell) {}
+  constructor(private readonly toWorker: ToWorker) {}
 
-  obey(order: ToRtc): void {
+  execute(order: ToRtc): void {
     const { link } = order;
     if ("spare" in order && !KEEPS_SPARES) {
-      this.tell({ kind: "undone", link }, []);
+      this.toWorker({ kind: "undone", link }, []);
       return;
     }
     switch (order.order) {
@@ -84,16 +84,16 @@ export class PeerConnections {
     };
     const channel = made.createDataChannel("ftweb", { negotiated: true, id: 0 });
     try {
-      this.tell({ kind: "channel", link, channel }, [channel]);
+      this.toWorker({ kind: "channel", link, channel }, [channel]);
     } catch {
-      const port = this.passOn(link, channel);
-      this.tell({ kind: "channel", link, channel: port }, [port]);
+      const port = this.forwardThroughPort(link, channel);
+      this.toWorker({ kind: "channel", link, channel: port }, [port]);
     }
     return made;
   }
 
   /** Forward the channel's messages through a port. */
-  private passOn(link: string, channel: RTCDataChannel): MessagePort {
+  private forwardThroughPort(link: string, channel: RTCDataChannel): MessagePort {
     const { port1, port2 } = new MessageChannel();
     channel.onmessage = (event: MessageEvent<unknown>) => port1.postMessage(event.data);
     channel.onclose = () => this.end(link);
@@ -127,7 +127,7 @@ export class PeerConnections {
       look();
     });
     const sdp = made.localDescription?.sdp;
-    if (sdp !== undefined) this.tell({ kind: "described", link, sdp }, []);
+    if (sdp !== undefined) this.toWorker({ kind: "described", link, sdp }, []);
   }
 
   private end(link: string): void {
@@ -136,6 +136,6 @@ export class PeerConnections {
     this.all.delete(link);
     made.onconnectionstatechange = made.onicegatheringstatechange = null;
     made.close();
-    this.tell({ kind: "undone", link }, []);
+    this.toWorker({ kind: "undone", link }, []);
   }
 }

@@ -1,6 +1,6 @@
 /** Connection, host and errors in plain words, for people who have never heard of a quorum. */
 
-import { shownState } from "../client/shown";
+import { shownState } from "../client/status-line";
 import type { RequestError } from "../protocol/errors";
 import type { Condition, FtwebStatus } from "../protocol/page-status";
 

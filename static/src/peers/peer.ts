@@ -53,10 +53,10 @@ const Beat = v.object({
 });
 
 export type Beat = v.InferOutput<typeof Beat>;
-export type Hosts = Beat["hosts"];
+export type HostTerm = Beat["hosts"];
 
 /** What to tell a peer, and how often. */
-export interface Pace extends Omit<Beat, "n"> {
+export interface BeatPlan extends Omit<Beat, "n"> {
   /** Milliseconds of silence before a beat. */
   readonly every: number;
   /** Nothing depends on the channel now. */
@@ -67,22 +67,22 @@ export interface PeerEvents {
   /** Whether the peer may run a node. If not, its claims are ignored. */
   mayHost(): boolean;
   /** Called on the first beat, and when the peer's node or hosting changes. */
-  news(peer: Peer, before: { node: string | null; open: boolean }): void;
+  changed(peer: Peer, before: { node: string | null; open: boolean }): void;
   received(peer: Peer, letter: Letter, text: string): void;
   /** Its description of a spare connection has come. */
-  described(): void;
+  spareDescribed(): void;
   /** It said goodbye, or broke the rules. */
-  gone(peer: Peer): void;
+  ended(peer: Peer): void;
 }
 
 export class Peer {
   open = false;
   /** The peer relays for us, so it may send full states. */
-  serves = false;
+  relaysForUs = false;
   heardAt: number;
   /** Its description of a spare connection. Only the first counts. */
-  description: string | undefined;
-  private said: Pick<Beat, "node" | "hosts">;
+  spareDescription: string | undefined;
+  private claims: Pick<Beat, "node" | "hosts">;
   /** The deadline for hearing from the peer. */
   private deadAt = Infinity;
   private beats = 0;
@@ -98,18 +98,18 @@ export class Peer {
     private readonly now: () => number,
     private readonly events: PeerEvents,
   ) {
-    this.said = { node, hosts: null };
+    this.claims = { node, hosts: null };
     this.heardAt = now();
     pipe.onmessage = (text) => this.receive(text);
   }
 
   get node(): string | null {
-    return this.events.mayHost() ? this.said.node : null;
+    return this.events.mayHost() ? this.claims.node : null;
   }
 
   /** (epoch, term) in which it hosts. */
-  get hosts(): Hosts {
-    return this.events.mayHost() ? this.said.hosts : null;
+  get hosts(): HostTerm {
+    return this.events.mayHost() ? this.claims.hosts : null;
   }
 
   /** Bytes that have not been sent yet. */
@@ -118,20 +118,20 @@ export class Peer {
   }
 
   /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead. */
-  tick(pace: Pace, late: boolean): number {
+  tick(plan: BeatPlan, late: boolean): number {
     const now = this.now();
     if (!this.open) {
-      if (this.pipe.ready && now - this.beatAt >= BEAT_MS) this.beat(pace);
+      if (this.pipe.ready && now - this.beatAt >= BEAT_MS) this.beat(plan);
       return OPENING_TICK_MS;
     }
-    if (pace.idle && this.deadAt === Infinity) return Infinity;
+    if (plan.idle && this.deadAt === Infinity) return Infinity;
     if (late) this.deadAt = Infinity;
-    const due = (): number => Math.max(this.beatAt, this.heardAt) + pace.every;
-    if (late || now >= due()) this.beat(pace);
+    const due = (): number => Math.max(this.beatAt, this.heardAt) + plan.every;
+    if (late || now >= due()) this.beat(plan);
     return Math.max(0, Math.min(due(), this.deadAt) - now);
   }
 
-  beat({ every, node, hosts }: Pace): void {
+  beat({ every, node, hosts }: BeatPlan): void {
     this.beatAt = this.now();
     this.beats += 1;
     const silentSince = Math.max(this.heardAt, this.beatAt - every);
@@ -144,7 +144,7 @@ export class Peer {
   }
 
   /** Send our description of a spare connection. */
-  describe(sdp: string): void {
+  sendSpareDescription(sdp: string): void {
     this.write("s", sdp);
   }
 
@@ -157,7 +157,7 @@ export class Peer {
 
   private write(letter: string, text: string): void {
     if (this.pipe.backlog > CHANNEL_BACKLOG_BYTES) {
-      if (letter === "d") this.events.gone(this);
+      if (letter === "d") this.events.ended(this);
       return;
     }
     let rest = text;
@@ -179,9 +179,9 @@ export class Peer {
     let text = message.slice(1);
     if (LETTERS.has(letter)) {
       text = (this.pieces.get(letter) ?? "") + text;
-      const most = letter === "d" && this.serves ? PIECES_CHARS : FRAME_CHARS;
+      const most = letter === "d" && this.relaysForUs ? PIECES_CHARS : FRAME_CHARS;
       if (text.length > most) {
-        this.events.gone(this);
+        this.events.ended(this);
         return;
       }
       if (letter !== first) {
@@ -192,24 +192,24 @@ export class Peer {
       if (this.open) this.events.received(this, letter as Letter, text);
       return;
     }
-    if (first === "b") this.heardBeat(text);
-    else if (first === "q") this.events.gone(this);
-    else if (first === "s" && this.description === undefined && text.length <= SDP_CHARS) {
-      this.description = text;
-      this.events.described();
+    if (first === "b") this.handleBeat(text);
+    else if (first === "q") this.events.ended(this);
+    else if (first === "s" && this.spareDescription === undefined && text.length <= SDP_CHARS) {
+      this.spareDescription = text;
+      this.events.spareDescribed();
     }
   }
 
-  private heardBeat(text: string): void {
+  private handleBeat(text: string): void {
     const result = v.safeParse(Beat, tryParse(text));
     if (!result.success) return;
     const beat = result.output;
     const before = { node: this.node, open: this.open };
-    const { said } = this;
-    const same = beat.node === said.node && String(beat.hosts) === String(said.hosts);
+    const { claims } = this;
+    const same = beat.node === claims.node && String(beat.hosts) === String(claims.hosts);
     this.open = true;
-    this.said = beat;
+    this.claims = beat;
     this.write("a", String(beat.n));
-    if (!before.open || !same) this.events.news(this, before);
+    if (!before.open || !same) this.events.changed(this, before);
   }
 }

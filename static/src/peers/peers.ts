@@ -13,8 +13,8 @@
  * - A consensus frame is accepted only if it comes from the node that it names as its sender, is
  *   for our own node, and belongs to our own epoch.
  * - A node is reported *lost* if its channel has died, or if it is still silent PROBE_MS after a
- *   probe. This is a hint, like a bridge's. The host is probed repeatedly for DOUBT_MS, since a
- *   laptop's bridge and tab end together, but not in the same instant.
+ *   probe. This is a hint, like a bridge's. The host is probed repeatedly for PROBE_HOST_MS, since
+ *   a laptop's bridge and tab end together, but not in the same instant.
  * - Where the presenter decides who may host, an untrusted tab's claim to run a node is ignored. A
  *   node that is being removed counts while it is a member.
  * - Channels are idle while a bridge serves. A peer is asked only if there is a reason: it has left
@@ -30,7 +30,7 @@ import { mayHost, type Sent, type Signal, type Source, type Status } from "../pr
 import { tryParse } from "../protocol/json";
 import { randomKey } from "../client/keys";
 import { addressesOf } from "./candidates";
-import { Peer, type Hosts, type Letter, type Pace } from "./peer";
+import { Peer, type HostTerm, type Letter, type BeatPlan } from "./peer";
 import { pipeOf } from "./pipe";
 import { Spares } from "./spares";
 import {
@@ -39,7 +39,7 @@ import {
   CHANNELS_OF_MEMBERS,
   CHANNELS_WANTED,
   CONNECT_MS,
-  DOUBT_MS,
+  PROBE_HOST_MS,
   IDLE_BEAT_MS,
   LATE_MS,
   OPENING_TICK_MS,
@@ -51,11 +51,11 @@ import {
 } from "../timing";
 
 /** The state of our own tab. */
-export interface Self {
+export interface OwnState {
   readonly nodeId: string | undefined;
   /** The epoch that frames must have; 0 for none. */
   readonly epoch: number;
-  readonly hosts: Hosts;
+  readonly hosts: HostTerm;
   /** Tabs among the successors, in order. */
   readonly successors: readonly string[];
   /** Who may host, if the presenter decides that. */
@@ -63,23 +63,23 @@ export interface Self {
   /** A relay passes signals on. */
   readonly connected: boolean;
   /** That relay is a bridge. */
-  readonly bridge: boolean;
+  readonly viaBridge: boolean;
   /** The host's heartbeats have stopped coming through it. */
-  readonly silent: boolean;
+  readonly bridgeSilent: boolean;
 }
 
 export interface PeersEvents {
   /** Send a command to the page. */
-  order(order: ToRtc): void;
+  toPage(order: ToRtc): void;
   /** Send a signal through the relay. */
   signal(frame: Extract<Sent, { type: "signal" }>): void;
   /** A consensus frame for our node. */
   forNode(text: string): void;
-  lost(nodeId: string): void;
+  nodeLost(nodeId: string): void;
   /** A channel has opened or ended, or another tab hosts now. */
-  changed(): void;
-  /** A message between a guest and a relay (guests.ts). */
-  joining(peer: Peer, letter: Letter, text: string): void;
+  channelsChanged(): void;
+  /** A message between a guest and a relay (relay-channels.ts). */
+  relayMessage(peer: Peer, letter: Letter, text: string): void;
 }
 
 interface Link {
@@ -133,33 +133,33 @@ export class Peers {
   private readonly spares: Spares;
   private started = false;
   private readonly alarm: Alarm;
-  private doubtUntil = 0;
+  private probeHostUntil = 0;
   /** When the list of successors will have been unchanged for SETTLED_MS. */
   private settledAt = 0;
-  private self: Self = {
+  private own: OwnState = {
     nodeId: undefined,
     epoch: 0,
     hosts: null,
     successors: [],
     helpers: null,
     connected: false,
-    bridge: false,
-    silent: false,
+    viaBridge: false,
+    bridgeSilent: false,
   };
 
   constructor(
     private readonly clock: Clock,
     /** The browser can make peer connections. */
-    private readonly able: boolean,
+    private readonly hasWebRtc: boolean,
     private readonly events: PeersEvents,
   ) {
     this.alarm = new Alarm(clock, (late) => this.tick(late > BEAT_MS));
     this.spares = new Spares(clock, {
-      order: (order) => events.order(order),
-      reaches: (clientId) => this.ofClient(clientId) !== undefined,
+      toPage: (order) => events.toPage(order),
+      hasChannel: (clientId) => this.ofClient(clientId) !== undefined,
       opened: (call, channel) => {
-        this.add(call);
-        this.hear({ kind: "channel", link: call.id, channel });
+        this.addLink(call);
+        this.handleRtcReport({ kind: "channel", link: call.id, channel });
       },
     });
   }
@@ -170,23 +170,23 @@ export class Peers {
   }
 
   /** The peer that hosts in the highest (epoch, term). */
-  get host(): Peer | undefined {
+  get hostingPeer(): Peer | undefined {
     let found: Peer | undefined;
     for (const peer of this.open) {
-      if (peer.hosts !== null && (!found || isAfter(peer.hosts, found.hosts))) found = peer;
+      if (peer.hosts !== null && (!found || isLaterTerm(peer.hosts, found.hosts))) found = peer;
     }
     return found;
   }
 
   /** The peer on this link, if the channel is open. */
-  at(link: string): Peer | undefined {
+  onLink(link: string): Peer | undefined {
     const peer = this.links.get(link)?.peer;
     return peer?.open === true ? peer : undefined;
   }
 
   /** From now on channels may be opened. */
   start(): void {
-    if (this.started || !this.able) return;
+    if (this.started || !this.hasWebRtc) return;
     this.started = true;
     this.tick(false);
   }
@@ -196,22 +196,23 @@ export class Peers {
     if (this.started) this.alarm.within(OPENING_TICK_MS);
   }
 
-  learn(news: Partial<Self>): void {
-    const before = this.self;
-    this.self = { ...before, ...news };
-    const { nodeId, hosts, bridge, silent, successors } = this.self;
-    const told = nodeId === before.nodeId && String(hosts) === String(before.hosts);
-    if (!told || bridge !== before.bridge) this.beatAll();
+  update(changes: Partial<OwnState>): void {
+    const before = this.own;
+    this.own = { ...before, ...changes };
+    const { nodeId, hosts, viaBridge, bridgeSilent, successors } = this.own;
+    const same = nodeId === before.nodeId && String(hosts) === String(before.hosts);
+    if (!same || viaBridge !== before.viaBridge) this.beatAll();
     if (successors.join() !== before.successors.join())
       this.settledAt = this.clock.now() + SETTLED_MS;
-    for (const node of before.successors) if (!successors.includes(node)) this.doubt(this.to(node));
-    if (this.started && silent && !before.silent) this.alarm.within(0);
+    for (const node of before.successors)
+      if (!successors.includes(node)) this.checkAlive(this.ofNode(node));
+    if (this.started && bridgeSilent && !before.bridgeSilent) this.alarm.within(0);
     this.tickSoon();
   }
 
   // --- making them ---------------------------------------------------------------------------
 
-  signalled(frame: Signal): void {
+  handleSignal(frame: Signal): void {
     const { link: id, source } = frame;
     const link = this.links.get(id);
     const addresses = addressesOf(frame.sdp);
@@ -220,12 +221,12 @@ export class Peers {
         if (link !== undefined || this.spares.has(id) || source === null) break;
         this.forgetCallOf(source.client_id);
         if (!this.started || this.isFull() || this.ofClient(source.client_id) !== undefined) {
-          this.doubt(this.ofClient(source.client_id));
+          this.checkAlive(this.ofClient(source.client_id));
           this.events.signal({ type: "signal", to: source.client_id, link: id, kind: "refuse" });
           break;
         }
-        this.add({ id, called: undefined, source, node: frame.node_id, addresses });
-        this.events.order({ kind: "rtc", order: "answer", link: id, sdp: frame.sdp });
+        this.addLink({ id, called: undefined, source, node: frame.node_id, addresses });
+        this.events.toPage({ kind: "rtc", order: "answer", link: id, sdp: frame.sdp });
         break;
       case "answer":
         if (link?.called === undefined || link.source !== undefined || source === null) {
@@ -234,23 +235,23 @@ export class Peers {
         link.source = source;
         link.node = frame.node_id;
         link.addresses = addresses;
-        this.events.order({ kind: "rtc", order: "accept", link: id, sdp: frame.sdp });
-        this.meet(link);
+        this.events.toPage({ kind: "rtc", order: "accept", link: id, sdp: frame.sdp });
+        this.createPeer(link);
         break;
       case "refuse":
-        if (link?.called !== undefined && link.source === undefined) this.end(link, true);
+        if (link?.called !== undefined && link.source === undefined) this.closeLink(link, true);
     }
   }
 
   /** Handle the page's report on a peer connection. */
-  hear(message: FromRtc): void {
-    this.spares.hear(message);
+  handleRtcReport(message: FromRtc): void {
+    this.spares.handleRtcReport(message);
     const link = this.links.get(message.link);
     if (link === undefined) return;
     switch (message.kind) {
       case "channel":
         this.channels.set(link.id, message.channel);
-        this.meet(link);
+        this.createPeer(link);
         break;
       case "described": {
         const { called, source } = link;
@@ -261,70 +262,74 @@ export class Peers {
         break;
       }
       case "undone":
-        this.end(link, true);
+        this.closeLink(link, true);
         break;
     }
   }
 
   /** Close all channels, because the page is leaving. */
-  leave(): void {
-    for (const link of this.links.values()) this.end(link, false);
+  closeAll(): void {
+    for (const link of this.links.values()) this.closeLink(link, false);
     this.spares.endAll();
     this.redials.clear();
   }
 
-  private add(more: Omit<Link, "since" | "peer">): void {
+  private addLink(more: Omit<Link, "since" | "peer">): void {
     this.links.set(more.id, { ...more, since: this.clock.now(), peer: undefined });
     this.tickSoon();
   }
 
   /** Create the peer once both its channel and its identity are known. */
-  private meet(link: Link): void {
+  private createPeer(link: Link): void {
     const channel = this.channels.get(link.id);
     const { source, node } = link;
     if (channel === undefined || source === undefined) return;
     this.channels.delete(link.id);
     link.peer = new Peer(link.id, source, node, pipeOf(channel), () => this.clock.now(), {
       mayHost: () => {
-        const { helpers, successors } = this.self;
+        const { helpers, successors } = this.own;
         return mayHost(source, helpers) || successors.includes(node ?? "");
       },
-      news: (peer, before) => this.news(link, peer, before),
+      changed: (peer, before) => this.peerChanged(link, peer, before),
       received: (peer, letter, text) => this.received(peer, letter, text),
-      described: () => this.tickSoon(),
-      gone: () => this.end(link, false),
+      spareDescribed: () => this.tickSoon(),
+      ended: () => this.closeLink(link, false),
     });
   }
 
-  private news(link: Link, peer: Peer, before: { node: string | null; open: boolean }): void {
+  private peerChanged(
+    link: Link,
+    peer: Peer,
+    before: { node: string | null; open: boolean },
+  ): void {
     this.tickSoon();
-    if (!before.open) peer.beat(this.paceFor(peer)); // it may have missed our first beat
+    if (!before.open) peer.beat(this.beatPlanFor(peer)); // it may have missed our first beat
     if (!before.open) this.redials.delete(link.called ?? link.node ?? "");
-    if (!before.open && peer.open) this.keepOne(peer.source.client_id);
+    if (!before.open && peer.open) this.closeDuplicates(peer.source.client_id);
     const { node } = before;
-    if (before.open && node !== null && node !== peer.node && this.to(node) === undefined) {
-      this.events.lost(node);
+    if (before.open && node !== null && node !== peer.node && this.ofNode(node) === undefined) {
+      this.events.nodeLost(node);
     }
-    this.events.changed();
+    this.events.channelsChanged();
   }
 
   /** If two calls crossed, keep only one channel. */
-  private keepOne(clientId: string): void {
+  private closeDuplicates(clientId: string): void {
     const same = [...this.links.values()].filter(
       ({ peer }) => peer?.open === true && peer.source.client_id === clientId,
     );
     same.sort((one, other) => (one.id < other.id ? -1 : 1));
-    for (const link of same.slice(1)) this.end(link, false);
+    for (const link of same.slice(1)) this.closeLink(link, false);
   }
 
-  private end(link: Link, failed: boolean): void {
+  private closeLink(link: Link, failed: boolean): void {
     if (!this.links.delete(link.id)) return;
     this.tickSoon();
     const { peer } = link;
-    const called = link.called ?? this.self.successors.find((node) => node === peer?.node);
+    const called = link.called ?? this.own.successors.find((node) => node === peer?.node);
     this.channels.delete(link.id);
     peer?.close();
-    this.events.order({ kind: "rtc", order: "hangup", link: link.id });
+    this.events.toPage({ kind: "rtc", order: "hangup", link: link.id });
     if (failed && called !== undefined) {
       const failures = (this.redials.get(called)?.failures ?? 0) + 1;
       const wait = Math.min(REDIAL_CAP_MS, REDIAL_BASE_MS * 2 ** (failures - 1));
@@ -332,13 +337,13 @@ export class Peers {
       this.redials.set(called, { failures, at });
     }
     if (peer?.open !== true) return;
-    if (peer.node !== null && this.to(peer.node) === undefined) this.events.lost(peer.node);
-    this.events.changed();
+    if (peer.node !== null && this.ofNode(peer.node) === undefined) this.events.nodeLost(peer.node);
+    this.events.channelsChanged();
   }
 
   /** Call the next wanted node, or close unneeded channels. */
-  private call(): void {
-    const { connected, nodeId, successors } = this.self;
+  private callNextOrPrune(): void {
+    const { connected, nodeId, successors } = this.own;
     if (!connected) return;
     const links = [...this.links.values()];
     if (links.some(({ called, peer }) => called !== undefined && peer?.open !== true)) return;
@@ -349,37 +354,37 @@ export class Peers {
     const now = this.clock.now();
     let complete = true;
     for (const node of wanted) {
-      if (this.to(node) !== undefined) continue;
+      if (this.ofNode(node) !== undefined) continue;
       complete = false;
       // After a failure either side calls: the other one may not have noticed it.
       if (member && nodeId > node && !this.redials.has(node)) continue;
       if (now < (this.redials.get(node)?.at ?? 0)) continue;
       const id = randomKey();
-      this.add({ id, called: node, source: undefined, node, addresses: [] });
-      this.events.order({ kind: "rtc", order: "offer", link: id });
+      this.addLink({ id, called: node, source: undefined, node, addresses: [] });
+      this.events.toPage({ kind: "rtc", order: "offer", link: id });
       return;
     }
-    if (!complete || !this.self.bridge) return;
+    if (!complete || !this.own.viaBridge) return;
     if (now < this.settledAt) {
       this.alarm.within(this.settledAt - now);
       return;
     }
     for (const link of links) {
       const node = link.peer?.node ?? "";
-      if (link.called !== undefined && !successors.includes(node)) this.end(link, false);
+      if (link.called !== undefined && !successors.includes(node)) this.closeLink(link, false);
     }
   }
 
   /** Prepare spares for the channels between members, and use them if there is no bridge. */
-  private tendSpares(): void {
+  private maintainSpares(): void {
     for (const { id, called, node, addresses, peer } of this.links.values()) {
       if (peer?.open !== true || !this.areMembers(peer)) continue;
       // A tab that only claims a member's node, or ours, gets none.
-      if (peer.node === this.self.nodeId || this.to(peer.node ?? "") !== peer) continue;
+      if (peer.node === this.own.nodeId || this.ofNode(peer.node ?? "") !== peer) continue;
       this.spares.prepare({ id, called, source: peer.source, node, addresses }, peer);
     }
     // A tab's relay is not enough: the others may not reach it.
-    if (!this.self.bridge) this.alarm.within(this.spares.knock());
+    if (!this.own.viaBridge) this.alarm.within(this.spares.knock());
   }
 
   /** Drop a client's unfinished calls: only its latest counts. */
@@ -387,7 +392,7 @@ export class Peers {
     for (const link of this.links.values()) {
       const { called, source, peer } = link;
       if (called === undefined && source?.client_id === clientId && peer?.open !== true) {
-        this.end(link, false);
+        this.closeLink(link, false);
       }
     }
   }
@@ -407,73 +412,74 @@ export class Peers {
   /** Send a consensus frame to the node that it names; false if there is no channel to it. */
   sendRaft(text: string): boolean {
     const to = ADDRESSEE.exec(text)?.[1];
-    const peer = to === undefined ? undefined : this.to(to);
+    const peer = to === undefined ? undefined : this.ofNode(to);
     peer?.send("n", text);
     return peer !== undefined;
   }
 
   /** Check now whether the peers are still there. */
   probe(): void {
-    this.doubtUntil = this.clock.now() + DOUBT_MS;
-    this.ask(new Set(), () => true);
+    this.probeHostUntil = this.clock.now() + PROBE_HOST_MS;
+    this.reportSilentPeers(new Set(), () => true);
   }
 
-  /** Report each silent peer as lost, once. `told` holds those already reported. */
-  private ask(told: Set<string>, judged: (peer: Peer) => boolean): void {
+  /** Report each silent peer as lost, once. `reported` holds those already reported. */
+  private reportSilentPeers(reported: Set<string>, matters: (peer: Peer) => boolean): void {
     const asked = this.clock.now();
     this.beatAll();
     this.clock.after(PROBE_MS, () => {
       const now = this.clock.now();
       if (now - asked > PROBE_MS + LATE_MS) return;
       for (const peer of this.open) {
-        if (peer.heardAt >= asked || peer.node === null || told.has(peer.node)) continue;
-        if (!judged(peer)) continue;
-        told.add(peer.node);
-        this.events.lost(peer.node);
+        if (peer.heardAt >= asked || peer.node === null || reported.has(peer.node)) continue;
+        if (!matters(peer)) continue;
+        reported.add(peer.node);
+        this.events.nodeLost(peer.node);
       }
-      if (now < this.doubtUntil) this.ask(told, (peer) => peer.hosts !== null);
+      if (now < this.probeHostUntil)
+        this.reportSilentPeers(reported, (peer) => peer.hosts !== null);
     });
   }
 
   /** The peer that runs a node. */
-  private to(node: string): Peer | undefined {
+  private ofNode(node: string): Peer | undefined {
     const there = this.open.filter((peer) => peer.node === node);
     return there.find(({ link }) => this.links.get(link)?.node === node) ?? there[0];
   }
 
   private received(peer: Peer, letter: Letter, text: string): void {
     if (letter !== "n") {
-      this.events.joining(peer, letter, text);
+      this.events.relayMessage(peer, letter, text);
       return;
     }
     const found = envelopeOf(text);
-    const { nodeId, epoch: ours } = this.self;
+    const { nodeId, epoch: ours } = this.own;
     if (found === undefined || found.to !== nodeId || found.epoch !== ours || ours === 0) return;
-    if (found.sender === peer.node && this.to(found.sender) === peer) this.events.forNode(text);
+    if (found.sender === peer.node && this.ofNode(found.sender) === peer) this.events.forNode(text);
   }
 
   /** Whether both ends of this channel are members. */
   private areMembers(peer: Peer): boolean {
-    const { nodeId, successors } = this.self;
+    const { nodeId, successors } = this.own;
     return [nodeId, peer.node].every((node) => successors.includes(node ?? ""));
   }
 
-  private paceFor(peer: Peer): Pace {
-    const { nodeId, hosts, bridge, silent } = this.self;
+  private beatPlanFor(peer: Peer): BeatPlan {
+    const { nodeId, hosts, viaBridge, bridgeSilent } = this.own;
     const members = this.areMembers(peer);
-    const idle = bridge && !(members && silent);
+    const idle = viaBridge && !(members && bridgeSilent);
     const every = idle ? IDLE_BEAT_MS : members ? BEAT_MS : STANDBY_BEAT_MS;
     return { every, idle, node: nodeId ?? null, hosts };
   }
 
   /** Send a beat; the channel closes soon unless the peer answers. */
-  private doubt(peer: Peer | undefined): void {
-    peer?.beat({ ...this.paceFor(peer), every: STANDBY_BEAT_MS });
+  private checkAlive(peer: Peer | undefined): void {
+    peer?.beat({ ...this.beatPlanFor(peer), every: STANDBY_BEAT_MS });
     this.tickSoon();
   }
 
   private beatAll(): void {
-    for (const { peer } of this.links.values()) peer?.beat(this.paceFor(peer));
+    for (const { peer } of this.links.values()) peer?.beat(this.beatPlanFor(peer));
   }
 
   /** Send due beats, close dead channels, make the next call and schedule the next tick. */
@@ -481,24 +487,24 @@ export class Peers {
     const now = this.clock.now();
     for (const link of this.links.values()) {
       const { peer } = link;
-      const next = peer?.tick(this.paceFor(peer), late) ?? OPENING_TICK_MS;
+      const next = peer?.tick(this.beatPlanFor(peer), late) ?? OPENING_TICK_MS;
       const failed = peer?.open !== true && now - link.since > CONNECT_MS;
-      if (next === 0 || failed) this.end(link, true);
+      if (next === 0 || failed) this.closeLink(link, true);
       else this.alarm.within(next);
     }
-    this.call();
-    this.tendSpares();
+    this.callNextOrPrune();
+    this.maintainSpares();
     for (const [node, { at }] of this.redials) {
       if (at > now) this.alarm.within(at - now);
       // Keep the backoff of a node that drops out of the successors only briefly.
-      const gone = now - at > REDIAL_CAP_MS && !this.self.successors.includes(node);
+      const gone = now - at > REDIAL_CAP_MS && !this.own.successors.includes(node);
       if (gone) this.redials.delete(node);
     }
   }
 }
 
 /** Compare two (epoch, term) pairs. */
-export function isAfter(one: NonNullable<Hosts>, other: Hosts | undefined): boolean {
+export function isLaterTerm(one: NonNullable<HostTerm>, other: HostTerm | undefined): boolean {
   if (other === null || other === undefined) return true;
   return one[0] > other[0] || (one[0] === other[0] && one[1] > other[1]);
 }

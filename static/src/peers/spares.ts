@@ -35,9 +35,9 @@ export interface Call {
 
 export interface SparesEvents {
   /** Send a command to the page. */
-  order(order: ToRtc): void;
+  toPage(order: ToRtc): void;
   /** Whether a channel to this client is open. */
-  reaches(clientId: string): boolean;
+  hasChannel(clientId: string): boolean;
   /** A spare has connected, and is no spare any more. */
   opened(call: Call, channel: Channel): void;
 }
@@ -58,7 +58,7 @@ export class Spares {
   /** By link id, oldest first. */
   private readonly all = new Map<string, Spare>();
   /** Channels that have had their spare. */
-  private readonly served = new WeakSet<Peer>();
+  private readonly hadSpare = new WeakSet<Peer>();
 
   constructor(
     private readonly clock: Clock,
@@ -78,24 +78,25 @@ export class Spares {
   prepare(call: Call, peer: Peer): void {
     // Of two channels to one client the lower name stays, and a spare must win over its channel.
     const id = `-${call.id}`;
-    const { description } = peer;
+    const { spareDescription } = peer;
     const offers = call.called !== undefined;
-    if (!this.served.has(peer) && (offers || description !== undefined)) {
-      this.served.add(peer);
+    if (!this.hadSpare.has(peer) && (offers || spareDescription !== undefined)) {
+      this.hadSpare.add(peer);
       if (!this.makeRoom(call.source.client_id)) return;
       this.all.set(id, { call: { ...call, id }, peer, knocks: 0, knockedAt: -Infinity });
-      if (offers) this.events.order({ kind: "rtc", order: "offer", link: id, spare: true });
+      if (offers) this.events.toPage({ kind: "rtc", order: "offer", link: id, spare: true });
     }
     const spare = this.all.get(id);
-    if (spare === undefined || spare.candidates !== undefined || description === undefined) return;
-    spare.candidates = candidatesOf(description, call.addresses);
-    const sdp = withoutCandidates(description);
+    if (spare === undefined || spare.candidates !== undefined || spareDescription === undefined)
+      return;
+    spare.candidates = candidatesOf(spareDescription, call.addresses);
+    const sdp = withoutCandidates(spareDescription);
     const order = offers ? "accept" : "answer";
-    this.events.order({ kind: "rtc", order, link: id, sdp, spare: true });
+    this.events.toPage({ kind: "rtc", order, link: id, sdp, spare: true });
   }
 
   /** Handle the page's report on a peer connection, if it is a spare. */
-  hear(message: FromRtc): void {
+  handleRtcReport(message: FromRtc): void {
     const spare = this.all.get(message.link);
     if (spare === undefined) return;
     switch (message.kind) {
@@ -107,7 +108,7 @@ export class Spares {
         };
         break;
       case "described":
-        spare.peer.describe(message.sdp);
+        spare.peer.sendSpareDescription(message.sdp);
         break;
       case "undone":
         this.end(spare);
@@ -127,7 +128,7 @@ export class Spares {
       spare.knockedAt = now;
       spare.knocks += 1;
       const candidates = spare.candidates.map((one) => withFoundation(one, spare.knocks));
-      this.events.order({ kind: "rtc", order: "knock", link: spare.call.id, candidates });
+      this.events.toPage({ kind: "rtc", order: "knock", link: spare.call.id, candidates });
     }
     return next;
   }
@@ -137,7 +138,9 @@ export class Spares {
   }
 
   private withoutChannel(): Spare[] {
-    return [...this.all.values()].filter(({ call }) => !this.events.reaches(call.source.client_id));
+    return [...this.all.values()].filter(
+      ({ call }) => !this.events.hasChannel(call.source.client_id),
+    );
   }
 
   /** Drop this client's earlier spare, and another one if there are too many. */
@@ -153,6 +156,6 @@ export class Spares {
   private end({ call, pipe }: Spare): void {
     this.all.delete(call.id);
     pipe?.close();
-    this.events.order({ kind: "rtc", order: "hangup", link: call.id });
+    this.events.toPage({ kind: "rtc", order: "hangup", link: call.id });
   }
 }

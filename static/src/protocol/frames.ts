@@ -160,7 +160,7 @@ const Signal = v.object({
 });
 
 /** A node's last log position in an epoch that it has left for good. */
-export const Left = v.object({
+export const FinalPosition = v.object({
   node: v.string(),
   epoch: count,
   term: count,
@@ -168,7 +168,7 @@ export const Left = v.object({
   /** The voters of the last configuration in that log. */
   voters: v.optional(v.array(v.string()), []),
 });
-export type Left = v.InferOutput<typeof Left>;
+export type FinalPosition = v.InferOutput<typeof FinalPosition>;
 
 const RECEIVED = [
   Challenge,
@@ -242,7 +242,7 @@ export interface NodeDown {
   readonly node_id: string;
   readonly reason: "leaving" | "stuck" | "crashed";
   readonly request?: RequestId;
-  readonly left?: readonly Left[];
+  readonly left?: readonly FinalPosition[];
 }
 
 /** A node's claim to be the leader. */
@@ -284,7 +284,7 @@ export type Sent =
       readonly visible: boolean;
       readonly epoch?: number;
       readonly leads?: Leads;
-      readonly left?: readonly Left[];
+      readonly left?: readonly FinalPosition[];
       readonly reaches?: readonly string[];
     }
   | NodeDown

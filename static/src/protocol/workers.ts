@@ -8,7 +8,7 @@
 import * as v from "valibot";
 
 import {
-  Left,
+  FinalPosition,
   type BridgeAddress,
   type Change,
   type Failure,
@@ -95,7 +95,7 @@ export type FromRtc =
 export type Channel = RTCDataChannel | MessagePort;
 
 /** A request whose provisional reply has changed. */
-export interface Turned {
+export interface ChangedReply {
   readonly request: Json;
   readonly reply: Json;
   readonly error: Failure | null;
@@ -109,12 +109,12 @@ export type NetToPage =
   | { readonly kind: "status"; readonly status: FtwebStatus }
   | { readonly kind: "stream"; readonly frame: State | Change }
   | { readonly kind: "message"; readonly payload: Json }
-  | { readonly kind: "turned"; readonly turned: Turned }
+  | { readonly kind: "turned"; readonly turned: ChangedReply }
   /** To store for the next load of this tab. */
   | { readonly kind: "bridges"; readonly bridges: string }
   /** Also to store: the unanswered requests, or empty (client/unanswered.ts). */
   | { readonly kind: "unanswered"; readonly unanswered: string }
-  /** Also to store: where the logs of this tab's nodes end (tab/farewells.ts). */
+  /** Also to store: where the logs of this tab's nodes end (tab/final-positions.ts). */
   | { readonly kind: "positions"; readonly positions: string }
   /** A replica boots in this tab, or has ended. */
   | { readonly kind: "replica"; readonly running: boolean }
@@ -157,7 +157,7 @@ export type NetToNode =
   | { readonly kind: "resigned"; readonly nodeId: string }
   /** Whether there is a link to a bridge now. */
   | { readonly kind: "linked"; readonly bridge: boolean }
-  /** Tabs that join here (peers/guests.ts). */
+  /** Tabs that join here (peers/relay-channels.ts). */
   | {
       readonly kind: "wire_open";
       readonly link: string;
@@ -182,7 +182,7 @@ const NodeStatus = v.object({
   hosting: v.boolean(),
   quorum: v.optional(v.boolean(), false),
   /** The node's last positions in its earlier epochs, oldest first. */
-  left: v.optional(v.array(Left), []),
+  left: v.optional(v.array(FinalPosition), []),
   /** Leader only: a summary of its lineage, which only bridges read. */
   history: v.optional(v.unknown()),
 });
@@ -192,7 +192,7 @@ export const NodeToNet = v.variant("kind", [
   v.object({ kind: v.literal("up"), nodeId: v.string() }),
   v.object({ kind: v.literal("frame"), text: v.string() }),
   NodeStatus,
-  v.object({ kind: v.literal("position"), left: Left }),
+  v.object({ kind: v.literal("position"), left: FinalPosition }),
   /** The bridge's challenge on the socket for HTTP. */
   v.object({ kind: v.literal("challenged"), nonce: v.string() }),
   v.object({

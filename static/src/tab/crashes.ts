@@ -21,67 +21,67 @@ const TALLY = "ftweb.crashes";
 export const CRASHES_ALLOWED = 1;
 export const CRASHES_KEPT_MS = 3_600_000;
 
-export interface CrashWorld {
+export interface CrashDependencies {
   readonly session: Store;
   readonly local: Store;
   /** Milliseconds since 1970. */
   now(): number;
   /** Whether the page with this id is alive in another tab. */
-  lives(id: string): Promise<boolean>;
+  isAlive(id: string): Promise<boolean>;
 }
 
-export class Crashes {
+export class CrashTracker {
   private visible = false;
   private running = false;
 
   /** @param id - a unique id for this page. */
   constructor(
-    private readonly world: CrashWorld,
+    private readonly deps: CrashDependencies,
     private readonly id: string,
   ) {}
 
   /** Whether this page may run a replica. Call once, before starting one. */
-  async judge(): Promise<boolean> {
-    const { session } = this.world;
+  async mayRunReplica(): Promise<boolean> {
+    const { session } = this.deps;
     const mark = session.getItem(MARK);
     if (mark !== null) {
       session.removeItem(MARK); // first, so that nobody else counts it as well
-      if (!(await this.world.lives(mark))) this.count(1);
+      if (!(await this.deps.isAlive(mark))) this.record(1);
     }
     return this.recent().length <= CRASHES_ALLOWED;
   }
 
-  show(visible: boolean): void {
+  setVisible(visible: boolean): void {
     this.visible = visible;
     this.mark();
   }
 
   /** A replica boots in this page, or has ended. */
-  run(running: boolean): void {
+  setRunning(running: boolean): void {
     this.running = running;
     this.mark();
   }
 
   /** Mark the tab while a replica runs in a visible page. Another page's mark is left alone. */
   private mark(): void {
-    const { session } = this.world;
+    const { session } = this.deps;
     if (this.visible && this.running) session.setItem(MARK, this.id);
     else if (session.getItem(MARK) === this.id) session.removeItem(MARK);
   }
 
   /** Bar this device, because its replica keeps failing. */
-  failed(): void {
-    this.count(CRASHES_ALLOWED + 1);
+  barDevice(): void {
+    this.record(CRASHES_ALLOWED + 1);
   }
 
-  private count(times: number): void {
-    const crashes = [...this.recent(), ...Array<number>(times).fill(this.world.now())];
-    this.world.local.setItem(TALLY, crashes.slice(-9).join(" "));
+  private record(times: number): void {
+    const crashes = [...this.recent(), ...Array<number>(times).fill(this.deps.now())];
+    this.deps.local.setItem(TALLY, crashes.slice(-9).join(" "));
   }
 
   private recent(): number[] {
-    const now = this.world.now();
-    return (this.world.local.getItem(TALLY) ?? "")
+    const now = this.deps.now();
+    return (this.deps.local.getItem(TALLY) ?? "")
       .split(" ")
       .map(Number)
       .filter((time) => time > now - CRASHES_KEPT_MS && time <= now && time > 0);

@@ -4,23 +4,23 @@
  * - The page volunteers at each bridge, and again when it is hidden or shown while it waits.
  * - An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
  *   does, since another page gets its place then.
- * - A page that one bridge has passed over waits for RETURN_MS at the next. The current standbys
- *   are on their way there too, and their places only seem free.
+ * - A page that one bridge has passed over waits for RECONNECTED_MS at the next. The current
+ *   standbys are on their way there too, and their places only seem free.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";
 import type { Sent } from "../protocol/frames";
-import { RETURN_MS } from "../timing";
+import { RECONNECTED_MS } from "../timing";
 
 export class Invitation {
-  held = false;
+  invited = false;
   /** Python has run in this page. */
   cached = false;
   private away = false;
   /** The bridge where the page last volunteered. */
   private bridge: string | undefined;
   /** The page has volunteered on the current socket. */
-  private asked = false;
+  private volunteered = false;
   private cancel: Cancel = nothing;
 
   constructor(
@@ -34,31 +34,31 @@ export class Invitation {
     this.away = away;
     const ask = (): void => {
       this.bridge = bridge;
-      this.asked = true;
+      this.volunteered = true;
       this.volunteer();
     };
-    if (this.held || (this.bridge ?? bridge) === bridge) ask();
-    else this.cancel = this.clock.after(RETURN_MS, ask);
+    if (this.invited || (this.bridge ?? bridge) === bridge) ask();
+    else this.cancel = this.clock.after(RECONNECTED_MS, ask);
   }
 
   disconnect(): void {
     this.cancel();
-    this.asked = false;
+    this.volunteered = false;
   }
 
-  show(visible: boolean): void {
+  setVisible(visible: boolean): void {
     this.visible = visible;
-    if (this.asked && !this.held) this.volunteer();
+    if (this.volunteered && !this.invited) this.volunteer();
   }
 
   leave(): void {
     this.disconnect();
-    this.held = false;
+    this.invited = false;
     this.bridge = undefined;
   }
 
   private volunteer(): void {
-    const { visible, held, cached, away } = this;
-    this.send({ type: "volunteer", visible, invited: held, cached, away });
+    const { visible, invited, cached, away } = this;
+    this.send({ type: "volunteer", visible, invited, cached, away });
   }
 }

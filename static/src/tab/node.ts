@@ -3,7 +3,7 @@
  *
  * - It starts after the page's first paint, since voting comes first, and only by invitation.
  * - `node_up` is sent when it has booted, and again on every new socket. So is `node_down` once it
- *   has ended (farewells.ts).
+ *   has ended (final-positions.ts).
  * - A handler that hangs ends its worker (watchdog.ts); the bridge learns which request it was,
  *   so that no host runs it again. A new worker is a new node.
  * - Each restart waits longer than the last, until a worker has run for a while. After CRASHES
@@ -29,7 +29,7 @@ import {
   isLastRecalled,
   isRecalled,
   type Failure,
-  type Left,
+  type FinalPosition,
   type NodeDown,
   type RequestId,
   type Resign,
@@ -42,13 +42,13 @@ import { isTab } from "../client/targets";
 import {
   CRASHES,
   CRASHES_MS,
-  HANDED_MS,
+  REPEAT_HAND_IN_MS,
   HAND_IN_MS,
   REBOOT_BASE_MS,
   REBOOT_CAP_MS,
 } from "../timing";
-import { Farewells } from "./farewells";
-import { PING, Pulse, Watchdog } from "./watchdog";
+import { FinalPositions } from "./final-positions";
+import { PING, LivenessCheck, Watchdog } from "./watchdog";
 
 /** The subset of Worker that is used here. */
 export interface NodeWorker {
@@ -59,7 +59,7 @@ export interface NodeWorker {
 }
 
 /** The id and status of this tab's node, if it is up. */
-export interface NodeNews {
+export interface NodeChange {
   readonly nodeId: string | undefined;
   readonly node: NodeStatus | undefined;
 }
@@ -69,13 +69,13 @@ export interface NodeEvents {
   send(frame: Sent): void;
   /** Send a frame that the node has encoded. */
   sendText(text: string): void;
-  changed(news: NodeNews): void;
+  changed(news: NodeChange): void;
   /** The node is up, and took this long to boot. */
   booted(milliseconds: number): void;
   failed(failure: Failure): void;
   /** It crashed too often, and is not tried again in this page. */
   gaveUp(): void;
-  /** Send a frame to clients of this tab's relay (peers/guests.ts). */
+  /** Send a frame to clients of this tab's relay (peers/relay-channels.ts). */
   toGuests(links: readonly string[], text: string): void;
   endGuest(link: string, code: number): void;
   /** Store text for the next load of this tab. */
@@ -85,11 +85,11 @@ export interface NodeEvents {
 /** How browsers and Python say that there is not enough memory. */
 const NO_MEMORY = /out of memory|MemoryError|RangeError|could not allocate|allocation failed/i;
 
-const AWAY =
+const HOME_BRIDGE_GONE =
   "The bridge that served this page is gone, so no replica can be loaded. This tab takes part " +
   "without one.";
 
-export class NodeKeeper {
+export class NodeSupervisor {
   private worker: NodeWorker | undefined;
   private nodeId: string | undefined;
   private status: NodeStatus | undefined;
@@ -99,9 +99,9 @@ export class NodeKeeper {
   private connected = false;
   private allowed = false;
   /** The connection is to a bridge, so a worker's files can be loaded. */
-  private loads = false;
+  private viaBridge = false;
   private visible = true;
-  private readonly farewells: Farewells;
+  private readonly finalPositions: FinalPositions;
   /** The node has resigned, and is not up again yet. */
   private resigned = false;
   /** Consensus may bypass the bridge, which then lacks what the node accepts. */
@@ -109,24 +109,24 @@ export class NodeKeeper {
   /** The members to which this tab has a data channel. */
   private reaches: readonly string[] = [];
   /** The node is shutting down and has yet to hand in its requests. */
-  private handsIn = false;
+  private handingIn = false;
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
   private recalled: string[] = [];
   /** What past nodes handed in, and when on this socket. Kept in case the socket was dead. */
-  private handed: { readonly texts: readonly string[]; toldAt: number }[] = [];
+  private handIns: { readonly texts: readonly string[]; sentAt: number }[] = [];
   /** Consecutive worker failures, for the restart backoff. */
-  private ends = 0;
+  private failures = 0;
   private upSince = Infinity;
   private startedAt = 0;
   private crashes: number[] = [];
   private blameDevice = true;
-  private waiting: Cancel = nothing;
+  private cancelTimer: Cancel = nothing;
   /** The end of the node's log. We learn it before any other node does. */
-  private position: Left | undefined;
-  /** The last {@link NodeKeeper.claim} sent to the bridge, as JSON. */
+  private position: FinalPosition | undefined;
+  /** The last {@link NodeSupervisor.claim} sent to the bridge, as JSON. */
   private claimed = "";
   private readonly watchdog: Watchdog;
-  private readonly pulse: Pulse;
+  private readonly liveness: LivenessCheck;
 
   constructor(
     private readonly spawn: (url: string) => NodeWorker,
@@ -139,13 +139,13 @@ export class NodeKeeper {
     /** What an earlier load of this tab has stored. */
     positions = "",
   ) {
-    this.farewells = new Farewells(positions);
+    this.finalPositions = new FinalPositions(positions);
     this.origin = home.origin;
-    this.watchdog = new Watchdog(clock, (request) => this.ended("stuck", request));
-    this.pulse = new Pulse(
+    this.watchdog = new Watchdog(clock, (request) => this.restartWithBackoff("stuck", request));
+    this.liveness = new LivenessCheck(
       clock,
       () => this.worker?.postMessage(PING),
-      () => this.ended("stuck"),
+      () => this.restartWithBackoff("stuck"),
     );
   }
 
@@ -160,7 +160,7 @@ export class NodeKeeper {
   }
 
   /** The node is the leader and has a quorum. */
-  get livesOn(): boolean {
+  get leadsWithQuorum(): boolean {
     return this.status?.role === "leader" && this.status.quorum;
   }
 
@@ -174,13 +174,13 @@ export class NodeKeeper {
   /** This device may not host, or not any more. */
   forbid(): void {
     this.allowed = false;
-    if (this.nodeId === undefined) this.end();
+    if (this.nodeId === undefined) this.terminate();
   }
 
   /** The bridge can do without this node. */
   dismiss(): void {
     this.allowed = false;
-    this.end();
+    this.terminate();
   }
 
   /** A bridge or a relaying tab has welcomed us. */
@@ -188,17 +188,18 @@ export class NodeKeeper {
     const before = this.welcome;
     this.welcome = welcome;
     this.connected = true;
-    this.loads = !isTab(origin);
-    if (this.loads) this.origin = origin;
+    this.viaBridge = !isTab(origin);
+    if (this.viaBridge) this.origin = origin;
     if (before !== undefined && this.worker !== undefined) {
-      if (before.guid !== welcome.guid || before.bundle !== welcome.bundle) this.end();
+      if (before.guid !== welcome.guid || before.bundle !== welcome.bundle) this.terminate();
     }
     if (before !== undefined && before.guid !== welcome.guid) {
-      this.farewells.clear();
-      this.handed = [];
+      this.finalPositions.clear();
+      this.handIns = [];
     }
-    this.handIn();
-    if (this.loads) for (const down of this.farewells.forNewSocket()) this.events.send(down);
+    this.sendHandIns();
+    if (this.viaBridge)
+      for (const down of this.finalPositions.forNewSocket()) this.events.send(down);
     this.announce("node_up");
     if (this.worker !== undefined) this.post({ kind: "bridge", httpUrl: this.httpUrl });
     this.boot();
@@ -208,108 +209,108 @@ export class NodeKeeper {
     this.connected = false;
     // A hand-in has arrived if its socket has outlived it for long.
     const now = this.clock.now();
-    this.handed = this.handed.filter(({ toldAt }) => now - toldAt < HANDED_MS);
-    for (const one of this.handed) one.toldAt = Infinity;
+    this.handIns = this.handIns.filter(({ sentAt }) => now - sentAt < REPEAT_HAND_IN_MS);
+    for (const one of this.handIns) one.sentAt = Infinity;
   }
 
   /** The bridge misses voters, which may be nodes of this tab's earlier pages. */
-  missed(): void {
-    if (!this.connected || !this.loads) return;
-    for (const down of this.farewells.forMissingVoters()) this.events.send(down);
+  reportEarlierNodes(): void {
+    if (!this.connected || !this.viaBridge) return;
+    for (const down of this.finalPositions.forMissingVoters()) this.events.send(down);
   }
 
   /** Set whether consensus may bypass the bridge. */
-  bypass(bypassed: boolean): void {
-    if (bypassed && !this.bypassed) this.store();
+  setBypassed(bypassed: boolean): void {
+    if (bypassed && !this.bypassed) this.storePositions();
     this.bypassed = bypassed;
   }
 
   /** Set the members to which this tab has a data channel. */
-  reach(nodes: readonly string[]): void {
+  setReachable(nodes: readonly string[]): void {
     this.reaches = nodes;
-    this.update();
+    this.announceIfChanged();
   }
 
-  /** Give up membership, and come up as a new node. If a bridge has `asked`, only if it has our log. */
+  /** Leave, and come up as a new node. If a bridge has `asked`, only if it has our whole log. */
   resign(asked?: Resign): void {
-    if (!this.member || this.handsIn || (asked && !isWithin(this.position, asked))) return;
-    this.tell("leaving");
+    if (!this.member || this.handingIn || (asked && !isWithin(this.position, asked))) return;
+    this.sendNodeDown("leaving");
     this.nodeId = this.status = this.position = undefined;
     this.resigned = true;
     this.post({ kind: "resigned", nodeId: randomKey() });
   }
 
-  show(visible: boolean): void {
+  setVisible(visible: boolean): void {
     if (visible === this.visible) return;
     this.visible = visible;
     if (this.connected) this.announce("node_update");
   }
 
   /** Pass a frame to the node, if it is up. */
-  deliver(text: string): void {
+  deliverFrame(text: string): void {
     if (this.nodeId !== undefined) this.post({ kind: "frame", text });
   }
 
   /** Pass a message to the node, if it is up. */
-  pass(message: NetToNode): void {
+  postIfUp(message: NetToNode): void {
     if (this.nodeId !== undefined) this.post(message);
   }
 
   /** The page goes away. */
   leave(): void {
-    if (this.nodeId !== undefined) this.tell("leaving");
-    this.end();
+    if (this.nodeId !== undefined) this.sendNodeDown("leaving");
+    this.terminate();
     this.crashes = [];
-    this.ends = 0;
+    this.failures = 0;
     this.connected = false;
   }
 
   /** The bridge does not accept this node's id: another one is needed. */
-  replace(): void {
-    if (this.worker !== undefined) this.ended("crashed");
+  restartWithNewId(): void {
+    if (this.worker !== undefined) this.restartWithBackoff("crashed");
   }
 
   /** Its epoch is over: let the node hand in its requests, then start a new one. */
-  renew(): void {
+  handInAndRestart(): void {
     // A node that is still booting has no epoch.
-    if (this.nodeId === undefined || this.handsIn) return;
-    this.handsIn = true;
+    if (this.nodeId === undefined || this.handingIn) return;
+    this.handingIn = true;
     this.post({ kind: "over" });
-    this.waiting();
-    this.waiting = this.clock.after(HAND_IN_MS, () => this.renewed());
+    this.cancelTimer();
+    this.cancelTimer = this.clock.after(HAND_IN_MS, () => this.finishHandIn());
   }
 
-  private renewed(): void {
-    if (!this.handsIn) return;
-    if (this.connected) this.handIn();
-    this.tell("leaving");
-    this.end();
+  private finishHandIn(): void {
+    if (!this.handingIn) return;
+    if (this.connected) this.sendHandIns();
+    this.sendNodeDown("leaving");
+    this.terminate();
     this.boot();
   }
 
   /** Send the hand-ins that have not gone over this socket. Only bridges need them. */
-  private handIn(): void {
-    for (const one of this.handed) {
-      if (!this.loads || one.toldAt !== Infinity) continue;
+  private sendHandIns(): void {
+    for (const one of this.handIns) {
+      if (!this.viaBridge || one.sentAt !== Infinity) continue;
       for (const text of one.texts) this.events.sendText(text);
-      one.toldAt = this.clock.now();
+      one.sentAt = this.clock.now();
     }
   }
 
   /** Collect a `recalled` frame. */
-  private remembered(text: string): void {
+  private collectRecalled(text: string): void {
     this.recalled.push(text);
     if (!isLastRecalled(text)) return;
     const texts = this.recalled.splice(0);
-    if (this.handsIn) this.handed.push({ texts, toldAt: Infinity });
-    else if (this.connected && this.loads) for (const one of texts) this.events.sendText(one);
+    if (this.handingIn) this.handIns.push({ texts, sentAt: Infinity });
+    else if (this.connected && this.viaBridge) for (const one of texts) this.events.sendText(one);
   }
 
   private boot(): void {
     const { welcome } = this;
-    if (!this.allowed || !this.connected || !this.loads || welcome === undefined) return;
+    if (!this.allowed || !this.connected || !this.viaBridge || welcome === undefined) return;
     if (this.worker !== undefined || this.crashes.length >= CRASHES) return;
-    this.waiting();
+    this.cancelTimer();
     // Workers must come from the page's own origin, or from the cache if that is gone. Another
     // bridge's runtime path may not exist there.
     const { origin } = this.home;
@@ -326,9 +327,9 @@ export class NodeKeeper {
     }
     this.worker = worker;
     this.startedAt = this.clock.now();
-    worker.onmessage = (event: { data: unknown }) => this.hear(event.data);
+    worker.onmessage = (event: { data: unknown }) => this.handleWorkerMessage(event.data);
     worker.onerror = (event: { message?: string }) =>
-      this.broken(event.message ?? "The worker's script could not be loaded.");
+      this.workerFailed(event.message ?? "The worker's script could not be loaded.");
     this.post({
       kind: "start",
       runtime,
@@ -348,7 +349,7 @@ export class NodeKeeper {
     this.worker?.postMessage(JSON.stringify(message));
   }
 
-  private hear(data: unknown): void {
+  private handleWorkerMessage(data: unknown): void {
     const result = v.safeParse(NodeToNet, tryParse(String(data)));
     if (!result.success) {
       console.warn(`ftweb: the node worker sent an invalid message: ${String(data)}`);
@@ -357,11 +358,11 @@ export class NodeKeeper {
     const message = result.output;
     switch (message.kind) {
       case "frame":
-        if (isRecalled(message.text)) this.remembered(message.text);
+        if (isRecalled(message.text)) this.collectRecalled(message.text);
         else if (!this.resigned) this.events.sendText(message.text);
         break;
       case "handed_in":
-        this.renewed();
+        this.finishHandIn();
         break;
       case "begin":
         this.watchdog.begin(
@@ -379,7 +380,7 @@ export class NodeKeeper {
         this.events.endGuest(message.link, message.code);
         break;
       case "pong":
-        this.pulse.alive();
+        this.liveness.alive();
         break;
       case "up":
         this.nodeId = message.nodeId;
@@ -388,7 +389,7 @@ export class NodeKeeper {
           this.events.booted(Math.round(this.upSince - this.startedAt));
         }
         this.resigned = false;
-        this.pulse.alive();
+        this.liveness.alive();
         this.events.changed({ nodeId: this.nodeId, node: undefined });
         if (this.connected) this.announce("node_up");
         break;
@@ -396,69 +397,69 @@ export class NodeKeeper {
         this.post({ kind: "access", ...this.access(this.origin, message.nonce) });
         break;
       case "position":
-        if (!this.resigned) this.moved(message.left);
+        if (!this.resigned) this.positionChanged(message.left);
         break;
       case "status":
         if (this.resigned) break;
         this.status = message;
         this.events.changed({ nodeId: this.nodeId, node: message });
-        this.update();
+        this.announceIfChanged();
         break;
       case "failed":
-        this.broken(`${message.stage}: ${message.message}`, message.stage === "app");
+        this.workerFailed(`${message.stage}: ${message.message}`, message.stage === "app");
         break;
     }
   }
 
-  private moved(position: Left): void {
+  private positionChanged(position: FinalPosition): void {
     const before = this.position;
     this.position = position;
     const same =
       position.epoch === before?.epoch && position.voters.join() === before.voters.join();
-    if (this.bypassed || !same) this.store();
+    if (this.bypassed || !same) this.storePositions();
   }
 
   /** Where the node has left its earlier epochs, and where it would leave this one. */
-  private get positions(): Left[] {
+  private get positions(): FinalPosition[] {
     return [...(this.status?.left ?? []), ...(this.position ? [this.position] : [])];
   }
 
-  private store(): void {
-    this.events.store(this.farewells.toStore(this.positions));
+  private storePositions(): void {
+    this.events.store(this.finalPositions.toStore(this.positions));
   }
 
   /** The worker threw, or could not boot. */
-  private broken(message: string, byApp = false): void {
+  private workerFailed(message: string, byApp = false): void {
     if (this.worker === undefined) return;
     // The page keeps working, so this is the author's only clue why no tab hosts.
     console.warn(`ftweb: the app does not run in this tab: ${message}`);
     const home = this.origin === this.home.origin;
     this.events.failed({
       code: "node_failed",
-      message: home || this.nodeId !== undefined ? message : `${AWAY} (${message})`,
+      message: home || this.nodeId !== undefined ? message : `${HOME_BRIDGE_GONE} (${message})`,
     });
     // A broken app would fail anywhere, so do not blame this device.
     if (byApp) this.blameDevice = false;
     // Any other failure before the node is up is a failed download, not a crash.
     const crashed = byApp || this.nodeId !== undefined || NO_MEMORY.test(message);
-    if (crashed && this.connected && this.loads && home) {
+    if (crashed && this.connected && this.viaBridge && home) {
       const now = this.clock.now();
       this.crashes = [...this.crashes.filter((time) => now - time < CRASHES_MS), now];
       if (this.crashes.length === CRASHES && this.blameDevice) this.events.gaveUp();
     }
-    this.ended("crashed");
+    this.restartWithBackoff("crashed");
   }
 
-  private ended(reason: "stuck" | "crashed", request?: RequestId): void {
-    if (this.nodeId !== undefined) this.tell(reason, request);
-    this.end();
-    if (this.clock.now() - this.upSince >= CRASHES_MS) this.ends = 0;
+  private restartWithBackoff(reason: "stuck" | "crashed", request?: RequestId): void {
+    if (this.nodeId !== undefined) this.sendNodeDown(reason, request);
+    this.terminate();
+    if (this.clock.now() - this.upSince >= CRASHES_MS) this.failures = 0;
     this.upSince = Infinity;
-    const wait = Math.min(REBOOT_CAP_MS, REBOOT_BASE_MS * 2 ** this.ends++);
-    this.waiting = this.clock.after(wait, () => this.boot());
+    const wait = Math.min(REBOOT_CAP_MS, REBOOT_BASE_MS * 2 ** this.failures++);
+    this.cancelTimer = this.clock.after(wait, () => this.boot());
   }
 
-  private tell(reason: NodeDown["reason"], request?: RequestId): void {
+  private sendNodeDown(reason: NodeDown["reason"], request?: RequestId): void {
     if (this.nodeId === undefined) return;
     const node_id = this.nodeId;
     const left = this.positions;
@@ -470,21 +471,21 @@ export class NodeKeeper {
       ...(left.length > 0 ? { left } : {}),
     };
     if (this.connected) this.events.send(down);
-    this.store();
-    if (left.length > 0 || !this.connected || !this.loads) this.farewells.add(down);
+    this.storePositions();
+    if (left.length > 0 || !this.connected || !this.viaBridge) this.finalPositions.add(down);
   }
 
   /** Terminate the worker without waiting for it. */
-  private end(): void {
-    this.waiting();
+  private terminate(): void {
+    this.cancelTimer();
     this.watchdog.end();
-    this.pulse.end();
+    this.liveness.end();
     const { worker } = this;
     this.worker = undefined;
     this.nodeId = undefined;
     this.status = undefined;
     this.position = undefined;
-    this.handsIn = this.resigned = false;
+    this.handingIn = this.resigned = false;
     this.recalled = [];
     if (worker === undefined) return;
     worker.onmessage = worker.onerror = null;
@@ -492,7 +493,7 @@ export class NodeKeeper {
     this.events.changed({ nodeId: undefined, node: undefined });
   }
 
-  private update(): void {
+  private announceIfChanged(): void {
     if (this.connected && JSON.stringify(this.claim()) !== this.claimed) {
       this.announce("node_update");
     }
@@ -520,6 +521,6 @@ export class NodeKeeper {
   }
 }
 
-function isWithin(own: Left | undefined, { epoch, term, index }: Resign): boolean {
+function isWithin(own: FinalPosition | undefined, { epoch, term, index }: Resign): boolean {
   return own?.epoch === epoch && (own.term < term || (own.term === term && own.index <= index));
 }

@@ -7,13 +7,13 @@
  */
 
 import { Alarm, type Clock } from "../clock";
-import type { Payload, ReconnectingSocket } from "../client/reconnecting-socket";
-import type { StatusKeeper } from "../client/status";
-import { isTab, type Bridges, type Target } from "../client/targets";
-import { Bridgeless } from "../peers/bridgeless";
-import { Joining, OWN_TAB } from "../peers/guests";
+import type { AppFrame, ReconnectingSocket } from "../client/reconnecting-socket";
+import type { StatusTracker } from "../client/status";
+import { isTab, type BridgeTargets, type Target } from "../client/targets";
+import { Failover } from "../peers/failover";
+import { RelayChannels, OWN_TAB } from "../peers/relay-channels";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
-import { Apart } from "../peers/rejoin";
+import { EpochGuard } from "../peers/epoch-guard";
 import {
   isRecalled,
   mayHost,
@@ -26,7 +26,7 @@ import type { Readiness } from "../protocol/page-status";
 import type { FromRtc, HttpAccess, NetToNode, NetToPage } from "../protocol/workers";
 import { CHANNELS_OF_MEMBERS, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
 import { Invitation } from "./invitation";
-import { NodeKeeper, type NodeEvents, type NodeNews, type NodeWorker } from "./node";
+import { NodeSupervisor, type NodeEvents, type NodeChange, type NodeWorker } from "./node";
 
 const BARRED = {
   code: "node_failed",
@@ -41,252 +41,257 @@ function isAboutTabEpoch(text: string): boolean {
 }
 
 /** Supplied by the rest of the runtime. */
-export interface Page {
+export interface StandbyDependencies {
   readonly clock: Clock;
-  readonly bridges: Bridges;
+  readonly bridges: BridgeTargets;
   readonly socket: ReconnectingSocket;
-  readonly status: StatusKeeper;
+  readonly status: StatusTracker;
   /** The URL of this build's workers. */
   readonly runtime: string;
   /** The browser can make peer connections. */
   readonly rtc: boolean;
-  /** What an earlier load of this tab has stored (farewells.ts). */
+  /** What an earlier load of this tab has stored (final-positions.ts). */
   readonly positions: string;
   readonly visible: boolean;
   /** This device has crashed too often to run a node (crashes.ts). */
   readonly barred: boolean;
   spawnNode(url: string): NodeWorker;
-  tell(message: NetToPage): void;
+  toPage(message: NetToPage): void;
   /** Answer the challenge that the bridge at `origin` sent on the node's socket for HTTP. */
-  access(origin: string, nonce: string): HttpAccess;
-  received(frame: Payload): void;
+  credentials(origin: string, nonce: string): HttpAccess;
+  handleFrame(frame: AppFrame): void;
   /** Ask for the whole state. */
   resync(): void;
   /** The node has come, gone or changed. */
-  changed(): void;
+  nodeChanged(): void;
 }
 
 export class Standby {
-  private readonly nodes: NodeKeeper;
+  private readonly supervisor: NodeSupervisor;
   private readonly peers: Peers;
-  private readonly joining: Joining;
-  private readonly apart: Apart;
-  private readonly bridgeless: Bridgeless;
+  private readonly relayChannels: RelayChannels;
+  private readonly epochGuard: EpochGuard;
+  private readonly failover: Failover;
   private readonly invitation: Invitation;
-  private readonly silence: Alarm;
-  private silent = false;
+  private readonly silenceAlarm: Alarm;
+  private bridgeSilent = false;
 
-  constructor(private readonly page: Page) {
-    const { clock, socket, status } = page;
+  constructor(private readonly deps: StandbyDependencies) {
+    const { clock, socket, status } = deps;
     const spawn = (url: string): NodeWorker => {
-      const worker = page.spawnNode(url);
-      page.tell({ kind: "replica", running: true });
+      const worker = deps.spawnNode(url);
+      deps.toPage({ kind: "replica", running: true });
       return worker;
     };
-    const access = (origin: string, nonce: string): HttpAccess => page.access(origin, nonce);
+    const access = (origin: string, nonce: string): HttpAccess => deps.credentials(origin, nonce);
     const events: NodeEvents = {
       send: (frame) => socket.send(frame),
       sendText: (text) => this.fromNode(text),
       changed: (news) => this.nodeChanged(news),
-      toGuests: (links, text) => this.joining.tell(links, text),
-      endGuest: (link, code) => this.joining.close(link, code),
-      booted: (bootMilliseconds) => status.learn({ bootMilliseconds }),
+      toGuests: (links, text) => this.relayChannels.sendToGuests(links, text),
+      endGuest: (link, code) => this.relayChannels.closeGuest(link, code),
+      booted: (bootMilliseconds) => status.update({ bootMilliseconds }),
       failed: (nodeError) => {
-        status.learn({ nodeError });
-        this.report();
+        status.update({ nodeError });
+        this.publishReadiness();
       },
-      gaveUp: () => page.tell({ kind: "barred" }),
-      store: (positions) => page.tell({ kind: "positions", positions }),
+      gaveUp: () => deps.toPage({ kind: "barred" }),
+      store: (positions) => deps.toPage({ kind: "positions", positions }),
     };
-    const home = { origin: new URL(page.runtime).origin, runtime: page.runtime };
-    this.nodes = new NodeKeeper(spawn, home, clock, events, access, page.positions);
-    this.apart = new Apart(clock, this.nodes);
-    this.peers = new Peers(clock, page.rtc, {
-      order: (order) => page.tell(order),
+    const home = { origin: new URL(deps.runtime).origin, runtime: deps.runtime };
+    this.supervisor = new NodeSupervisor(spawn, home, clock, events, access, deps.positions);
+    this.epochGuard = new EpochGuard(clock, this.supervisor);
+    this.peers = new Peers(clock, deps.rtc, {
+      toPage: (order) => deps.toPage(order),
       signal: (frame) => socket.send(frame),
       forNode: (text) => {
-        const heard = isAboutTabEpoch(text) ? !this.bridgeless.bridgeIsThere : this.direct;
-        if (heard) this.nodes.deliver(text);
+        const accepted = isAboutTabEpoch(text) ? !this.failover.bridgeAlive : this.usesChannels;
+        if (accepted) this.supervisor.deliverFrame(text);
       },
-      lost: (nodeId) => this.suspect(nodeId),
-      changed: () => this.channelsChanged(),
-      joining: (peer, letter, text) => this.joining.hear(peer, letter, text),
+      nodeLost: (nodeId) => this.reportLostNode(nodeId),
+      channelsChanged: () => this.channelsChanged(),
+      relayMessage: (peer, letter, text) => this.relayChannels.receive(peer, letter, text),
     });
-    const toNode = (message: NetToNode): void => this.nodes.pass(message);
-    const served = (): boolean => this.bridgeless.served;
-    this.joining = new Joining(this.peers, clock, { toNode, served });
-    this.bridgeless = new Bridgeless({
+    const toNode = (message: NetToNode): void => this.supervisor.postIfUp(message);
+    const bridgeServes = (): boolean => this.failover.bridgeServes;
+    this.relayChannels = new RelayChannels(this.peers, clock, { toNode, bridgeServes });
+    this.failover = new Failover({
       clock,
-      bridges: page.bridges,
+      bridges: deps.bridges,
       socket,
-      joining: this.joining,
-      apart: this.apart,
-      node: this.nodes,
-      known: () => status.known,
+      relayChannels: this.relayChannels,
+      epochGuard: this.epochGuard,
+      node: this.supervisor,
+      facts: () => status.facts,
       toNode,
-      received: (frame) => page.received(frame),
-      resync: () => page.resync(),
+      handleFrame: (frame) => deps.handleFrame(frame),
+      resync: () => deps.resync(),
     });
-    this.invitation = new Invitation(clock, (frame) => socket.send(frame), page.visible);
-    this.silence = new Alarm(clock, () => this.listen());
-    this.begin();
+    this.invitation = new Invitation(clock, (frame) => socket.send(frame), deps.visible);
+    this.silenceAlarm = new Alarm(clock, () => this.watchBridgeSilence());
+    this.catchUp();
   }
 
-  private begin(): void {
-    const { clock, status, visible } = this.page;
-    const { connected, heard, welcome, via, status: latest } = status.known;
-    if (this.page.barred) status.learn({ nodeError: BARRED, standby: "unable" });
-    this.nodes.show(visible);
-    if (connected && welcome !== undefined && via !== undefined) this.welcomed(welcome, via);
-    if (heard && latest !== undefined) this.followed(latest, true);
+  private catchUp(): void {
+    const { clock, status, visible } = this.deps;
+    const { connected, statusFresh, welcome, via, status: latest } = status.facts;
+    if (this.deps.barred) status.update({ nodeError: BARRED, standby: "unable" });
+    this.supervisor.setVisible(visible);
+    if (connected && welcome !== undefined && via !== undefined) this.handleWelcome(welcome, via);
+    if (statusFresh && latest !== undefined) this.handleStatus(latest, true);
     clock.after(PEERS_AFTER_MS, () => this.peers.start());
   }
 
   /** Our node is a member, so it receives the host's heartbeats. */
   get member(): boolean {
-    return this.nodes.member;
+    return this.supervisor.member;
   }
 
   /** `tick` may have work: no bridge serves this page, or its node is in another epoch. */
-  get unsettled(): boolean {
-    const { via, heard, status } = this.page.status.known;
-    const { epoch } = this.nodes;
-    return !heard || isTab(via) || (epoch > 0 && epoch !== status?.epoch);
+  get needsTicks(): boolean {
+    const { via, statusFresh, status } = this.deps.status.facts;
+    const { epoch } = this.supervisor;
+    return !statusFresh || isTab(via) || (epoch > 0 && epoch !== status?.epoch);
   }
 
   // --- the page ----------------------------------------------------------------------------------
 
-  show(visible: boolean): void {
+  setVisible(visible: boolean): void {
     // A hidden phone may stop at any moment. Without a bridge its vote is still worth more than its
     // resignation, which only a bridge can use.
-    const local = this.page.status.known.welcome?.local === true;
-    if (!visible && !local && !this.direct) this.nodes.resign();
-    this.invitation.show(visible);
-    this.nodes.show(visible);
+    const local = this.deps.status.facts.welcome?.local === true;
+    if (!visible && !local && !this.usesChannels) this.supervisor.resign();
+    this.invitation.setVisible(visible);
+    this.supervisor.setVisible(visible);
   }
 
   /** The page goes away, perhaps only for a while. */
   leave(): void {
-    this.peers.leave();
-    this.nodes.leave();
+    this.peers.closeAll();
+    this.supervisor.leave();
     this.invitation.leave();
-    this.admit();
+    this.allowOrForbidNode();
   }
 
-  hear(message: FromRtc): void {
-    this.peers.hear(message);
+  handleRtcReport(message: FromRtc): void {
+    this.peers.handleRtcReport(message);
   }
 
   tick(): void {
-    this.bridgeless.stayTogether();
-    this.bridgeless.lookForBridge();
+    this.failover.reconcileEpoch();
+    this.failover.lookForBridge();
   }
 
   // --- the bridge --------------------------------------------------------------------------------
 
   /** Called on each welcome, before the status is updated. */
-  arrived(target: Target): void {
-    this.bridgeless.arrived(target);
+  beforeWelcome(target: Target): void {
+    this.failover.connectedTo(target);
   }
 
-  welcomed(welcome: Welcome, via: string): void {
+  handleWelcome(welcome: Welcome, via: string): void {
     const bridge = !isTab(via);
-    this.joining.self = welcome;
-    this.nodes.connect(welcome, via);
-    this.peers.learn({ connected: true, bridge });
-    this.nodes.pass({ kind: "linked", bridge });
-    const { barred, runtime } = this.page;
+    this.relayChannels.identity = welcome;
+    this.supervisor.connect(welcome, via);
+    this.peers.update({ connected: true, viaBridge: bridge });
+    this.supervisor.postIfUp({ kind: "linked", bridge });
+    const { barred, runtime } = this.deps;
     if (bridge && !barred) this.invitation.connect(welcome.bridge, via !== new URL(runtime).origin);
   }
 
   /** Only a bridge can invite: a tab that relays may be anybody's. */
-  invited(): void {
-    if (this.page.barred || isTab(this.page.status.known.via)) return;
-    this.invitation.held = true;
-    this.admit();
+  handleInvite(): void {
+    if (this.deps.barred || isTab(this.deps.status.facts.via)) return;
+    this.invitation.invited = true;
+    this.allowOrForbidNode();
   }
 
-  askedToResign(frame: Resign): void {
-    if (!this.direct) this.nodes.resign(frame);
+  handleResign(frame: Resign): void {
+    if (!this.usesChannels) this.supervisor.resign(frame);
   }
 
-  lost(): void {
-    this.nodes.disconnect();
+  handleDisconnect(): void {
+    this.supervisor.disconnect();
     this.invitation.disconnect();
-    this.peers.learn({ connected: false, bridge: false });
-    this.bridgeless.lost();
-    const { via, welcome } = this.page.status.known;
+    this.peers.update({ connected: false, viaBridge: false });
+    this.failover.disconnected();
+    const { via, welcome } = this.deps.status.facts;
     if (isTab(via)) return;
     // A bridge and the host on its laptop die together: find out now.
-    this.nodes.pass({ kind: "linked", bridge: false });
-    if (welcome !== undefined) this.suspect(welcome.bridge);
+    this.supervisor.postIfUp({ kind: "linked", bridge: false });
+    if (welcome !== undefined) this.reportLostNode(welcome.bridge);
     this.peers.probe();
   }
 
   /** The bridge refuses the node here, or its history is over. */
-  refused(code: string): void {
-    if (code === "node_id_in_use") this.nodes.replace();
-    if (code === "epoch_over" && !this.apart.holds) this.nodes.renew();
-    if (code === "not_trusted") this.nodes.dismiss();
+  handleError(code: string): void {
+    if (code === "node_id_in_use") this.supervisor.restartWithNewId();
+    if (code === "epoch_over" && !this.epochGuard.keepsEpoch) this.supervisor.handInAndRestart();
+    if (code === "not_trusted") this.supervisor.dismiss();
   }
 
   /** Whether to ignore a bridge's frame because it belongs to another history. */
-  isForeign(frame: Payload): boolean {
-    return this.bridgeless.isForeign(frame);
+  isFromOtherHistory(frame: AppFrame): boolean {
+    return this.failover.isFromOtherHistory(frame);
   }
 
   /** Handle an accepted status. `first` means the first on this connection. */
-  followed(status: Status, first: boolean): void {
+  handleStatus(status: Status, first: boolean): void {
     const { epoch, helpers } = status;
-    this.admit();
+    this.allowOrForbidNode();
     // A node cannot go back to an earlier epoch, so replace it (see node.ts).
-    if (first && !this.apart.holds && epoch > 0 && this.nodes.epoch > epoch) this.nodes.renew();
-    this.peers.learn({ epoch: this.nodes.epoch || epoch, successors: this.tabs(status), helpers });
-    if (!status.quorum || status.provisional) this.nodes.missed();
-    this.tellReach();
-    this.bridgeless.stayTogether();
-    this.bridgeless.fetchGuests(status);
+    if (first && !this.epochGuard.keepsEpoch && epoch > 0 && this.supervisor.epoch > epoch)
+      this.supervisor.handInAndRestart();
+    this.peers.update({
+      epoch: this.supervisor.epoch || epoch,
+      successors: this.tabSuccessors(status),
+      helpers,
+    });
+    if (!status.quorum || status.provisional) this.supervisor.reportEarlierNodes();
+    this.reportReachable();
+    this.failover.reconcileEpoch();
+    this.failover.sendGuestsToBridge(status);
   }
 
-  signalled(frame: Signal): void {
-    this.peers.signalled(frame);
+  handleSignal(frame: Signal): void {
+    this.peers.handleSignal(frame);
   }
 
   // --- the node ----------------------------------------------------------------------------------
 
   /** Load Python only if the page is both invited and trusted. */
-  private admit(): void {
-    if (this.invitation.held && this.trusted) this.nodes.allow();
-    else this.nodes.forbid();
-    this.report();
+  private allowOrForbidNode(): void {
+    if (this.invitation.invited && this.trusted) this.supervisor.allow();
+    else this.supervisor.forbid();
+    this.publishReadiness();
   }
 
   private get trusted(): boolean {
-    const { welcome, status } = this.page.status.known;
+    const { welcome, status } = this.deps.status.facts;
     return welcome !== undefined && status !== undefined && mayHost(welcome, status.helpers);
   }
 
-  private readiness({ nodeId, nodeError, via } = this.page.status.known): Readiness {
+  private readiness({ nodeId, nodeError, via } = this.deps.status.facts): Readiness {
     if (nodeId !== undefined) return "ready";
     if (nodeError !== undefined || isTab(via) || !this.trusted) return "unable";
-    return this.invitation.held ? "loading" : "waiting";
+    return this.invitation.invited ? "loading" : "waiting";
   }
 
-  private report(): void {
-    const { status } = this.page;
+  private publishReadiness(): void {
+    const { status } = this.deps;
     const standby = this.readiness();
-    if (standby !== status.known.standby) status.learn({ standby });
+    if (standby !== status.facts.standby) status.update({ standby });
   }
 
   /** A frame that the bridge has for the node in this tab. */
   forNode(text: string): void {
-    if (this.apart.holds && isOfAnotherEpoch(text, this.nodes.epoch)) return;
-    this.nodes.deliver(text);
+    if (this.epochGuard.keepsEpoch && isOfAnotherEpoch(text, this.supervisor.epoch)) return;
+    this.supervisor.deliverFrame(text);
   }
 
   /** Whether consensus also uses data channels: the bridge is silent, or our relay has clients. */
-  private get direct(): boolean {
-    return !this.bridgeless.bridgeIsThere || this.joining.busy;
+  private get usesChannels(): boolean {
+    return !this.failover.bridgeAlive || this.relayChannels.hasClients;
   }
 
   /**
@@ -295,75 +300,77 @@ export class Standby {
    * channels are ignored, since the bridge has not checked them.
    */
   private fromNode(text: string): void {
-    const { socket, status } = this.page;
+    const { socket, status } = this.deps;
     if (isRecalled(text)) {
       socket.sendText(text); // for the bridge only, whatever the backlog
       return;
     }
-    this.nodes.bypass(this.direct);
-    const sent = this.direct && this.peers.sendRaft(text);
-    const { via } = status.known;
+    this.supervisor.setBypassed(this.usesChannels);
+    const sent = this.usesChannels && this.peers.sendRaft(text);
+    const { via } = status.facts;
     if (via === OWN_TAB || (sent && isTab(via)) || isAboutTabEpoch(text)) return;
     if (socket.backlog <= NODE_BACKLOG_BYTES) socket.sendText(text);
   }
 
   /** The node in this tab has come up, ended or changed. */
-  private nodeChanged({ nodeId, node }: NodeNews): void {
-    this.peers.learn({
+  private nodeChanged({ nodeId, node }: NodeChange): void {
+    this.peers.update({
       nodeId,
       hosts: node?.hosting === true ? [node.epoch, node.term] : null,
       ...(node === undefined ? {} : { epoch: node.epoch }),
     });
-    this.bridgeless.hosting(node);
-    const { status } = this.page;
+    this.failover.ownNodeChanged(node);
+    const { status } = this.deps;
     if (nodeId === undefined) {
-      this.joining.nodeEnded();
-      this.page.tell({ kind: "replica", running: false });
+      this.relayChannels.nodeEnded();
+      this.deps.toPage({ kind: "replica", running: false });
     }
-    const nodeError = nodeId === undefined ? status.known.nodeError : undefined;
-    const standby = this.readiness({ ...status.known, nodeId, nodeError });
-    status.learn({ nodeId, node, nodeError, standby });
+    const nodeError = nodeId === undefined ? status.facts.nodeError : undefined;
+    const standby = this.readiness({ ...status.facts, nodeId, nodeError });
+    status.update({ nodeId, node, nodeError, standby });
     this.invitation.cached ||= nodeId !== undefined;
-    this.listen();
-    this.page.changed();
+    this.watchBridgeSilence();
+    this.deps.nodeChanged();
   }
 
   // --- other tabs --------------------------------------------------------------------------------
 
   /** A member gets constant traffic from its bridge. Silence may mean that the laptop is gone. */
-  private listen(): void {
-    const left = QUIET_MS - this.page.socket.quiet;
-    const silent = this.member && left <= 0;
-    if (silent !== this.silent) this.peers.learn({ silent });
-    this.silent = silent;
-    if (this.member) this.silence.within(silent ? QUIET_MS : left);
+  private watchBridgeSilence(): void {
+    const left = QUIET_MS - this.deps.socket.silentFor;
+    const bridgeSilent = this.member && left <= 0;
+    if (bridgeSilent !== this.bridgeSilent) this.peers.update({ bridgeSilent });
+    this.bridgeSilent = bridgeSilent;
+    if (this.member) this.silenceAlarm.within(bridgeSilent ? QUIET_MS : left);
   }
 
   private channelsChanged(): void {
-    this.page.status.learn({ channels: this.peers.open.length });
-    this.tellReach();
-    this.joining.changed();
-    this.bridgeless.reconsider();
+    this.deps.status.update({ channels: this.peers.open.length });
+    this.reportReachable();
+    this.relayChannels.dropClosedChannels();
+    this.failover.followHostingTab();
   }
 
   /** Tell the bridge whom this tab could go on with (ftweb/relay/cover.py). */
-  private tellReach(): void {
-    const successors = this.page.status.known.status?.successors ?? [];
+  private reportReachable(): void {
+    const successors = this.deps.status.facts.status?.successors ?? [];
     const reached = new Set(this.peers.open.map(({ node }) => node));
-    this.nodes.reach(successors.filter((node) => reached.has(node)).slice(0, CHANNELS_OF_MEMBERS));
+    this.supervisor.setReachable(
+      successors.filter((node) => reached.has(node)).slice(0, CHANNELS_OF_MEMBERS),
+    );
   }
 
   /** The successors that are tabs. Bridges have no data channels. */
-  private tabs(status: Status): string[] {
+  private tabSuccessors(status: Status): string[] {
     const bridges = new Set(status.bridges.map(({ node_id }) => node_id));
-    const { via, welcome } = this.page.status.known;
+    const { via, welcome } = this.deps.status.facts;
     if (!isTab(via)) bridges.add(welcome?.bridge ?? "");
     return status.successors.filter((node) => !bridges.has(node));
   }
 
   /** Report a lost node, unless a bridge is there: it reports losses sooner. */
-  private suspect(nodeId: string): void {
-    if (this.bridgeless.bridgeIsThere) return;
-    this.nodes.deliver(JSON.stringify({ type: "lost", node_id: nodeId }));
+  private reportLostNode(nodeId: string): void {
+    if (this.failover.bridgeAlive) return;
+    this.supervisor.deliverFrame(JSON.stringify({ type: "lost", node_id: nodeId }));
   }
 }

@@ -7,13 +7,13 @@
  * still be in the queue, so the handler gets more time.
  *
  * A worker can also hang outside a handler, in a task that the app started or without memory. Its
- * `Pulse` detects that more slowly. The group has replaced such a node by then, but it would drain
- * the phone's battery, and its page would still claim to be ready.
+ * `LivenessCheck` detects that more slowly. The group has replaced such a node by then, but it
+ * would drain the phone's battery, and its page would still claim to be ready.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";
 import type { RequestId } from "../protocol/frames";
-import { PULSE_LIMIT_MS, PULSE_MS } from "../timing";
+import { LIVENESS_LIMIT_MS, LIVENESS_MS } from "../timing";
 
 /** A timer that is late by more than this fraction of its delay means that we stalled too. */
 const LATENESS = 0.25;
@@ -47,19 +47,19 @@ export class Watchdog {
   }
 }
 
-export class Pulse {
+export class LivenessCheck {
   private cancel: Cancel = nothing;
 
   constructor(
     private readonly clock: Clock,
-    private readonly ask: () => void,
+    private readonly sendPing: () => void,
     private readonly dead: () => void,
   ) {}
 
   /** The worker is up, or has answered: ask it again in a while. */
   alive(): void {
     this.cancel();
-    this.cancel = this.clock.after(PULSE_MS, () => this.beat());
+    this.cancel = this.clock.after(LIVENESS_MS, () => this.ping());
   }
 
   end(): void {
@@ -67,11 +67,11 @@ export class Pulse {
     this.cancel = nothing;
   }
 
-  private beat(): void {
-    this.ask();
-    const due = this.clock.now() + PULSE_LIMIT_MS;
-    this.cancel = this.clock.after(PULSE_LIMIT_MS, () => {
-      if (this.clock.now() - due > PULSE_LIMIT_MS * LATENESS) this.beat();
+  private ping(): void {
+    this.sendPing();
+    const due = this.clock.now() + LIVENESS_LIMIT_MS;
+    this.cancel = this.clock.after(LIVENESS_LIMIT_MS, () => {
+      if (this.clock.now() - due > LIVENESS_LIMIT_MS * LATENESS) this.ping();
       else this.dead();
     });
   }

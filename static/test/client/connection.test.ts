@@ -6,7 +6,7 @@ import { test } from "node:test";
 import type { NetToPage, PageToNet } from "../../src/protocol/workers";
 import { ConnectError, RequestError } from "../../src/protocol/errors";
 import type { Json } from "../../src/protocol/json";
-import { joining, type Connection, type Port } from "../../src/client/connection";
+import { createConnector, type Connection, type WorkerPort } from "../../src/client/connection";
 import { Sealer } from "../../src/client/sealing";
 import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
 import { WELCOME } from "../support/bridge";
@@ -16,7 +16,7 @@ const STATUS = toStatus(NOTHING_KNOWN, "offline");
 const SEALER = new Sealer({ deviceKey: "ab".repeat(16), presenterToken: "" }, RequestError);
 const SEALER_ID = "6d411a2ff6f3856b3926f1a407560337";
 
-function port(postMessage: (message: PageToNet) => void): Port {
+function port(postMessage: (message: PageToNet) => void): WorkerPort {
   return {
     postMessage,
     sealer: () => Promise.resolve(SEALER),
@@ -32,7 +32,7 @@ interface Joined {
 
 async function joined(): Promise<Joined> {
   const said: PageToNet[] = [];
-  const { connect, hear } = joining(
+  const { connect, handleWorkerMessage: hear } = createConnector(
     port((message) => said.push(message)),
     STATUS,
   );
@@ -61,7 +61,7 @@ test("joining waits for the welcome and keeps the status that came before", asyn
 });
 
 test("a refusal rejects with its code", async () => {
-  const { connect, hear } = joining(
+  const { connect, handleWorkerMessage: hear } = createConnector(
     port(() => undefined),
     STATUS,
   );
@@ -226,7 +226,7 @@ test("closing tells the worker once; sending afterwards is refused", async () =>
 
 test("connecting twice makes two connections, and closing one leaves the other as it is", async () => {
   const said: PageToNet[] = [];
-  const { connect, hear } = joining(
+  const { connect, handleWorkerMessage: hear } = createConnector(
     port((message) => said.push(message)),
     STATUS,
   );

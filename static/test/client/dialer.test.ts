@@ -5,14 +5,14 @@ import { test } from "node:test";
 
 import { Dialer } from "../../src/client/dialer";
 import type { Target } from "../../src/client/targets";
-import { DIAL_MS, DIAL_NEXT_MS, KEEP_MS, SPREAD_MS, SUSPECT_MS } from "../../src/timing";
+import { DIAL_MS, DIAL_NEXT_MS, CONNECTING_MS, SPREAD_MS, SUSPECT_MS } from "../../src/timing";
 import { ManualClock } from "../support/clock";
-import { PlayedSocket } from "../support/socket";
+import { FakeSocket } from "../support/socket";
 
 interface Played {
   readonly clock: ManualClock;
   readonly dialer: Dialer;
-  readonly sockets: Map<string, PlayedSocket>;
+  readonly sockets: Map<string, FakeSocket>;
   /** Names of the targets at which sockets were opened. */
   readonly opened: string[];
   readonly told: string[];
@@ -23,7 +23,7 @@ function played(...names: string[]): Played {
   const clock = new ManualClock();
   const told: string[] = [];
   const opened: string[] = [];
-  const sockets = new Map<string, PlayedSocket>();
+  const sockets = new Map<string, FakeSocket>();
   const dialer = new Dialer(clock, {
     opened: (_, { name }) => told.push(name),
     failed: () => told.push("failed"),
@@ -33,7 +33,7 @@ function played(...names: string[]): Played {
     open: () => {
       if (name === "refused by the browser") throw new Error("SecurityError");
       opened.push(name);
-      const socket = new PlayedSocket();
+      const socket = new FakeSocket();
       sockets.set(name, socket);
       return socket;
     },
@@ -128,7 +128,7 @@ test("a socket that takes too long to connect is replaced", () => {
   const { clock, dialer, opened, sockets, told, targets } = played("a");
   dialer.dial(targets);
   const first = sockets.get("a");
-  clock.pass(KEEP_MS - 1);
+  clock.pass(CONNECTING_MS - 1);
   dialer.dial(targets);
   assert.deepEqual(opened, ["a"]);
   clock.pass(1);
@@ -143,10 +143,10 @@ test("after a sleep only recent sockets are kept", () => {
   dialer.dial(targets);
   const first = sockets.get("a");
   clock.pass(SUSPECT_MS);
-  dialer.afresh();
+  dialer.dropStaleAttempts();
   assert.equal(first?.closed, false);
   clock.pass(DIAL_NEXT_MS);
-  dialer.afresh();
+  dialer.dropStaleAttempts();
   assert.ok(first?.closed);
   assert.equal(sockets.get("b")?.closed, false);
   dialer.dial(targets);

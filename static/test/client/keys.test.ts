@@ -10,9 +10,9 @@ import {
   keepJoinToken,
   randomKey,
   withoutToken,
-  type Place,
+  type TokenSources,
 } from "../../src/client/keys";
-import { forgiving, type Store } from "../../src/client/storage";
+import { safeStorage, type Store } from "../../src/client/storage";
 import { Memory } from "../support/page";
 
 /** Throws like storage that is disabled or full. */
@@ -20,11 +20,11 @@ const refuse = (): never => {
   throw new DOMException("Storage is switched off, or full.");
 };
 const forbidden = [
-  forgiving(refuse),
-  forgiving(() => ({ getItem: refuse, setItem: refuse, removeItem: refuse })),
+  safeStorage(refuse),
+  safeStorage(() => ({ getItem: refuse, setItem: refuse, removeItem: refuse })),
 ];
 
-function place(fragment: string, stores: readonly Store[], path = "/"): Place {
+function place(fragment: string, stores: readonly Store[], path = "/"): TokenSources {
   return { fragment, path, stores };
 }
 

@@ -5,7 +5,7 @@ import { test, type TestContext } from "node:test";
 
 import { ReconnectingSocket, type ReconnectingEvents } from "../../src/client/reconnecting-socket";
 import type { ErrorFrame, Hello } from "../../src/protocol/frames";
-import type { Occasion, Socket, Targets } from "../../src/client/targets";
+import type { DialReason, Socket, Targets } from "../../src/client/targets";
 import {
   BUSY_MS,
   DIAL_MS,
@@ -22,7 +22,7 @@ import {
 } from "../../src/timing";
 import { Bridge, openSocket, STATUS, WELCOME } from "../support/bridge";
 import { fastClock, ManualClock } from "../support/clock";
-import { PlayedSocket } from "../support/socket";
+import { FakeSocket } from "../support/socket";
 import { until } from "../support/until";
 
 const HELLO: Hello = {
@@ -41,7 +41,7 @@ function only(open: () => Socket): Targets {
     several: false,
     severalBridges: false,
     round: () => [target],
-    arrived: () => undefined,
+    welcomedAt: () => undefined,
   };
 }
 
@@ -210,18 +210,18 @@ interface Played {
   readonly clock: ManualClock;
   readonly reconnecting: ReconnectingSocket;
   readonly log: Log;
-  readonly sockets: PlayedSocket[];
+  readonly sockets: FakeSocket[];
   /** The latest socket. */
-  readonly last: () => PlayedSocket;
+  readonly last: () => FakeSocket;
 }
 
 function played(): Played {
   const clock = new ManualClock();
   const log = new Log();
-  const sockets: PlayedSocket[] = [];
+  const sockets: FakeSocket[] = [];
   const reconnecting = new ReconnectingSocket(
     only(() => {
-      const socket = new PlayedSocket();
+      const socket = new FakeSocket();
       sockets.push(socket);
       return socket;
     }),
@@ -229,7 +229,7 @@ function played(): Played {
     log,
   );
   reconnecting.start();
-  const last = (): PlayedSocket => {
+  const last = (): FakeSocket => {
     const socket = sockets.at(-1);
     assert.ok(socket);
     return socket;
@@ -445,18 +445,18 @@ test("events from an abandoned socket are ignored", () => {
 
 /** Two bridges, of which the page first joins "a"; or a bridge and a tab. */
 function between(severalBridges = true): Played & {
-  readonly at: Map<string, PlayedSocket>;
-  readonly rounds: Occasion[];
+  readonly at: Map<string, FakeSocket>;
+  readonly rounds: DialReason[];
 } {
   const clock = new ManualClock();
   const log = new Log();
-  const sockets: PlayedSocket[] = [];
-  const at = new Map<string, PlayedSocket>();
-  const rounds: Occasion[] = [];
+  const sockets: FakeSocket[] = [];
+  const at = new Map<string, FakeSocket>();
+  const rounds: DialReason[] = [];
   const [a, b] = ["a", "b"].map((name) => ({
     name,
     open: () => {
-      const socket = new PlayedSocket();
+      const socket = new FakeSocket();
       sockets.push(socket);
       at.set(name, socket);
       return socket;
@@ -466,11 +466,11 @@ function between(severalBridges = true): Played & {
   const targets: Targets = {
     several: true,
     severalBridges,
-    round: (occasion) => {
-      rounds.push(occasion);
-      return ["move", "silent", "gone"].includes(occasion) ? [b, a] : [a, b];
+    round: (reason) => {
+      rounds.push(reason);
+      return ["move", "silent", "gone"].includes(reason) ? [b, a] : [a, b];
     },
-    arrived: () => undefined,
+    welcomedAt: () => undefined,
   };
   const reconnecting = new ReconnectingSocket(targets, clock, log);
   reconnecting.start();
@@ -478,7 +478,7 @@ function between(severalBridges = true): Played & {
   at.get("a")?.say(STATUS);
   at.get("a")?.pong();
   log.lines.length = 0;
-  const last = (): PlayedSocket => {
+  const last = (): FakeSocket => {
     const socket = sockets.at(-1);
     assert.ok(socket);
     return socket;
@@ -501,7 +501,7 @@ test("a lost bridge is tried once more, at once, then the other one", () => {
 test("an overdue frame triggers a ping, then a move to another bridge", () => {
   const { clock, reconnecting, log, at } = between();
   const first = at.get("a");
-  reconnecting.expect(true);
+  reconnecting.setExpecting(true);
   clock.pass(QUIET_MS);
   assert.equal(first?.pings, 2);
   clock.pass(SUSPECT_MS);
@@ -514,7 +514,7 @@ test("an overdue frame triggers a ping, then a move to another bridge", () => {
 
 test("a roaming phone keeps its bridge if the only alternatives are tabs", () => {
   const { clock, reconnecting, log, rounds, at } = between(false);
-  reconnecting.expect(true);
+  reconnecting.setExpecting(true);
   clock.pass(QUIET_MS + ROAM_MS - 1);
   assert.deepEqual(rounds, ["start"]);
   at.get("a")?.pong();
@@ -528,7 +528,7 @@ test("a roaming phone keeps its bridge if the only alternatives are tabs", () =>
 
 test("a stall does not shorten the time allowed for roaming", () => {
   const { clock, reconnecting, rounds } = between(false);
-  reconnecting.expect(true);
+  reconnecting.setExpecting(true);
   clock.pass(QUIET_MS);
   clock.stall(ROAM_MS + LATE_MS + 1);
   clock.pass(ROAM_MS - 1);
@@ -537,7 +537,7 @@ test("a stall does not shorten the time allowed for roaming", () => {
 
 test("if no other bridge answers, the search widens after the roaming time", () => {
   const { clock, reconnecting, rounds } = between();
-  reconnecting.expect(true);
+  reconnecting.setExpecting(true);
   clock.pass(QUIET_MS + SUSPECT_MS);
   assert.deepEqual(rounds, ["start", "silent"]);
   clock.pass(ROAM_MS - SUSPECT_MS);
@@ -546,7 +546,7 @@ test("if no other bridge answers, the search widens after the roaming time", () 
 
 test("heartbeats need no pings", () => {
   const { clock, reconnecting, at } = between();
-  reconnecting.expect(true);
+  reconnecting.setExpecting(true);
   for (let beat = 0; beat < 20; beat += 1) {
     clock.pass(150);
     at.get("a")?.say({ type: "raft" });
@@ -558,7 +558,7 @@ test("a lone bridge is pinged too, or a stalled host would look like a lost lapt
   const { clock, reconnecting, last } = played();
   last().welcome();
   last().pong();
-  reconnecting.expect(true);
+  reconnecting.setExpecting(true);
   clock.pass(QUIET_MS);
   assert.equal(last().pings, 2);
 });

@@ -49,8 +49,8 @@ function results(session: Session): string {
 /** A session that is open, with nothing pending. */
 function opened(): Session {
   const session = new Session();
-  session.status(status(1, 1, "h1"), 0);
-  session.opened(7, 0);
+  session.followHost(status(1, 1, "h1"), 0);
+  session.handleSession(7, 0);
   session.drain();
   return session;
 }
@@ -77,11 +77,11 @@ test("a request that was not sent can be withdrawn, and leaves no gap", () => {
   session.request(1, "a", LIMIT, 0);
   assert.equal(sent(session), "7:1/0");
   session.disconnected();
-  session.status(status(1, 1, null), 0);
+  session.followHost(status(1, 1, null), 0);
   for (const id of [2, 3, 4]) session.request(id, id, LIMIT, 0);
   session.abort(3);
   assert.equal(results(session), "3=withdrawn");
-  session.status(status(1, 2, "h2"), 0);
+  session.followHost(status(1, 2, "h2"), 0);
   assert.deepEqual(
     session
       .drain()
@@ -100,7 +100,7 @@ test("a sent request is still repeated after it is aborted", () => {
   session.abort(1);
   assert.equal(results(session), "1=aborted");
   session.disconnected();
-  session.status(status(1, 1, "h1"), 0);
+  session.followHost(status(1, 1, "h1"), 0);
   assert.equal(sent(session), "7:1/0");
 });
 
@@ -109,14 +109,17 @@ test("only the latest provisional replies are kept", () => {
   const last = PROVISIONAL_KEPT + 2;
   for (let serial = 1; serial <= last; serial += 1) {
     session.request(serial, serial, LIMIT, 0);
-    session.replied({ ...reply(serial), provisional: serial !== last - 1 }, 0);
+    session.handleReply({ ...reply(serial), provisional: serial !== last - 1 }, 0);
   }
   session.drain();
   for (const [index, serial] of [1, 2, last - 1, last].entries()) {
-    session.outcome({ type: "outcome", index: 9 + index, serial, payload: "no", error: null }, 0);
+    session.handleOutcome(
+      { type: "outcome", index: 9 + index, serial, payload: "no", error: null },
+      0,
+    );
   }
   assert.deepEqual(
-    session.drain().turned.map(({ request }) => request),
+    session.drain().changedReplies.map(({ request }) => request),
     [2, last],
   );
 });

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import type { FtwebStatus } from "../../src/protocol/page-status";
 import type { Status } from "../../src/protocol/frames";
-import { NOTHING_KNOWN, StatusKeeper, toStatus } from "../../src/client/status";
+import { NOTHING_KNOWN, StatusTracker, toStatus } from "../../src/client/status";
 import { NO_QUORUM_MS, OFFLINE_MS, TAKING_OVER_MS } from "../../src/timing";
 import { WELCOME } from "../support/bridge";
 import { ManualClock } from "../support/clock";
@@ -28,7 +28,7 @@ const SPLIT: Status = { ...HOSTLESS, quorum: false };
 
 interface Watched {
   readonly clock: ManualClock;
-  readonly keeper: StatusKeeper;
+  readonly tracker: StatusTracker;
   readonly told: FtwebStatus[];
   readonly last: () => FtwebStatus;
 }
@@ -36,20 +36,20 @@ interface Watched {
 function watched(): Watched {
   const clock = new ManualClock();
   const told: FtwebStatus[] = [];
-  const keeper = new StatusKeeper(clock, (status) => told.push(status));
+  const tracker = new StatusTracker(clock, (status) => told.push(status));
   const last = (): FtwebStatus => {
     const status = told.at(-1);
     assert.ok(status);
     return status;
   };
-  return { clock, keeper, told, last };
+  return { clock, tracker, told, last };
 }
 
 /** Connected, with a host. */
 function connected(): Watched {
   const all = watched();
-  all.keeper.learn({ welcome: WELCOME, connected: true, via: "http://192.0.2.1:8765" });
-  all.keeper.learn({ status: HOSTED, heard: true });
+  all.tracker.update({ welcome: WELCOME, connected: true, via: "http://192.0.2.1:8765" });
+  all.tracker.update({ status: HOSTED, statusFresh: true });
   return all;
 }
 
@@ -67,21 +67,21 @@ test("before the first welcome: offline, and connecting", () => {
 });
 
 test("a bridge whose id changes with the epoch is listed once", () => {
-  const { keeper, last } = connected();
+  const { tracker, last } = connected();
   const bridges = ["b2", "c1"].map((node_id) => ({ node_id, urls: [], clients: 1 }));
-  keeper.learn({ status: { ...HOSTED, bridges } });
+  tracker.update({ status: { ...HOSTED, bridges } });
   assert.deepEqual(last().bridges, ["b2", "c1"]);
 });
 
 test("a split group is shown as provisional", () => {
-  const { keeper, told, last } = connected();
-  keeper.learn({ status: { ...HOSTED, epoch: 2, provisional: true } });
+  const { tracker, told, last } = connected();
+  tracker.update({ status: { ...HOSTED, epoch: 2, provisional: true } });
   assert.equal(last().state, "provisional");
   assert.equal(last().provisional, true);
   assert.equal(last().text, "Connected.", "a student is not warned");
-  keeper.learn({ welcome: { ...WELCOME, presenter: true } });
+  tracker.update({ welcome: { ...WELCOME, presenter: true } });
   assert.match(last().text, /out of reach; the class goes on/);
-  keeper.learn({ status: { ...HOSTED, epoch: 2 } });
+  tracker.update({ status: { ...HOSTED, epoch: 2 } });
   assert.deepEqual(words(told), ["offline", "connected", "provisional", "connected"]);
 });
 
@@ -123,101 +123,101 @@ test("joining a healthy group goes straight to connected", () => {
 });
 
 test("a quick hand-over is not shown as a state, though its facts are", () => {
-  const { clock, keeper, told, last } = connected();
-  keeper.learn({ status: HOSTLESS });
+  const { clock, tracker, told, last } = connected();
+  tracker.update({ status: HOSTLESS });
   assert.equal(last().hostId, null);
   clock.pass(TAKING_OVER_MS - 1);
-  keeper.learn({ status: { ...HOSTED, term: 4, host: "n2" } });
+  tracker.update({ status: { ...HOSTED, term: 4, host: "n2" } });
   clock.pass(10_000);
   assert.deepEqual(words(told), ["offline", "connected"]);
 });
 
 test("a slow hand-over is shown until there is a host", () => {
-  const { clock, keeper, told } = connected();
-  keeper.learn({ status: HOSTLESS });
+  const { clock, tracker, told } = connected();
+  tracker.update({ status: HOSTLESS });
   clock.pass(TAKING_OVER_MS);
-  keeper.learn({ status: { ...HOSTED, term: 4, host: "n2" } });
+  tracker.update({ status: { ...HOSTED, term: 4, host: "n2" } });
   assert.deepEqual(words(told), ["offline", "connected", "taking-over", "connected"]);
 });
 
 test("a lost quorum is shown after a delay, until it returns", () => {
-  const { clock, keeper, told, last } = connected();
-  keeper.learn({ status: SPLIT });
+  const { clock, tracker, told, last } = connected();
+  tracker.update({ status: SPLIT });
   clock.pass(NO_QUORUM_MS - 1);
   assert.equal(last().state, "connected", "nobody is taking over, so that is not said");
   clock.pass(1);
   assert.equal(last().state, "no-quorum");
-  keeper.learn({ status: HOSTLESS });
+  tracker.update({ status: HOSTLESS });
   assert.equal(last().state, "taking-over");
-  keeper.learn({ status: HOSTED });
+  tracker.update({ status: HOSTED });
   assert.deepEqual(words(told).slice(1), ["connected", "no-quorum", "taking-over", "connected"]);
 });
 
 test("reconnecting restarts the no-quorum delay", () => {
-  const { clock, keeper, last } = connected();
-  keeper.learn({ status: SPLIT });
-  keeper.learn({ connected: false, heard: false });
+  const { clock, tracker, last } = connected();
+  tracker.update({ status: SPLIT });
+  tracker.update({ connected: false, statusFresh: false });
   clock.pass(60_000);
-  keeper.learn({ connected: true });
-  keeper.learn({ status: SPLIT, heard: true });
+  tracker.update({ connected: true });
+  tracker.update({ status: SPLIT, statusFresh: true });
   assert.equal(last().state, "taking-over");
   clock.pass(NO_QUORUM_MS);
   assert.equal(last().state, "no-quorum");
 });
 
 test("a quick reconnect is not shown", () => {
-  const { clock, keeper, told, last } = connected();
-  keeper.learn({ connected: false, heard: false });
+  const { clock, tracker, told, last } = connected();
+  tracker.update({ connected: false, statusFresh: false });
   assert.equal(last().bridge, null);
   assert.equal(last().quorum, false);
   clock.pass(OFFLINE_MS - 1);
-  keeper.learn({ connected: true });
-  keeper.learn({ status: HOSTED, heard: true });
+  tracker.update({ connected: true });
+  tracker.update({ status: HOSTED, statusFresh: true });
   clock.pass(10_000);
   assert.deepEqual(words(told), ["offline", "connected"]);
 });
 
 test("a lost bridge is shown as offline", () => {
-  const { clock, keeper, told } = connected();
-  keeper.learn({ connected: false, heard: false });
+  const { clock, tracker, told } = connected();
+  tracker.update({ connected: false, statusFresh: false });
   clock.pass(OFFLINE_MS);
-  keeper.learn({ connected: true });
+  tracker.update({ connected: true });
   assert.equal(words(told).at(-1), "offline", "not before the bridge has told its status");
-  keeper.learn({ status: HOSTED, heard: true });
+  tracker.update({ status: HOSTED, statusFresh: true });
   assert.deepEqual(words(told), ["offline", "connected", "offline", "connected"]);
 });
 
 test("back to a bridge without a host: never a moment of connected", () => {
-  const { clock, keeper, told } = connected();
-  keeper.learn({ connected: false, heard: false });
+  const { clock, tracker, told } = connected();
+  tracker.update({ connected: false, statusFresh: false });
   clock.pass(OFFLINE_MS);
-  keeper.learn({ connected: true });
-  keeper.learn({ status: HOSTLESS, heard: true });
+  tracker.update({ connected: true });
+  tracker.update({ status: HOSTLESS, statusFresh: true });
   clock.pass(1000);
   assert.deepEqual(words(told), ["offline", "connected", "offline", "taking-over"]);
 });
 
 test("an unchanged status is not reported again", () => {
-  const { keeper, told } = connected();
+  const { tracker, told } = connected();
   const before = told.length;
-  keeper.learn({ status: { ...HOSTED, successors: [...HOSTED.successors] } });
-  keeper.learn({ pending: 0 });
+  tracker.update({ status: { ...HOSTED, successors: [...HOSTED.successors] } });
+  tracker.update({ pending: 0 });
   assert.equal(told.length, before);
 });
 
 test("before the first host it is not called a take-over", () => {
-  const { clock, keeper, last } = watched();
-  keeper.learn({ welcome: WELCOME, connected: true });
-  keeper.learn({ status: HOSTLESS, heard: true });
+  const { clock, tracker, last } = watched();
+  tracker.update({ welcome: WELCOME, connected: true });
+  tracker.update({ status: HOSTLESS, statusFresh: true });
   clock.pass(TAKING_OVER_MS + OFFLINE_MS);
   assert.equal(last().state, "taking-over");
   assert.match(last().text, /Getting ready/);
 });
 
 test("a fatal error is shown, and nothing follows", () => {
-  const { clock, keeper, last, told } = connected();
+  const { clock, tracker, last, told } = connected();
   const error = { code: "bad_token", message: "The join token is wrong." };
-  keeper.learn({ error, ended: true, connected: false, heard: false });
+  tracker.update({ error, ended: true, connected: false, statusFresh: false });
   assert.equal(last().state, "offline");
   assert.equal(last().text, error.message);
   const before = told.length;
@@ -226,17 +226,17 @@ test("a fatal error is shown, and nothing follows", () => {
 });
 
 test("the text says who hosts and what to expect", () => {
-  const { clock, keeper, last } = connected();
+  const { clock, tracker, last } = connected();
   assert.equal(last().text, "Connected.");
   const node = { kind: "status", role: "leader", epoch: 1, term: 3, leaderId: "n1" } as const;
-  keeper.learn({
+  tracker.update({
     nodeId: "n1",
     node: { ...node, successors: [], hosting: true, quorum: true, left: [] },
   });
   assert.match(last().text, /This tab hosts/);
   assert.equal(last().role, "leader");
   assert.equal(last().ready, true);
-  keeper.learn({ status: HOSTLESS, node: undefined });
+  tracker.update({ status: HOSTLESS, node: undefined });
   clock.pass(TAKING_OVER_MS);
   assert.match(last().text, /another one is taking over/);
 });

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import type { BridgeAddress } from "../../src/protocol/frames";
-import { Bridges, type Occasion, type Socket, type Target } from "../../src/client/targets";
+import { BridgeTargets, type DialReason, type Socket, type Target } from "../../src/client/targets";
 import { ManualClock } from "../support/clock";
 
 const HOME = "http://localhost:8765";
@@ -18,9 +18,9 @@ const C: BridgeAddress = {
 
 interface Known {
   readonly clock: ManualClock;
-  readonly bridges: Bridges;
+  readonly bridges: BridgeTargets;
   readonly opened: string[];
-  readonly names: (occasion: Occasion, present?: Target) => string[];
+  readonly names: (reason: DialReason, present?: Target) => string[];
 }
 
 function known(...list: BridgeAddress[]): Known {
@@ -30,9 +30,9 @@ function known(...list: BridgeAddress[]): Known {
     opened.push(url);
     throw new Error("not opened here");
   };
-  const bridges = new Bridges(HOME, open, clock, list);
-  const names = (occasion: Occasion, present?: Target): string[] =>
-    bridges.round(occasion, present).map(({ name }) => name);
+  const bridges = new BridgeTargets(HOME, open, clock, list);
+  const names = (reason: DialReason, present?: Target): string[] =>
+    bridges.round(reason, present).map(({ name }) => name);
   return { clock, bridges, opened, names };
 }
 
@@ -41,7 +41,7 @@ function atHome(...list: BridgeAddress[]): Known & { home: Target } {
   const all = known(...list);
   const [home] = all.bridges.round("start", undefined);
   assert.ok(home);
-  all.bridges.arrived(home, "a");
+  all.bridges.welcomedAt(home, "a");
   return { ...all, home };
 }
 
@@ -56,9 +56,9 @@ test("a page that knows nothing goes home, and only there", () => {
 
 test("people are shown the addresses that others reach", () => {
   const { bridges } = known();
-  assert.deepEqual(bridges.shown, [HOME]);
-  bridges.learn([A, B]);
-  assert.deepEqual(bridges.shown, [A.urls[0], B.urls[0]]);
+  assert.deepEqual(bridges.publicAddresses, [HOME]);
+  bridges.setList([A, B]);
+  assert.deepEqual(bridges.publicAddresses, [A.urls[0], B.urls[0]]);
 });
 
 test("each attempt has a path of its own until the bridge lets us in", () => {
@@ -67,7 +67,7 @@ test("each attempt has a path of its own until the bridge lets us in", () => {
   const [again] = bridges.round("again", undefined);
   for (const target of [home, home, again]) assert.throws(() => target?.open());
   assert.ok(home);
-  bridges.arrived(home, "a");
+  bridges.welcomedAt(home, "a");
   assert.throws(() => again?.open());
   const paths = opened.map((url) => url.slice("ws://localhost:8765".length));
   assert.deepEqual(paths, ["/ftweb/socket", "/ftweb/socket/1", "/ftweb/socket/2", "/ftweb/socket"]);
@@ -75,7 +75,7 @@ test("each attempt has a path of its own until the bridge lets us in", () => {
 
 test("what an earlier load knew is tried after home", () => {
   const { bridges, names } = known(B);
-  bridges.learn([A, B]);
+  bridges.setList([A, B]);
   assert.equal(bridges.several, true);
   assert.equal(names("start")[0], HOME);
   assert.deepEqual(new Set(names("start")), new Set([HOME, A.urls[0], B.urls[0]]));
@@ -88,7 +88,7 @@ test("the lost bridge is tried first, and under one name only", () => {
 
 test("a bridge with a new id is recognised by its address", () => {
   const { bridges, names, home } = atHome(A, B);
-  bridges.learn([{ ...A, node_id: "a2" }, B], HOME);
+  bridges.setList([{ ...A, node_id: "a2" }, B], HOME);
   assert.deepEqual(names("lost", home), [HOME, B.urls[0]]);
 });
 
@@ -102,8 +102,8 @@ test("home is remembered at another bridge", () => {
   const { bridges, home, names } = atHome(A, B);
   const there = bridges.round("move", home)[0];
   assert.ok(there);
-  bridges.arrived(there, "b");
-  bridges.learn([B]);
+  bridges.welcomedAt(there, "b");
+  bridges.setList([B]);
   assert.deepEqual(names("lost", there), [B.urls[0], HOME]);
 });
 
@@ -164,14 +164,14 @@ test("tabs are tried after all bridges, unless a tab was just lost", () => {
       throw new Error();
     },
   };
-  bridges.add(() => [way]);
+  bridges.addFallback(() => [way]);
   assert.deepEqual(names("lost", home), [HOME, B.urls[0], "tab n7"]);
   assert.deepEqual(names("silent", home), [B.urls[0], HOME], "this phone may only roam");
   assert.deepEqual(names("gone", home), [B.urls[0], HOME, "tab n7"]);
-  bridges.learn([A]);
+  bridges.setList([A]);
   assert.deepEqual([bridges.several, bridges.severalBridges], [true, false]);
-  bridges.learn([A, B]);
-  bridges.arrived(way, "n7");
+  bridges.setList([A, B]);
+  bridges.welcomedAt(way, "n7");
   assert.equal(names("lost", way)[0], "tab n7");
   assert.equal(names("move", way).at(-1), "tab n7");
 });

@@ -11,7 +11,7 @@ import { Runtime } from "../../src/runtime";
 import { PROVISIONAL_KEPT, REPEAT_MS } from "../../src/timing";
 import type { Frame } from "../support/bridge";
 import { ManualClock } from "../support/clock";
-import { PlayedSocket } from "../support/socket";
+import { FakeSocket } from "../support/socket";
 
 declare const FTWEB_ROOT: string;
 
@@ -31,7 +31,7 @@ const OF_HELLO: ReadonlySet<string> = new Set(["type", "epoch", "state_index", "
 const PAGE = "0".repeat(32);
 
 /** A bridge that answers pings. */
-class Answering extends PlayedSocket {
+class Answering extends FakeSocket {
   override send(text: string): void {
     super.send(text);
     if (this.sent.at(-1)?.type === "ping") this.pong();
@@ -48,7 +48,7 @@ class Client {
   private told: Json[] = [];
 
   constructor() {
-    const world = {
+    const deps = {
       clock: this.clock,
       openSocket: () => {
         const socket = new Answering();
@@ -57,9 +57,9 @@ class Client {
       },
       spawnNode: () => assert.fail("No replica is asked for."),
       loadStandby: () => undefined,
-      tell: (message: NetToPage) => this.tell(message),
+      toPage: (message: NetToPage) => this.toPage(message),
     };
-    this.runtime = new Runtime(world, {
+    this.runtime = new Runtime(deps, {
       kind: "start",
       socketUrl: "ws://192.0.2.1:8765/ftweb/socket",
       page: PAGE,
@@ -94,7 +94,11 @@ class Client {
         for (const frame of values) this.say(frame as Frame);
         break;
       case "ask":
-        this.runtime.hear({ kind: "request", id: ++this.asked, payload: values[0] ?? null });
+        this.runtime.handlePageMessage({
+          kind: "request",
+          id: ++this.asked,
+          payload: values[0] ?? null,
+        });
         break;
       case "pass":
         this.clock.pass(Number(values[0]) * 1000);
@@ -130,7 +134,7 @@ class Client {
     });
   }
 
-  private tell(message: NetToPage): void {
+  private toPage(message: NetToPage): void {
     if (message.kind === "result") {
       const { id, payload, error } = message;
       this.told.push(error === null ? { reply: id, payload } : { reply: id, error: error.code });
@@ -141,9 +145,9 @@ class Client {
       const was = [before.reply, before.error?.code ?? null];
       this.told.push({ request, reply, error: error?.code ?? null, before: was });
     } else if (message.kind === "stream") {
-      const taken = this.state.take(message.frame);
+      const taken = this.state.apply(message.frame);
       if (taken === "changed") this.told.push({ state: this.state.value ?? null });
-      if (taken === "gap") this.runtime.hear({ kind: "resync" });
+      if (taken === "gap") this.runtime.handlePageMessage({ kind: "resync" });
     } else if (message.kind === "welcome" && message.another) {
       this.state.reset();
     }

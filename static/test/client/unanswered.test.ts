@@ -4,17 +4,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { Runtime } from "../../src/runtime";
-import { ORDER_MS, PONG_MS } from "../../src/timing";
+import { EARLIER_REQUESTS_MS, PONG_MS } from "../../src/timing";
 import { pageOf, STATUS, WELCOME } from "../support/bridge";
 import { ManualClock } from "../support/clock";
-import { PlayedSocket } from "../support/socket";
+import { FakeSocket } from "../support/socket";
 
 const HOME = "http://192.0.2.1:8765";
 const OTHER = "http://192.0.2.2:8765";
 const [OLD, OWN, ANOTHER] = ["0".repeat(32), "1".repeat(32), "2".repeat(32)] as const;
 
 /** A bridge's end: it lets everybody in and answers pings. */
-class Answering extends PlayedSocket {
+class Answering extends FakeSocket {
   mute = false;
 
   constructor(
@@ -75,7 +75,7 @@ function loaded(): Loaded {
       },
       spawnNode: () => assert.fail("The page has not been painted."),
       loadStandby: () => undefined,
-      tell: () => undefined,
+      toPage: () => undefined,
     },
     {
       kind: "start",
@@ -101,10 +101,10 @@ function loaded(): Loaded {
 test("a newer vote waits for the older one, even across a change of host", () => {
   const { clock, runtime, old, own } = loaded();
   own().say(STATUS);
-  runtime.hear({ kind: "request", id: 1, payload: "newer" });
-  clock.pass(ORDER_MS / 2);
+  runtime.handlePageMessage({ kind: "request", id: 1, payload: "newer" });
+  clock.pass(EARLIER_REQUESTS_MS / 2);
   own().say({ ...STATUS, host: null });
-  clock.pass(ORDER_MS * 2);
+  clock.pass(EARLIER_REQUESTS_MS * 2);
   const back = { ...STATUS, term: 2, host: "n2" };
   own().say(back);
   assert.ok(!own().has("open_session"), "the older one is first");
@@ -124,9 +124,9 @@ test("the replica of the previous page is reported down, so that nobody waits fo
 
 test("a newer vote does not wait for ever for one that does not get through", () => {
   const { clock, runtime, own } = loaded();
-  runtime.hear({ kind: "request", id: 1, payload: "newer" });
+  runtime.handlePageMessage({ kind: "request", id: 1, payload: "newer" });
   own().say(STATUS);
-  clock.pass(ORDER_MS - 1);
+  clock.pass(EARLIER_REQUESTS_MS - 1);
   assert.ok(!own().has("open_session"));
   own().say(STATUS);
   clock.pass(1);
@@ -152,7 +152,7 @@ test("a page that comes back repeats what another one left in its tab meanwhile"
   const { clock, runtime, sockets, old } = loaded();
   old().say(STATUS);
   old().say({ type: "reply", serial: 1, payload: "A" });
-  runtime.hear({ kind: "leave" });
+  runtime.handlePageMessage({ kind: "leave" });
   clock.pass(1_000);
   const requests = [[1, "vote"]];
   const left = [OWN, ANOTHER].map((page) => ({
@@ -161,7 +161,7 @@ test("a page that comes back repeats what another one left in its tab meanwhile"
     session: 9,
     requests,
   }));
-  runtime.hear({ kind: "return", visible: true, unanswered: JSON.stringify(left) });
+  runtime.handlePageMessage({ kind: "return", visible: true, unanswered: JSON.stringify(left) });
   clock.pass(1_000);
   const another = sockets.find(({ page }) => page === ANOTHER);
   another?.say(STATUS);
@@ -175,7 +175,7 @@ test("a page that is shown again also probes the older vote's socket", () => {
   const dead = old();
   dead.say({ ...STATUS, host: null });
   dead.mute = true;
-  runtime.hear({ kind: "visible", visible: true });
+  runtime.handlePageMessage({ kind: "visible", visible: true });
   clock.pass(PONG_MS / 2);
   assert.notEqual(old(), dead);
 });

@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { askForCode } from "../../src/entry/code";
-import { playDocument } from "../support/elements";
+import { fakeDocument } from "../support/elements";
 
 test("the code can be typed in an old Safari", () => {
-  const body = playDocument();
+  const body = fakeDocument();
   askForCode();
   assert.equal(body.all("input").length, 1);
   const [style] = body.all("link") as unknown as readonly HTMLLinkElement[];

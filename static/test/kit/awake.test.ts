@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { createStayAwake } from "../../src/kit/awake";
-import { PlayedElement } from "../support/elements";
+import { FakeElement } from "../support/elements";
 import { until } from "../support/until";
 
 class Lock extends EventTarget {
@@ -21,7 +21,7 @@ class Phone extends EventTarget {
   refuses = false;
   readonly locks: Lock[] = [];
   readonly offer: ReturnType<typeof createStayAwake>;
-  readonly box = Object.assign(new PlayedElement("input"), { checked: false });
+  readonly box = Object.assign(new FakeElement("input"), { checked: false });
 
   constructor() {
     super();
@@ -33,8 +33,8 @@ class Phone extends EventTarget {
   get held(): number {
     return this.locks.filter((lock) => !lock.released).length;
   }
-  createElement(tag: string): PlayedElement {
-    return tag === "input" ? this.box : new PlayedElement(tag);
+  createElement(tag: string): FakeElement {
+    return tag === "input" ? this.box : new FakeElement(tag);
   }
   tap(): void {
     this.box.checked = !this.box.checked;

@@ -5,10 +5,10 @@ import { test } from "node:test";
 
 import type { Connection } from "../../src/client/connection";
 import { createHelpers } from "../../src/kit/helpers";
-import { playDocument } from "../support/elements";
+import { fakeDocument } from "../support/elements";
 
 test("a phone says that it can take over only once it is ready to", () => {
-  playDocument();
+  fakeDocument();
   const panel = createHelpers();
   const said = (trusted: boolean, ready: boolean): string => {
     const status = { helpers: [{ deviceId: "d1", number: 7, trusted }], ready };

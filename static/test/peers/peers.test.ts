@@ -5,9 +5,9 @@ import { test } from "node:test";
 
 import type { Channel, ToRtc } from "../../src/protocol/workers";
 import type { Source } from "../../src/protocol/frames";
-import { Joining } from "../../src/peers/guests";
+import { RelayChannels } from "../../src/peers/relay-channels";
 import type { Letter, Peer } from "../../src/peers/peer";
-import { isOfAnotherEpoch, Peers, type Self } from "../../src/peers/peers";
+import { isOfAnotherEpoch, Peers, type OwnState } from "../../src/peers/peers";
 import {
   BEAT_MS,
   BEATS_MISSED,
@@ -18,7 +18,7 @@ import {
   FRAME_CHARS,
   KNOCK_MS,
   PIECE_CHARS,
-  DOUBT_MS,
+  PROBE_HOST_MS,
   PROBE_MS,
   REDIAL_BASE_MS,
   REDIAL_CAP_MS,
@@ -64,7 +64,7 @@ function isSpare(link: string): boolean {
 
 class Tab {
   readonly peers: Peers;
-  readonly joining: Joining;
+  readonly relayChannels: RelayChannels;
   readonly lost: string[] = [];
   readonly got: string[] = [];
   readonly heard: [Letter, string][] = [];
@@ -85,7 +85,7 @@ class Tab {
     able = true,
   ) {
     this.peers = new Peers(room.clock, able, {
-      order: (order) => this.obey(order),
+      toPage: (order) => this.execute(order),
       signal: (frame) => {
         const source: Source = { client_id: name, device_id: `d-${name}`, presenter: false };
         const to = room.tabs.find((tab) => tab.name === frame.to.replace(/^node-/, ""));
@@ -93,10 +93,10 @@ class Tab {
           if (this.dead) return;
           if (to?.dead === false) {
             const sdp = `${frame.sdp ?? ""}${candidate(`address-of-${name}`)}`;
-            to.peers.signalled({ ...frame, sdp, source, node_id: `node-${name}` });
+            to.peers.handleSignal({ ...frame, sdp, source, node_id: `node-${name}` });
           } else if (frame.kind === "offer") {
             const { link } = frame;
-            this.peers.signalled({
+            this.peers.handleSignal({
               type: "signal",
               to: name,
               link,
@@ -109,22 +109,22 @@ class Tab {
         });
       },
       forNode: (text) => this.got.push(text),
-      lost: (node) => this.lost.push(node),
-      changed: () => undefined,
-      joining: (peer: Peer, letter, text) => {
+      nodeLost: (node) => this.lost.push(node),
+      channelsChanged: () => undefined,
+      relayMessage: (peer: Peer, letter, text) => {
         this.heard.push([letter, text]);
-        this.joining.hear(peer, letter, text);
+        this.relayChannels.receive(peer, letter, text);
       },
     });
-    this.joining = new Joining(this.peers, room.clock, {
+    this.relayChannels = new RelayChannels(this.peers, room.clock, {
       toNode: () => undefined,
-      served: () => false,
+      bridgeServes: () => false,
     });
-    this.learn({});
+    this.update({});
   }
 
-  learn(news: Partial<Self>): void {
-    this.peers.learn({
+  update(news: Partial<OwnState>): void {
+    this.peers.update({
       nodeId: `node-${this.name}`,
       epoch: 1,
       successors: this.room.successors,
@@ -144,7 +144,7 @@ class Tab {
   }
 
   /** The page. A connection is made as soon as one side has the other's candidates. */
-  private obey(order: ToRtc): void {
+  private execute(order: ToRtc): void {
     const { link } = order;
     if (order.order === "hangup") {
       const end = this.ends.get(link);
@@ -155,8 +155,8 @@ class Tab {
     if (order.order === "offer" || order.order === "answer") {
       const end = new End(this.room.clock, this);
       this.ends.set(link, end);
-      this.peers.hear({ kind: "channel", link, channel: end as unknown as Channel });
-      this.peers.hear({ kind: "described", link, sdp: candidate(`${this.name}.local`) });
+      this.peers.handleRtcReport({ kind: "channel", link, channel: end as unknown as Channel });
+      this.peers.handleRtcReport({ kind: "described", link, sdp: candidate(`${this.name}.local`) });
     }
     if (order.order === "knock") this.knocks.push(order.candidates);
     if (order.order === "knock" || ("sdp" in order && order.sdp.includes("a=candidate:"))) {
@@ -237,10 +237,10 @@ test("without a relay nothing can be signaled, so nobody calls", () => {
   const room = new Room(["node-a"]);
   room.add("a");
   const x = room.add("x");
-  x.learn({ connected: false });
+  x.update({ connected: false });
   room.pass(5_000);
   assert.equal(x.calls, 0);
-  x.learn({ connected: true });
+  x.update({ connected: true });
   room.pass(1_000);
   assert.deepEqual(x.open, ["a"]);
 });
@@ -271,11 +271,11 @@ test("failed calls to a node that is long gone are forgotten", () => {
   const x = room.add("x");
   room.pass(REDIAL_CAP_MS);
   const { calls } = x;
-  x.learn({ successors: [] });
+  x.update({ successors: [] });
   room.pass(2 * REDIAL_CAP_MS);
-  x.learn({ successors: [] });
+  x.update({ successors: [] });
   room.pass(1_000);
-  x.learn({ successors: ["node-a"] });
+  x.update({ successors: ["node-a"] });
   room.pass(REDIAL_CAP_MS);
   assert.equal(x.calls, 2 * calls, "the backoff starts over");
 });
@@ -321,7 +321,7 @@ test("the last duplicate key in an envelope wins, as in Python", () => {
 
 test("a tab cannot claim a node that the relay has placed elsewhere", () => {
   const { room, a, b, c } = members();
-  c.learn({ nodeId: "node-a" });
+  c.update({ nodeId: "node-a" });
   room.pass(10);
   c.peers.sendRaft(raft("node-a", "node-b"));
   room.pass(10);
@@ -329,7 +329,7 @@ test("a tab cannot claim a node that the relay has placed elsewhere", () => {
   assert.ok(b.peers.sendRaft(raft("node-b", "node-a")));
   room.pass(10);
   assert.deepEqual([a.got.length, c.got.length], [1, 0]);
-  c.learn({ nodeId: "node-c" });
+  c.update({ nodeId: "node-c" });
   room.pass(10);
   assert.ok(!b.lost.includes("node-a"), "it is still there");
 });
@@ -338,18 +338,18 @@ test("with trusted hosting, only admitted devices may claim a node", () => {
   const room = new Room(["node-a"]);
   const [a, x] = [room.add("a"), room.add("x")];
   const helper = { device_id: "d-x", number: 1, trusted: false };
-  a.learn({ helpers: [helper] });
-  x.learn({ hosts: [1, 9] });
+  a.update({ helpers: [helper] });
+  x.update({ hosts: [1, 9] });
   room.pass(2_000);
   assert.ok(x.peers.sendRaft(raft("node-x", "node-a")));
   room.pass(10);
-  assert.deepEqual([a.open, a.peers.host, a.got], [["x"], undefined, []]);
-  a.learn({ helpers: [{ ...helper, trusted: true }] });
-  x.learn({ hosts: [1, 10] });
+  assert.deepEqual([a.open, a.peers.hostingPeer, a.got], [["x"], undefined, []]);
+  a.update({ helpers: [{ ...helper, trusted: true }] });
+  x.update({ hosts: [1, 10] });
   room.pass(10);
   x.peers.sendRaft(raft("node-x", "node-a"));
   room.pass(10);
-  assert.deepEqual([a.peers.host?.hosts, a.got.length], [[1, 10], 1]);
+  assert.deepEqual([a.peers.hostingPeer?.hosts, a.got.length], [[1, 10], 1]);
 });
 
 test("one client's calls cannot take every channel", () => {
@@ -359,7 +359,7 @@ test("one client's calls cannot take every channel", () => {
   const source: Source = { client_id: "flood", device_id: "d", presenter: false };
   for (let number = 0; number < CHANNELS_ACCEPTED; number++) {
     const link = `flood-${number}`;
-    a.peers.signalled({
+    a.peers.handleSignal({
       type: "signal",
       to: "a",
       link,
@@ -379,11 +379,11 @@ test("only the tab that relays for us may send more than a frame", () => {
   const toB = a.peers.open.find(({ source }) => source.client_id === "b");
   const toA = b.peers.open.find(({ source }) => source.client_id === "a");
   assert.ok(toA !== undefined);
-  toA.serves = true;
+  toA.relaysForUs = true;
   toB?.send("d", "x".repeat(2 * FRAME_CHARS));
   room.pass(10);
   assert.equal(b.heard.length, 1);
-  toA.serves = false;
+  toA.relaysForUs = false;
   toB?.send("d", "x".repeat(2 * FRAME_CHARS));
   room.pass(10);
   assert.ok(!b.open.includes("a"));
@@ -433,21 +433,21 @@ test("a probe quickly reports only the silent tabs", () => {
 
 test("a host that ends a moment after its bridge is noticed as fast", () => {
   const { room, a, b, c } = members();
-  b.learn({ hosts: [1, 4] });
+  b.update({ hosts: [1, 4] });
   a.peers.probe();
   room.pass(PROBE_MS / 2);
   b.dead = c.dead = true; // both have answered by now
   room.pass(2 * PROBE_MS);
   assert.deepEqual(a.lost, ["node-b"], "told once; of others only their beats tell");
-  room.pass(DOUBT_MS - 2 * PROBE_MS);
+  room.pass(PROBE_HOST_MS - 2 * PROBE_MS);
   assert.deepEqual(a.lost, ["node-b"]);
 });
 
 test("fast probing of the host stops after a while", () => {
   const { room, a, b } = members();
-  b.learn({ hosts: [1, 4] });
+  b.update({ hosts: [1, 4] });
   a.peers.probe();
-  room.pass(DOUBT_MS + PROBE_MS);
+  room.pass(PROBE_HOST_MS + PROBE_MS);
   b.dead = true;
   room.pass(2 * PROBE_MS);
   assert.deepEqual(a.lost, []);
@@ -462,7 +462,7 @@ test("a tab alone does nothing at all", () => {
 
 test("channels are silent while there is a bridge, and detect losses quickly without one", () => {
   const room = new Room(["node-a", "node-b", "node-c"]);
-  for (const name of ["a", "b", "c", "x"]) room.add(name).learn({ bridge: true });
+  for (const name of ["a", "b", "c", "x"]) room.add(name).update({ viaBridge: true });
   const x = room.tabs.at(-1);
   const a = room.tabs[0];
   assert.ok(x !== undefined && a !== undefined);
@@ -473,7 +473,7 @@ test("channels are silent while there is a bridge, and detect losses quickly wit
   assert.deepEqual([x.messages, a.messages, room.clock.wait], [0, 0, undefined]);
   assert.deepEqual(x.open, ["a", "b", "c"]);
 
-  for (const tab of room.tabs) tab.learn({ bridge: false, connected: false });
+  for (const tab of room.tabs) tab.update({ viaBridge: false, connected: false });
   room.pass(10);
   a.dead = true;
   x.peers.probe();
@@ -486,7 +486,7 @@ test("channels are silent while there is a bridge, and detect losses quickly wit
 /** Members whose channels have been idle for a while. */
 function served(): ReturnType<typeof members> {
   const all = members();
-  for (const tab of all.room.tabs) tab.learn({ bridge: true });
+  for (const tab of all.room.tabs) tab.update({ viaBridge: true });
   all.room.pass(60_000);
   return all;
 }
@@ -494,7 +494,7 @@ function served(): ReturnType<typeof members> {
 test("when the bridge falls silent, a member finds out who has gone with it", () => {
   const { room, a, c } = served();
   c.dead = true;
-  a.learn({ silent: true });
+  a.update({ bridgeSilent: true });
   room.pass((BEATS_MISSED - 1) * BEAT_MS);
   assert.deepEqual([a.lost, a.open], [["node-c"], ["b"]]);
 });
@@ -502,7 +502,7 @@ test("when the bridge falls silent, a member finds out who has gone with it", ()
 test("an idle channel to a tab that has left the successors ends if the tab is dead", () => {
   const { room, a, c } = served();
   a.dead = true;
-  c.learn({ successors: ["node-c"] });
+  c.update({ successors: ["node-c"] });
   room.pass(BEATS_MISSED * STANDBY_BEAT_MS);
   assert.deepEqual(c.open, ["b"]);
 });
@@ -510,18 +510,18 @@ test("an idle channel to a tab that has left the successors ends if the tab is d
 test("a member that was cut off gets its channels back, though the others noticed nothing", () => {
   const { room, a, c } = served();
   c.dead = true;
-  c.learn({ silent: true });
+  c.update({ bridgeSilent: true });
   room.pass(BEATS_MISSED * BEAT_MS);
   assert.deepEqual([c.open, a.open], [[], ["b", "c"]]);
   c.dead = false;
-  c.learn({ silent: false });
+  c.update({ bridgeSilent: false });
   room.pass(5 * REDIAL_BASE_MS);
   assert.deepEqual(c.open, ["a", "b"]);
 });
 
 test("a tab that says goodbye is gone at once", () => {
   const { room, a, c } = members();
-  c.peers.leave();
+  c.peers.closeAll();
   room.pass(10);
   assert.deepEqual(a.lost, ["node-c"]);
   assert.deepEqual(a.open, ["b"]);
@@ -537,23 +537,23 @@ test("a tab that has stalled does not blame the others", () => {
 
 test("a new host is announced at once, and the latest term wins", () => {
   const { room, a, b, c } = members();
-  b.learn({ hosts: [1, 4] });
-  c.learn({ hosts: [1, 5] });
+  b.update({ hosts: [1, 4] });
+  c.update({ hosts: [1, 5] });
   room.pass(2);
-  assert.equal(a.peers.host?.source.client_id, "c");
-  c.learn({ hosts: null });
+  assert.equal(a.peers.hostingPeer?.source.client_id, "c");
+  c.update({ hosts: null });
   room.pass(2);
-  assert.equal(a.peers.host?.source.client_id, "b");
+  assert.equal(a.peers.hostingPeer?.source.client_id, "b");
 });
 
 test("a socket to a tab opens only after a round trip", () => {
   const { room, a, b } = members();
-  b.joining.hosts = [1, 4];
-  b.learn({ hosts: [1, 4] });
+  b.relayChannels.ownHostTerm = [1, 4];
+  b.update({ hosts: [1, 4] });
   room.pass(10);
   const join = (): { opened: number } => {
     const seen = { opened: 0 };
-    const socket = a.joining.target?.open();
+    const socket = a.relayChannels.target?.open();
     assert.ok(socket !== undefined);
     socket.onopen = () => (seen.opened += 1);
     room.pass(1);
@@ -573,7 +573,7 @@ test("a socket to a tab opens only after a round trip", () => {
 
 test("a node that is replaced is lost, its tab is not", () => {
   const { room, a, b } = members();
-  b.learn({ nodeId: "node-b2" });
+  b.update({ nodeId: "node-b2" });
   room.pass(2);
   assert.deepEqual(a.lost, ["node-b"]);
   assert.ok(a.open.includes("b"));
@@ -583,7 +583,7 @@ void test("when two calls cross, both ends keep the same channel", () => {
   const room = new Room(["node-a", "node-b"]);
   const a = room.add("a");
   const b = room.add("b");
-  b.learn({ successors: ["node-a"] }); // it does not know yet that it is a member: it calls, too
+  b.update({ successors: ["node-a"] }); // it does not know yet that it is a member: it calls, too
   room.pass(5000);
   assert.equal(a.calls + b.calls, 2, "they have crossed");
   assert.deepEqual([a.open, b.open], [["b"], ["a"]]);
@@ -599,7 +599,7 @@ void test("when two calls cross, both ends keep the same channel", () => {
 /** The bridge is gone, and these tabs are out of reach until their channels have died. */
 function sleep(room: Room, ...sleepers: Tab[]): void {
   for (const tab of sleepers) tab.dead = true;
-  for (const tab of room.tabs) tab.learn({ bridge: false, connected: false });
+  for (const tab of room.tabs) tab.update({ viaBridge: false, connected: false });
   room.pass(3 * KNOCK_MS);
   for (const tab of sleepers) {
     assert.deepEqual(tab.open, []);
@@ -612,8 +612,8 @@ test("only channels between members have a spare", () => {
   const x = room.add("x");
   room.pass(2_000);
   assert.deepEqual([a.spares, b.spares, c.spares, x.spares], [2, 2, 2, 0]);
-  x.learn({ nodeId: "node-b" });
-  for (const peer of x.peers.open) peer.describe(candidate("x.local"));
+  x.update({ nodeId: "node-b" });
+  for (const peer of x.peers.open) peer.sendSpareDescription(candidate("x.local"));
   room.pass(2_000);
   assert.deepEqual([a.spares, b.spares, c.spares], [2, 2, 2], "a claim is not enough");
 });
@@ -621,10 +621,10 @@ test("only channels between members have a spare", () => {
 test("a spare is made even if one side learns late that both are members", () => {
   const room = new Room(["node-a", "node-b"]);
   const [a, b] = [room.add("a"), room.add("b")];
-  b.learn({ successors: [] });
+  b.update({ successors: [] });
   room.pass(2_000);
   assert.equal(b.spares, 0);
-  b.learn({});
+  b.update({});
   room.pass(1_000);
   sleep(room, b);
   room.pass(KNOCK_MS);
@@ -648,9 +648,9 @@ test("a spare replaces a channel whose death one side has not noticed", () => {
   for (const { link } of c.peers.open) {
     const end = c.ends.get(link);
     if (end !== undefined) end.other = undefined; // its goodbye is lost
-    c.peers.hear({ kind: "undone", link });
+    c.peers.handleRtcReport({ kind: "undone", link });
   }
-  c.learn({ bridge: false, connected: false });
+  c.update({ viaBridge: false, connected: false });
   room.pass(2_000);
   assert.deepEqual([a.open, c.open].map(String), ["b,c", "a,b"]);
   assert.deepEqual(a.lost, []);
@@ -659,7 +659,7 @@ test("a spare replaces a channel whose death one side has not noticed", () => {
 test("nobody knocks while there is a bridge", () => {
   const { room, a, c } = served();
   c.dead = true;
-  a.learn({ successors: ["node-a", "node-b"] });
+  a.update({ successors: ["node-a", "node-b"] });
   room.pass(3 * KNOCK_MS);
   assert.deepEqual([a.open, a.knocks, a.spares], [["b"], [], 2]);
 });
@@ -681,8 +681,8 @@ test("each knock looks new, and names the address that the relay saw", () => {
 test("a spare leads to the same client when that runs a new node", () => {
   const { room, a, c } = served();
   sleep(room, c);
-  a.learn({ connected: false, successors: ["node-a", "node-b"] });
-  c.learn({ connected: false, nodeId: "node-c2" });
+  a.update({ connected: false, successors: ["node-a", "node-b"] });
+  c.update({ connected: false, nodeId: "node-c2" });
   room.pass(KNOCK_MS);
   c.peers.sendRaft(raft("node-c2", "node-a"));
   room.pass(10);
@@ -693,7 +693,7 @@ test("a spare does not let a tab claim a node that the relay has placed elsewher
   const { room, a, b, c } = served();
   sleep(room, a, b, c);
   a.dead = true; // so that the liar is there first
-  c.learn({ connected: false, nodeId: "node-a" });
+  c.update({ connected: false, nodeId: "node-a" });
   room.pass(KNOCK_MS);
   a.dead = false;
   room.pass(2 * KNOCK_MS);
@@ -707,7 +707,7 @@ test("a call cannot take over a spare by its name", () => {
   const link = [...a.ends.keys()].find(isSpare) ?? "";
   const end = a.ends.get(link);
   const source: Source = { client_id: "x", device_id: "d", presenter: false };
-  a.peers.signalled({
+  a.peers.handleSignal({
     type: "signal",
     to: "a",
     link,
@@ -726,10 +726,10 @@ test("spares to former members make room for new ones", () => {
   for (let number = 0; number < SPARES_KEPT + 3; number++) {
     room.successors.splice(1, 1, `node-m${number}`);
     const member = room.add(`m${number}`);
-    a.learn({});
+    a.update({});
     room.pass(2_000);
     assert.equal(member.spares, 1);
-    member.peers.leave();
+    member.peers.closeAll();
     member.dead = true;
     assert.equal(member.spares, 0);
   }
@@ -745,7 +745,7 @@ test("a sleeping member keeps its place among the channels that a tab accepts", 
   room.pass(2_000);
   sleep(room, a);
   a.dead = true;
-  b.learn({});
+  b.update({});
   for (let number = 0; number < CHANNELS_ACCEPTED; number++) room.add(`x${number}`);
   room.pass(3_000);
   a.dead = false;
@@ -756,7 +756,7 @@ test("a sleeping member keeps its place among the channels that a tab accepts", 
 test("channels outlast the short list of a new epoch, and all stay while there is no bridge", () => {
   for (const bridge of [true, false]) {
     const { room, b } = served();
-    for (const tab of room.tabs) tab.learn({ successors: ["node-a"], bridge });
+    for (const tab of room.tabs) tab.update({ successors: ["node-a"], viaBridge: bridge });
     room.pass(SETTLED_MS - 1);
     assert.deepEqual(b.open, ["a", "c"]);
     room.pass(1_000);

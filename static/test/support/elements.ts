@@ -1,7 +1,7 @@
 /** Elements of a page, as far as the runtime's own dialogs and panels use them. */
 
-export class PlayedElement extends EventTarget {
-  childNodes: (PlayedElement | string)[] = [];
+export class FakeElement extends EventTarget {
+  childNodes: (FakeElement | string)[] = [];
   private readonly attributes = new Map<string, string>();
 
   constructor(readonly tag: string) {
@@ -15,14 +15,14 @@ export class PlayedElement extends EventTarget {
   set textContent(text: string) {
     this.childNodes = text === "" ? [] : [text];
   }
-  append(...nodes: readonly (PlayedElement | string)[]): void {
+  append(...nodes: readonly (FakeElement | string)[]): void {
     this.childNodes.push(...nodes);
   }
-  insertBefore(node: PlayedElement): void {
+  insertBefore(node: FakeElement): void {
     this.append(node);
   }
-  attachShadow(): PlayedElement {
-    const root = new PlayedElement("shadow root");
+  attachShadow(): FakeElement {
+    const root = new FakeElement("shadow root");
     this.append(root);
     return root;
   }
@@ -42,16 +42,16 @@ export class PlayedElement extends EventTarget {
     // There is nobody to see it.
   }
   /** All descendants with this tag. */
-  all(tag: string): PlayedElement[] {
+  all(tag: string): FakeElement[] {
     const inside = this.childNodes.filter((node) => typeof node !== "string");
     return inside.flatMap((node) => (node.tag === tag ? [node] : []).concat(node.all(tag)));
   }
 }
 
 /** Install a fake document, and return its body. */
-export function playDocument(): PlayedElement {
-  const body = new PlayedElement("body");
-  const value = { title: "", body, createElement: (tag: string) => new PlayedElement(tag) };
+export function fakeDocument(): FakeElement {
+  const body = new FakeElement("body");
+  const value = { title: "", body, createElement: (tag: string) => new FakeElement(tag) };
   Object.defineProperty(globalThis, "document", { value, configurable: true });
   return body;
 }

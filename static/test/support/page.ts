@@ -41,7 +41,7 @@ class Target extends EventTarget {
 }
 
 /** A worker whose script is the test. */
-export class PlayedWorker<From extends { kind: string }, To> {
+export class FakeWorker<From extends { kind: string }, To> {
   onmessage: ((event: { data: To }) => void) | null = null;
   onerror: (() => void) | null = null;
   readonly heard: From[] = [];
@@ -68,12 +68,12 @@ export interface Page<From extends { kind: string }, To> {
   readonly sessionStorage: Memory;
   readonly localStorage: Memory;
   /** The workers that the page has started. */
-  readonly workers: PlayedWorker<From, To>[];
+  readonly workers: FakeWorker<From, To>[];
 }
 
 /** Make this process look like a page. To be called before the module under test is imported. */
 export function page<From extends { kind: string }, To>(): Page<From, To> {
-  const workers: PlayedWorker<From, To>[] = [];
+  const workers: FakeWorker<From, To>[] = [];
   const made = {
     window: new Target(),
     document: new Target(),
@@ -87,7 +87,7 @@ export function page<From extends { kind: string }, To>(): Page<From, To> {
     location: { hash: "", pathname: "/", search: "" },
     requestAnimationFrame: (run: () => void) => setTimeout(run),
     customElements: { get: () => Object },
-    Worker: class extends PlayedWorker<From, To> {
+    Worker: class extends FakeWorker<From, To> {
       constructor() {
         super();
         workers.push(this);

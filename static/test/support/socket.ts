@@ -3,7 +3,7 @@
 import type { Socket } from "../../src/client/targets";
 import { CHALLENGE, WELCOME } from "./bridge";
 
-export class PlayedSocket implements Socket {
+export class FakeSocket implements Socket {
   readonly bufferedAmount = 0;
   onopen: (() => void) | null = null;
   onmessage: ((event: { data: unknown }) => void) | null = null;

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import type { Sent } from "../../src/protocol/frames";
 import { Invitation } from "../../src/tab/invitation";
-import { RETURN_MS } from "../../src/timing";
+import { RECONNECTED_MS } from "../../src/timing";
 import { ManualClock } from "../support/clock";
 
 const FIRST = { type: "volunteer", visible: true, invited: false, cached: false, away: false };
@@ -24,15 +24,15 @@ function volunteered(): { clock: ManualClock; sent: Sent[]; invitation: Invitati
 test("a page that waits tells its bridge when it is hidden", () => {
   const { sent, invitation } = volunteered();
   invitation.connect("b1", false);
-  invitation.show(false);
+  invitation.setVisible(false);
   assert.deepEqual(sent, [FIRST, { ...FIRST, visible: false }]);
 });
 
 test("at a new bridge a page lets existing standbys arrive first", () => {
   const { clock, sent, invitation } = volunteered();
   invitation.connect("b2", true);
-  invitation.show(true);
-  clock.pass(RETURN_MS - 1);
+  invitation.setVisible(true);
+  clock.pass(RECONNECTED_MS - 1);
   assert.equal(sent.length, 0);
   clock.pass(1);
   assert.deepEqual(sent, [{ ...FIRST, away: true }]);
@@ -40,7 +40,7 @@ test("at a new bridge a page lets existing standbys arrive first", () => {
 
 test("an invitation holds at the next bridge, but not after the page has left", () => {
   const { sent, invitation } = volunteered();
-  invitation.held = true;
+  invitation.invited = true;
   invitation.connect("b2", false);
   invitation.leave();
   invitation.connect("b3", false);

@@ -5,16 +5,16 @@ import { test } from "node:test";
 
 import type { NodeToNet } from "../../src/protocol/workers";
 import type { Failure, Sent } from "../../src/protocol/frames";
-import { Farewells } from "../../src/tab/farewells";
-import { NodeKeeper, type NodeWorker } from "../../src/tab/node";
+import { FinalPositions } from "../../src/tab/final-positions";
+import { NodeSupervisor, type NodeWorker } from "../../src/tab/node";
 import { PING } from "../../src/tab/watchdog";
 import {
   CRASHES,
   CRASHES_MS,
-  HANDED_MS,
+  REPEAT_HAND_IN_MS,
   HAND_IN_MS,
-  PULSE_LIMIT_MS,
-  PULSE_MS,
+  LIVENESS_LIMIT_MS,
+  LIVENESS_MS,
   REBOOT_BASE_MS,
   REBOOT_CAP_MS,
 } from "../../src/timing";
@@ -26,7 +26,7 @@ const HOME = {
   runtime: "http://192.0.2.7:8765/ftweb/runtime/own/",
 };
 
-class PlayedWorker implements NodeWorker {
+class FakeWorker implements NodeWorker {
   onmessage: ((event: { data: unknown }) => void) | null = null;
   onerror: ((event: { message: string }) => void) | null = null;
   readonly heard: Record<string, unknown>[] = [];
@@ -48,16 +48,16 @@ class PlayedWorker implements NodeWorker {
   }
 }
 
-interface Kept {
+interface Supervised {
   readonly clock: ManualClock;
-  readonly keeper: NodeKeeper;
-  readonly workers: PlayedWorker[];
+  readonly supervisor: NodeSupervisor;
+  readonly workers: FakeWorker[];
   readonly sent: (Sent | string)[];
   readonly failures: Failure[];
   readonly boots: number[];
   readonly gaveUps: () => number;
   readonly nodeId: () => string | undefined;
-  readonly last: () => PlayedWorker;
+  readonly last: () => FakeWorker;
 }
 
 const access = (origin: string, nonce: string): { proof: string; token: string } => ({
@@ -65,17 +65,17 @@ const access = (origin: string, nonce: string): { proof: string; token: string }
   token: "t",
 });
 
-function kept(): Kept {
+function supervised(): Supervised {
   const clock = new ManualClock();
-  const workers: PlayedWorker[] = [];
+  const workers: FakeWorker[] = [];
   const sent: (Sent | string)[] = [];
   const failures: Failure[] = [];
   const boots: number[] = [];
   let gaveUps = 0;
   let nodeId: string | undefined;
-  const keeper = new NodeKeeper(
+  const supervisor = new NodeSupervisor(
     (url) => {
-      const worker = new PlayedWorker(url);
+      const worker = new FakeWorker(url);
       workers.push(worker);
       return worker;
     },
@@ -98,14 +98,14 @@ function kept(): Kept {
     },
     access,
   );
-  const last = (): PlayedWorker => {
+  const last = (): FakeWorker => {
     const worker = workers.at(-1);
     assert.ok(worker);
     return worker;
   };
   return {
     clock,
-    keeper,
+    supervisor,
     workers,
     sent,
     failures,
@@ -117,10 +117,10 @@ function kept(): Kept {
 }
 
 /** With a node that is up, and its announcement read. */
-function up(): Kept {
-  const all = kept();
-  all.keeper.connect(WELCOME);
-  all.keeper.allow();
+function up(): Supervised {
+  const all = supervised();
+  all.supervisor.connect(WELCOME);
+  all.supervisor.allow();
   all.last().say({ kind: "up", nodeId: "n1" });
   all.sent.length = 0;
   return all;
@@ -130,22 +130,22 @@ const BEGIN = { kind: "begin", clientId: "c9", session: 7, serial: 3 } as const;
 const STUCK = { client_id: "c9", session: 7, serial: 3 };
 
 test("it boots after the welcome and the paint, whichever comes last", () => {
-  const one = kept();
-  one.keeper.connect(WELCOME);
+  const one = supervised();
+  one.supervisor.connect(WELCOME);
   assert.equal(one.workers.length, 0);
-  one.keeper.allow();
+  one.supervisor.allow();
   assert.equal(one.workers.length, 1);
-  const other = kept();
-  other.keeper.allow();
+  const other = supervised();
+  other.supervisor.allow();
   assert.equal(other.workers.length, 0);
-  other.keeper.connect(WELCOME);
+  other.supervisor.connect(WELCOME);
   assert.equal(other.workers.length, 1);
 });
 
 test("the worker gets absolute URLs", () => {
-  const { last, keeper } = kept();
-  keeper.connect(WELCOME);
-  keeper.allow();
+  const { last, supervisor } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
   assert.equal(last().url, "http://192.0.2.7:8765/ftweb/runtime/1/node-worker.js");
   assert.deepEqual(last().heard, [
     {
@@ -158,8 +158,8 @@ test("the worker gets absolute URLs", () => {
       httpUrl: "ws://192.0.2.7:8765/ftweb/http",
     },
   ]);
-  keeper.disconnect();
-  keeper.connect(WELCOME, "http://192.0.2.8:9000");
+  supervisor.disconnect();
+  supervisor.connect(WELCOME, "http://192.0.2.8:9000");
   const elsewhere = { kind: "bridge", httpUrl: "ws://192.0.2.8:9000/ftweb/http" };
   assert.deepEqual(last().heard.at(-1), elsewhere);
   last().say({ kind: "challenged", nonce: "n" });
@@ -168,47 +168,47 @@ test("the worker gets absolute URLs", () => {
 });
 
 test("it is announced when it is up, and again on every new socket", () => {
-  const { keeper, sent, last, nodeId } = kept();
-  keeper.connect(WELCOME);
-  keeper.allow();
+  const { supervisor, sent, last, nodeId } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
   assert.deepEqual(sent, []);
   last().say({ kind: "up", nodeId: "n1" });
   const announced = { type: "node_up", node_id: "n1", visible: true };
   assert.deepEqual(sent, [announced]);
   assert.equal(nodeId(), "n1");
-  keeper.disconnect();
-  keeper.show(false);
-  keeper.connect(WELCOME);
+  supervisor.disconnect();
+  supervisor.setVisible(false);
+  supervisor.connect(WELCOME);
   assert.deepEqual(sent, [announced, { ...announced, visible: false }]);
 });
 
 test("a node that comes up without a socket is announced on the next one, once", () => {
-  const { keeper, sent, last } = kept();
-  keeper.connect(WELCOME);
-  keeper.allow();
-  keeper.disconnect();
+  const { supervisor, sent, last } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
+  supervisor.disconnect();
   last().say({ kind: "up", nodeId: "n1" });
   assert.deepEqual(sent, []);
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   assert.deepEqual(sent, [{ type: "node_up", node_id: "n1", visible: true }]);
 });
 
 test("the boot time is measured", () => {
-  const { clock, keeper, boots, last } = kept();
-  keeper.connect(WELCOME);
-  keeper.allow();
+  const { clock, supervisor, boots, last } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
   clock.pass(1234);
   last().say({ kind: "up", nodeId: "n1" });
   assert.deepEqual(boots, [1234]);
 });
 
 test("frames pass both ways, once it is up", () => {
-  const { keeper, sent, last } = kept();
-  keeper.connect(WELCOME);
-  keeper.allow();
-  keeper.deliver("early");
+  const { supervisor, sent, last } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
+  supervisor.deliverFrame("early");
   last().say({ kind: "up", nodeId: "n1" });
-  keeper.deliver('{"type":"lost","node_id":"n2"}');
+  supervisor.deliverFrame('{"type":"lost","node_id":"n2"}');
   assert.deepEqual(last().heard.slice(1), [
     { kind: "frame", text: '{"type":"lost","node_id":"n2"}' },
   ]);
@@ -217,10 +217,10 @@ test("frames pass both ways, once it is up", () => {
 });
 
 test("hiding and showing is reported to the bridge once", () => {
-  const { keeper, sent } = up();
-  keeper.show(false);
-  keeper.show(false);
-  keeper.show(true);
+  const { supervisor, sent } = up();
+  supervisor.setVisible(false);
+  supervisor.setVisible(false);
+  supervisor.setVisible(true);
   assert.deepEqual(sent, [
     { type: "node_update", node_id: "n1", visible: false },
     { type: "node_update", node_id: "n1", visible: true },
@@ -241,10 +241,10 @@ test("a handler that hangs ends the worker, and its request is reported", () => 
 });
 
 test("a repeated permission to host does not skip the restart delay", () => {
-  const { clock, keeper, workers, last } = up();
+  const { clock, supervisor, workers, last } = up();
   last().say(BEGIN);
   clock.pass(1000);
-  keeper.allow();
+  supervisor.allow();
   assert.equal(workers.length, 1);
   clock.pass(REBOOT_BASE_MS);
   assert.equal(workers.length, 2);
@@ -253,7 +253,7 @@ test("a repeated permission to host does not skip the restart delay", () => {
 test("a worker that hangs outside of any handler is found, too", () => {
   const { clock, sent, workers, last } = up();
   last().hangs = true;
-  clock.pass(PULSE_MS + PULSE_LIMIT_MS);
+  clock.pass(LIVENESS_MS + LIVENESS_LIMIT_MS);
   assert.deepEqual(sent, [{ type: "node_down", node_id: "n1", reason: "stuck" }]);
   assert.ok(workers[0]?.terminated);
   clock.pass(REBOOT_BASE_MS);
@@ -273,14 +273,14 @@ test("handlers that finish in time cause no restart", () => {
 });
 
 test("a node that ends while offline is reported first on the next socket", () => {
-  const { clock, keeper, sent, last, workers } = up();
+  const { clock, supervisor, sent, last, workers } = up();
   last().say(BEGIN);
-  keeper.disconnect();
+  supervisor.disconnect();
   clock.pass(1000);
   assert.deepEqual(sent, []);
   clock.pass(60_000);
   assert.equal(workers.length, 1, "and none is started without a socket");
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   assert.deepEqual(sent, [{ type: "node_down", node_id: "n1", reason: "stuck", request: STUCK }]);
   assert.equal(workers.length, 2);
 });
@@ -337,9 +337,9 @@ test("a device that cannot hold a replica is reported once", () => {
 });
 
 test("a failed download is retried and does not bar the device", () => {
-  const { clock, keeper, workers, last, gaveUps } = kept();
-  keeper.connect(WELCOME);
-  keeper.allow();
+  const { clock, supervisor, workers, last, gaveUps } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
   const failed = "TypeError: Failed to fetch dynamically imported module";
   for (let round = 1; round <= CRASHES; round++) {
     last().onerror?.({ message: "" });
@@ -352,9 +352,9 @@ test("a failed download is retried and does not bar the device", () => {
 });
 
 test("load failures do not count while the page's own bridge is gone", () => {
-  const { clock, keeper, workers, last, failures, gaveUps } = kept();
-  keeper.connect(WELCOME, "http://192.0.2.8:8765");
-  keeper.allow();
+  const { clock, supervisor, workers, last, failures, gaveUps } = supervised();
+  supervisor.connect(WELCOME, "http://192.0.2.8:8765");
+  supervisor.allow();
   for (let round = 0; round < 2 * CRASHES; round++) {
     last().onerror?.({ message: "?" });
     clock.pass(REBOOT_CAP_MS);
@@ -375,11 +375,11 @@ test("occasional crashes do not bar the device", () => {
 });
 
 test("load failures do not count while offline", () => {
-  const { keeper, workers, last } = kept();
-  keeper.allow();
+  const { supervisor, workers, last } = supervised();
+  supervisor.allow();
   for (let round = 0; round < 2 * CRASHES; round++) {
-    keeper.connect(WELCOME);
-    keeper.disconnect();
+    supervisor.connect(WELCOME);
+    supervisor.disconnect();
     last().say({ kind: "failed", stage: "pyodide", message: "no network" });
   }
   assert.equal(workers.length, 2 * CRASHES);
@@ -388,7 +388,7 @@ test("load failures do not count while offline", () => {
 test("a browser without nested workers is reported once and not retried", () => {
   const failures: Failure[] = [];
   let attempts = 0;
-  const keeper = new NodeKeeper(
+  const supervisor = new NodeSupervisor(
     () => {
       attempts += 1;
       throw new ReferenceError("Worker is not defined");
@@ -408,51 +408,51 @@ test("a browser without nested workers is reported once and not retried", () => 
     },
     access,
   );
-  keeper.allow();
-  keeper.connect(WELCOME);
-  keeper.disconnect();
-  keeper.connect(WELCOME);
+  supervisor.allow();
+  supervisor.connect(WELCOME);
+  supervisor.disconnect();
+  supervisor.connect(WELCOME);
   assert.equal(attempts, 1);
   assert.equal(failures.length, 1);
 });
 
 test("the worker restarts only for a different app or server", () => {
-  const { keeper, workers, last } = up();
-  keeper.disconnect();
-  keeper.connect(WELCOME);
+  const { supervisor, workers, last } = up();
+  supervisor.disconnect();
+  supervisor.connect(WELCOME);
   assert.equal(workers.length, 1);
-  keeper.connect({ ...WELCOME, bundle: "1".repeat(64) });
+  supervisor.connect({ ...WELCOME, bundle: "1".repeat(64) });
   assert.equal(workers.length, 2);
   assert.ok(workers[0]?.terminated);
   last().say({ kind: "up", nodeId: "n2" });
-  keeper.connect({ ...WELCOME, guid: "g2", bundle: "1".repeat(64) });
+  supervisor.connect({ ...WELCOME, guid: "g2", bundle: "1".repeat(64) });
   assert.equal(workers.length, 3);
 });
 
 test("leaving says so and ends the worker; coming back is a new one", () => {
-  const { clock, keeper, sent, workers, last } = up();
-  keeper.leave();
+  const { clock, supervisor, sent, workers, last } = up();
+  supervisor.leave();
   assert.deepEqual(sent, [{ type: "node_down", node_id: "n1", reason: "leaving" }]);
   assert.ok(workers[0]?.terminated);
   clock.pass(60_000);
   assert.equal(workers.length, 1);
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   last().say({ kind: "up", nodeId: "n2" });
   assert.equal(workers.length, 2);
   assert.deepEqual(sent.at(-1), { type: "node_up", node_id: "n2", visible: true });
 });
 
 test("leaving while the next start waits: nothing starts", () => {
-  const { clock, keeper, workers, last } = up();
+  const { clock, supervisor, workers, last } = up();
   last().onerror?.({ message: "?" });
-  keeper.leave();
+  supervisor.leave();
   clock.pass(60_000);
   assert.equal(workers.length, 1);
 });
 
 test("a node id that is taken is given up for another", () => {
-  const { clock, keeper, sent, workers } = up();
-  keeper.replace();
+  const { clock, supervisor, sent, workers } = up();
+  supervisor.restartWithNewId();
   clock.pass(REBOOT_BASE_MS);
   assert.deepEqual(sent, [{ type: "node_down", node_id: "n1", reason: "crashed" }]);
   assert.equal(workers.length, 2);
@@ -470,24 +470,24 @@ test("invalid messages from the worker are ignored", (t) => {
 });
 
 test("an ended worker is not heard any more", () => {
-  const { keeper, workers, sent } = up();
+  const { supervisor, workers, sent } = up();
   const handler = workers[0]?.onmessage;
-  keeper.leave();
+  supervisor.leave();
   sent.length = 0;
   assert.ok(handler);
   assert.equal(workers[0]?.onmessage, null);
 });
 
 test("when its epoch ends, the node is replaced without counting a crash", () => {
-  const { keeper, workers, sent, last, failures } = up();
+  const { supervisor, workers, sent, last, failures } = up();
   for (let count = 0; count < CRASHES; count += 1) {
     const before = last();
-    keeper.renew();
-    keeper.renew();
+    supervisor.handInAndRestart();
+    supervisor.handInAndRestart();
     assert.deepEqual(before.heard.slice(-1), [{ kind: "over" }], "told once");
     before.say({ kind: "handed_in" });
     assert.ok(before.terminated);
-    keeper.renew();
+    supervisor.handInAndRestart();
     assert.equal(workers.length, count + 2, "one that still boots has not been anywhere");
     last().say({ kind: "up", nodeId: `renewed${count}` });
   }
@@ -503,9 +503,9 @@ const FIRST = PIECE.replace("true", "false");
 const RAFT = '{"type":"raft"}';
 
 test("a node's hand-in is sent whole before it goes down", () => {
-  const { keeper, sent, last } = up();
+  const { supervisor, sent, last } = up();
   const before = last();
-  keeper.renew();
+  supervisor.handInAndRestart();
   before.say({ kind: "frame", text: FIRST });
   before.say({ kind: "frame", text: RAFT });
   before.say({ kind: "frame", text: PIECE });
@@ -516,27 +516,27 @@ test("a node's hand-in is sent whole before it goes down", () => {
 });
 
 test("a recent hand-in is repeated on the next socket, in case the last was dead", () => {
-  const { clock, keeper, sent, last } = up();
-  keeper.renew();
+  const { clock, supervisor, sent, last } = up();
+  supervisor.handInAndRestart();
   last().say({ kind: "frame", text: PIECE });
   last().say({ kind: "handed_in" });
-  keeper.disconnect();
-  clock.pass(HANDED_MS - 1);
+  supervisor.disconnect();
+  clock.pass(REPEAT_HAND_IN_MS - 1);
   sent.length = 0;
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   assert.ok(sent.includes(PIECE));
   clock.pass(1);
   sent.length = 0;
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   assert.ok(!sent.includes(PIECE), "that is enough");
 });
 
 test("an answer that a bridge has asked for goes over one socket, or not at all", () => {
-  const { keeper, sent, last } = up();
+  const { supervisor, sent, last } = up();
   last().say({ kind: "frame", text: FIRST });
-  keeper.disconnect();
+  supervisor.disconnect();
   last().say({ kind: "frame", text: PIECE });
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   assert.ok(!sent.includes(FIRST) && !sent.includes(PIECE), "it will ask again");
   last().say({ kind: "frame", text: FIRST });
   last().say({ kind: "frame", text: PIECE });
@@ -544,41 +544,41 @@ test("an answer that a bridge has asked for goes over one socket, or not at all"
 });
 
 test("a node_down sent to a tab is repeated to the next bridge", () => {
-  const { keeper, sent, last } = up();
-  keeper.connect(WELCOME, "tab somebody");
+  const { supervisor, sent, last } = up();
+  supervisor.connect(WELCOME, "tab somebody");
   sent.length = 0;
   last().onerror?.({ message: "it broke" });
   const down: Sent = { type: "node_down", node_id: "n1", reason: "crashed" };
   assert.deepEqual(sent.splice(0), [down]);
-  keeper.connect(WELCOME);
+  supervisor.connect(WELCOME);
   assert.deepEqual(sent[0], down);
 });
 
 test("without a bridge, a hand-in waits for the same server's next bridge", () => {
   for (const guid of ["another", WELCOME.guid]) {
-    const { keeper, sent, last } = up();
-    keeper.disconnect();
-    keeper.renew();
+    const { supervisor, sent, last } = up();
+    supervisor.disconnect();
+    supervisor.handInAndRestart();
     last().say({ kind: "frame", text: PIECE });
     last().say({ kind: "handed_in" });
-    keeper.connect(WELCOME, "tab somebody");
+    supervisor.connect(WELCOME, "tab somebody");
     assert.ok(!sent.includes(PIECE), "a tab has no use for it");
-    keeper.connect({ ...WELCOME, guid });
+    supervisor.connect({ ...WELCOME, guid });
     assert.equal(sent.includes(PIECE), guid === WELCOME.guid);
   }
 });
 
 test("a node that does not answer is not waited for", () => {
-  const { keeper, clock, last } = up();
+  const { supervisor, clock, last } = up();
   const before = last();
-  keeper.renew();
+  supervisor.handInAndRestart();
   clock.pass(HAND_IN_MS);
   assert.ok(before.terminated);
   assert.notEqual(last(), before);
 });
 
 test("a node reports the epochs it left, and its log position when it ends", () => {
-  const { keeper, sent, last } = up();
+  const { supervisor, sent, last } = up();
   const left = { node: "n1", epoch: 1, term: 2, index: 30, voters: ["n1"] };
   const status: NodeToNet = {
     kind: "status",
@@ -595,7 +595,7 @@ test("a node reports the epochs it left, and its log position when it ends", () 
   last().say(status);
   const position = { ...left, epoch: 2, index: 41 };
   last().say({ kind: "position", left: position });
-  keeper.leave();
+  supervisor.leave();
   assert.deepEqual(sent, [
     { type: "node_update", node_id: "n1", visible: true, epoch: 2, left: [left] },
     { type: "node_down", node_id: "n1", reason: "leaving", left: [left, position] },
@@ -613,9 +613,9 @@ test("a leader reports its history", () => {
 });
 
 test("at another bridge the page's own runtime is used, from its own origin", () => {
-  const { keeper, last } = kept();
-  keeper.connect({ ...WELCOME, runtime: "/ftweb/runtime/other/" }, "http://192.0.2.8:8765");
-  keeper.allow();
+  const { supervisor, last } = supervised();
+  supervisor.connect({ ...WELCOME, runtime: "/ftweb/runtime/other/" }, "http://192.0.2.8:8765");
+  supervisor.allow();
   assert.equal(last().url, `${HOME.runtime}node-worker.js`);
 });
 
@@ -623,7 +623,7 @@ const POSITION = { node: "n1", epoch: 7, term: 2, index: 40, voters: ["b", "n1",
 const RESIGNED = { type: "node_down", node_id: "n1", reason: "leaving", left: [POSITION] };
 
 /** With a node that is a voter, whose log ends at POSITION. */
-function voting(): Kept {
+function voting(): Supervised {
   const all = up();
   const status = { role: "follower", epoch: 7, term: 2, hosting: false, quorum: true } as const;
   all.last().say({ kind: "status", ...status, leaderId: "n2", successors: [], left: [] });
@@ -633,8 +633,8 @@ function voting(): Kept {
 }
 
 test("a node that resigns says so at once, sends nothing more, and keeps its worker", () => {
-  const { keeper, sent, last, workers, boots } = voting();
-  keeper.resign();
+  const { supervisor, sent, last, workers, boots } = voting();
+  supervisor.resign();
   last().say({ kind: "position", left: { ...POSITION, index: 41 } });
   last().say({ kind: "frame", text: "its answer to entry 41" });
   assert.deepEqual(sent, [RESIGNED]);
@@ -646,26 +646,26 @@ test("a node that resigns says so at once, sends nothing more, and keeps its wor
 });
 
 test("a node that is asked resigns only if the bridge has its whole log", () => {
-  const { keeper, sent } = voting();
-  keeper.resign({ type: "resign", epoch: 7, term: 2, index: 39 });
-  keeper.resign({ type: "resign", epoch: 7, term: 1, index: 90 });
-  keeper.resign({ type: "resign", epoch: 8, term: 2, index: 40 });
+  const { supervisor, sent } = voting();
+  supervisor.resign({ type: "resign", epoch: 7, term: 2, index: 39 });
+  supervisor.resign({ type: "resign", epoch: 7, term: 1, index: 90 });
+  supervisor.resign({ type: "resign", epoch: 8, term: 2, index: 40 });
   assert.deepEqual(sent, []);
-  keeper.resign({ type: "resign", epoch: 7, term: 2, index: 40 });
+  supervisor.resign({ type: "resign", epoch: 7, term: 2, index: 40 });
   assert.deepEqual(sent, [RESIGNED]);
 });
 
 test("a page that was frozen out of range resigns again when it is back", () => {
-  const { keeper, sent } = voting();
-  keeper.leave();
-  keeper.connect(WELCOME);
+  const { supervisor, sent } = voting();
+  supervisor.leave();
+  supervisor.connect(WELCOME);
   assert.deepEqual(sent, [RESIGNED, RESIGNED]);
 });
 
 test("the next load of the tab resigns for the node, once, if the bridge misses voters", () => {
-  const next = new Farewells(new Farewells("").toStore([POSITION]));
+  const next = new FinalPositions(new FinalPositions("").toStore([POSITION]));
   assert.deepEqual(next.forNewSocket(), []);
   assert.deepEqual(next.forMissingVoters(), [RESIGNED]);
   assert.deepEqual(next.forMissingVoters(), []);
-  assert.deepEqual(new Farewells("damaged").forMissingVoters(), []);
+  assert.deepEqual(new FinalPositions("damaged").forMissingVoters(), []);
 });

@@ -4,8 +4,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import type { RequestId } from "../../src/protocol/frames";
-import { PULSE_LIMIT_MS, PULSE_MS } from "../../src/timing";
-import { Pulse, Watchdog } from "../../src/tab/watchdog";
+import { LIVENESS_LIMIT_MS, LIVENESS_MS } from "../../src/timing";
+import { LivenessCheck, Watchdog } from "../../src/tab/watchdog";
 import { ManualClock } from "../support/clock";
 
 const REQUEST = { client_id: "c1", session: 7, serial: 3 };
@@ -68,10 +68,10 @@ test("a handler that outlasts the extra slice is reported", () => {
   assert.deepEqual(stuck, [REQUEST]);
 });
 
-function pulse(): { clock: ManualClock; heart: Pulse; log: string[] } {
+function check(): { clock: ManualClock; heart: LivenessCheck; log: string[] } {
   const clock = new ManualClock();
   const log: string[] = [];
-  const heart = new Pulse(
+  const heart = new LivenessCheck(
     clock,
     () => log.push("asked"),
     () => log.push("dead"),
@@ -81,35 +81,35 @@ function pulse(): { clock: ManualClock; heart: Pulse; log: string[] } {
 }
 
 test("a worker that answers is asked again and again", () => {
-  const { clock, heart, log } = pulse();
+  const { clock, heart, log } = check();
   for (let round = 0; round < 3; round++) {
-    clock.pass(PULSE_MS);
-    clock.pass(PULSE_LIMIT_MS - 1);
+    clock.pass(LIVENESS_MS);
+    clock.pass(LIVENESS_LIMIT_MS - 1);
     heart.alive();
   }
   assert.deepEqual(log, ["asked", "asked", "asked"]);
 });
 
 test("a silent worker is reported dead once", () => {
-  const { clock, log } = pulse();
-  clock.pass(PULSE_MS + PULSE_LIMIT_MS);
+  const { clock, log } = check();
+  clock.pass(LIVENESS_MS + LIVENESS_LIMIT_MS);
   assert.deepEqual(log, ["asked", "dead"]);
-  clock.pass(10 * PULSE_LIMIT_MS);
+  clock.pass(10 * LIVENESS_LIMIT_MS);
   assert.equal(log.length, 2);
 });
 
-test("a pulse that has stalled asks again", () => {
-  const { clock, log } = pulse();
-  clock.pass(PULSE_MS);
-  clock.stall(10 * PULSE_LIMIT_MS);
+test("a liveness check that has stalled pings again", () => {
+  const { clock, log } = check();
+  clock.pass(LIVENESS_MS);
+  clock.stall(10 * LIVENESS_LIMIT_MS);
   assert.deepEqual(log, ["asked", "asked"]);
-  clock.pass(PULSE_LIMIT_MS);
+  clock.pass(LIVENESS_LIMIT_MS);
   assert.deepEqual(log, ["asked", "asked", "dead"]);
 });
 
 test("an ended worker is not pinged", () => {
-  const { clock, heart, log } = pulse();
+  const { clock, heart, log } = check();
   heart.end();
-  clock.pass(10 * PULSE_LIMIT_MS);
+  clock.pass(10 * LIVENESS_LIMIT_MS);
   assert.deepEqual(log, []);
 });

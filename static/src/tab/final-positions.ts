@@ -10,41 +10,41 @@
  *   them, though their node still runs.
  */
 
-import { Left, readStored, type NodeDown } from "../protocol/frames";
+import { FinalPosition, readStored, type NodeDown } from "../protocol/frames";
 
 /** A bridge needs only the node that was a voter last; later ones may never have become members. */
 const KEPT = 4;
 
-export class Farewells {
-  private said: NodeDown[] = [];
-  private inherited: readonly Left[];
+export class FinalPositions {
+  private nodeDowns: NodeDown[] = [];
+  private inherited: readonly FinalPosition[];
   /** The inherited positions have been told on this socket. */
-  private told = false;
+  private inheritedSent = false;
 
   constructor(stored: string) {
-    this.inherited = readStored(Left, stored);
+    this.inherited = readStored(FinalPosition, stored);
   }
 
   add(down: NodeDown): void {
-    this.said = [...this.said, down].slice(-KEPT);
+    this.nodeDowns = [...this.nodeDowns, down].slice(-KEPT);
   }
 
   /** The server is another one now. */
   clear(): void {
-    this.said = [];
+    this.nodeDowns = [];
     this.inherited = [];
   }
 
   /** The frames for a new socket. */
   forNewSocket(): readonly NodeDown[] {
-    this.told = false;
-    return this.said;
+    this.inheritedSent = false;
+    return this.nodeDowns;
   }
 
   /** The frames for a bridge that misses voters, once for each socket. */
   forMissingVoters(): NodeDown[] {
-    if (this.told) return [];
-    this.told = true;
+    if (this.inheritedSent) return [];
+    this.inheritedSent = true;
     return this.inherited.map((left) => ({
       type: "node_down",
       node_id: left.node,
@@ -54,8 +54,8 @@ export class Farewells {
   }
 
   /** The text to store. */
-  toStore(running: readonly Left[]): string {
-    const ended = this.said.flatMap(({ left = [] }) => left);
+  toStore(running: readonly FinalPosition[]): string {
+    const ended = this.nodeDowns.flatMap(({ left = [] }) => left);
     return JSON.stringify([...this.inherited, ...ended, ...running].slice(-2 * KEPT));
   }
 }

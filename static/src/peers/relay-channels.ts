@@ -14,70 +14,74 @@
 import type { Clock } from "../clock";
 import type { Source } from "../protocol/frames";
 import type { NetToNode } from "../protocol/workers";
-import type { Hosts, Letter, Peer } from "./peer";
-import { isAfter, type Peers } from "./peers";
+import type { HostTerm, Letter, Peer } from "./peer";
+import { isLaterTerm, type Peers } from "./peers";
 import { TAB, type Socket, type Target } from "../client/targets";
 
 const OWN = "own";
 export const OWN_TAB = `${TAB}${OWN}`;
 const GOING_AWAY = 1001;
 
-export interface JoiningEvents {
+export interface RelayChannelsEvents {
   toNode(message: NetToNode): void;
   /** A bridge is there, and passes requests to the host. */
-  served(): boolean;
+  bridgeServes(): boolean;
 }
 
-export class Joining {
+export class RelayChannels {
   /** This page's sockets, by link id; `own` leads to the node in this tab. */
   private readonly sockets = new Map<string, ChannelSocket>();
   /** The link ids of our guests. */
   private readonly guests = new Set<string>();
   /** Our identity, from the welcome. */
-  self: Source | undefined;
-  hosts: Hosts = null;
+  identity: Source | undefined;
+  ownHostTerm: HostTerm = null;
 
   constructor(
     private readonly peers: Peers,
     private readonly clock: Clock,
-    private readonly events: JoiningEvents,
+    private readonly events: RelayChannelsEvents,
   ) {}
 
   /** The highest (epoch, term) in which a tab hosts, as far as we know. */
-  get host(): Hosts {
-    const theirs = this.peers.host?.hosts ?? null;
-    return this.hosts !== null && isAfter(this.hosts, theirs) ? this.hosts : theirs;
+  get latestHostTerm(): HostTerm {
+    const theirs = this.peers.hostingPeer?.hosts ?? null;
+    return this.ownHostTerm !== null && isLaterTerm(this.ownHostTerm, theirs)
+      ? this.ownHostTerm
+      : theirs;
   }
 
   /** Where to join: the tab that hosts in the highest (epoch, term), which may be this one. */
   get target(): Target | undefined {
-    const { host } = this.peers;
-    if (this.hosts !== null && this.host === this.hosts) {
-      return this.self === undefined ? undefined : { name: OWN_TAB, open: () => this.openOwn() };
+    const { hostingPeer: host } = this.peers;
+    if (this.ownHostTerm !== null && this.latestHostTerm === this.ownHostTerm) {
+      return this.identity === undefined
+        ? undefined
+        : { name: OWN_TAB, open: () => this.openOwn() };
     }
-    return host && { name: `${TAB}${host.source.client_id}`, open: () => this.openAt(host) };
+    return host && { name: `${TAB}${host.source.client_id}`, open: () => this.openToPeer(host) };
   }
 
   /** Our relay has at least one client. */
-  get busy(): boolean {
+  get hasClients(): boolean {
     return this.guests.size > 0 || this.sockets.has(OWN);
   }
 
   /** A message that came over a channel. */
-  hear(peer: Peer, letter: Letter, text: string): void {
+  receive(peer: Peer, letter: Letter, text: string): void {
     const { link } = peer;
     switch (letter) {
       case "o":
-        if (this.hosts === null || this.events.served()) {
+        if (this.ownHostTerm === null || this.events.bridgeServes()) {
           peer.send("x", String(GOING_AWAY));
           break;
         }
         this.guests.add(link);
-        this.events.toNode(opening(link, peer.source));
+        this.events.toNode(wireOpen(link, peer.source));
         peer.send("d", "");
         break;
       case "u":
-        if (this.guests.has(link) && !this.events.served()) {
+        if (this.guests.has(link) && !this.events.bridgeServes()) {
           this.events.toNode({ kind: "wire_in", link, text });
         }
         break;
@@ -96,42 +100,42 @@ export class Joining {
   }
 
   /** Deliver a frame from our relay to these clients. */
-  tell(links: readonly string[], text: string): void {
+  sendToGuests(links: readonly string[], text: string): void {
     for (const link of links) {
       if (link === OWN) this.sockets.get(OWN)?.onmessage?.({ data: text } as never);
-      else this.peers.at(link)?.send("d", text);
+      else this.peers.onLink(link)?.send("d", text);
     }
   }
 
   /** Our relay has disconnected a client. */
-  close(link: string, code: number): void {
+  closeGuest(link: string, code: number): void {
     if (link === OWN) this.closeSocket(OWN, code);
-    else if (this.guests.delete(link)) this.peers.at(link)?.send("x", String(code));
+    else if (this.guests.delete(link)) this.peers.onLink(link)?.send("x", String(code));
   }
 
   /** Channels have opened or ended. */
-  changed(): void {
+  dropClosedChannels(): void {
     for (const link of this.guests) {
-      if (this.peers.at(link) !== undefined) continue;
+      if (this.peers.onLink(link) !== undefined) continue;
       this.guests.delete(link);
       this.events.toNode({ kind: "wire_closed", link, lost: true });
     }
     for (const link of this.sockets.keys()) {
-      if (link !== OWN && this.peers.at(link) === undefined) this.closeSocket(link, 1006);
+      if (link !== OWN && this.peers.onLink(link) === undefined) this.closeSocket(link, 1006);
     }
   }
 
   /** The node here has ended, and its relay with it. */
   nodeEnded(): void {
-    for (const link of this.guests) this.peers.at(link)?.send("x", String(GOING_AWAY));
+    for (const link of this.guests) this.peers.onLink(link)?.send("x", String(GOING_AWAY));
     this.guests.clear();
     this.closeSocket(OWN, GOING_AWAY);
   }
 
-  private openAt(peer: Peer): Socket {
+  private openToPeer(peer: Peer): Socket {
     const { link } = peer;
-    peer.serves = true;
-    const socket = this.open(link, {
+    peer.relaysForUs = true;
+    const socket = this.addSocket(link, {
       send: (text) => peer.send("u", text),
       close: () => peer.send("x", "1000"),
       backlog: () => peer.backlog,
@@ -141,21 +145,21 @@ export class Joining {
   }
 
   private openOwn(): Socket {
-    const { self } = this;
-    if (self === undefined) throw new Error("Nobody has told yet who this tab is.");
-    const socket = this.open(OWN, {
+    const { identity } = this;
+    if (identity === undefined) throw new Error("Nobody has told yet who this tab is.");
+    const socket = this.addSocket(OWN, {
       send: (text) => this.events.toNode({ kind: "wire_in", link: OWN, text }),
       close: () => this.events.toNode({ kind: "wire_closed", link: OWN, lost: false }),
       backlog: () => 0,
     });
-    this.events.toNode(opening(OWN, self));
+    this.events.toNode(wireOpen(OWN, identity));
     this.clock.after(0, () => socket.onopen?.(undefined as never));
     return socket;
   }
 
-  private open(link: string, way: Way): Socket {
+  private addSocket(link: string, transport: Transport): Socket {
     this.closeSocket(link, 1000);
-    const socket: ChannelSocket = new ChannelSocket(way, () => {
+    const socket: ChannelSocket = new ChannelSocket(transport, () => {
       if (this.sockets.get(link) === socket) this.sockets.delete(link);
     });
     this.sockets.set(link, socket);
@@ -169,7 +173,7 @@ export class Joining {
   }
 }
 
-function opening(link: string, source: Source): NetToNode {
+function wireOpen(link: string, source: Source): NetToNode {
   return {
     kind: "wire_open",
     link,
@@ -179,7 +183,7 @@ function opening(link: string, source: Source): NetToNode {
   };
 }
 
-interface Way {
+interface Transport {
   send(text: string): void;
   close(): void;
   backlog(): number;
@@ -191,20 +195,20 @@ class ChannelSocket implements Socket {
   onclose: ((event: never) => void) | null = null;
 
   constructor(
-    private readonly way: Way,
+    private readonly transport: Transport,
     private readonly ended: () => void,
   ) {}
 
   get bufferedAmount(): number {
-    return this.way.backlog();
+    return this.transport.backlog();
   }
 
   send(text: string): void {
-    this.way.send(text);
+    this.transport.send(text);
   }
 
   close(): void {
     this.ended();
-    this.way.close();
+    this.transport.close();
   }
 }

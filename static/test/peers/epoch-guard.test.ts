@@ -4,10 +4,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import type { Payload } from "../../src/client/reconnecting-socket";
-import { Apart, type Node } from "../../src/peers/rejoin";
+import type { AppFrame } from "../../src/client/reconnecting-socket";
+import { EpochGuard } from "../../src/peers/epoch-guard";
 import type { Json } from "../../src/protocol/json";
-import { HOLD_MS, MEET_MS } from "../../src/timing";
+import { KEEP_EPOCH_MS, EPOCH_MERGE_MS } from "../../src/timing";
 import { ManualClock } from "../support/clock";
 
 declare const FTWEB_ROOT: string;
@@ -16,7 +16,7 @@ type Step = readonly [kind: string, value?: Json, expected?: Json];
 
 interface Vectors {
   readonly constants: { readonly hold_seconds: number; readonly meet_seconds: number };
-  readonly node: Node;
+  readonly node: { readonly epoch: number; readonly member: boolean; readonly livesOn: boolean };
   readonly frames: Readonly<Record<string, object>>;
   readonly transcripts: readonly { readonly name: string; readonly steps: readonly Step[] }[];
 }
@@ -26,21 +26,26 @@ const vectors = JSON.parse(readFileSync(file, "utf8")) as Vectors;
 
 function follow(steps: readonly Step[]): void {
   const clock = new ManualClock();
-  const node = { ...vectors.node };
-  const apart = new Apart(clock, node);
+  const node = {
+    ...vectors.node,
+    get leadsWithQuorum(): boolean {
+      return node.livesOn;
+    },
+  };
+  const guard = new EpochGuard(clock, node);
   for (const [kind, value, expected] of steps) {
     const say = JSON.stringify([kind, value]);
     if (kind === "node") Object.assign(node, value);
     else if (kind === "pass") clock.pass(Number(value) * 1000);
-    else if (kind === "goes on") apart.goesOn();
-    else if (kind === "over") apart.over();
-    else if (kind === "holds") assert.equal(apart.holds, value, say);
-    else if (kind === "gives up") assert.equal(apart.givesUp()?.epoch ?? null, value, say);
-    else if (kind === "way to") assert.equal(apart.wayTo(Number(value)), expected, say);
+    else if (kind === "goes on") guard.recordProgress();
+    else if (kind === "over") guard.endConflict();
+    else if (kind === "holds") assert.equal(guard.keepsEpoch, value, say);
+    else if (kind === "gives up") assert.equal(guard.giveUpIfOverdue()?.epoch ?? null, value, say);
+    else if (kind === "way to") assert.equal(guard.stepTowards(Number(value)), expected, say);
     else if (kind === "foreign") {
       const { type } = value as { type: string };
-      const frame = { ...vectors.frames[type], ...(value as object) } as Payload;
-      assert.equal(apart.isForeign(frame), expected, say);
+      const frame = { ...vectors.frames[type], ...(value as object) } as AppFrame;
+      assert.equal(guard.isFromOtherHistory(frame), expected, say);
     } else assert.fail(say);
   }
 }
@@ -48,6 +53,6 @@ function follow(steps: readonly Step[]): void {
 for (const { name, steps } of vectors.transcripts) test(name, () => follow(steps));
 
 test("both languages use the same timeouts", () => {
-  assert.equal(HOLD_MS, vectors.constants.hold_seconds * 1000);
-  assert.equal(MEET_MS, vectors.constants.meet_seconds * 1000);
+  assert.equal(KEEP_EPOCH_MS, vectors.constants.hold_seconds * 1000);
+  assert.equal(EPOCH_MERGE_MS, vectors.constants.meet_seconds * 1000);
 });

@@ -5,9 +5,9 @@ import { test } from "node:test";
 import { setImmediate } from "node:timers/promises";
 
 import type { Connection } from "../../src/client/connection";
-import { mayContinue, showLine, shownState } from "../../src/client/shown";
+import { mayContinue, showLine, shownState } from "../../src/client/status-line";
 import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
-import { playDocument } from "../support/elements";
+import { fakeDocument } from "../support/elements";
 
 const connect = (): never => assert.fail("nothing was pressed");
 
@@ -27,7 +27,7 @@ test("only a presenter may continue, and only if devices are what is missing", (
 });
 
 test("the button stays the same one while it is offered", () => {
-  const line = playDocument();
+  const line = fakeDocument();
   showLine(document.body, "Asleep.", true, connect);
   const [button] = line.all("button");
   assert.equal(button?.getAttribute("data-testid"), "continue-without");
@@ -43,7 +43,7 @@ test("the button continues over a connection of its own, and closes it", async (
     continueWithoutThem: () => void calls.push("continue"),
     close: () => void calls.push("close"),
   } as Connection;
-  const line = playDocument();
+  const line = fakeDocument();
   showLine(document.body, "Asleep.", true, () => Promise.resolve(connection));
   line.all("button")[0]?.dispatchEvent(new Event("click"));
   await setImmediate();

@@ -7,7 +7,7 @@
 
 import type { FtwebStatus } from "../protocol/page-status";
 import type { Unsubscribe } from "./connection";
-import { mayContinue, showLine, shownState, type Connect } from "./shown";
+import { mayContinue, showLine, shownState, type Connect } from "./status-line";
 
 export type Watch = (watcher: (status: FtwebStatus) => void) => Unsubscribe;
 

@@ -41,11 +41,11 @@ function continueButton(label: string, connect: Connect): HTMLButtonElement {
   button.className = "plain";
   button.textContent = label;
   button.setAttribute("data-testid", "continue-without");
-  button.addEventListener("click", () => void goOn(connect));
+  button.addEventListener("click", () => void continueWithoutThem(connect));
   return button;
 }
 
-async function goOn(connect: Connect): Promise<void> {
+async function continueWithoutThem(connect: Connect): Promise<void> {
   const connection = await connect();
   connection.continueWithoutThem();
   connection.close();

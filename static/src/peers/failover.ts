@@ -1,0 +1,178 @@
+/**
+ * This folder keeps the group running over data channels when no bridge is left. This file decides
+ * when to connect to a relaying tab, and when to return to a bridge.
+ *
+ * - If another tab hosts and the bridge has said so, all is well. If the bridge has not, it must
+ *   answer within PROBE_MS, or this page connects to that tab.
+ * - While there is no bridge, the host keeps looking for one. When it has found one, it tells its
+ *   guests where, and they follow.
+ * - A bridge that was cut off may have begun its own epoch meanwhile: see epoch-guard.ts.
+ */
+
+import type { EpochGuard } from "./epoch-guard";
+import type { NetToNode, NodeStatus } from "../protocol/workers";
+import type { Clock } from "../clock";
+import type { ReconnectingSocket, AppFrame } from "../client/reconnecting-socket";
+import { Dialer } from "../client/dialer";
+import type { Status } from "../protocol/frames";
+import { OWN_TAB, type RelayChannels } from "./relay-channels";
+import { isLaterTerm } from "./peers";
+import type { Facts } from "../client/status";
+import { isTab, type BridgeTargets, type Target } from "../client/targets";
+import { BRIDGE_QUIET_MS, PROBE_MS } from "../timing";
+
+/** Supplied by the rest of the runtime. */
+export interface FailoverDependencies {
+  readonly clock: Clock;
+  readonly bridges: BridgeTargets;
+  readonly socket: ReconnectingSocket;
+  readonly relayChannels: RelayChannels;
+  readonly epochGuard: EpochGuard;
+  /** The node in this tab. */
+  readonly node: {
+    readonly epoch: number;
+    readonly leadsWithQuorum: boolean;
+    handInAndRestart(): void;
+  };
+  readonly facts: () => Readonly<Facts>;
+  readonly toNode: (message: NetToNode) => void;
+  readonly handleFrame: (frame: AppFrame) => void;
+  /** Ask for the whole state. */
+  readonly resync: () => void;
+}
+
+export class Failover {
+  /** Looks for a bridge while there is none. */
+  private readonly bridgeDialer: Dialer;
+  /** The tab that we last tried to connect to. */
+  private lastTabTried = "";
+
+  constructor(private readonly deps: FailoverDependencies) {
+    this.bridgeDialer = new Dialer(deps.clock, {
+      opened: (socket, target) => deps.socket.adopt(socket, target),
+      failed: () => undefined,
+    });
+    deps.bridges.addFallback(() => {
+      const { target } = deps.relayChannels;
+      return target === undefined ? [] : [target];
+    });
+  }
+
+  /** A bridge or a tab has welcomed us. */
+  connectedTo(target: Target): void {
+    this.bridgeDialer.stop();
+    this.lastTabTried = isTab(target.name) ? target.name : "";
+  }
+
+  disconnected(): void {
+    this.deps.epochGuard.endConflict();
+    this.lastTabTried = "";
+  }
+
+  /** We are connected to a bridge and have heard from it recently. */
+  get bridgeAlive(): boolean {
+    const { socket, facts } = this.deps;
+    return socket.connected && !isTab(facts().via) && socket.silentFor < BRIDGE_QUIET_MS;
+  }
+
+  /** The bridge is there and has a host to forward requests to. */
+  get bridgeServes(): boolean {
+    const { statusFresh, status } = this.deps.facts();
+    return this.bridgeAlive && statusFresh && status !== undefined && status.host !== null;
+  }
+
+  /** Our node may have started or stopped hosting. */
+  ownNodeChanged(node: NodeStatus | undefined): void {
+    this.deps.relayChannels.ownHostTerm = node?.hosting === true ? [node.epoch, node.term] : null;
+    this.followHostingTab();
+  }
+
+  /** Connect to the tab that hosts now, unless the bridge knows of it or answers a ping. */
+  followHostingTab(): void {
+    const { clock, socket, relayChannels, facts } = this.deps;
+    const { target, latestHostTerm } = relayChannels;
+    if (target === undefined || latestHostTerm === null) return;
+    const { via, status } = facts();
+    if (!socket.connected || isTab(via)) {
+      if (target.name === this.lastTabTried) return;
+      this.lastTabTried = target.name;
+      socket.redial();
+      return;
+    }
+    if (status !== undefined && !isLaterTerm(latestHostTerm, [status.epoch, status.term])) return;
+    socket.probe();
+    const asked = clock.now();
+    clock.after(PROBE_MS, () => {
+      const silent = socket.silentFor >= clock.now() - asked;
+      if (silent && socket.connected && !isTab(facts().via)) socket.redial();
+    });
+  }
+
+  /** While a tab relays, try the bridges' addresses. Called periodically. */
+  lookForBridge(): void {
+    const { bridges, socket, facts } = this.deps;
+    const { via, status } = facts();
+    if (!socket.connected || !isTab(via) || this.bridgeDialer.dialing) return;
+    if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0)
+      this.bridgeDialer.dial(bridges.origins);
+  }
+
+  /** Whether to ignore a bridge's frame because it belongs to another history. */
+  isFromOtherHistory(frame: AppFrame): boolean {
+    const { epochGuard, facts } = this.deps;
+    const { via, statusFresh } = facts();
+    if (isTab(via) || statusFresh) return false;
+    const { conflict } = epochGuard;
+    if (epochGuard.isFromOtherHistory(frame)) return true;
+    if (conflict !== undefined && epochGuard.conflict === undefined) {
+      // The bridge does not send again what we have ignored. Its status holds unless it has joined us.
+      const joined = "epoch" in frame && frame.epoch !== conflict.status?.epoch;
+      if (conflict.status !== undefined && !joined) this.deps.handleFrame(conflict.status);
+      this.deps.resync();
+    }
+    return false;
+  }
+
+  /** Record progress made without a bridge, or follow the bridge's history. Called often. */
+  reconcileEpoch(): void {
+    const { epochGuard, facts, node } = this.deps;
+    const { via, statusFresh, status } = facts();
+    if (isTab(via)) {
+      const ours = statusFresh && status?.quorum === true && status.epoch === node.epoch;
+      if (node.leadsWithQuorum || ours) epochGuard.recordProgress();
+    } else if (statusFresh && status !== undefined && !epochGuard.keepsEpoch) {
+      this.moveNodeToEpoch(status.epoch);
+    }
+    const ignored = epochGuard.giveUpIfOverdue();
+    if (ignored !== undefined) this.adoptBridgeEpoch(ignored);
+  }
+
+  /** Give in to the bridge: process the status that we ignored, and fetch its state. */
+  private adoptBridgeEpoch(status: Status): void {
+    this.moveNodeToEpoch(status.epoch);
+    this.deps.handleFrame(status);
+    this.deps.resync();
+  }
+
+  /** Move our node to the bridge's epoch. */
+  private moveNodeToEpoch(epoch: number): void {
+    const { epochGuard, node, toNode } = this.deps;
+    const step = epochGuard.stepTowards(epoch);
+    if (step === "renew") node.handInAndRestart();
+    if (step === "enter") {
+      toNode({ kind: "frame", text: JSON.stringify({ type: "enter", epoch }) });
+    }
+  }
+
+  /** Once we are connected to a bridge, send our relay's guests there. */
+  sendGuestsToBridge(status: Status): void {
+    const { relayChannels, facts, toNode } = this.deps;
+    const { via, welcome } = facts();
+    if (via === undefined || isTab(via) || welcome === undefined || !relayChannels.hasClients)
+      return;
+    if (status.host === null) return; // the bridge's replica is not a member yet
+    const current = { node_id: welcome.bridge, urls: [via], clients: 0 };
+    const bridges = status.bridges.length > 0 ? status.bridges : [current];
+    toNode({ kind: "bridges", bridges });
+  }
+}
