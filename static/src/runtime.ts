@@ -76,7 +76,9 @@ export class Runtime {
     this.status = new StatusTracker(clock, (status) => deps.toPage({ kind: "status", status }));
     const home = new URL(start.socketUrl.replace(/^ws/, "http")).origin;
     const remembered = readStored(BridgeAddress, start.bridges);
-    this.bridges = new BridgeTargets(home, (url) => deps.openSocket(url), clock, remembered);
+    const targets = (): BridgeTargets =>
+      new BridgeTargets(home, (url) => deps.openSocket(url), clock, remembered);
+    this.bridges = targets();
     this.socket = new ReconnectingSocket(this.bridges, clock, {
       hello: (target, challenge) => this.hello(target, challenge),
       welcomed: (welcome, target) => this.handleWelcome(welcome, target),
@@ -85,12 +87,6 @@ export class Runtime {
       lost: () => this.handleDisconnect(),
       refused: (error, final) => this.handleError(error, final),
     });
-    const earlierBridges = new BridgeTargets(
-      home,
-      (url) => deps.openSocket(url),
-      clock,
-      remembered,
-    );
     const events: UnansweredEvents = {
       hello: (target, challenge, before) => this.hello(target, challenge, before),
       sign: (before, guid, frame) => this.prover.sign(before, guid, frame),
@@ -101,7 +97,7 @@ export class Runtime {
     this.unanswered = new UnansweredRequests(
       start.unanswered,
       clock,
-      earlierBridges,
+      targets(),
       events,
       start.page,
     );
@@ -296,14 +292,7 @@ export class Runtime {
         this.deliverMessage(frame);
         break;
       case "status":
-        this.enterEpoch(frame.epoch);
-        if (!isTab(this.status.facts.via) || frame.bridges.length > 0)
-          this.updateBridgeList(frame.bridges);
-        this.updateJoinUrl(frame);
-        this.status.update({ status: frame, statusFresh: true });
-        this.unanswered.setHostKnown(frame.host !== null);
-        this.followHost();
-        this.standby?.handleStatus(frame, !statusFresh);
+        this.handleStatus(frame, !statusFresh);
         break;
       case "invite":
         this.standby?.handleInvite();
@@ -331,6 +320,18 @@ export class Runtime {
         }
     }
     this.flush();
+  }
+
+  /** A status says who hosts, and in which epoch. `first` means the first on this connection. */
+  private handleStatus(status: Status, first: boolean): void {
+    const { epoch, host, bridges } = status;
+    this.enterEpoch(epoch);
+    if (!isTab(this.status.facts.via) || bridges.length > 0) this.updateBridgeList(bridges);
+    this.updateJoinUrl(status);
+    this.status.update({ status, statusFresh: true });
+    this.unanswered.setHostKnown(host !== null);
+    this.followHost();
+    this.standby?.handleStatus(status, first);
   }
 
   /** Enter an epoch. Log indexes from different epochs cannot be compared. */
@@ -428,7 +429,7 @@ export class Runtime {
     return { page, guid: welcome.guid, nodeId, ...this.session.unanswered };
   }
 
-  /** Release requests to the host, unless those of an earlier page load come first. */
+  /** Send requests to the host of the last status, unless an earlier page load's come first. */
   private followHost(): void {
     const { statusFresh, status } = this.status.facts;
     if (this.unanswered.blocksNewRequests || !statusFresh || status === undefined) return;

@@ -300,8 +300,9 @@ export class ReconnectingSocket {
       if (this.isLoadingState(now)) this.ping();
       else this.giveUp();
     } else {
-      if (!this.isLoadingState(now) && !(roams && this.dialer.dialing))
+      if (!this.isLoadingState(now) && !(roams && this.dialer.dialing)) {
         this.dial(roams ? "silent" : "gone");
+      }
       const due = pingedAt + (roams ? ROAM_MS : PONG_MS);
       this.cancel = this.clock.after(due - now, () => this.pongOverdue(due));
     }

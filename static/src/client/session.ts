@@ -155,6 +155,7 @@ export class Session {
     }
   }
 
+  /** If the status names a new host, send it all unanswered requests. */
   followHost(status: Status, now: number): void {
     if (status.epoch > 0) this.enterEpoch(status.epoch);
     const route =
@@ -245,8 +246,9 @@ export class Session {
   tick(now: number): void {
     if (this.route === undefined) return;
     if (this.session === undefined) {
-      if (this.askedAt !== undefined && now - this.askedAt >= REPEAT_MS)
+      if (this.askedAt !== undefined && now - this.askedAt >= REPEAT_MS) {
         this.requestSession(now, true);
+      }
       return;
     }
     for (const [serial, pending] of this.pending) {

@@ -15,7 +15,7 @@
 
 import type { NodeStatus } from "../protocol/workers";
 import type { Condition, FtwebStatus, Readiness } from "../protocol/page-status";
-import { nothing, type Cancel, type Clock } from "../clock";
+import { Alarm, type Clock } from "../clock";
 import type { Failure, Status, Welcome } from "../protocol/frames";
 import { isTab } from "./targets";
 import { NO_BRIDGE_MS, NO_QUORUM_MS, OFFLINE_MS, TAKING_OVER_MS } from "../timing";
@@ -172,12 +172,14 @@ export class StatusTracker {
     "no-bridge": undefined,
   };
   private lastReported = "";
-  private cancel: Cancel = nothing;
+  private readonly alarm: Alarm;
 
   constructor(
     private readonly clock: Clock,
     private readonly report: (status: FtwebStatus) => void,
-  ) {}
+  ) {
+    this.alarm = new Alarm(clock, () => this.refresh());
+  }
 
   get facts(): Readonly<Facts> {
     return this.current;
@@ -201,8 +203,7 @@ export class StatusTracker {
   }
 
   private refresh(): void {
-    this.cancel();
-    this.cancel = nothing;
+    this.alarm.end();
     const now = this.clock.now();
     const troubles = SHOW_AFTER.flatMap(([state, time]) => {
       const since = this.since[state];
@@ -222,9 +223,8 @@ export class StatusTracker {
     if (HEALTHY.has(this.state)) {
       this.state = this.current.status?.provisional === true ? "provisional" : "connected";
     }
-    const due = troubles.map((trouble) => trouble.due).filter((time) => time > now);
-    if (due.length > 0 && !this.current.ended) {
-      this.cancel = this.clock.after(Math.max(1, Math.min(...due) - now), () => this.refresh());
+    for (const { due } of troubles) {
+      if (due > now && !this.current.ended) this.alarm.within(Math.max(1, due - now));
     }
     const status = toStatus(this.current, this.state, describe(this.current, this.state));
     const text = JSON.stringify(status);

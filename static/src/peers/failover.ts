@@ -10,15 +10,15 @@
  */
 
 import type { EpochGuard } from "./epoch-guard";
-import type { NetToNode, NodeStatus } from "../protocol/workers";
 import type { Clock } from "../clock";
 import type { ReconnectingSocket, AppFrame } from "../client/reconnecting-socket";
 import { Dialer } from "../client/dialer";
 import type { Status } from "../protocol/frames";
 import { OWN_TAB, type RelayChannels } from "./relay-channels";
 import { isLaterTerm } from "./peers";
-import type { Facts } from "../client/status";
+import type { Facts, StatusTracker } from "../client/status";
 import { isTab, type BridgeTargets, type Target } from "../client/targets";
+import type { NodeSupervisor } from "../tab/node";
 import { BRIDGE_QUIET_MS, PROBE_MS } from "../timing";
 
 /** Supplied by the rest of the runtime. */
@@ -29,13 +29,8 @@ export interface FailoverDependencies {
   readonly relayChannels: RelayChannels;
   readonly epochGuard: EpochGuard;
   /** The node in this tab. */
-  readonly node: {
-    readonly epoch: number;
-    readonly leadsWithQuorum: boolean;
-    handInAndRestart(): void;
-  };
-  readonly facts: () => Readonly<Facts>;
-  readonly toNode: (message: NetToNode) => void;
+  readonly node: NodeSupervisor;
+  readonly status: StatusTracker;
   readonly handleFrame: (frame: AppFrame) => void;
   /** Ask for the whole state. */
   readonly resync: () => void;
@@ -58,6 +53,10 @@ export class Failover {
     });
   }
 
+  private get facts(): Readonly<Facts> {
+    return this.deps.status.facts;
+  }
+
   /** A bridge or a tab has welcomed us. */
   connectedTo(target: Target): void {
     this.bridgeDialer.stop();
@@ -71,28 +70,22 @@ export class Failover {
 
   /** We are connected to a bridge and have heard from it recently. */
   get bridgeAlive(): boolean {
-    const { socket, facts } = this.deps;
-    return socket.connected && !isTab(facts().via) && socket.silentFor < BRIDGE_QUIET_MS;
+    const { socket } = this.deps;
+    return socket.connected && !isTab(this.facts.via) && socket.silentFor < BRIDGE_QUIET_MS;
   }
 
   /** The bridge is there and has a host to forward requests to. */
   get bridgeServes(): boolean {
-    const { statusFresh, status } = this.deps.facts();
+    const { statusFresh, status } = this.facts;
     return this.bridgeAlive && statusFresh && status !== undefined && status.host !== null;
-  }
-
-  /** Our node may have started or stopped hosting. */
-  ownNodeChanged(node: NodeStatus | undefined): void {
-    this.deps.relayChannels.ownHostTerm = node?.hosting === true ? [node.epoch, node.term] : null;
-    this.followHostingTab();
   }
 
   /** Connect to the tab that hosts now, unless the bridge knows of it or answers a ping. */
   followHostingTab(): void {
-    const { clock, socket, relayChannels, facts } = this.deps;
+    const { clock, socket, relayChannels } = this.deps;
     const { target, latestHostTerm } = relayChannels;
     if (target === undefined || latestHostTerm === null) return;
-    const { via, status } = facts();
+    const { via, status } = this.facts;
     if (!socket.connected || isTab(via)) {
       if (target.name === this.lastTabTried) return;
       this.lastTabTried = target.name;
@@ -104,28 +97,29 @@ export class Failover {
     const asked = clock.now();
     clock.after(PROBE_MS, () => {
       const silent = socket.silentFor >= clock.now() - asked;
-      if (silent && socket.connected && !isTab(facts().via)) socket.redial();
+      if (silent && socket.connected && !isTab(this.facts.via)) socket.redial();
     });
   }
 
   /** While a tab relays, try the bridges' addresses. Called periodically. */
   lookForBridge(): void {
-    const { bridges, socket, facts } = this.deps;
-    const { via, status } = facts();
+    const { bridges, socket } = this.deps;
+    const { via, status } = this.facts;
     if (!socket.connected || !isTab(via) || this.bridgeDialer.dialing) return;
-    if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0)
+    if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0) {
       this.bridgeDialer.dial(bridges.origins);
+    }
   }
 
   /** Whether to ignore a bridge's frame because it belongs to another history. */
   isFromOtherHistory(frame: AppFrame): boolean {
-    const { epochGuard, facts } = this.deps;
-    const { via, statusFresh } = facts();
+    const { epochGuard } = this.deps;
+    const { via, statusFresh } = this.facts;
     if (isTab(via) || statusFresh) return false;
     const { conflict } = epochGuard;
     if (epochGuard.isFromOtherHistory(frame)) return true;
     if (conflict !== undefined && epochGuard.conflict === undefined) {
-      // The bridge does not send again what we have ignored. Its status holds unless it has joined us.
+      // The bridge does not repeat what we have ignored. Its status holds unless it has joined us.
       const joined = "epoch" in frame && frame.epoch !== conflict.status?.epoch;
       if (conflict.status !== undefined && !joined) this.deps.handleFrame(conflict.status);
       this.deps.resync();
@@ -135,8 +129,8 @@ export class Failover {
 
   /** Record progress made without a bridge, or follow the bridge's history. Called often. */
   reconcileEpoch(): void {
-    const { epochGuard, facts, node } = this.deps;
-    const { via, statusFresh, status } = facts();
+    const { epochGuard, node } = this.deps;
+    const { via, statusFresh, status } = this.facts;
     if (isTab(via)) {
       const ours = statusFresh && status?.quorum === true && status.epoch === node.epoch;
       if (node.leadsWithQuorum || ours) epochGuard.recordProgress();
@@ -156,23 +150,21 @@ export class Failover {
 
   /** Move our node to the bridge's epoch. */
   private moveNodeToEpoch(epoch: number): void {
-    const { epochGuard, node, toNode } = this.deps;
+    const { epochGuard, node } = this.deps;
     const step = epochGuard.stepTowards(epoch);
     if (step === "renew") node.handInAndRestart();
-    if (step === "enter") {
-      toNode({ kind: "frame", text: JSON.stringify({ type: "enter", epoch }) });
-    }
+    if (step === "enter") node.deliverFrame(JSON.stringify({ type: "enter", epoch }));
   }
 
   /** Once we are connected to a bridge, send our relay's guests there. */
   sendGuestsToBridge(status: Status): void {
-    const { relayChannels, facts, toNode } = this.deps;
-    const { via, welcome } = facts();
-    if (via === undefined || isTab(via) || welcome === undefined || !relayChannels.hasClients)
-      return;
+    const { relayChannels, node } = this.deps;
+    const { via, welcome } = this.facts;
+    if (!relayChannels.hasClients) return;
+    if (via === undefined || isTab(via) || welcome === undefined) return;
     if (status.host === null) return; // the bridge's replica is not a member yet
     const current = { node_id: welcome.bridge, urls: [via], clients: 0 };
     const bridges = status.bridges.length > 0 ? status.bridges : [current];
-    toNode({ kind: "bridges", bridges });
+    node.postIfUp({ kind: "bridges", bridges });
   }
 }

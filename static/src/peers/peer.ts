@@ -26,6 +26,7 @@
 
 import * as v from "valibot";
 
+import type { Clock } from "../clock";
 import { count, type Source } from "../protocol/frames";
 import { tryParse } from "../protocol/json";
 import type { Pipe } from "./pipe";
@@ -95,11 +96,11 @@ export class Peer {
     readonly source: Source,
     node: string | null,
     private readonly pipe: Pipe,
-    private readonly now: () => number,
+    private readonly clock: Clock,
     private readonly events: PeerEvents,
   ) {
     this.claims = { node, hosts: null };
-    this.heardAt = now();
+    this.heardAt = clock.now();
     pipe.onmessage = (text) => this.receive(text);
   }
 
@@ -119,7 +120,7 @@ export class Peer {
 
   /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead. */
   tick(plan: BeatPlan, late: boolean): number {
-    const now = this.now();
+    const now = this.clock.now();
     if (!this.open) {
       if (this.pipe.ready && now - this.beatAt >= BEAT_MS) this.beat(plan);
       return OPENING_TICK_MS;
@@ -132,7 +133,7 @@ export class Peer {
   }
 
   beat({ every, node, hosts }: BeatPlan): void {
-    this.beatAt = this.now();
+    this.beatAt = this.clock.now();
     this.beats += 1;
     const silentSince = Math.max(this.heardAt, this.beatAt - every);
     this.deadAt = Math.min(this.deadAt, silentSince + BEATS_MISSED * every);
@@ -172,7 +173,7 @@ export class Peer {
   }
 
   private receive(message: string): void {
-    this.heardAt = this.now();
+    this.heardAt = this.clock.now();
     this.deadAt = Infinity;
     const first = message.charAt(0);
     const letter = first.toLowerCase();

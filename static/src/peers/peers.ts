@@ -202,10 +202,12 @@ export class Peers {
     const { nodeId, hosts, viaBridge, bridgeSilent, successors } = this.own;
     const same = nodeId === before.nodeId && String(hosts) === String(before.hosts);
     if (!same || viaBridge !== before.viaBridge) this.beatAll();
-    if (successors.join() !== before.successors.join())
+    if (successors.join() !== before.successors.join()) {
       this.settledAt = this.clock.now() + SETTLED_MS;
-    for (const node of before.successors)
+    }
+    for (const node of before.successors) {
       if (!successors.includes(node)) this.checkAlive(this.ofNode(node));
+    }
     if (this.started && bridgeSilent && !before.bridgeSilent) this.alarm.within(0);
     this.tickSoon();
   }
@@ -285,7 +287,7 @@ export class Peers {
     const { source, node } = link;
     if (channel === undefined || source === undefined) return;
     this.channels.delete(link.id);
-    link.peer = new Peer(link.id, source, node, pipeOf(channel), () => this.clock.now(), {
+    link.peer = new Peer(link.id, source, node, pipeOf(channel), this.clock, {
       mayHost: () => {
         const { helpers, successors } = this.own;
         return mayHost(source, helpers) || successors.includes(node ?? "");
@@ -436,8 +438,9 @@ export class Peers {
         reported.add(peer.node);
         this.events.nodeLost(peer.node);
       }
-      if (now < this.probeHostUntil)
+      if (now < this.probeHostUntil) {
         this.reportSilentPeers(reported, (peer) => peer.hosts !== null);
+      }
     });
   }
 

@@ -30,7 +30,7 @@ export interface RelayChannelsEvents {
 
 export class RelayChannels {
   /** This page's sockets, by link id; `own` leads to the node in this tab. */
-  private readonly sockets = new Map<string, ChannelSocket>();
+  private readonly sockets = new Map<string, Socket>();
   /** The link ids of our guests. */
   private readonly guests = new Set<string>();
   /** Our identity, from the welcome. */
@@ -159,9 +159,19 @@ export class RelayChannels {
 
   private addSocket(link: string, transport: Transport): Socket {
     this.closeSocket(link, 1000);
-    const socket: ChannelSocket = new ChannelSocket(transport, () => {
-      if (this.sockets.get(link) === socket) this.sockets.delete(link);
-    });
+    const socket: Socket = {
+      onopen: null,
+      onmessage: null,
+      onclose: null,
+      get bufferedAmount() {
+        return transport.backlog();
+      },
+      send: (text) => transport.send(text),
+      close: () => {
+        if (this.sockets.get(link) === socket) this.sockets.delete(link);
+        transport.close();
+      },
+    };
     this.sockets.set(link, socket);
     return socket;
   }
@@ -187,28 +197,4 @@ interface Transport {
   send(text: string): void;
   close(): void;
   backlog(): number;
-}
-
-class ChannelSocket implements Socket {
-  onopen: ((event: never) => void) | null = null;
-  onmessage: ((event: never) => void) | null = null;
-  onclose: ((event: never) => void) | null = null;
-
-  constructor(
-    private readonly transport: Transport,
-    private readonly ended: () => void,
-  ) {}
-
-  get bufferedAmount(): number {
-    return this.transport.backlog();
-  }
-
-  send(text: string): void {
-    this.transport.send(text);
-  }
-
-  close(): void {
-    this.ended();
-    this.transport.close();
-  }
 }

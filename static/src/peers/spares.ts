@@ -78,19 +78,18 @@ export class Spares {
   prepare(call: Call, peer: Peer): void {
     // Of two channels to one client the lower name stays, and a spare must win over its channel.
     const id = `-${call.id}`;
-    const { spareDescription } = peer;
+    const description = peer.spareDescription;
     const offers = call.called !== undefined;
-    if (!this.hadSpare.has(peer) && (offers || spareDescription !== undefined)) {
+    if (!this.hadSpare.has(peer) && (offers || description !== undefined)) {
       this.hadSpare.add(peer);
       if (!this.makeRoom(call.source.client_id)) return;
       this.all.set(id, { call: { ...call, id }, peer, knocks: 0, knockedAt: -Infinity });
       if (offers) this.events.toPage({ kind: "rtc", order: "offer", link: id, spare: true });
     }
     const spare = this.all.get(id);
-    if (spare === undefined || spare.candidates !== undefined || spareDescription === undefined)
-      return;
-    spare.candidates = candidatesOf(spareDescription, call.addresses);
-    const sdp = withoutCandidates(spareDescription);
+    if (spare === undefined || spare.candidates !== undefined || description === undefined) return;
+    spare.candidates = candidatesOf(description, call.addresses);
+    const sdp = withoutCandidates(description);
     const order = offers ? "accept" : "answer";
     this.events.toPage({ kind: "rtc", order, link: id, sdp, spare: true });
   }

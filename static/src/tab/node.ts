@@ -198,8 +198,9 @@ export class NodeSupervisor {
       this.handIns = [];
     }
     this.sendHandIns();
-    if (this.viaBridge)
+    if (this.viaBridge) {
       for (const down of this.finalPositions.forNewSocket()) this.events.send(down);
+    }
     this.announce("node_up");
     if (this.worker !== undefined) this.post({ kind: "bridge", httpUrl: this.httpUrl });
     this.boot();
@@ -248,7 +249,7 @@ export class NodeSupervisor {
 
   /** Pass a frame to the node, if it is up. */
   deliverFrame(text: string): void {
-    if (this.nodeId !== undefined) this.post({ kind: "frame", text });
+    this.postIfUp({ kind: "frame", text });
   }
 
   /** Pass a message to the node, if it is up. */

@@ -12,6 +12,7 @@ import type { StatusTracker } from "../client/status";
 import { isTab, type BridgeTargets, type Target } from "../client/targets";
 import { Failover } from "../peers/failover";
 import { RelayChannels, OWN_TAB } from "../peers/relay-channels";
+import type { HostTerm } from "../peers/peer";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
 import { EpochGuard } from "../peers/epoch-guard";
 import {
@@ -122,8 +123,7 @@ export class Standby {
       relayChannels: this.relayChannels,
       epochGuard: this.epochGuard,
       node: this.supervisor,
-      facts: () => status.facts,
-      toNode,
+      status,
       handleFrame: (frame) => deps.handleFrame(frame),
       resync: () => deps.resync(),
     });
@@ -240,8 +240,9 @@ export class Standby {
     const { epoch, helpers } = status;
     this.allowOrForbidNode();
     // A node cannot go back to an earlier epoch, so replace it (see node.ts).
-    if (first && !this.epochGuard.keepsEpoch && epoch > 0 && this.supervisor.epoch > epoch)
+    if (first && !this.epochGuard.keepsEpoch && epoch > 0 && this.supervisor.epoch > epoch) {
       this.supervisor.handInAndRestart();
+    }
     this.peers.update({
       epoch: this.supervisor.epoch || epoch,
       successors: this.tabSuccessors(status),
@@ -314,12 +315,10 @@ export class Standby {
 
   /** The node in this tab has come up, ended or changed. */
   private nodeChanged({ nodeId, node }: NodeChange): void {
-    this.peers.update({
-      nodeId,
-      hosts: node?.hosting === true ? [node.epoch, node.term] : null,
-      ...(node === undefined ? {} : { epoch: node.epoch }),
-    });
-    this.failover.ownNodeChanged(node);
+    const hosts: HostTerm = node?.hosting === true ? [node.epoch, node.term] : null;
+    this.peers.update({ nodeId, hosts, ...(node === undefined ? {} : { epoch: node.epoch }) });
+    this.relayChannels.ownHostTerm = hosts;
+    this.failover.followHostingTab();
     const { status } = this.deps;
     if (nodeId === undefined) {
       this.relayChannels.nodeEnded();
