@@ -9,7 +9,7 @@ import { DIAL_MS, DIAL_NEXT_MS, CONNECTING_MS, SPREAD_MS, SUSPECT_MS } from "../
 import { ManualClock } from "../support/clock";
 import { FakeSocket } from "../support/socket";
 
-interface Played {
+interface Rig {
   readonly clock: ManualClock;
   readonly dialer: Dialer;
   readonly sockets: Map<string, FakeSocket>;
@@ -19,7 +19,7 @@ interface Played {
   readonly targets: readonly Target[];
 }
 
-function played(...names: string[]): Played {
+function rig(...names: string[]): Rig {
   const clock = new ManualClock();
   const told: string[] = [];
   const opened: string[] = [];
@@ -42,7 +42,7 @@ function played(...names: string[]): Played {
 }
 
 test("the first that opens is taken, the others are dropped", () => {
-  const { clock, dialer, sockets, told, targets } = played("a", "b", "c");
+  const { clock, dialer, sockets, told, targets } = rig("a", "b", "c");
   dialer.dial(targets);
   assert.deepEqual([...sockets.keys()], ["a"]);
   clock.pass(DIAL_NEXT_MS);
@@ -57,7 +57,7 @@ test("the first that opens is taken, the others are dropped", () => {
 });
 
 test("a late answer still wins while the others are silent", () => {
-  const { clock, dialer, sockets, told, targets } = played("a", "b");
+  const { clock, dialer, sockets, told, targets } = rig("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + 1000);
   sockets.get("a")?.onopen?.();
@@ -66,7 +66,7 @@ test("a late answer still wins while the others are silent", () => {
 });
 
 test("the second is tried after a jittered moment, those after it at once", () => {
-  const { clock, dialer, sockets, told, targets } = played("a", "b", "c");
+  const { clock, dialer, sockets, told, targets } = rig("a", "b", "c");
   clock.chance = 0.5;
   dialer.dial(targets);
   sockets.get("a")?.onclose?.();
@@ -82,7 +82,7 @@ test("the second is tried after a jittered moment, those after it at once", () =
 });
 
 test("the round fails if no target answers", () => {
-  const { clock, dialer, sockets, told, targets } = played("a", "b");
+  const { clock, dialer, sockets, told, targets } = rig("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + DIAL_MS - 1);
   assert.deepEqual(told, []);
@@ -93,7 +93,7 @@ test("the round fails if no target answers", () => {
 });
 
 test("a socket that is still connecting is reused in the next round", () => {
-  const { clock, dialer, opened, told, targets } = played("a", "b");
+  const { clock, dialer, opened, told, targets } = rig("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + DIAL_MS);
   dialer.dial(targets);
@@ -103,7 +103,7 @@ test("a socket that is still connecting is reused in the next round", () => {
 });
 
 test("a socket that opens late is taken, even between rounds", () => {
-  const { clock, dialer, sockets, told, targets } = played("a", "b");
+  const { clock, dialer, sockets, told, targets } = rig("a", "b");
   dialer.dial(targets);
   clock.pass(DIAL_NEXT_MS + DIAL_MS + 1000);
   sockets.get("a")?.onopen?.();
@@ -113,7 +113,7 @@ test("a socket that opens late is taken, even between rounds", () => {
 });
 
 test("a kept socket that fails is replaced in the next round", () => {
-  const { clock, dialer, opened, sockets, told, targets } = played("a");
+  const { clock, dialer, opened, sockets, told, targets } = rig("a");
   dialer.dial(targets);
   clock.pass(DIAL_MS);
   sockets.get("a")?.onclose?.();
@@ -125,7 +125,7 @@ test("a kept socket that fails is replaced in the next round", () => {
 });
 
 test("a socket that takes too long to connect is replaced", () => {
-  const { clock, dialer, opened, sockets, told, targets } = played("a");
+  const { clock, dialer, opened, sockets, told, targets } = rig("a");
   dialer.dial(targets);
   const first = sockets.get("a");
   clock.pass(CONNECTING_MS - 1);
@@ -139,7 +139,7 @@ test("a socket that takes too long to connect is replaced", () => {
 });
 
 test("after a sleep only recent sockets are kept", () => {
-  const { clock, dialer, opened, sockets, targets } = played("a", "b");
+  const { clock, dialer, opened, sockets, targets } = rig("a", "b");
   dialer.dial(targets);
   const first = sockets.get("a");
   clock.pass(SUSPECT_MS);
@@ -155,7 +155,7 @@ test("after a sleep only recent sockets are kept", () => {
 });
 
 test("a target that the browser refuses counts as failed", () => {
-  const { clock, dialer, sockets, told, targets } = played("refused by the browser", "b");
+  const { clock, dialer, sockets, told, targets } = rig("refused by the browser", "b");
   dialer.dial(targets);
   clock.pass(SPREAD_MS);
   sockets.get("b")?.onopen?.();
@@ -163,7 +163,7 @@ test("a target that the browser refuses counts as failed", () => {
 });
 
 test("stopping leaves nothing behind", () => {
-  const { clock, dialer, sockets, told, targets } = played("a", "b");
+  const { clock, dialer, sockets, told, targets } = rig("a", "b");
   dialer.dial(targets);
   dialer.stop();
   sockets.get("a")?.onopen?.();

@@ -206,7 +206,7 @@ test("stopping says goodbye and closes; starting joins again", async (t) => {
   assert.deepEqual(log.lines, ["welcomed", "lost", "welcomed"]);
 });
 
-interface Played {
+interface Rig {
   readonly clock: ManualClock;
   readonly reconnecting: ReconnectingSocket;
   readonly log: Log;
@@ -215,7 +215,7 @@ interface Played {
   readonly last: () => FakeSocket;
 }
 
-function played(): Played {
+function rig(): Rig {
   const clock = new ManualClock();
   const log = new Log();
   const sockets: FakeSocket[] = [];
@@ -238,7 +238,7 @@ function played(): Played {
 }
 
 /** Fail the latest attempt, and return the delay before the next. */
-function failing({ clock, last }: Played): number {
+function failing({ clock, last }: Rig): number {
   last().onclose?.();
   const wait = clock.wait ?? Infinity;
   clock.pass(wait);
@@ -246,8 +246,8 @@ function failing({ clock, last }: Played): number {
 }
 
 test("retries: the first at once but spread, then longer, never beyond the cap", () => {
-  const low = played();
-  const high = played();
+  const low = rig();
+  const high = rig();
   low.clock.chance = 0;
   high.clock.chance = 0.999;
   const waits = Array.from({ length: 8 }, () => [failing(low), failing(high)].map(Math.round));
@@ -260,7 +260,7 @@ test("retries: the first at once but spread, then longer, never beyond the cap",
 });
 
 test("only a socket that lasted resets the backoff", () => {
-  const all = played();
+  const all = rig();
   const { clock, last } = all;
   clock.chance = 0.999;
   failing(all);
@@ -276,7 +276,7 @@ test("only a socket that lasted resets the backoff", () => {
 });
 
 test("a busy bridge is given more time", () => {
-  const all = played();
+  const all = rig();
   all.last().welcome();
   all.last().say({ type: "error", code: "rate_limited", message: "?" });
   const wait = failing(all);
@@ -285,7 +285,7 @@ test("a busy bridge is given more time", () => {
 
 for (const code of ["bad_token", "version_mismatch"]) {
   test(`${code} ends it for good`, () => {
-    const { clock, reconnecting, log, sockets, last } = played();
+    const { clock, reconnecting, log, sockets, last } = rig();
     last().open();
     last().say({ type: "error", code, message: "No." });
     assert.ok(last().closed);
@@ -313,7 +313,7 @@ test("a constructor that throws counts as a failed attempt", () => {
 });
 
 test("an unanswered ping closes the socket exactly at its deadline", () => {
-  const { clock, log, last } = played();
+  const { clock, log, last } = rig();
   last().welcome();
   last().say(STATUS);
   last().pong();
@@ -326,7 +326,7 @@ test("an unanswered ping closes the socket exactly at its deadline", () => {
 });
 
 test("a state that takes long to load is waited for, with pings, but not for ever", () => {
-  const { clock, reconnecting, log, last } = played();
+  const { clock, reconnecting, log, last } = rig();
   const socket = last();
   socket.welcome();
   clock.pass(LOADING_MS - PONG_MS);
@@ -344,7 +344,7 @@ test("a state that takes long to load is waited for, with pings, but not for eve
 });
 
 test("a worker that has stalled asks once more before it gives up", () => {
-  const { clock, log, last } = played();
+  const { clock, log, last } = rig();
   last().welcome();
   last().say(STATUS);
   assert.equal(last().pings, 1);
@@ -357,7 +357,7 @@ test("a worker that has stalled asks once more before it gives up", () => {
 });
 
 test("frames without a pong are a sign of life", () => {
-  const { clock, log, last } = played();
+  const { clock, log, last } = rig();
   last().welcome();
   clock.pass(PONG_MS / 2);
   last().say(STATUS);
@@ -367,7 +367,7 @@ test("frames without a pong are a sign of life", () => {
 });
 
 test("a pong counts for its own ping only", () => {
-  const { clock, reconnecting, last } = played();
+  const { clock, reconnecting, last } = rig();
   last().welcome();
   clock.pass(400);
   reconnecting.probe();
@@ -379,20 +379,20 @@ test("a pong counts for its own ping only", () => {
 });
 
 test("starting twice opens one socket", () => {
-  const { reconnecting, sockets } = played();
+  const { reconnecting, sockets } = rig();
   reconnecting.start();
   assert.equal(sockets.length, 1);
 });
 
 test("a second welcome changes nothing", () => {
-  const { log, last } = played();
+  const { log, last } = rig();
   last().welcome();
   last().say({ ...WELCOME, guid: "other" });
   assert.deepEqual(log.lines, ["welcomed"]);
 });
 
 test("a socket that ignores a probe is soon replaced, even at the same bridge", () => {
-  const { clock, reconnecting, log, sockets, last } = played();
+  const { clock, reconnecting, log, sockets, last } = rig();
   last().welcome();
   last().say(STATUS);
   last().pong();
@@ -405,7 +405,7 @@ test("a socket that ignores a probe is soon replaced, even at the same bridge", 
 });
 
 test("a probe pings at once; while waiting it connects at once", () => {
-  const { clock, reconnecting, sockets, last } = played();
+  const { clock, reconnecting, sockets, last } = rig();
   last().welcome();
   last().pong();
   clock.pass(100);
@@ -424,7 +424,7 @@ test("a probe pings at once; while waiting it connects at once", () => {
 });
 
 test("a socket that opens between two rounds is taken", () => {
-  const { clock, log, sockets, last } = played();
+  const { clock, log, sockets, last } = rig();
   clock.pass(DIAL_MS);
   last().welcome();
   assert.equal(sockets.length, 1);
@@ -434,7 +434,7 @@ test("a socket that opens between two rounds is taken", () => {
 });
 
 test("events from an abandoned socket are ignored", () => {
-  const { clock, log, sockets, last } = played();
+  const { clock, log, sockets, last } = rig();
   last().welcome();
   last().say(STATUS);
   clock.pass(2 * PONG_MS + PING_MS);
@@ -444,7 +444,7 @@ test("events from an abandoned socket are ignored", () => {
 });
 
 /** Two bridges, of which the page first joins "a"; or a bridge and a tab. */
-function between(severalBridges = true): Played & {
+function between(severalBridges = true): Rig & {
   readonly at: Map<string, FakeSocket>;
   readonly rounds: DialReason[];
 } {
@@ -555,7 +555,7 @@ test("heartbeats need no pings", () => {
 });
 
 test("a lone bridge is pinged too, or a stalled host would look like a lost laptop", () => {
-  const { clock, reconnecting, last } = played();
+  const { clock, reconnecting, last } = rig();
   last().welcome();
   last().pong();
   reconnecting.setExpecting(true);
