@@ -132,7 +132,7 @@ export const REPEAT_HAND_IN_MS = 30_000;
  * How long a member does not follow another history after its group was last seen working without a
  * bridge. An election without one takes two or three seconds, also when a laptop vanishes.
  */
-export const KEEP_EPOCH_MS = 10_000;
+export const EPOCH_HOLD_MS = 10_000;
 
 /**
  * How long there may be no quorum before the page says so. An app that continues without one has

@@ -1,4 +1,4 @@
-"""Which history a tab holds on to, as browsers decide it in ``static/src/peers/rejoin.ts``.
+"""Which history a tab holds on to, as browsers decide it in ``static/src/peers/epoch-hold.ts``.
 
 Both follow ``tests/vectors/apart.json``:
 

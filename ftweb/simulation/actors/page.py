@@ -2,8 +2,8 @@
 
 The node and the relay are the real ones (:class:`ftweb.tab.node.TabNode`). The net worker around
 them is TypeScript, so this module does its part: starting and replacing nodes
-(``static/src/tab/node.ts``), guests (``peers/guests.ts``), and where to join
-(``peers/bridgeless.ts``). The rules of ``peers/rejoin.ts`` are in
+(``static/src/tab/node.ts``), guests (``peers/relay-channels.ts``), and where to join
+(``peers/failover.ts``). The rules of ``peers/epoch-hold.ts`` are in
 :mod:`~ftweb.simulation.actors.epoch_hold`, bound by shared vectors. After a reload a new page of
 the same device begins, with a new client id and a new node id.
 """
@@ -51,8 +51,8 @@ ENDED_KEPT: Final = 4
 
 HOLD: Final = 6.0
 MEET: Final = 3.0
-"""HOLD_MS and MEET_MS of ``static/src/timing.ts``, in seconds. HOLD only has to outlast an
-election, and elections are shorter here."""
+"""EPOCH_HOLD_MS and EPOCH_MERGE_MS of ``static/src/timing.ts``, in seconds. HOLD only has to
+outlast an election, and elections are shorter here."""
 
 
 class Guests(Place):
@@ -413,7 +413,7 @@ class SimulatedPage(Client):
             if self.place is not self.bridge and frame.bridges and self.near:
                 self._rejoin()  # the host has found a bridge
 
-    # --- with no bridge left (peers/bridgeless.ts) --------------------------------------------
+    # --- with no bridge left (peers/failover.ts) ----------------------------------------------
 
     def _choose(self) -> None:
         """Join at the bridge; or at the tab that hosts, which may be this one."""
@@ -504,7 +504,7 @@ class SimulatedPage(Client):
         if self.node is not None and frame.epoch == self.epoch and frame.to == self.node_id:
             self.tab.hear(frame)
 
-    # --- which history to hold on to (peers/rejoin.ts) ------------------------------------------
+    # --- which history to hold on to (peers/epoch-hold.ts) --------------------------------------
 
     @property
     def epoch(self) -> int:

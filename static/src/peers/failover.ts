@@ -6,10 +6,10 @@
  *   answer within PROBE_MS, or this page connects to that tab.
  * - While there is no bridge, the host keeps looking for one. When it has found one, it tells its
  *   guests where, and they follow.
- * - A bridge that was cut off may have begun its own epoch meanwhile: see epoch-guard.ts.
+ * - A bridge that was cut off may have begun its own epoch meanwhile: see epoch-hold.ts.
  */
 
-import type { EpochGuard } from "./epoch-guard";
+import type { EpochHold } from "./epoch-hold";
 import type { Clock } from "../clock";
 import type { ReconnectingSocket, AppFrame } from "../client/reconnecting-socket";
 import { Dialer } from "../client/dialer";
@@ -27,7 +27,7 @@ export interface FailoverDependencies {
   readonly bridges: BridgeTargets;
   readonly socket: ReconnectingSocket;
   readonly relayChannels: RelayChannels;
-  readonly epochGuard: EpochGuard;
+  readonly epochHold: EpochHold;
   /** The node in this tab. */
   readonly node: NodeSupervisor;
   readonly status: StatusTracker;
@@ -64,7 +64,7 @@ export class Failover {
   }
 
   disconnected(): void {
-    this.deps.epochGuard.endConflict();
+    this.deps.epochHold.endConflict();
     this.lastTabTried = "";
   }
 
@@ -113,12 +113,12 @@ export class Failover {
 
   /** Whether to ignore a bridge's frame because it belongs to another history. */
   isFromOtherHistory(frame: AppFrame): boolean {
-    const { epochGuard } = this.deps;
+    const { epochHold } = this.deps;
     const { via, statusFresh } = this.facts;
     if (isTab(via) || statusFresh) return false;
-    const { conflict } = epochGuard;
-    if (epochGuard.isFromOtherHistory(frame)) return true;
-    if (conflict !== undefined && epochGuard.conflict === undefined) {
+    const { conflict } = epochHold;
+    if (epochHold.isFromOtherHistory(frame)) return true;
+    if (conflict !== undefined && epochHold.conflict === undefined) {
       // The bridge does not repeat what we have ignored. Its status holds unless it has joined us.
       const joined = "epoch" in frame && frame.epoch !== conflict.status?.epoch;
       if (conflict.status !== undefined && !joined) this.deps.handleFrame(conflict.status);
@@ -129,15 +129,15 @@ export class Failover {
 
   /** Record progress made without a bridge, or follow the bridge's history. Called often. */
   reconcileEpoch(): void {
-    const { epochGuard, node } = this.deps;
+    const { epochHold, node } = this.deps;
     const { via, statusFresh, status } = this.facts;
     if (isTab(via)) {
       const ours = statusFresh && status?.quorum === true && status.epoch === node.epoch;
-      if (node.leadsWithQuorum || ours) epochGuard.recordProgress();
-    } else if (statusFresh && status !== undefined && !epochGuard.keepsEpoch) {
+      if (node.leadsWithQuorum || ours) epochHold.recordProgress();
+    } else if (statusFresh && status !== undefined && !epochHold.holds) {
       this.moveNodeToEpoch(status.epoch);
     }
-    const ignored = epochGuard.giveUpIfOverdue();
+    const ignored = epochHold.giveUpIfOverdue();
     if (ignored !== undefined) this.adoptBridgeEpoch(ignored);
   }
 
@@ -150,8 +150,8 @@ export class Failover {
 
   /** Move our node to the bridge's epoch. */
   private moveNodeToEpoch(epoch: number): void {
-    const { epochGuard, node } = this.deps;
-    const step = epochGuard.stepTowards(epoch);
+    const { epochHold, node } = this.deps;
+    const step = epochHold.stepTowards(epoch);
     if (step === "renew") node.handInAndRestart();
     if (step === "enter") node.deliverFrame(JSON.stringify({ type: "enter", epoch }));
   }

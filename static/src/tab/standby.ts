@@ -14,7 +14,7 @@ import { Failover } from "../peers/failover";
 import { RelayChannels, OWN_TAB } from "../peers/relay-channels";
 import type { HostTerm } from "../peers/peer";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
-import { EpochGuard } from "../peers/epoch-guard";
+import { EpochHold } from "../peers/epoch-hold";
 import {
   isRecalled,
   mayHost,
@@ -71,7 +71,7 @@ export class Standby {
   private readonly supervisor: NodeSupervisor;
   private readonly peers: Peers;
   private readonly relayChannels: RelayChannels;
-  private readonly epochGuard: EpochGuard;
+  private readonly epochHold: EpochHold;
   private readonly failover: Failover;
   private readonly invitation: Invitation;
   private readonly silenceAlarm: Alarm;
@@ -101,7 +101,7 @@ export class Standby {
     };
     const home = { origin: new URL(deps.runtime).origin, runtime: deps.runtime };
     this.supervisor = new NodeSupervisor(spawn, home, clock, events, access, deps.positions);
-    this.epochGuard = new EpochGuard(clock, this.supervisor);
+    this.epochHold = new EpochHold(clock, this.supervisor);
     this.peers = new Peers(clock, deps.rtc, {
       toPage: (order) => deps.toPage(order),
       signal: (frame) => socket.send(frame),
@@ -121,7 +121,7 @@ export class Standby {
       bridges: deps.bridges,
       socket,
       relayChannels: this.relayChannels,
-      epochGuard: this.epochGuard,
+      epochHold: this.epochHold,
       node: this.supervisor,
       status,
       handleFrame: (frame) => deps.handleFrame(frame),
@@ -226,7 +226,7 @@ export class Standby {
   /** The bridge refuses the node here, or its history is over. */
   handleError(code: string): void {
     if (code === "node_id_in_use") this.supervisor.restartWithNewId();
-    if (code === "epoch_over" && !this.epochGuard.keepsEpoch) this.supervisor.handInAndRestart();
+    if (code === "epoch_over" && !this.epochHold.holds) this.supervisor.handInAndRestart();
     if (code === "not_trusted") this.supervisor.dismiss();
   }
 
@@ -240,7 +240,7 @@ export class Standby {
     const { epoch, helpers } = status;
     this.allowOrForbidNode();
     // A node cannot go back to an earlier epoch, so replace it (see node.ts).
-    if (first && !this.epochGuard.keepsEpoch && epoch > 0 && this.supervisor.epoch > epoch) {
+    if (first && !this.epochHold.holds && epoch > 0 && this.supervisor.epoch > epoch) {
       this.supervisor.handInAndRestart();
     }
     this.peers.update({
@@ -286,7 +286,7 @@ export class Standby {
 
   /** A frame that the bridge has for the node in this tab. */
   forNode(text: string): void {
-    if (this.epochGuard.keepsEpoch && isOfAnotherEpoch(text, this.supervisor.epoch)) return;
+    if (this.epochHold.holds && isOfAnotherEpoch(text, this.supervisor.epoch)) return;
     this.supervisor.deliverFrame(text);
   }
 

@@ -2,7 +2,7 @@
  * Which history to keep when the group has continued without a bridge, and a bridge has begun
  * another one. Python follows the same rules (tests/vectors/apart.json).
  *
- * - A member does not leave its history for KEEP_EPOCH_MS after the group was last seen working,
+ * - A member does not leave its history for EPOCH_HOLD_MS after the group was last seen working,
  *   whatever a bridge says, or acknowledged requests would be lost. The host sees the group all
  *   the time; the others may be about to elect the next host.
  * - Such a bridge learns our history from `node_up`, and has EPOCH_MERGE_MS to adopt it. Until then
@@ -14,7 +14,7 @@
 import type { Clock } from "../clock";
 import type { AppFrame } from "../client/reconnecting-socket";
 import type { Status } from "../protocol/frames";
-import { KEEP_EPOCH_MS, EPOCH_MERGE_MS } from "../timing";
+import { EPOCH_HOLD_MS, EPOCH_MERGE_MS } from "../timing";
 
 /** Our node (tab/node.ts). */
 export interface OwnNode {
@@ -23,7 +23,7 @@ export interface OwnNode {
   readonly leadsWithQuorum: boolean;
 }
 
-export class EpochGuard {
+export class EpochHold {
   private lastProgress = { epoch: 0, at: -Infinity };
   /** Since when a bridge reports another history, and the last status that we have ignored. */
   conflict: { readonly since: number; readonly status: Status | undefined } | undefined;
@@ -39,15 +39,15 @@ export class EpochGuard {
   }
 
   /** Our node stays in its history, whatever a bridge says. */
-  get keepsEpoch(): boolean {
+  get holds(): boolean {
     const { epoch, member } = this.node;
-    const lately = this.clock.now() - this.lastProgress.at < KEEP_EPOCH_MS;
+    const lately = this.clock.now() - this.lastProgress.at < EPOCH_HOLD_MS;
     return member && epoch > 0 && epoch === this.lastProgress.epoch && lately;
   }
 
   /** Whether a frame from a newly reached bridge belongs to another history. */
   isFromOtherHistory(frame: AppFrame): boolean {
-    if (!this.keepsEpoch || !this.node.leadsWithQuorum) {
+    if (!this.holds || !this.node.leadsWithQuorum) {
       this.endConflict();
       return false;
     }

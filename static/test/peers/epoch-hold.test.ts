@@ -5,9 +5,9 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import type { AppFrame } from "../../src/client/reconnecting-socket";
-import { EpochGuard } from "../../src/peers/epoch-guard";
+import { EpochHold } from "../../src/peers/epoch-hold";
 import type { Json } from "../../src/protocol/json";
-import { KEEP_EPOCH_MS, EPOCH_MERGE_MS } from "../../src/timing";
+import { EPOCH_HOLD_MS, EPOCH_MERGE_MS } from "../../src/timing";
 import { ManualClock } from "../support/clock";
 
 declare const FTWEB_ROOT: string;
@@ -32,20 +32,20 @@ function follow(steps: readonly Step[]): void {
       return node.livesOn;
     },
   };
-  const guard = new EpochGuard(clock, node);
+  const hold = new EpochHold(clock, node);
   for (const [kind, value, expected] of steps) {
     const say = JSON.stringify([kind, value]);
     if (kind === "node") Object.assign(node, value);
     else if (kind === "pass") clock.pass(Number(value) * 1000);
-    else if (kind === "goes on") guard.recordProgress();
-    else if (kind === "over") guard.endConflict();
-    else if (kind === "holds") assert.equal(guard.keepsEpoch, value, say);
-    else if (kind === "gives up") assert.equal(guard.giveUpIfOverdue()?.epoch ?? null, value, say);
-    else if (kind === "way to") assert.equal(guard.stepTowards(Number(value)), expected, say);
+    else if (kind === "goes on") hold.recordProgress();
+    else if (kind === "over") hold.endConflict();
+    else if (kind === "holds") assert.equal(hold.holds, value, say);
+    else if (kind === "gives up") assert.equal(hold.giveUpIfOverdue()?.epoch ?? null, value, say);
+    else if (kind === "way to") assert.equal(hold.stepTowards(Number(value)), expected, say);
     else if (kind === "foreign") {
       const { type } = value as { type: string };
       const frame = { ...vectors.frames[type], ...(value as object) } as AppFrame;
-      assert.equal(guard.isFromOtherHistory(frame), expected, say);
+      assert.equal(hold.isFromOtherHistory(frame), expected, say);
     } else assert.fail(say);
   }
 }
@@ -53,6 +53,6 @@ function follow(steps: readonly Step[]): void {
 for (const { name, steps } of vectors.transcripts) test(name, () => follow(steps));
 
 test("both languages use the same timeouts", () => {
-  assert.equal(KEEP_EPOCH_MS, vectors.constants.hold_seconds * 1000);
+  assert.equal(EPOCH_HOLD_MS, vectors.constants.hold_seconds * 1000);
   assert.equal(EPOCH_MERGE_MS, vectors.constants.meet_seconds * 1000);
 });
