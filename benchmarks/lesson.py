@@ -1,15 +1,15 @@
 """A lesson with phones that lock, wake, roam and leave: how long do the awake ones wait?
 
 The ledger app (``on_quorum_loss="continue"``) runs on a laptop that is wired to the access point
-and never fails. Each phone is a Chromium on the busy Wi-Fi, and follows ``lesson_script.py``.
+and never fails. Each phone is a Chromium on the busy Wi-Fi, led by ``shared/lesson_script.py``.
 
-1. Each tap sends one vote to ftweb and one to the baseline, from the same page.
-2. A wait runs from the tap to the answer, or to the end of the page or of the run if none came.
-   Only time in which the phone is awake and in range counts. A roam counts.
-3. Pages report each answer at once, so the record outlives them. In the end all phones wake, and
-   every acknowledged vote must be in its server's ledger exactly once. A vote is *abandoned* if its
-   tab was closed before the answer, and *unanswered* if its tab is still waiting.
-4. The presenter's page is asked twice a second whether the class would survive the laptop.
+- Each tap sends one vote to ftweb and one to the baseline, from the same page.
+- A wait runs from the tap to the answer, or to the end of the page or of the run if none came.
+  Only time in which the phone is awake and in range counts. A roam counts.
+- Pages report each answer at once, so the record outlives them. In the end all phones wake, and
+  every acknowledged vote must be in its server's ledger exactly once. A vote is *abandoned* if its
+  tab was closed before the answer, and *unanswered* if its tab is still waiting.
+- The presenter's page is asked twice a second whether the class would survive the laptop.
 
 It fails if a ledger is wrong, a vote is refused or unanswered, a page reports an error, or ftweb's
 longest wait exceeds the baseline's by more than a second.
@@ -199,7 +199,7 @@ class Seat:
         return [vote for vote in itertools.chain(*self.votes.values()) if vote.ended == math.inf]
 
     def wait(self, vote: Vote) -> float:
-        """In milliseconds (rule 2)."""
+        """The milliseconds of a vote's wait in which the phone was awake and in range."""
         parts = (min(end, vote.ended) - max(begin, vote.tapped) for begin, end in self.spells)
         return 1000 * sum(part for part in parts if part > 0)
 

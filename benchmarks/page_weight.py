@@ -7,8 +7,7 @@ and are counted separately.
 
 A second phone finds all places taken. It loads the code for data channels, but no Python.
 
-Baseline: those background bytes. The times until a vote is possible and until the tab could take
-over are reported too. The page is loaded from the LAN address.
+Baseline: those background bytes. The page is loaded from the LAN address.
 """
 
 from __future__ import annotations
@@ -17,7 +16,6 @@ import argparse
 import asyncio
 import http.client
 import tempfile
-import time
 from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
@@ -88,12 +86,9 @@ async def measure() -> tuple[dict[str, Any], bool]:
             presenter = Tab(laptop, await laptop.open(bridge.presenter_url))
             await presenter.until("s.hosting", 60)
             seen = watch(phone)
-            started = time.perf_counter()
             tab = Tab(phone, await phone.open(bridge.join_url))
             await tab.until("s.state === 'connected' && s.hostId")
-            usable = time.perf_counter() - started
             await tab.until("s.ready", 60)
-            ready = time.perf_counter() - started
             files = [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
             await second.start(playwright)
             light = await uninvited(second, bridge)
@@ -113,8 +108,6 @@ async def measure() -> tuple[dict[str, Any], bool]:
         "ratio": round(early / late, 4) if late else None,
         "uninvited_bytes": sum(file["bytes"] for file in light),
         "uninvited_background_bytes": sum(file["bytes"] for file in extra),
-        "vote_possible_ms": round(usable * 1000),
-        "ready_ms": round(ready * 1000),
         "files": files,
         "page_problems": problems,
         "machine": before,

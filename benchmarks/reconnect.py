@@ -5,7 +5,7 @@ bridge``, and ``--clients`` Python clients connected to the first. Each run star
 kills everything on the first laptop. Each client is timed until the second bridge tells it of a
 host. Then all vote at once, and a newcomer reads the ledger.
 
-``losses.py`` explains ``--append``. Baseline: all clients vote at once before the kill.
+``shared/losses.py`` explains ``--append``. Baseline: all clients vote at once before the kill.
 """
 
 from __future__ import annotations

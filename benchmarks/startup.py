@@ -1,33 +1,45 @@
-"""Starting: three tabs are opened one after another with cold caches, until all stand by.
+"""Starting: how long tabs with cold caches take until they can vote, and until they can host.
 
-Each run has a new bridge and three browsers with new profiles: the laptop's and two phones'. The
-browsers are running and idle when the clock starts. A page is opened as soon as the one before it
-has loaded. The first page votes as soon as it can.
+``--part class``: a new bridge and three idle browsers with new profiles, the laptop's and two
+phones'. A page is opened as soon as the one before it has loaded, and the first votes at once.
 
 - ``first_vote_ms``: until that vote is acknowledged.
 - ``all_stand_by_ms``: until every tab is among the successors and knows the host.
-- ``boot_ms``: from the start of each node worker until its node is up.
 
 Baselines, in alternating runs: the same without the memory snapshot, and the same three tabs with a
 page that has no script (``plain_pages_ms``).
+
+``--part replica``: one phone with a new profile opens the page while nothing else runs.
+
+- ``boot_ms``: from the start of the node worker until Pyodide is loaded and the app is imported.
+- ``ready_ms``: from the start of the navigation until ``ftweb.status().ready``.
+
+Baseline, in alternating runs: a bridge with stock Pyodide, whose standard library and wheels are
+source, as npm and PyPI have them.
 """
 
 from __future__ import annotations
 
 import argparse
 import asyncio
+import os
+import shutil
 import statistics
 import time
 from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
 from playwright.async_api import Playwright, async_playwright
-from pyodide_boot import copy_tree, python_path, unexpected
+from shared import ROOT
 from shared.results import finish, machine, say, summary
 
-from tests.e2e.classroom import APPS, Classroom, Tab, until
-from tests.lan.browsers import Device
+from scripts import build_pyodide
+from tests.e2e.classroom import APPS, VOTING, Bridge, Classroom, Tab, until
+from tests.lan.browsers import PHONE, Device
+from tests.lan.device import AnyDevice
 from tests.lan.lan import Lan
 
 VOTE = """async () => {
@@ -36,6 +48,49 @@ VOTE = """async () => {
   return Date.now();
 }"""
 STANDS_BY = "s.ready && s.hostId && s.successors.includes(s.nodeId) && Date.now()"
+READY = """() => new Promise((resolve) => {
+  const look = () => {
+    const s = globalThis.ftweb?.status?.();
+    if (s?.ready && s.bootMilliseconds !== null) {
+      resolve({ ready: performance.now(), boot: s.bootMilliseconds, secure: isSecureContext });
+    } else setTimeout(look, 4);
+  };
+  look();
+})"""
+
+
+def copy_tree(folder: Path, *, without: str) -> Path:
+    """Copy the package and ``static/dist``, except for a pattern. Return the new ``dist``."""
+    shutil.copytree(ROOT / "ftweb", folder / "ftweb")
+    dist = folder / "static" / "dist"
+    shutil.copytree(ROOT / "static" / "dist", dist, ignore=shutil.ignore_patterns(without))
+    return dist
+
+
+def unexpected(device: AnyDevice, *, snapshot: bool) -> list[str]:
+    """The pages' errors. A snapshot must be used if there is one; otherwise a 404 is expected."""
+    if snapshot:
+        return device.problems + [line for line in device.log if "Python does not start" in line]
+    return [problem for problem in device.problems if "status of 404" not in problem]
+
+
+def stock_tree(folder: Path) -> None:
+    """Copy the package and ``static/dist``, but with stock Pyodide."""
+    dist = copy_tree(folder, without="pyodide")
+    build_pyodide.build_stock(dist / "pyodide")
+    for name in ("modules.txt", "more_modules.txt"):
+        shutil.copy(ROOT / "static" / "dist" / "pyodide" / name, dist / "pyodide")
+
+
+@contextmanager
+def python_path(folder: Path | None) -> Iterator[None]:
+    """Programs started meanwhile import from that folder first."""
+    if folder is not None:
+        os.environ["PYTHONPATH"] = str(folder)
+    try:
+        yield
+    finally:
+        os.environ.pop("PYTHONPATH", None)
 
 
 async def calm(devices: list[Device]) -> None:
@@ -82,7 +137,6 @@ async def run(made: Classroom) -> dict[str, float]:
     return {
         "first_vote_ms": await vote - started,
         "all_stand_by_ms": max(ready) - started,
-        "boot_ms": statistics.median([(await tab.status())["bootMilliseconds"] for tab in tabs]),
         "plain_pages_ms": plain,
     }
 
@@ -105,7 +159,7 @@ async def checked_run(playwright: Playwright, snapshot: bool) -> tuple[dict[str,
     return times, problems
 
 
-async def measure(runs: int) -> tuple[dict[str, Any], bool]:
+async def measure_class(runs: int) -> tuple[dict[str, Any], bool]:
     result: dict[str, Any] = {"benchmark": "startup", "machine": machine(), "problems": []}
     values: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
     async with async_playwright() as playwright:
@@ -123,10 +177,73 @@ async def measure(runs: int) -> tuple[dict[str, Any], bool]:
     return result, not result["problems"]
 
 
+async def boot(
+    lan: Lan, playwright: Playwright, bridge: Bridge, *, snapshot: bool
+) -> tuple[dict[str, Any], str]:
+    """One newcomer: its times, and what went wrong in its page."""
+    device = Device(lan.host("phone"), "phone", PHONE)
+    await device.start(playwright)
+    try:
+        tab = Tab(device, await device.open(bridge.join_url))
+        times: dict[str, Any] = await tab.page.evaluate(READY)
+        return times, "; ".join(unexpected(device, snapshot=snapshot))
+    finally:
+        await device.stop()
+        shutil.rmtree(device.profile, ignore_errors=True)
+
+
+async def measure_replica(runs: int) -> tuple[dict[str, Any], bool]:
+    before = machine()
+    problems = []
+    times: dict[str, list[dict[str, Any]]] = {"stock": [], "ftweb": []}
+    with Lan() as lan:
+        stock = lan.directory / "stock"
+        stock_tree(stock)
+        bridges = {}
+        for name, folder in (("stock", stock), ("ftweb", None)):
+            bridges[name] = Bridge(lan.host(f"laptop-{name}"), VOTING, options=["--no-mdns"])
+            with python_path(folder):
+                await bridges[name].start()
+        async with async_playwright() as playwright:
+            for number in range(runs + 1):
+                for name, bridge in bridges.items():
+                    got, problem = await boot(lan, playwright, bridge, snapshot=name == "ftweb")
+                    if problem:
+                        problems.append(problem)
+                    if got["secure"]:
+                        problems.append("The origin counts as secure: phones' origins do not.")
+                    say(f"{number}/{runs} {name}: {got['boot']} ms")
+                    if number > 0:  # the first fills the machine's file cache
+                        times[name].append(got)
+        for bridge in bridges.values():
+            await bridge.stop()
+
+    def figures(key: str) -> dict[str, Any]:
+        values = {name: [got[key] for got in each] for name, each in times.items()}
+        medians = {name: summary(each)["median"] for name, each in values.items()}
+        return {
+            **{name: summary(each) for name, each in values.items()},
+            "ratio": round(medians["ftweb"] / medians["stock"], 3),
+        }
+
+    result = {
+        "benchmark": "startup",
+        "runs": runs,
+        "boot_ms": figures("boot"),
+        "ready_ms": figures("ready"),
+        "page_problems": problems,
+        "machine": before,
+    }
+    return result, not problems
+
+
 if __name__ == "__main__":
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawTextHelpFormatter
     )
     parser.add_argument("--runs", type=int, default=5)
-    result, ok = asyncio.run(measure(parser.parse_args().runs))
+    parser.add_argument("--part", choices=("class", "replica"), default="class")
+    options = parser.parse_args()
+    measure = measure_class if options.part == "class" else measure_replica
+    result, ok = asyncio.run(measure(options.runs))
     finish(result, ok=ok)

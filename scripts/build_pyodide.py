@@ -162,7 +162,7 @@ def build(target: Path) -> None:
 
 
 def build_stock(target: Path) -> None:
-    """Build with nothing compiled, as the baseline for ``benchmarks/pyodide_boot.py``."""
+    """Build with nothing compiled, as the baseline for ``benchmarks/startup.py``."""
     _copy_runtime(target)
     shutil.copyfile(NPM / "python_stdlib.zip", target / "python_stdlib.zip")
     sources = _sources()

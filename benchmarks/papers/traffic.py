@@ -3,15 +3,15 @@
 This is the evaluation that the FTCS paper proposes in section 4. A class grows to each size of
 ``--tabs``, the laptop's tab included, and votes. That is repeated for each strategy.
 
-1. The first ten devices each have a host and a browser. The others share one, with a context each.
-2. The switch counts each Ethernet frame once, at its sender's port, with all headers. WebRTC
-   between tabs of one host passes no switch, so it is counted on the loopback.
-3. Each system has a port, so an origin, of its own: phones join with cold caches.
-4. A class is *stable* when every page has a host, a quorum and its data channels, and none has
-   seen these, the successors or its own replica change for a second. Times end at the last change.
-   Bytes include the quiet second.
-5. Every page must end up with every vote, exactly once. Only ``ack="leader"`` may lose some, and
-   only with its host.
+- The first ten devices each have a host and a browser. The others share one, with a context each.
+- The switch counts each Ethernet frame once, at its sender's port, with all headers. WebRTC
+  between tabs of one host passes no switch, so it is counted on the loopback.
+- Each system has a port, so an origin, of its own: phones join with cold caches.
+- A class is *stable* when every page has a host, a quorum and its data channels, and none has
+  seen these, the successors or its own replica change for a second. Times end at the last change.
+  Bytes include the quiet second.
+- Every page must end up with every vote, exactly once. Only ``ack="leader"`` may lose some, and
+  only with its host.
 
 Baseline: the same page at a plain Starlette server (``ledger_server.py``).
 """
@@ -106,7 +106,7 @@ def now() -> float:
 
 
 class Meter:
-    """Counts what the devices send (rule 2)."""
+    """Counts the bytes of every Ethernet frame that the devices send."""
 
     def __init__(self, lan: Lan, shared: Host) -> None:
         for host in lan.hosts.values():
@@ -173,7 +173,7 @@ class Lesson:
         return await asyncio.gather(*(tab.evaluate(script, argument) for tab in tabs))
 
     async def stable(self, former_host: str = "", state: str = "connected") -> float:
-        """Wait until the class is stable (rule 4), and return the time of its last change."""
+        """Wait until the class has not changed for a second. Return the time of its last change."""
         return float(max(await self.everywhere(STABLE, [former_host, state])))
 
     async def start_browsers(self) -> None:

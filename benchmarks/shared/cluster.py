@@ -1,10 +1,10 @@
 """A bridge and equal tabs that chat: what ``raft_paper.py`` and ``raft_future.py`` share.
 
-1. Every tab is a phone with a process of its own. There is no laptop's tab, so the lead stays with
-   whoever has won it, as in the paper.
-2. Each scene begins with a whole cluster at rest. After it, every tab must hold every line once and
-   in order.
-3. A scene that fails is noted as a problem, and the next one gets a new cluster.
+- Every tab is a phone with a process of its own. There is no laptop's tab, so the lead stays with
+  whoever has won it, as in the paper.
+- Each scene begins with a whole cluster at rest. After it, every tab must hold every line once and
+  in order.
+- A scene that fails is noted as a problem, and the next one gets a new cluster.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
-"""Shared by the benchmarks that lose a host: takeover, bridge_lost, no_bridge and reconnect.
+"""Shared by the benchmarks that lose a host: ``takeover.py`` and ``reconnect.py``.
 
 Phones cast a numbered vote every 100 ms (``--interval``), and then a fault strikes. All times are
-milliseconds since the fault, on the clock that all processes on this machine share. Rules:
+milliseconds since the fault, on the clock that all processes on this machine share.
 
-1. A run counts only if its ledger holds each acknowledged vote exactly once, and nothing else. A
-   failed run is kept with its error and fails the result. The next run starts a new class.
-2. A series can be split: ``--append FILE`` saves each run's raw values in FILE as soon as the run
-   ends, and the result covers all runs in the file.
-3. ``--timeline`` prints each phone's status changes on stderr.
+- A run counts only if its ledger holds each acknowledged vote exactly once, and nothing else. A
+  failed run is kept with its error and fails the result. The next run starts a new class.
+- A series can be split: ``--append FILE`` saves each run's raw values in FILE as soon as the run
+  ends, and the result covers all runs in the file.
+- ``--timeline`` prints each phone's status changes on stderr.
 
 Baseline: the median time to acknowledge a vote in the same runs, before the fault.
 """

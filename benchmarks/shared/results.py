@@ -1,13 +1,4 @@
-"""Shared by all benchmarks: statistics, progress messages and the JSON result.
-
-Rules for every benchmark:
-
-1. It builds its own LAN and uses the product as a user does (``ftweb run``, real Chromium).
-2. It prints one JSON object on stdout and nothing else there; progress goes to stderr.
-3. It measures a baseline in the same run, on the same machine under the same load, and reports the
-   ratio: absolute times mean little on another machine.
-4. It checks what it timed: a fast answer that lost a vote is reported as an error (exit 1).
-"""
+"""Statistics, progress on stderr, and the one JSON object that a benchmark prints on stdout."""
 
 from __future__ import annotations
 
