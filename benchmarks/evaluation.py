@@ -1,7 +1,7 @@
-"""Repeats the papers' experiments, and draws their figures into docs/evaluation.md.
+"""Runs the experiments whose figures docs/evaluation.md shows, and draws them into that page.
 
 Each part is a benchmark of its own. Its last two good runs are kept in docs/evaluation/data/.
-The page shows the later one, and names every median that differs from the earlier by a fifth.
+The page shows the later one's medians, or a range where the two differ by a fifth or more.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from typing import Any
 
 from shared import ROOT
 from shared.figures import Figure, Series
-from shared.plots import THEMES, draw, medians, number, table
+from shared.plots import THEMES, draw, table
 from shared.results import say
 
 PAPERS = ("traffic", "raft_paper", "raft_future", "downloads", "server_tree", "two_faults")
@@ -68,47 +68,26 @@ def run(part: str) -> bool:
     return True
 
 
-def repeatability(latest: Series, earlier: Series) -> str:
-    """Say which medians differ between two runs by a fifth of the smaller one, or more."""
-    before = medians(earlier)
-    pairs = {
-        f"{name}, {x}": (before[name][x], value)
-        for name, row in medians(latest).items()
-        for x, value in row.items()
-        if x in before.get(name, {})
-    }
-    if not pairs:
-        return "One run."
-    apart = [
-        f"{number(old)} instead of {number(new)} ({cell})"
-        for cell, (old, new) in pairs.items()
-        if old != new and abs(old - new) >= min(abs(old), abs(new)) / 5
-    ]
-    if not apart:
-        return "Another run agreed within a fifth."
-    return f"Another run differed by a fifth or more here: {'; '.join(apart)}."
-
-
-def figure_of(part: str, key: str) -> tuple[Figure, Series, Series]:
-    """A figure, with its values in the latest run and in the one before."""
-    runs: list[Series] = [run["figures"].get(key, {}) for run in runs_of(part)]
-    runs += [{}, {}]
-    return figures_of(part)[key], runs[0], runs[1]
+def figure_of(part: str, key: str) -> tuple[Figure, list[Series]]:
+    """A figure, with its values in each run that has them, the latest first."""
+    runs = [run["figures"][key] for run in runs_of(part) if key in run["figures"]]
+    return figures_of(part)[key], runs
 
 
 def block(part: str, key: str) -> str:
-    """The Markdown of one figure: plot, table and command."""
-    figure, latest, earlier = figure_of(part, key)
+    """The Markdown of one figure: its plot if it has one, or else its table."""
+    figure, runs = figure_of(part, key)
     heading = f"**{figure.title}**" + (f" ({figure.unit})" if figure.unit else "")
-    if not latest:
+    if not runs:
         return f"\n{heading}: not measured yet. Run `make evaluation PARTS={part}`.\n\n"
+    if not figure.plot:
+        return f"\n{heading}\n\n{table(figure, runs)}\n\n"
     # GitHub and the documentation site both show only the picture for the reader's theme.
     plots = "\n".join(
         f"![{figure.title}](evaluation/{part}-{key}-{theme}.svg#gh-{theme}-mode-only)"
         for theme in THEMES
     )
-    note = f"<small>`make evaluation PARTS={part}` · {repeatability(latest, earlier)}</small>"
-    return f"\n{plots if figure.plot else heading}\n\n{table(figure, latest)}\n\n{note}\n\n"
+    return f"\n{plots}\n\n"
 
 
 def filled(page: str) -> str:
@@ -121,9 +100,9 @@ def publish() -> None:
     page = filled(PAGE.read_text("utf-8"))
     PAGE.write_text(page, "utf-8")
     for _, part, key, _ in PLACE.findall(page):
-        figure, latest, _ = figure_of(part, key)
-        for theme in THEMES if figure.plot and latest else ():
-            draw(figure, latest, theme, PLOTS / f"{part}-{key}-{theme}.svg")
+        figure, runs = figure_of(part, key)
+        for theme in THEMES if figure.plot and runs else ():
+            draw(figure, runs, theme, PLOTS / f"{part}-{key}-{theme}.svg")
 
 
 def main() -> None:

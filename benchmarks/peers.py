@@ -7,6 +7,19 @@ No app repeats a vote or filters duplicates: that is left to the libraries.
 The systems run one after another, ftweb in real browsers. A vote that a peer loses is a result; one
 that ftweb loses is an error.
 
+- Socket.IO has its defaults, and its server syncs each vote to disk before it answers. "With
+  retries" adds ``retries: 3, ackTimeout: 10000``, as in its guide. A retry doubles a vote only if
+  the kill falls between saving and answering, so a short run may show none.
+- y-websocket has its own server with LevelDB, and the votes are in a ``Y.Array``. Yjs has no
+  acknowledgements, so a vote counts as acknowledged when another client sees it.
+- PySyncObj has three servers with journals, and the voters are read-only nodes. It redials after
+  0.2 s instead of 5 s.
+- ftweb has a laptop and three phones, which pause while 40 votes are unanswered. The laptop is
+  restarted after the takeover; the others' servers at once.
+
+The *longest wait* is a voter's longest time without an acknowledgement between one kill and the
+next, so it covers the return too. The figure is its median over voters and kills.
+
 The first run installs the versions that ``shared/peers/`` pins into ``build/peers``.
 """
 
@@ -40,8 +53,8 @@ from tests.lan.lan import Host, Lan
 
 FIGURES = {
     "votes": Figure("What became of the votes", ""),
-    "waits": Figure("How long a voter waits", "ms", plot="bars", log=True),
-    "restarts": Figure("How much of that wait a single server needs to start again", "ms"),
+    "waits": Figure("How long a voter waits", "ms"),
+    "restarts": Figure("A single server's restart", "ms"),
 }
 
 PEERS = {

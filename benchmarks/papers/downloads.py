@@ -9,7 +9,8 @@ LAN. The parts:
 - ``load``: other downloads keep one bridge's link busy. Baseline: the bridges are asked in turn.
 - ``video``: 1.75 GB from two bridges, of which one is killed. It needs 6 GB of disk.
 
-Every download's SHA-256 is compared.
+Every download's SHA-256 is compared. Times with a restart are single downloads. They move in steps,
+because the client doubles its pause between attempts.
 """
 
 from __future__ import annotations

@@ -4,6 +4,11 @@
 - ``channels``: ordered, unordered and unreliable data channels on a lossy Wi-Fi, with no bridge.
 - ``slow``: a leader that is hidden or has a slow link; a bridge that is slow or does not answer.
 
+In ``timeouts`` a phone sends ten lines a second; a higher rate means that a backlog was cleared. In
+``channels`` each link delays frames by 10 ms and loses 1 %. The leader's own page sends 20 lines a
+second, so a line waits for Raft's frames only. On unreliable channels a page that misses a change,
+and then the whole state too, stays behind, so only the leader's page is checked there.
+
 Baselines: no delay, the ordered channels that ftweb uses, and a cluster where nothing is slow.
 """
 

@@ -7,6 +7,17 @@ Lines have *propagated* when every tab holds them.
 Tabs are lost in two ways. SIGKILL closes their sockets, which the bridge reports at once. SIGSTOP
 is silent, so the others wait for the election timeout, as the paper's nodes do.
 
+"Just under half" are the leader, a second voter, and every other one of the tabs that do not vote.
+In "quorum lost" three of the five voters are among them.
+
+Lines are sent by a voter that does not lead, as the paper's text says; its published script sends
+from the leader. The paper polls its pages about every 0.1 s. Ours take their own times, but hear of
+a new list of members only four times a second.
+
+No option changes ftweb's election timeout, so the benchmark's app replaces it. The heartbeat is
+then a fifth of it, as in the paper, and the waits between successors and before a silent member is
+dropped shrink in proportion. The leader still raises the timeout to ten round trips.
+
 Without options, the default timeout runs at every size, and the shorter ones at the small sizes.
 Baseline: three tabs.
 """
@@ -17,6 +28,7 @@ import argparse
 import asyncio
 from collections.abc import Mapping
 from signal import SIGKILL, SIGSTOP, Signals
+from typing import Literal
 
 from shared.cluster import DEFAULT_TIMEOUT, REST_SECONDS, Cluster, Plan, Scene, Setup, now, run
 from shared.figures import Figure, Measurements
@@ -45,19 +57,21 @@ HALF: Published = {
 }
 
 
-def by_size(title: str, paper: Published) -> Figure:
-    return Figure(title, "ms", x="tabs", plot="lines", log=True, paper=paper)
+def by_size(title: str, paper: Published, plot: Literal["lines", "bars"] = "lines") -> Figure:
+    return Figure(title, "ms", x="tabs", plot=plot, log=True, paper=paper)
 
 
 FIGURES: dict[str, Figure] = {
-    "lines_1": by_size("One line reaches every tab (figure 3)", ONE_LINE),
-    "lines_100": by_size("100 lines in a row reach every tab (figure 4)", HUNDRED_LINES),
+    "lines_1": by_size("One line reaches every tab (figure 3)", ONE_LINE, "bars"),
+    "lines_100": by_size("100 lines in a row reach every tab (figure 4)", HUNDRED_LINES, "bars"),
     "start": by_size("The cluster starts (figure 5)", START),
     "leader_killed": by_size("Recovery after the leader is killed (figure 6)", LEADER),
     "leader_silent": by_size("Recovery after the leader falls silent (figure 6)", LEADER),
     "half_killed": by_size("Recovery after just under half are killed (figure 7)", HALF),
     "half_silent": by_size("Recovery after just under half fall silent (figure 7)", HALF),
-    "pause": Figure("From a loss until the next line is acknowledged", "ms", x="tabs"),
+    "pause": Figure(
+        "From a loss until the next line is acknowledged", "ms", "tabs", "bars", log=True
+    ),
 }
 
 

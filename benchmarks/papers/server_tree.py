@@ -4,6 +4,11 @@ Each bridge is given its parent in the paper's figure 1. Servers 1 and 3 have a 
 server 1 hosts. All clients join at server 1, and are spread. Then a link breaks, the LAN is split
 and healed, and servers 2, 1 and 5 are killed. After each step every client must have every
 acknowledged post once, in one order. Baseline: the same posts without a fault.
+
+The link that breaks is that of server 2, since it carries requests. In the partition, servers 2, 3
+and 4 are cut off with half of the clients. Both sides post and register the same four names, and
+after healing the earlier registration must hold each. A client that was away must find its account
+and its private messages at another server. Each fault happens once; medians are over the clients.
 """
 
 from __future__ import annotations

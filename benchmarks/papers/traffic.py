@@ -13,6 +13,12 @@ This is the evaluation that the FTCS paper proposes in section 4. A class grows 
 - Every page must end up with every vote, exactly once. Only ``ack="leader"`` may lose some, and
   only with its host.
 
+The laptop's tab talks to its bridge off the network, so that is not counted. On a Wi-Fi, a frame
+between two wireless devices would cross the air twice. A return lasts from opening the page, or
+starting the bridge, until the laptop hosts a stable class again. It includes starting Python and
+the three seconds that a host waits before it hands over. Failures have one or two samples in a run;
+``--hosts`` and ``--laptops`` take more.
+
 Baseline: the same page at a plain Starlette server (``ledger_server.py``).
 """
 

@@ -1,7 +1,7 @@
-"""The result format of the papers' experiments, so that one program can draw them all.
+"""The result format of the experiments that ``evaluation.py`` runs and draws.
 
 An experiment declares its ``FIGURES``, collects raw values in :class:`Measurements`, and prints
-them under the key ``"figures"``. ``evaluation.py`` turns them into plots and tables.
+them under the key ``"figures"``.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ type Series = dict[str, dict[str, list[float]]]
 
 @dataclass(frozen=True)
 class Figure:
-    """A table of medians, with a row for each series and a column for each x."""
+    """Medians by series and by x, shown as a table or as a plot."""
 
     title: str
     unit: str
@@ -26,7 +26,7 @@ class Figure:
     x: str = ""
     """What the columns count, such as "tabs"."""
     plot: Literal["lines", "bars"] | None = None
-    """How to draw the table as well. Lines need numbers for x."""
+    """How to draw it in place of a table. Lines need numbers for x."""
     log: bool = False
     """Whether the plot's scale is logarithmic."""
     paper: Mapping[str, Mapping[str | int, float]] = field(default_factory=dict)

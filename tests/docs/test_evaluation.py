@@ -26,16 +26,19 @@ def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
     for part in (*evaluation.PARTS, *evaluation.LONG_PARTS):
         for key in evaluation.figures_of(part):
             assert f"<!-- figure: {part}.{key} -->" in page
-    for plot in re.findall(r"\(evaluation/([^#]+)#", page):
-        assert (evaluation.PLOTS / plot).is_file()
+    shown = set(re.findall(r"\(evaluation/([^#]+)#", page))
+    assert shown == {plot.name for plot in evaluation.PLOTS.glob("*.svg")}
 
 
-def test_medians_that_do_not_repeat_are_named(evaluation: ModuleType) -> None:
-    latest = {"ours": {"3": [1, 100, 900], "9": [100], "41": [0]}}
-    assert evaluation.repeatability(latest, {}) == "One run."
-    assert "agreed" in evaluation.repeatability(latest, {"ours": {"3": [119], "41": [0]}})
-    said = evaluation.repeatability(latest, {"ours": {"3": [119], "9": [120], "41": [2]}})
-    assert said.endswith(": 120 instead of 100 (ours, 9); 2 instead of 0 (ours, 41).")
+def test_medians_that_do_not_repeat_become_a_range(evaluation: ModuleType) -> None:
+    def row(*runs: dict[str, list[float]]) -> str:
+        figure = evaluation.Figure("Waits", "ms")
+        return evaluation.table(figure, [{"ours": run} for run in runs]).splitlines()[-1]
+
+    latest = {"3": [1, 100, 900], "9": [100], "41": [0]}
+    assert row(latest) == "| ours | 100 | 100 | 0 |"
+    assert row(latest, {"3": [119], "41": [0]}) == "| ours | 100 | 100 | 0 |"
+    assert row(latest, {"3": [119], "9": [120], "41": [2]}) == "| ours | 100 | 100–120 | 0–2 |"
 
 
 def test_the_last_two_runs_are_kept(evaluation: ModuleType, tmp_path: Path) -> None:
