@@ -44,7 +44,7 @@ from ftweb.app import Server, load_app
 from ftweb.app.loader import SITE, use_packages
 from ftweb.errors import AppLoadError
 from ftweb.raft import NodeId
-from ftweb.replica.replica import Clock
+from ftweb.replica.interface import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
 from pyodide_app.mailbox import Mailbox

@@ -1,4 +1,4 @@
-"""Builds and parses the commands in log entries.
+"""The commands in log entries.
 
 ====================  ======================================================================
 kind                  when
@@ -10,14 +10,14 @@ kind                  when
 ``clock``             a restarted bridge has shown that the shared clock is far ahead
 ====================  ======================================================================
 
-A command is a JSON object. ``at`` is the leader's wall clock in milliseconds since 1970; replicas
-use it through :class:`ftweb.app.sessions.Sessions`, which tolerates clocks that jump. Unknown
-fields are refused, since all replicas of a group run the same version.
+A command is a JSON object on the wire and on disk, and one of these structs in between. ``at`` is
+the leader's wall clock in milliseconds since 1970; replicas use it through
+:class:`ftweb.app.sessions.Sessions`, which tolerates clocks that jump. Unknown fields are refused,
+since all replicas of a group run the same version.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from typing import Annotated, Any, Final
 
 import msgspec
@@ -107,6 +107,7 @@ type Command = Genesis | Open | Request | Bridges | SetClock
 _KINDS: Final[dict[object, type[Command]]] = {
     cls.__struct_config__.tag: cls for cls in (Genesis, Open, Request, Bridges, SetClock)
 }
+_TYPES: Final = frozenset(_KINDS.values())
 
 
 def genesis(
@@ -135,76 +136,17 @@ def genesis(
         at=int(at),
         bridges=[bridge] if bridge else [],
     )
-    return check_size(_build(command))
+    return to_json(check_size(command))
 
 
-def open_session(*, client_id: str, at: float) -> dict[str, Any]:
-    return _build(Open(client_id=client_id, at=int(at)))
-
-
-def bridges(
-    *, joined: Sequence[str], heard: Sequence[str], left: Sequence[FinalPosition] = (), at: float
-) -> dict[str, Any]:
-    """Record bridges that have joined or returned, and voters that have left earlier epochs."""
-    return _build(Bridges(joined=list(joined), heard=list(heard), left=list(left), at=int(at)))
-
-
-def clock(*, at: int) -> dict[str, Any]:
-    return _build(SetClock(at=at))
-
-
-def request(
-    *,
-    client_id: str,
-    session: int,
-    serial: int,
-    acknowledged: int,
-    at: float,
-    request: Json = None,
-    change: list[dict[str, Json]] | None = None,
-    outbox: list[Outgoing] | None = None,
-    reply: Json = None,
-    error: Failure | None = None,
-    seed: int | None = None,
-    proof: str = "",
-    adopt: bool = False,
-    replay: bool = False,
-    outcome: bool = False,
-) -> dict[str, Any]:
-    """A request with its result.
-
-    Raises:
-        LimitError: ``too_large``: the command does not fit in a log entry.
-    """
-    return check_size(
-        _build(
-            Request(
-                client_id=client_id,
-                session=session,
-                serial=serial,
-                acknowledged=acknowledged,
-                at=int(at),
-                request=request,
-                change=change or [],
-                outbox=outbox or [],
-                reply=reply,
-                error=error,
-                seed=seed,
-                proof=proof,
-                adopt=adopt,
-                replay=replay,
-                outcome=outcome,
-            )
-        )
-    )
-
-
-def parse(data: Json) -> Command:
-    """Read a command from a log entry.
+def parse(data: Command | Json) -> Command:
+    """Read the command in a log entry, unless it has been read before.
 
     Raises:
         FrameError: ``bad_frame``: the data is not a valid command.
     """
+    if type(data) in _TYPES:
+        return data
     kind = data.get("kind") if isinstance(data, dict) else None
     try:
         # Pick the class here: msgspec analyses a union on every call, which is ten times slower.
@@ -229,7 +171,7 @@ def parse(data: Json) -> Command:
     return command
 
 
-def check_size(command: dict[str, Any]) -> dict[str, Any]:
+def check_size[C: Command](command: C) -> C:
     """Refuse a command that does not fit in a log entry.
 
     Raises:
@@ -244,6 +186,6 @@ def check_size(command: dict[str, Any]) -> dict[str, Any]:
     return command
 
 
-def _build(command: Command) -> dict[str, Any]:
+def to_json(command: Command) -> dict[str, Any]:
     built: dict[str, Any] = msgspec.to_builtins(command)
     return built

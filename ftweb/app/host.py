@@ -27,10 +27,13 @@ import logging
 import random
 import time
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from typing import Any, Final
 
+import msgspec
+
 from ftweb.app import commands, payload, trust
+from ftweb.app.commands import Command
 from ftweb.app.machine import Machine
 from ftweb.app.messages import TYPE, Source
 from ftweb.app.recorder import Recorded
@@ -39,8 +42,8 @@ from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
 from ftweb.app.transaction import CURRENT, SEEDS, Transaction
 from ftweb.errors import CODES, FtwebError, LimitError, Refusal
 from ftweb.limits import EARLY_REQUESTS, HANDLER_SECONDS, ID_CHARS, STATE_BYTES
-from ftweb.protocol.frames import Failure, FinalPosition, Forward
-from ftweb.raft.types import Index, Json, Record
+from ftweb.protocol.frames import Failure, Forward
+from ftweb.raft.types import Index, Json
 
 _log = logging.getLogger(__name__)
 
@@ -61,17 +64,6 @@ class _Failed(Exception):  # noqa: N818 - carries a failure through this module
     def __init__(self, code: str, message: str, *, refusal: bool = False) -> None:
         super().__init__(message)
         self.failure = Failure(code=code, message=message, refusal=refusal)
-
-
-class _Pending(Record, frozen=True, kw_only=True):
-    """A command that was handed out and not yet applied."""
-
-    kind: str = "request"
-    client_id: str | None
-    placeholder: Index = 0
-    """A new session's temporary, negative number, used until its log index is known."""
-    session: Index = 0
-    serial: int = 0
 
 
 class Host:
@@ -110,16 +102,20 @@ class Host:
         self._bytes = payload.size(self._state)
         """Upper bound on the head state's size; measured again when it reaches the limit."""
         self._sessions = machine.sessions.copy()
-        self._pending: deque[_Pending] = deque()
+        self._pending: deque[Command] = deque()
+        """Commands that were handed out and are not yet applied."""
         self._placeholder: Index = 0
+        """A new session has a negative number until its log index is known."""
+        self._opening: deque[Index] = deque()
+        """These numbers, one for each pending ``open``."""
         self._early: dict[tuple[str, int], Forward] = {}
         """Early requests, keyed by the client id and serial that they wait for (rule 1)."""
         self._lock = asyncio.Lock()
         self._ahead = max(0, machine.clock - int(clock()))
         """How far an earlier host's clock was ahead of ours. Added to every time stamp."""
-        self.take_up(server)
+        self.reload_app(server)
 
-    def take_up(self, server: Server) -> None:
+    def reload_app(self, server: Server) -> None:
         """Run this version of the app from the next request on."""
         self._server = server
         server.follow(lambda: self._machine.state, self._stamp)
@@ -135,6 +131,11 @@ class Host:
         Returns:
             The command to propose, at once; None if the log holds it already, or if it has to wait.
         """
+        command = await self.run(forward)
+        return None if command is None else commands.to_json(command)
+
+    async def run(self, forward: Forward) -> Command | None:
+        """The same as :meth:`handle`, without turning the command into JSON."""
         async with self._lock:
             if forward.serial == 0:
                 return self._open(forward.source.client_id)
@@ -148,15 +149,12 @@ class Host:
         state = self._machine.state
         transaction = Transaction(state, forward.payload, at=at, chance=lambda: seed / SEEDS)
         try:
-            data = await self._run(forward, at, transaction)
+            return await self._run(forward, at, transaction)
         except _Failed as failed:
-            data = _refuse(forward, at, self._shown(failed.failure, forward))
+            return _refuse(forward, at, self._shown(failed.failure, forward))
         finally:
             transaction.recorder.rollback()
             transaction.close()
-        command = commands.parse(data)
-        assert type(command) is commands.Request
-        return command
 
     def next(self, handled: Forward) -> Forward | None:
         """Return the request that was waiting for this one, if any."""
@@ -166,26 +164,25 @@ class Host:
             return None  # otherwise two requests that name each other would loop forever
         return self._early.pop(key, None)
 
-    def applied(self, index: Index, data: Json) -> None:
+    def applied(self, index: Index, data: Command | Json) -> None:
         """Call this for each command, after ``Machine.apply``.
 
         Raises:
             FtwebError: it is not the next command that this host produced. Somebody else has
                 appended to the log, so the host must be discarded.
         """
-        done = self._pending.popleft() if self._pending else None
-        if done is None or (done.kind, done.client_id) != (data["kind"], data.get("client_id")):
+        command = commands.parse(data)
+        expected = self._pending.popleft() if self._pending else None
+        if expected is None or _identify(expected) != _identify(command):
             raise FtwebError(
-                f"Entry {index} ({data['kind']}) is not what this host handed out next ({done}).",
+                f"Entry {index} ({command.__struct_config__.tag}) is not what this host handed out"
+                " next.",
                 code="not_leader",
             )
-        client_id = done.client_id
-        if (
-            client_id is not None
-            and done.placeholder
-            and self._sessions.number_of(client_id) == done.placeholder
-        ):
-            self._sessions.renumber(client_id, index)
+        if type(command) is commands.Open:
+            number = self._opening.popleft()
+            if self._sessions.number_of(command.client_id) == number:
+                self._sessions.renumber(command.client_id, index)
 
     def assert_in_step(self) -> None:
         """With nothing pending, head and committed copy must be equal. For tests: it is slow.
@@ -199,36 +196,32 @@ class Host:
         assert self._sessions.to_json() == self._machine.sessions.to_json(), "sessions differ"
         assert self._bytes >= len(committed), "the bound of the state's size is too low"
 
-    def bridges(
-        self, *, joined: Sequence[str], heard: Sequence[str], left: Sequence[FinalPosition] = ()
-    ) -> dict[str, Any]:
-        """Build a ``bridges`` command, which must be proposed at once."""
-        at = self._stamp()
-        self._sessions.advance(at)
-        self._pending.append(_Pending(kind="bridges", client_id=None))
-        return commands.bridges(joined=joined, heard=heard, left=left, at=at)
+    def stamp(self, command: commands.Bridges) -> commands.Bridges:
+        """Give a ``bridges`` command its time. The result must be proposed at once."""
+        command = msgspec.structs.replace(command, at=self._stamp())
+        self._sessions.advance(command.at)
+        self._pending.append(command)
+        return command
 
-    def correct_clock(self, at: int) -> dict[str, Any] | None:
+    def correct_clock(self, at: int) -> commands.SetClock | None:
         """Build a ``clock`` command to propose at once, if the shared clock is far ahead."""
         if not self._sessions.correct_clock(at):
             return None
         self._ahead = max(0, at - int(self._clock()))
-        self._pending.append(_Pending(kind="clock", client_id=None))
-        return commands.clock(at=at)
+        self._pending.append(command := commands.SetClock(at=at))
+        return command
 
     # --- sessions -----------------------------------------------------------------------------
 
-    def _open(self, client_id: str) -> dict[str, Any] | None:
+    def _open(self, client_id: str) -> commands.Open | None:
         if client_id in self._sessions:
             return None
-        at = self._stamp()
-        command = commands.open_session(client_id=client_id, at=at)
+        command = commands.Open(client_id=client_id, at=self._stamp())
         self._placeholder -= 1
-        self._sessions.advance(at)
+        self._sessions.advance(command.at)
         self._sessions.open(client_id, self._placeholder)
-        self._pending.append(
-            _Pending(kind="open", client_id=client_id, placeholder=self._placeholder)
-        )
+        self._opening.append(self._placeholder)
+        self._pending.append(command)
         return command
 
     def _stamp(self) -> int:
@@ -237,7 +230,7 @@ class Host:
 
     # --- requests -----------------------------------------------------------------------------
 
-    async def _request(self, forward: Forward) -> dict[str, Any] | None:
+    async def _request(self, forward: Forward) -> commands.Request | None:
         client_id, session, serial = forward.source.client_id, forward.session, forward.serial
         number = self._sessions.number_of(client_id)
         if number is not None and number < 0 and session > self._machine.applied_index:
@@ -250,15 +243,15 @@ class Host:
         if looked is RequestStatus.REPLIED and not (adopt or self._reply_has_changed(forward)):
             return None
         at = self._stamp()
-        standing = self._sessions.classify(
+        status = self._sessions.classify(
             client_id, session, serial, at=at, adopt=adopt, replay=replay
         )
-        if standing is not RequestStatus.NEW:
-            if _Pending(client_id=client_id, session=session, serial=serial) in self._pending:
+        if status is not RequestStatus.NEW:
+            if (commands.Request, client_id, session, serial) in map(_identify, self._pending):
                 return None  # its refusal is already pending
-            error = EXPIRED if standing is RequestStatus.EXPIRED else ACKNOWLEDGED
+            error = EXPIRED if status is RequestStatus.EXPIRED else ACKNOWLEDGED
             command = _refuse(forward, at, error)
-            return self._record_pending(forward, at, command, adopt=adopt, standing=standing)
+            return self._record_pending(forward, command, adopt=adopt, status=status)
         if (awaited := self._awaited(forward)) is not None:
             self._early[awaited] = forward
             if len(self._early) > EARLY_REQUESTS:
@@ -275,7 +268,7 @@ class Host:
             transaction.abandon()
             self._state = transaction.recorder.root
             raise
-        return self._record_pending(forward, at, command, adopt=adopt, standing=standing)
+        return self._record_pending(forward, command, adopt=adopt, status=status)
 
     def _shown(self, failure: Failure, forward: Forward) -> Failure:
         """The failure, without the details that its sender may not see."""
@@ -295,10 +288,10 @@ class Host:
         if after is None:
             return None
         foreign = self._machine.lineage.is_foreign(after.session, self._machine.applied_index)
-        standing = self._sessions.classify(
+        status = self._sessions.classify(
             after.client_id, after.session, after.serial, adopt=foreign, replay=True
         )
-        return (after.client_id, after.serial) if standing is RequestStatus.NEW else None
+        return (after.client_id, after.serial) if status is RequestStatus.NEW else None
 
     def _reply_has_changed(self, forward: Forward) -> bool:
         """Whether the cached reply differs from the one given in the other epoch."""
@@ -306,43 +299,28 @@ class Host:
         return _differs(forward, kept)
 
     def _record_pending(
-        self,
-        forward: Forward,
-        at: int,
-        command: dict[str, Any],
-        *,
-        adopt: bool,
-        standing: RequestStatus,
-    ) -> dict[str, Any]:
+        self, forward: Forward, command: commands.Request, *, adopt: bool, status: RequestStatus
+    ) -> commands.Request:
         """Update the head's sessions as applying the command will, and mark it as pending."""
-        error = command.get("error")
         replay = forward.replay is not None
-        if adopt:
-            command["adopt"] = True
-        if replay:
-            command["replay"] = True
+        if adopt or replay:
+            command = msgspec.structs.replace(command, adopt=adopt, replay=replay)
         answer = self._sessions.answer(
-            client_id=forward.source.client_id,
-            session=forward.session,
-            serial=forward.serial,
-            acknowledged=forward.acknowledged,
-            at=at,
-            kept=CachedReply(
-                payload=command.get("reply"), error=Failure(**error) if error is not None else None
-            ),
+            client_id=command.client_id,
+            session=command.session,
+            serial=command.serial,
+            acknowledged=command.acknowledged,
+            at=command.at,
+            kept=CachedReply(payload=command.reply, error=command.error),
             adopt=adopt,
             replay=replay,
         )
-        if standing is not RequestStatus.ACKNOWLEDGED and _differs(forward, answer):
-            command["outcome"] = True
-        self._pending.append(
-            _Pending(
-                client_id=forward.source.client_id, session=forward.session, serial=forward.serial
-            )
-        )
+        if status is not RequestStatus.ACKNOWLEDGED and _differs(forward, answer):
+            command = msgspec.structs.replace(command, outcome=True)
+        self._pending.append(command)
         return command
 
-    async def _run(self, forward: Forward, at: int, transaction: Transaction) -> dict[str, Any]:
+    async def _run(self, forward: Forward, at: int, transaction: Transaction) -> commands.Request:
         """Run the handler and build a command from its result.
 
         Raises:
@@ -357,7 +335,7 @@ class Host:
             if refusal is not None:
                 raise _Failed(refusal, CODES[refusal])
             transaction.close()
-            return commands.request(**_request_fields(forward), at=at, request=transaction.request)
+            return _command(forward, at=at, request=transaction.request)
         handler = self._server.handler_for(forward.source.client_id, forward.payload)
         if handler is None:
             raise _Failed("no_handler", _nobody_answers(forward.payload))
@@ -375,20 +353,19 @@ class Host:
             raise _Failed("bad_reply", str(error)) from None
         try:
             recorded = transaction.finish()
-            command = commands.request(
-                **_request_fields(forward),
+            command = _command(
+                forward,
                 at=at,
                 request=transaction.request,
                 change=recorded.operations,
                 outbox=transaction.outbox,
                 reply=reply,
                 seed=transaction.seed,
+                early=self._server.ack == "leader" and forward.replay is None,
             )
         except FtwebError as error:
             raise _Failed(error.code, f"Handler {name}: {error.message}") from None
         self._check_growth(transaction, recorded, name)
-        if self._server.ack == "leader" and forward.replay is None:
-            command["early"] = True
         transaction.close()
         self._state = transaction.recorder.root
         return command
@@ -479,14 +456,29 @@ def _nobody_answers(message: Json) -> str:
     )
 
 
-def _request_fields(forward: Forward) -> dict[str, Any]:
-    return {
-        "client_id": forward.source.client_id,
-        "session": forward.session,
-        "serial": forward.serial,
-        "acknowledged": forward.acknowledged,
-        "proof": forward.proof,
-    }
+def _command(forward: Forward, **result: Any) -> commands.Request:
+    """A request with its result.
+
+    Raises:
+        LimitError: ``too_large``: the command does not fit in a log entry.
+    """
+    return commands.check_size(
+        commands.Request(
+            client_id=forward.source.client_id,
+            session=forward.session,
+            serial=forward.serial,
+            acknowledged=forward.acknowledged,
+            proof=forward.proof,
+            **result,
+        )
+    )
+
+
+def _identify(command: Command) -> tuple[object, ...]:
+    """What tells a command from the other pending ones."""
+    if type(command) is commands.Request:
+        return commands.Request, command.client_id, command.session, command.serial
+    return type(command), getattr(command, "client_id", None)
 
 
 def _differs(forward: Forward, kept: CachedReply) -> bool:
@@ -494,13 +486,13 @@ def _differs(forward: Forward, kept: CachedReply) -> bool:
     return told is not None and (told.payload, told.error) != (kept.payload, kept.error)
 
 
-def _refuse(forward: Forward, at: int, failure: Failure, seed: int | None = None) -> dict[str, Any]:
+def _refuse(
+    forward: Forward, at: int, failure: Failure, seed: int | None = None
+) -> commands.Request:
     """Build an error command. It includes the request, so that the proof can be verified. An HTTP
     request is omitted: it has no proof and may contain a password."""
     request = None if forward.source.client_id.startswith(HTTP_CLIENT) else forward.payload
-    return commands.request(
-        **_request_fields(forward), at=at, request=request, error=failure, seed=seed
-    )
+    return _command(forward, at=at, request=request, error=failure, seed=seed)
 
 
 def _is_cancelled(error: BaseException) -> bool:

@@ -68,7 +68,7 @@ class Machine:
 
     # --- applying -----------------------------------------------------------------------------
 
-    def apply(self, index: Index, data: Json) -> list[Effect]:
+    def apply(self, index: Index, data: commands.Command | Json) -> list[Effect]:
         """Apply the command of a committed log entry.
 
         Args:
@@ -119,8 +119,8 @@ class Machine:
 
     def _request(self, index: Index, command: commands.Request) -> list[Effect]:
         effects: list[Effect] = []
-        standing = self.status_of(command)
-        if standing is RequestStatus.NEW:
+        status = self.status_of(command)
+        if status is RequestStatus.NEW:
             try:
                 self.state = patch.apply(self.state, command.change)
             except FrameError as error:
@@ -143,7 +143,7 @@ class Machine:
             adopt=command.adopt,
             replay=command.replay,
         )
-        if standing is RequestStatus.NEW:
+        if status is RequestStatus.NEW:
             self.lineage.record(command)
             self.helpers = trust.after(self.helpers, command)
         if command.outcome:
@@ -178,14 +178,14 @@ class Machine:
         That is the cached reply, or the error for one that can never be run any more. None means
         that the request is new as far as this replica knows: a host has to see it.
         """
-        standing = self.sessions.classify(client_id, session, serial)
-        if standing is RequestStatus.NEW:
+        status = self.sessions.classify(client_id, session, serial)
+        if status is RequestStatus.NEW:
             return None
-        if standing is RequestStatus.EXPIRED:
+        if status is RequestStatus.EXPIRED:
             if session > self.applied_index or self.lineage.is_foreign(session, self.applied_index):
                 return None  # opened in another epoch, or by an entry that has not come here yet
             kept = CachedReply(error=EXPIRED)
-        elif standing is RequestStatus.ACKNOWLEDGED:
+        elif status is RequestStatus.ACKNOWLEDGED:
             kept = CachedReply(error=ACKNOWLEDGED)
         else:
             kept = self.sessions.cached_reply(client_id, serial)
@@ -197,12 +197,12 @@ class Machine:
         A request that can never run counts as settled too.
         """
         foreign = self.lineage.is_foreign(session, self.applied_index)
-        standing = self.sessions.classify(client_id, session, serial, adopt=foreign, replay=True)
-        if standing is RequestStatus.NEW:
+        status = self.sessions.classify(client_id, session, serial, adopt=foreign, replay=True)
+        if status is RequestStatus.NEW:
             return None
-        if standing is RequestStatus.REPLIED:
+        if status is RequestStatus.REPLIED:
             return self.sessions.cached_reply(client_id, serial)
-        return CachedReply(error=EXPIRED if standing is RequestStatus.EXPIRED else ACKNOWLEDGED)
+        return CachedReply(error=EXPIRED if status is RequestStatus.EXPIRED else ACKNOWLEDGED)
 
     def session_of(self, client_id: str) -> SessionOpened | None:
         """The client's existing session, as the answer to a repeated ``open_session``."""
@@ -247,9 +247,13 @@ class Machine:
         self.lineage = lineage
         self.helpers = {one.device_id: one for one in helpers}
 
+    def empty(self) -> Machine:
+        """Return a new one with the same limits."""
+        return Machine(sessions=self.sessions.empty(), lineage=self.lineage.empty())
+
     def copy(self) -> Machine:
         """Return an independent copy."""
-        other = Machine(sessions=self.sessions.empty(), lineage=self.lineage.empty())
+        other = Machine.empty(self)
         other.restore(self.snapshot())
         return other
 

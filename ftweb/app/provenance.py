@@ -19,7 +19,6 @@ from ftweb.app.lineage import Replayable
 from ftweb.app.server import HTTP_CLIENT
 from ftweb.errors import FrameError
 from ftweb.protocol.frames import Forward, Source
-from ftweb.raft import Entry, EntryKind
 
 HTTP_DEVICE: Final = "http"
 
@@ -82,20 +81,7 @@ def check_forwarded(forward: Forward, verifier: ProofVerifier) -> None:
         raise FrameError("This request was never made.", code="bad_proof")
 
 
-def is_forged(entry: Entry, verifier: ProofVerifier) -> bool:
-    """Whether a leader has invented the request in an entry, or granted one that its sender may
-    not make (rule 4).
-
-    Raises:
-        FrameError: the entry is malformed.
-    """
-    if entry.kind is not EntryKind.COMMAND:
-        return False
-    command = commands.parse(entry.data)
-    return isinstance(command, commands.Request) and not _is_backed(command, verifier)
-
-
-def _is_backed(command: commands.Request, verifier: ProofVerifier) -> bool:
+def is_backed(command: commands.Request, verifier: ProofVerifier) -> bool:
     """Whether the sender made this request and, if it was granted, was entitled to it."""
     source = verified_sender(command, verifier)
     if source is None:

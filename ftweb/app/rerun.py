@@ -79,7 +79,7 @@ class Rerun:
         if type(command) is commands.Request and (found := await self._check(command)):
             finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
             self._host = None  # its estimate of the state's size is now stale
-        self._machine.apply(index, data)
+        self._machine.apply(index, command)
         return finding
 
     async def _check(self, command: commands.Request) -> tuple[bool, str] | None:

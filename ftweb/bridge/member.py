@@ -20,7 +20,8 @@ from ftweb.relay.identity import Hosting, RelayInfo
 from ftweb.relay.relay import Relay
 from ftweb.replica.checker import Checker
 from ftweb.replica.driver import drive
-from ftweb.replica.replica import Clock, Replica
+from ftweb.replica.interface import Clock
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import SwitchableStorage
 
 _log = logging.getLogger(__name__)

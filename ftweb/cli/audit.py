@@ -21,7 +21,7 @@ from typing import Final
 
 import click
 
-from ftweb.app import Machine, Server, load_app, payload
+from ftweb.app import Machine, Server, commands, load_app, payload
 from ftweb.app.rerun import Rerun
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
@@ -99,7 +99,7 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
             finding = await rerun.apply(entry.index, entry.data)
             if finding is not None:
                 (report.wrong if finding.wrong else report.not_covered).append(str(finding))
-            elif entry.data["kind"] == "request":
+            elif type(commands.parse(entry.data)) is commands.Request:
                 report.confirmed += 1
             elif entry.index == 1 and not payload.same(machine.state, server.initial_state):
                 report.wrong.append("entry 1: its initial state is not the app's")

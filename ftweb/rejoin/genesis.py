@@ -22,7 +22,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -63,7 +63,7 @@ def build_epoch(
     epoch: int,
     node_id: NodeId,
     at: float,
-    new_machine: Callable[[], Machine] = Machine,
+    machine: Machine | None = None,
     own: Collection[str] = (),
     left: Iterable[FinalPosition] = (),
     earlier: Sequence[Replayable] = (),
@@ -76,7 +76,7 @@ def build_epoch(
         epoch: the new epoch's number.
         node_id: its only voter.
         at: wall clock, milliseconds since 1970.
-        new_machine: makes an empty state machine.
+        machine: an empty state machine.
         own: this bridge's earlier node ids.
         left: nodes that are known to have left an epoch.
         earlier: requests from before the saved snapshot, to be journaled too.
@@ -86,7 +86,9 @@ def build_epoch(
         LimitError: the initial state is too large.
     """
     configuration = Configuration(voters=(node_id,), successors=(node_id,))
-    machine = replayed(saved, new_machine(), earlier) if saved else new_machine()
+    machine = machine or Machine()
+    if saved:
+        replayed(saved, machine, earlier)
     snapshot: Snapshot | None = None
     entries: tuple[Entry, ...] = ()
     if machine.guid:

@@ -8,7 +8,7 @@ from __future__ import annotations
 from ftweb.raft import quorum
 from ftweb.relay.connection import Registry
 from ftweb.relay.reach import Reach
-from ftweb.replica.replica import NodeStatus
+from ftweb.replica.interface import NodeStatus
 
 
 def awake_standbys(status: NodeStatus, reach: Reach) -> int:

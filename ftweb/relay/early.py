@@ -22,7 +22,7 @@ from ftweb.app import Replied, commands
 from ftweb.errors import FrameError
 from ftweb.limits import REQUESTS_TRACKED
 from ftweb.protocol import codec, frames
-from ftweb.raft import Entry, EntryKind
+from ftweb.raft import Entry
 from ftweb.raft.messages import AppendEntries
 from ftweb.relay.inflight import InFlight, Key
 from ftweb.relay.stream import Stream
@@ -60,16 +60,14 @@ class EarlyReplies:
             message = codec.decode_message(frame)
             if type(message) is not AppendEntries or message.term != status.term:
                 return
-            admission.check_entries(message.entries)
+            entries = admission.read_entries(message.entries)
         except FrameError:
             return  # the replica refuses it
-        for entry in message.entries:
-            if entry.kind is EntryKind.COMMAND and entry.data.get("early"):
-                self._answer(entry)
+        for entry in entries:
+            if type(entry.data) is commands.Request and entry.data.early:
+                self._answer(entry, entry.data)
 
-    def _answer(self, entry: Entry) -> None:
-        command = commands.parse(entry.data)
-        assert type(command) is commands.Request
+    def _answer(self, entry: Entry, command: commands.Request) -> None:
         key = client_id, session, serial = command.client_id, command.session, command.serial
         full = len(self._open) >= REQUESTS_TRACKED
         if full or key in self._open or not self._inflight.knows(key):

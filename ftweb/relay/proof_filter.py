@@ -10,8 +10,10 @@ from __future__ import annotations
 
 import msgspec
 
-from ftweb.app.provenance import ProofVerifier, check_forwarded, is_forged
+from ftweb.app import commands
+from ftweb.app.provenance import ProofVerifier, check_forwarded, is_backed
 from ftweb.protocol import codec, frames
+from ftweb.raft import Entry, EntryKind
 from ftweb.raft.messages import AppendEntries
 from ftweb.replica import admission
 from ftweb.replica.replica import Replica
@@ -43,8 +45,8 @@ class ProofFilter:
             entry.index: entry for entry in self._replica.node.entries_after(entries[0].index - 1)
         }
         for place, entry in enumerate(entries):
-            if own.get(entry.index) != entry and is_forged(entry, self._verifier):
-                admission.check_entries(entries)  # no honest leader could have inherited those
+            if _is_forged(entry, own.get(entry.index), self._verifier):
+                admission.read_entries(entries)  # no honest leader could have inherited those
                 signed = msgspec.structs.replace(
                     message, to=self._replica.node_id, entries=entries[:place]
                 )
@@ -60,3 +62,18 @@ class ProofFilter:
         """
         if self._verifier is not None:
             check_forwarded(forward, self._verifier)
+
+
+def _is_forged(entry: Entry, own: Entry | None, verifier: ProofVerifier) -> bool:
+    """Whether a leader has invented the request in an entry, or granted one that its sender may
+    not make. ``own`` is the entry at that index in the bridge's log."""
+    if entry.kind is not EntryKind.COMMAND:
+        return False
+    command = commands.parse(entry.data)
+    if (
+        own
+        and own.kind is entry.kind
+        and (own.term, commands.parse(own.data)) == (entry.term, command)
+    ):
+        return False
+    return type(command) is commands.Request and not is_backed(command, verifier)

@@ -51,7 +51,8 @@ from ftweb.relay.requests import Requests
 from ftweb.relay.silence import CHECK_SECONDS
 from ftweb.relay.stream import Stream
 from ftweb.replica.checker import OBJECTION
-from ftweb.replica.replica import Listener, NodeStatus, Replica
+from ftweb.replica.interface import Listener, NodeStatus
+from ftweb.replica.replica import Replica
 
 _log = logging.getLogger(__name__)
 
@@ -460,7 +461,7 @@ class Relay(Listener, links.LinkListener):
         self._stream.restored(self._replica.epoch, self._replica.machine)
         self._requests.restored()
         self._nodes.review()
-        for left in self._replica.left:
+        for left in self._replica.retained.positions:
             self.departures.note(left.node, [left])
         self._tell_hosting()
         self._nodes.announce(at_once=True)  # a new epoch may have come with a new node

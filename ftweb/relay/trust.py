@@ -14,8 +14,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any
 
-from ftweb.app import trust
+from ftweb.app import commands, trust
 from ftweb.protocol.frames import Helper
+from ftweb.raft import EntryKind
 from ftweb.relay.connection import Connection
 from ftweb.replica.replica import Replica
 
@@ -34,10 +35,18 @@ class Trust:
     def helpers(self) -> Sequence[Helper] | None:
         """The devices that are let in or offer to help; None if any device may host."""
         if self._helpers is not None and self._replica.node.last_index:
-            known = self._replica.helpers
+            known = self._at_end_of_log()
             self._helpers = list(known.values())
             self._removed.intersection_update(known)
         return self._helpers
+
+    def _at_end_of_log(self) -> trust.Helpers:
+        helpers, node = self._replica.machine.helpers, self._replica.node
+        for entry in node.entries_after(node.applied_index):
+            command = commands.parse(entry.data) if entry.kind is EntryKind.COMMAND else None
+            if type(command) is commands.Request:
+                helpers = trust.after(helpers, command)
+        return helpers
 
     def admits(self, connection: Connection) -> bool:
         """Whether this client may run a node."""

@@ -34,25 +34,30 @@ _SNAPSHOT_LEVELS = 6 + JSON_DEPTH
 """The same for a reply in a snapshot. The state may be as deep as a path and a value together."""
 
 
-def check_entries(entries: Iterable[Entry]) -> None:
-    """Rules 1, 2 and 4.
+def read_entries(entries: Iterable[Entry]) -> tuple[Entry, ...]:
+    """Check entries from the network, and return them with their commands parsed.
 
     Raises:
         FrameError: an entry is invalid.
     """
-    for entry in entries:
-        _check_json(entry.data, levels=_COMMAND_LEVELS)
-        if payload.size(entry.data) > COMMAND_BYTES + ENVELOPE_BYTES:  # hosts add a few flags
-            raise FrameError(f"Entry {entry.index} is too large to be passed on.")
-        command = commands.parse(entry.data) if entry.kind is EntryKind.COMMAND else None
-        if isinstance(command, commands.Genesis) != (entry.index == 1):
-            raise FrameError(f"Entry {entry.index}: the genesis must be entry 1, and only that.")
-        if entry.kind is EntryKind.CONFIGURATION:
-            _check_configuration(entry.data)
+    return tuple(map(_read, entries))
+
+
+def _read(entry: Entry) -> Entry:
+    _check_json(entry.data, levels=_COMMAND_LEVELS)
+    if payload.size(entry.data) > COMMAND_BYTES + ENVELOPE_BYTES:  # hosts add a few flags
+        raise FrameError(f"Entry {entry.index} is too large to be passed on.")
+    if entry.kind is EntryKind.COMMAND:
+        entry = msgspec.structs.replace(entry, data=commands.parse(entry.data))
+    if (type(entry.data) is commands.Genesis) != (entry.index == 1):
+        raise FrameError(f"Entry {entry.index}: the genesis must be entry 1, and only that.")
+    if entry.kind is EntryKind.CONFIGURATION:
+        _check_configuration(entry.data)
+    return entry
 
 
 def check_snapshot(snapshot: Snapshot, *, after: Index, epoch: int) -> None:
-    """Rules 2 to 4.
+    """Check a snapshot from the network.
 
     Args:
         snapshot: a fully assembled snapshot.

@@ -12,14 +12,20 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Sequence
 from typing import Final, Protocol
+
+import msgspec
 
 from ftweb.app import Machine, Server, commands
 from ftweb.app.provenance import ProofVerifier
 from ftweb.app.rerun import GIVEN_UP, Finding, Rerun
 from ftweb.errors import FrameError
+from ftweb.protocol import frames
 from ftweb.raft import Entry, EntryKind, Node
+
+_log = logging.getLogger(__name__)
 
 OBJECTION: Final = "objection"
 """The kind of a ``raft`` frame that is not for the core (rule 4)."""
@@ -49,13 +55,13 @@ class Checker:
 
     Attributes:
         arbiter: settles disputes; None in a tab.
-        refused: the nodes whose entries this tab has refused (rule 4).
     """
 
     def __init__(self, server: Server, verifier: ProofVerifier) -> None:
         self._server = server
         self.arbiter: Arbiter | None = None
-        self.refused: set[str] = set()
+        self._refused: set[str] = set()
+        """The nodes whose entries this tab has refused."""
         self._verifier = verifier
         self._head: Rerun | None = None
         self._head_index = 0
@@ -63,7 +69,21 @@ class Checker:
     def begin_epoch(self) -> None:
         """Forget the previous epoch."""
         self._head = None
-        self.refused.clear()
+        self._refused.clear()
+
+    def dispute(self, sender: str, error: DisputeError) -> bool:
+        """Take note of a disagreement. True in a tab, which must object and stop following."""
+        if self.arbiter is not None:
+            self.arbiter.dispute(sender, error)
+            return False
+        _log.warning("Node %s lies, or a handler is not repeatable: %s.", sender, error)
+        self._refused.add(sender)
+        return True
+
+    def ignores(self, frame: frames.Raft) -> bool:
+        """Whether to keep a frame from the core. A refused node may still follow and vote."""
+        refused = frame.sender in self._refused and not frame.kind.endswith("_response")
+        return refused or frame.kind == OBJECTION
 
     def check_snapshot(self) -> None:
         """A snapshot cannot be checked. Tabs need one to join; a bridge never takes any.
@@ -76,7 +96,7 @@ class Checker:
         self._head = None
 
     def check_entries(self, entries: Sequence[Entry], node: Node, machine: Machine) -> None:
-        """Rule 1.
+        """Run the requests in these entries, and compare the results.
 
         Args:
             entries: about to enter the node's log, which has the one before them.
@@ -102,11 +122,19 @@ class Checker:
         self._head, self._head_index = head, entries[-1].index
 
     def _is_excused(self, finding: Finding) -> bool:
-        """Rule 3."""
+        """Whether the host gave the request up, and may be believed."""
         error = finding.command.error
         if finding.wrong or error is None or error.ftweb_code not in GIVEN_UP:
             return False
         return self.arbiter is None or self.arbiter.ordered(finding.command)
+
+
+def objection(refused: frames.Raft, own: str) -> frames.Raft:
+    """The answer to a frame from a node whose entries were refused."""
+    body = msgspec.Raw(b"{}")
+    return frames.Raft(
+        epoch=refused.epoch, sender=own, to=refused.sender, kind=OBJECTION, body=body
+    )
 
 
 def _run(head: Rerun, entry: Entry) -> Finding | None:

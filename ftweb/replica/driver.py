@@ -27,8 +27,7 @@ async def drive(replica: Replica) -> None:
 
 async def _consensus(replica: Replica) -> None:
     loop = asyncio.get_running_loop()
-    wake = asyncio.Event()
-    replica.wake = wake.set
+    wake = replica.wakeups.turn
     while not replica.status.failed:
         wake.clear()
         replica.turn()
@@ -46,12 +45,11 @@ async def _consensus(replica: Replica) -> None:
 
 
 async def _serve(replica: Replica) -> None:
-    work = asyncio.Event()
-    replica.work = work.set
+    work = replica.wakeups.requests
     served = 0
     while True:
         work.clear()
-        while await replica.serve_one():
+        while await replica.runner.serve_one():
             served += 1
             if served % REQUESTS_PER_TURN == 0:
                 await asyncio.sleep(0)  # synchronous handlers never yield by themselves

@@ -4,25 +4,15 @@
    added it to this history: it may begin another epoch later, so all replicas must know it before
    it gets entries.
 2. Leader only: log which bridges are present, which missing ones have returned, and which voters
-   have left earlier epochs (:mod:`ftweb.app.lineage`). The same news is logged once.
+   have left earlier epochs (:mod:`ftweb.app.lineage`). The same change is logged once.
 """
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-
+from ftweb.app import commands
 from ftweb.app.lineage import Lineage
 from ftweb.protocol import frames
 from ftweb.raft.types import DeviceId, NodeId, NodeKind, PeerInfo
-
-
-@dataclass(frozen=True, kw_only=True, slots=True)
-class BridgeChanges:
-    """The content of one ``bridges`` entry (rule 2)."""
-
-    joined: list[str] = field(default_factory=list)
-    heard: list[str] = field(default_factory=list)
-    left: list[frames.FinalPosition] = field(default_factory=list)
 
 
 class Neighbours:
@@ -33,11 +23,14 @@ class Neighbours:
         self._departures: list[frames.FinalPosition] = []
         self._bridges: dict[str, bool] = {}
         """The bridges in the directory, and whether they still replay."""
-        self._told: tuple[int, int, BridgeChanges] | None = None
+        self.laptops_time = 0
+        """From the last directory; 0 once the host has compared it."""
+        self._proposed: tuple[int, int, commands.Bridges] | None = None
 
     def directory(self, frame: frames.Directory, *, epoch: int) -> None:
         """Store a new directory. ``epoch`` is the replica's epoch."""
         self._nodes, self._departures = frame.nodes, frame.left
+        self.laptops_time = frame.clock or self.laptops_time
         if frame.epoch == epoch:  # otherwise its bridges belong to another epoch
             self._bridges = {info.bridge: info.replaying for info in frame.nodes if info.bridge}
 
@@ -55,22 +48,22 @@ class Neighbours:
         known = lineage.bridges
         return [_peer(info) for info in self._nodes if not info.bridge or info.bridge in known]
 
-    def news(self, lineage: Lineage, *, epoch: int, term: int) -> BridgeChanges | None:
-        """The news that the leader has yet to propose, if any."""
+    def changes(self, lineage: Lineage, *, epoch: int, term: int) -> commands.Bridges | None:
+        """The command that the leader has yet to propose, if any, without its time."""
         here = self._bridges
         if not here:
             return None
         joined = [bridge for bridge in here if bridge not in lineage.bridges]
         heard = [b for b, replaying in here.items() if b in lineage.unheard and not replaying]
-        left = [leaver for leaver in self._departures if lineage.wants(leaver)]
+        left = [one for one in self._departures if lineage.wants(one)]
         if not (joined or heard or left):
             return None  # the common case
-        news = BridgeChanges(joined=joined, heard=heard, left=left)
-        return None if (epoch, term, news) == self._told else news
+        command = commands.Bridges(joined=joined, heard=heard, left=left, at=0)
+        return None if (epoch, term, command) == self._proposed else command
 
-    def proposed(self, news: BridgeChanges, *, epoch: int, term: int) -> None:
-        """Remember this news, so that it is not proposed twice."""
-        self._told = (epoch, term, news)
+    def proposed(self, command: commands.Bridges, *, epoch: int, term: int) -> None:
+        """Remember this command, so that it is not proposed twice."""
+        self._proposed = (epoch, term, command)
 
 
 def _peer(info: frames.NodeInfo) -> PeerInfo:

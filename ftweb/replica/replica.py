@@ -1,10 +1,8 @@
-"""One replica: joins the consensus core, the state machine, storage and the app's handlers.
+"""One replica: joins the consensus core, the state machine and storage.
 
-The four parts know nothing of one another: :class:`ftweb.raft.Node`, :class:`ftweb.app.Machine`,
-:class:`ftweb.replica.storage.Storage` and, on a tab, :class:`ftweb.app.Host`. Frames go in through
-:meth:`Replica.receive` and come out through :meth:`Listener.send`, over any transport. A replica
-has no loop and no timer: :func:`ftweb.replica.driver.drive` gives it turns in real time, and a
-simulator in virtual time.
+Frames go in through :meth:`Replica.receive` and come out through its listener, over any transport.
+A replica has no loop and no timer: :func:`ftweb.replica.driver.drive` gives it turns in real time,
+and a simulator in virtual time.
 
 The promises depend on the order within a turn:
 
@@ -15,36 +13,30 @@ The promises depend on the order within a turn:
 3. Only then are its messages sent.
 4. Only then are committed entries applied, and the listener gets their effects: replies, messages,
    changes. Nothing is released before it is committed.
-
-The app's handlers run while this node leads, once its whole log is applied. They take one request
-at a time (:meth:`Replica.serve_one`). During a hand-over requests wait. With many bridges they
-run in rounds, so that requests share their messages (ROUND_MS_PER_BRIDGE).
 """
 
 from __future__ import annotations
 
 import logging
 import math
-from collections import deque
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
-from typing import Any, Protocol
+from collections.abc import Iterator, Sequence
 
 import msgspec
 
-from ftweb.app import Effect, Host, Machine, Server, commands, trust
+from ftweb.app import Machine, Server
 from ftweb.app.lineage import Replayable
-from ftweb.errors import FrameError, FtwebError, NotLeaderError
-from ftweb.limits import CONNECTIONS, FEW_BRIDGES, LEFT_EPOCHS, ROUND_MS_PER_BRIDGE
+from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
 from ftweb.raft import Node, Settings
 from ftweb.raft.messages import AppendEntries
-from ftweb.raft.types import Entry, EntryKind, NodeId, Record, Role, Snapshot
+from ftweb.raft.types import Entry, EntryKind, NodeId, Role, Snapshot
 from ftweb.replica import admission
-from ftweb.replica.checker import OBJECTION, Checker, DisputeError
+from ftweb.replica.checker import OBJECTION, Checker, DisputeError, objection
+from ftweb.replica.interface import Clock, Listener, NodeStatus, Wakeups
 from ftweb.replica.neighbours import Neighbours
-from ftweb.replica.retained_log import Branch, RetainedLog, branch, hand_in
+from ftweb.replica.retained_log import RetainedLog, branch, hand_in
+from ftweb.replica.runner import RequestRunner, has_applied_own_term
 from ftweb.replica.storage import Saved, Storage
 
 _log = logging.getLogger(__name__)
@@ -53,85 +45,20 @@ COMPACT_ENTRIES = 1_000
 """Take a snapshot after this many applied entries. A late learner replays at most these; a snapshot
 of a class of 500 (100 kB) takes about a millisecond."""
 
-WAITING_REQUESTS = 4 * CONNECTIONS
-"""Length of the request queue, or one per session if that is more. Further requests are dropped,
-and their clients retry."""
-
-
-class NodeStatus(Record, frozen=True, kw_only=True):
-    """A node's view of itself and its cluster."""
-
-    node_id: NodeId
-    role: Role
-    epoch: int
-    term: int
-    leader_id: NodeId | None
-    voters: tuple[NodeId, ...]
-    successors: tuple[NodeId, ...]
-    hosting: bool
-    """The app's handlers run here, now."""
-    quorum: bool
-    """A leader is known and, as far as this node can tell, heard by a quorum."""
-    failed: bool = False
-    """The replica could not be saved and has stopped."""
-
-    @property
-    def members(self) -> tuple[NodeId, ...]:
-        """Voters, then successors. May contain duplicates."""
-        return (*self.voters, *self.successors)
-
-
-class Listener(Protocol):
-    """Receives a replica's output. Called in order during its turns, and must not block."""
-
-    def send(self, frame: frames.Frame) -> None:
-        """Send a frame to another node. Must not raise."""
-
-    def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        """Release the effects of an applied entry. Called exactly once per index."""
-
-    def restored(self) -> None:
-        """The state machine was replaced as a whole, by a snapshot or a new epoch."""
-
-    def status(self, status: NodeStatus) -> None:
-        """The node's view changed."""
-
-    def refused(self, sender: str, error: FrameError) -> None:
-        """A node sent something that no honest node would. A relay should disconnect it."""
-        _log.warning("Refused a message of node %s: %s", sender, error)
-
-
-@dataclass(frozen=True, kw_only=True, slots=True)
-class Clock:
-    """Time and randomness, injected so that a simulator can replace them.
-
-    Attributes:
-        monotonic: milliseconds that never go back.
-        wall: milliseconds since 1970.
-        jitter: uniformly distributed in [0, 1).
-    """
-
-    monotonic: Callable[[], float]
-    wall: Callable[[], float]
-    jitter: Callable[[], float]
-
 
 class Replica:
-    """Set :attr:`listener` before the first turn.
+    """Its listener hears nothing before the first turn.
 
     Args:
         node_id: minted for this replica, never used before.
         storage: the replica resumes from it. If it is empty, the replica joins the first epoch that
             contacts it.
-        clock: see :class:`Clock`.
         server: the app, where its handlers may run; None on a bridge.
         checker: for active replication on a bridge. A tab gets one from its ``server``.
         settings: the core's timing and sizes.
-        new_machine: makes an empty state machine; a simulator passes one with small limits.
+        machine: an empty state machine; a simulator passes one with small limits.
         compact_entries: take a snapshot after this many applied entries.
     """
-
-    listener: Listener
 
     def __init__(
         self,
@@ -139,53 +66,39 @@ class Replica:
         node_id: NodeId,
         storage: Storage,
         clock: Clock,
+        listener: Listener,
+        wakeups: Wakeups | None = None,
         server: Server | None = None,
         checker: Checker | None = None,
         settings: Settings | None = None,
-        new_machine: Callable[[], Machine] = Machine,
+        machine: Machine | None = None,
         compact_entries: int = COMPACT_ENTRIES,
     ) -> None:
         self.node_id = node_id
-        self._new_machine = new_machine
-        self._compact_entries = compact_entries
-        self.machine = new_machine()
-        self._storage = storage
         self.clock = clock
-        self._server = server
+        self.listener = listener
+        self.wakeups = wakeups or Wakeups()
+        self.machine = machine or Machine()
+        self.runner = RequestRunner(server, clock, listener, self.wakeups)
+        self.retained = RetainedLog()
         if checker is None and server is not None and server.replication == "active":
             checker = Checker(server, Unverified())
         self.checker = checker
+        self._storage = storage
         self._settings = settings or Settings()
+        self._compact_entries = compact_entries
         self._inbox: list[frames.Frame] = []
-        self._requests: deque[frames.Forward] = deque()
-        self._round_at = -math.inf
-        self._round_due = math.inf
-        self.wake: Callable[[], None] = lambda: None
-        """Called when :meth:`turn` is needed."""
-        self.work: Callable[[], None] = lambda: None
-        """Called when :meth:`serve_one` may have something to do."""
-        self.on_begin: Callable[[frames.Forward], None] | None = None
-        self.on_end: Callable[[], None] | None = None
-        """Called around each handler run, so that a watchdog can end it."""
-        self._host: Host | None = None
-        self._computed: dict[str, Any] | None = None
-        """The command of a request whose handler has run, while a hand-over holds it up."""
-        self._failed = self._paused = False
-        self._compacted = 0
+        self._failed = self._transferring = False
         self._neighbours = Neighbours()
-        self._laptops_time = 0
-        """From the last directory; 0 once the host has compared it."""
-        self.left: list[frames.FinalPosition] = []
-        """Where this node left its earlier epochs, oldest first."""
-        self._retained = RetainedLog()
         self._reset(storage.load() or Saved(epoch=0))
         self._view: tuple[object, ...] = ()
-        self._status = self._current_status()
+        self.status = self._current_status()
+        """The node's view as last told to the listener."""
 
     def _reset(self, saved: Saved) -> None:
         """Reset the node and the state machine to the saved data."""
         self.epoch = saved.epoch
-        self.machine = self._new_machine()
+        self.machine = self.machine.empty()
         self._neighbours.begin_epoch()
         self._compacted = 0
         self.node = Node(
@@ -205,34 +118,12 @@ class Replica:
             self.machine.restore(saved.snapshot.data)
             self._compacted = saved.snapshot.last_index
 
-    def take_up(self, server: Server) -> None:
-        """Run another version of the app from the next request on."""
-        self._server = server
-        if self._host is not None:
-            self._host.take_up(server)
-
-    @property
-    def status(self) -> NodeStatus:
-        """The node's view as last told to the listener."""
-        return self._status
-
-    @property
-    def helpers(self) -> trust.Helpers:
-        """The helpers as of the end of the log, including entries not yet applied."""
-        helpers = self.machine.helpers
-        for entry in self.node.entries_after(self.node.applied_index):
-            if entry.kind is EntryKind.COMMAND and trust.read(entry.data.get("request")):
-                command = commands.parse(entry.data)
-                assert isinstance(command, commands.Request)
-                helpers = trust.after(helpers, command)
-        return helpers
-
     # --- input ----------------------------------------------------------------------------
 
     def receive(self, frame: frames.Frame) -> None:
         """Queue a frame for the next turn. Never blocks."""
         self._inbox.append(frame)
-        self.wake()
+        self.wakeups.need_turn()
 
     def hand_over(self) -> None:
         """Start handing over to the next successor, if this node leads. Requests wait."""
@@ -240,17 +131,17 @@ class Replica:
         for successor in self.node.configuration.successors:
             if successor != self.node_id and self.node.transfer_leadership(successor, now):
                 break
-        self.wake()
+        self.wakeups.need_turn()
 
     def rename(self, node_id: NodeId) -> None:
         """Carry on as a new node with the same log, since the old one has resigned."""
-        self._stop_hosting()
+        self.runner.stop()
         self._inbox.clear()
         self.node_id = node_id
         self.node.rename(node_id, self.clock.monotonic())
         self._view = ()
         self._tell_status()
-        self.wake()
+        self.wakeups.need_turn()
 
     def begin(
         self, beginning: Saved, *, node_id: NodeId | None = None, retain: bool = False
@@ -267,16 +158,14 @@ class Replica:
             StorageError: saving failed, and the replica stays in the old epoch.
         """
         self._storage.save(beginning)
-        self._stop_hosting()
-        self._note_left()
-        self._retained.left(self.epoch if retain else 0, self.node.entries_after(0), self._branch())
+        self._leave_epoch(retain=retain)
         self._inbox.clear()  # leftover frames could pull us back into the old epoch
         self.node_id = node_id or self.node_id
         self._reset(beginning)
-        self._status = self._current_status()
+        self.status = self._current_status()
         self.listener.restored()
-        self.listener.status(self._status)
-        self.wake()
+        self.listener.status(self.status)
+        self.wakeups.need_turn()
 
     def stop(self) -> None:
         """Stop for good after a local failure."""
@@ -286,23 +175,21 @@ class Replica:
     def end(self) -> Iterator[frames.Recalled]:
         """Stop for good because the epoch was replaced. Yields the requests to hand in."""
         self._fail()
-        yield from hand_in(self.position(), self._branch())
+        unapplied = self.node.entries_after(self.node.applied_index)
+        yield from hand_in(self.position(), branch(self.machine.lineage, unapplied))
 
     def _fail(self) -> None:
         self._failed = True
-        self._stop_hosting()
+        self.runner.stop()
 
     def compacted_requests(self, after: int) -> list[Replayable]:
         """The requests after an index that are in the snapshot, and so not in the saved log."""
         log = self.node.entries_after(0)
-        return self._retained.requests(log, after=after, upto=self._compacted)
-
-    def _branch(self) -> Branch:
-        return branch(self.machine.lineage, self.node.entries_after(self.node.applied_index))
+        return self.retained.requests(log, after=after, upto=self._compacted)
 
     def next_deadline(self) -> float:
         """When the next turn is due if no frame arrives, in monotonic milliseconds."""
-        return math.inf if self._failed else min(self.node.next_deadline(), self._round_due)
+        return math.inf if self._failed else min(self.node.next_deadline(), self.runner.round_due)
 
     # --- consensus ------------------------------------------------------------------------
 
@@ -317,18 +204,16 @@ class Replica:
             now = self.clock.monotonic()
             if now >= self.node.next_deadline():
                 self.node.tick(now)
-            if now >= self._round_due:
-                self._round_at, self._round_due = now, math.inf
-                self.work()
+            self.runner.tick(now)
             self._drain()
-            if self._consider_clock() | self._consider_bridges():
+            if self._propose_clock() | self._propose_bridges():
                 self._drain()
         except FtwebError as error:
             self._fail()
             _log.error("This replica has stopped (%s): %s", error.code, error)
-        if self.node.transferring != self._paused:
-            self._paused = self.node.transferring
-            self.work()
+        if self.node.transferring != self._transferring:
+            self._transferring = self.node.transferring
+            self.wakeups.need_serving()
         self._tell_status()
 
     def _take(self, frame: frames.Frame) -> None:
@@ -336,63 +221,53 @@ class Replica:
             case frames.Raft():
                 self._take_message(frame)
             case frames.Forward():
-                self._take_request(frame)
+                sessions, bridges = len(self.machine.sessions), self._neighbours.bridges
+                self.runner.add(frame, sessions=sessions, bridges=bridges)
             case frames.Directory():
                 self._neighbours.directory(frame, epoch=self.epoch)
-                self._laptops_time = frame.clock or self._laptops_time
                 self._tell_peers()
             case frames.Enter():
                 if 0 < self.epoch < frame.epoch:
                     self._enter_epoch(frame.epoch)
             case frames.Recall():
-                for piece in self._retained.answer(frame):
+                for piece in self.retained.answer(frame):
                     self.listener.send(piece)
             case frames.Lost():
                 self.node.lost(NodeId(frame.node_id), self.clock.monotonic())
             case _:
                 _log.warning("A %s frame is not for a node; dropped.", type(frame).__name__)
 
-    def _take_request(self, forward: frames.Forward) -> None:
-        if len(self._requests) >= max(WAITING_REQUESTS, len(self.machine.sessions)):
-            return
-        self._requests.append(forward)
-        if (bridges := self._neighbours.bridges) > FEW_BRIDGES:
-            self._round_due = self._round_at + bridges * ROUND_MS_PER_BRIDGE
-        else:
-            self.work()
-
     def _tell_peers(self) -> None:
         self.node.peers(self._neighbours.peers(self.machine.lineage), self.clock.monotonic())
 
-    def _consider_clock(self) -> bool:
+    def _propose_clock(self) -> bool:
         """Host only: correct the shared clock by the laptop's. True if it proposed an entry."""
+        neighbours, host = self._neighbours, self.runner.idle_host
         if self.node.role is not Role.LEADER or self.checker is not None:
-            self._laptops_time = 0  # it would be out of date when this node leads
-        busy = self._computed is not None or self.node.transferring
-        if not self._laptops_time or self._host is None or busy:
+            neighbours.laptops_time = 0  # it would be out of date when this node leads
+        if not neighbours.laptops_time or host is None:
             return False
-        command, self._laptops_time = self._host.correct_clock(self._laptops_time), 0
+        command, neighbours.laptops_time = host.correct_clock(neighbours.laptops_time), 0
         if command is not None:
             self.node.propose(command, self.clock.monotonic())
         return command is not None
 
-    def _consider_bridges(self) -> bool:
+    def _propose_bridges(self) -> bool:
         """Leader only: log which bridges are present. True if it proposed an entry."""
         node = self.node
         if node.role is not Role.LEADER:
             return False
-        news = self._neighbours.news(self.machine.lineage, epoch=self.epoch, term=node.term)
-        if news is None or node.transferring or not self._has_applied_own_term():
+        changes = self._neighbours.changes(self.machine.lineage, epoch=self.epoch, term=node.term)
+        if changes is None or node.transferring or not has_applied_own_term(node):
             return False
-        joined, heard, left = news.joined, news.heard, news.left
-        if self._host is not None and self._computed is None:
-            command = self._host.bridges(joined=joined, heard=heard, left=left)
-        elif self._server is None:
+        if (host := self.runner.idle_host) is not None:
+            command = host.stamp(changes)
+        elif self.runner.server is None:
             at = max(int(self.clock.wall()), self.machine.clock)
-            command = commands.bridges(joined=joined, heard=heard, left=left, at=at)
+            command = msgspec.structs.replace(changes, at=at)
         else:
             return False
-        self._neighbours.proposed(news, epoch=self.epoch, term=node.term)
+        self._neighbours.proposed(changes, epoch=self.epoch, term=node.term)
         node.propose(command, self.clock.monotonic())
         return True
 
@@ -401,19 +276,28 @@ class Replica:
             if frame.epoch < self.epoch:
                 return  # from a history that has been replaced
             self._enter_epoch(frame.epoch)
-        if self.checker is not None and self._is_ignored(frame, self.checker):
+        if self.checker is not None and self.checker.ignores(frame):
+            if frame.kind != OBJECTION:  # the first objection may not have reached a bridge
+                self.listener.send(objection(frame, self.node_id))
             return
         try:
             message = codec.decode_message(frame)
-            if type(message) is AppendEntries:
-                admission.check_entries(message.entries)
+            if type(message) is AppendEntries and message.entries:
+                entries = admission.read_entries(message.entries)
+                message = msgspec.structs.replace(message, entries=entries)
             self.node.step(message, self.clock.monotonic())
         except DisputeError as error:
-            self._dispute(frame.sender, error)
+            if self.checker is not None and self.checker.dispute(frame.sender, error):
+                self.listener.send(objection(frame, self.node_id))
+                self.node.lost(NodeId(frame.sender), self.clock.monotonic())
         except FrameError as error:
             self.listener.refused(frame.sender, error)
         if self.checker is not None and frame.kind == "install_snapshot":
             self._drain()  # the next entries are checked against it
+
+    def _check_entries(self, entries: Sequence[Entry]) -> None:
+        assert self.checker is not None
+        self.checker.check_entries(entries, self.node, self.machine)
 
     def _check_snapshot(self, snapshot: Snapshot) -> None:
         if self.checker is not None:
@@ -422,17 +306,14 @@ class Replica:
 
     def _enter_epoch(self, epoch: int) -> None:
         """Join a newer epoch with an empty log. The old entries are retained for recall."""
-        self._stop_hosting()
-        self._note_left()
-        self._retained.left(self.epoch, self.node.entries_after(0), self._branch())
+        self._leave_epoch(retain=True)
         self._storage.save(Saved(epoch=epoch))
         self._reset(Saved(epoch=epoch))
         self.listener.restored()
 
-    def _note_left(self) -> None:
-        """Record where this node leaves its epoch for good."""
-        if self.epoch:
-            self.left = [*self.left, self.position()][-LEFT_EPOCHS:]
+    def _leave_epoch(self, *, retain: bool) -> None:
+        self.runner.stop()
+        self.retained.leave(self.position(), self.node, self.machine.lineage, retain=retain)
 
     def position(self) -> frames.FinalPosition:
         """Where this node would leave its epoch now."""
@@ -455,14 +336,14 @@ class Replica:
             for message in ready.messages:
                 self.listener.send(codec.encode_message(message, epoch=self.epoch))
             if snapshot is not None:
-                self._stop_hosting()
+                self.runner.stop()
                 self.machine.restore(snapshot.data)
                 self._compacted = snapshot.last_index
                 self._tell_peers()
                 self.listener.restored()
             for entry in ready.committed:
                 self._apply(entry)
-            self._consider_hosting()
+            self.runner.review(self.node, self.machine, self.epoch)
         self._consider_compacting()
 
     def _apply(self, entry: Entry) -> None:
@@ -472,11 +353,10 @@ class Replica:
         effects = self.machine.apply(entry.index, entry.data)
         if len(self.machine.lineage.bridges) != bridges:
             self._tell_peers()
-        if self._host is not None:
-            self._host.applied(entry.index, entry.data)
+        self.runner.applied(entry)
         self.listener.applied(entry.index, effects)
-        if self._server is not None:
-            self._server.applied()
+        if self.runner.server is not None:
+            self.runner.server.applied()
 
     def _consider_compacting(self) -> None:
         if self.node.applied_index - self._compacted < self._compact_entries:
@@ -485,105 +365,7 @@ class Replica:
         before = self.node.entries_after(0)
         self._storage.compact(self.node.compact(self._compacted, self.machine.snapshot()))
         kept = len(self.node.entries_after(0))
-        self._retained.compacted(before[: len(before) - kept])
-
-    # --- active replication ---------------------------------------------------------------
-
-    def _check_entries(self, entries: Sequence[Entry]) -> None:
-        assert self.checker is not None
-        self.checker.check_entries(entries, self.node, self.machine)
-
-    def _dispute(self, sender: str, error: DisputeError) -> None:
-        assert self.checker is not None
-        if self.checker.arbiter is not None:
-            self.checker.arbiter.dispute(sender, error)
-            return
-        _log.warning("Node %s lies, or a handler is not repeatable: %s.", sender, error)
-        self.checker.refused.add(sender)
-        self._object(sender)
-        self.node.lost(NodeId(sender), self.clock.monotonic())
-
-    def _is_ignored(self, frame: frames.Raft, checker: Checker) -> bool:
-        """A refused node may still follow and vote."""
-        if frame.kind == OBJECTION:
-            return True
-        if frame.sender not in checker.refused or frame.kind.endswith("_response"):
-            return False
-        self._object(frame.sender)  # the first objection may not have reached a bridge
-        return True
-
-    def _object(self, to: str) -> None:
-        body = msgspec.Raw(b"{}")
-        self.listener.send(
-            frames.Raft(epoch=self.epoch, sender=self.node_id, to=to, kind=OBJECTION, body=body)
-        )
-
-    # --- hosting --------------------------------------------------------------------------
-
-    def _consider_hosting(self) -> None:
-        """Start hosting once an entry of our own term is applied, so nothing older is pending."""
-        if self._server is None:
-            return
-        if self.node.role is not Role.LEADER:
-            self._stop_hosting()
-        elif self._host is None and self._has_applied_own_term():
-            self._host = Host(
-                self._server,
-                self.machine,
-                clock=self.clock.wall,
-                chance=self.clock.jitter,
-                on_begin=self.on_begin,
-                on_end=self.on_end,
-            )
-            self.work()
-
-    def _has_applied_own_term(self) -> bool:
-        start = self.node.term_start
-        return start is not None and self.node.applied_index >= start
-
-    def _stop_hosting(self) -> None:
-        self._host = None
-        self._computed = None
-        self._requests.clear()
-        self.work()
-
-    @property
-    def can_serve(self) -> bool:
-        """Whether :meth:`serve_one` would find something to do."""
-        if self._host is None or self.node.transferring:
-            return False
-        return self._computed is not None or bool(self._requests)
-
-    async def serve_one(self) -> bool:
-        """Handle the next queued request. Calls must not overlap.
-
-        Suspends only where an asynchronous handler does.
-
-        Returns:
-            False if there is nothing to serve now: ``work`` is called when that may change.
-        """
-        host = self._host
-        if host is None or not self.can_serve:
-            return False
-        if self._computed is None:
-            forward = self._requests.popleft()
-            if (forward.epoch, forward.term) != (self.epoch, self.node.term):
-                return True  # meant for another host; its client will retry
-            command = await host.handle(forward)
-            if self._host is not host:
-                return True  # no longer the host, so discard the result
-            if (waited := host.next(forward)) is not None:
-                self._requests.appendleft(waited)
-            self._computed = command
-            if command is None or self.node.transferring:
-                return True
-        command, self._computed = self._computed, None
-        try:
-            self.node.propose(command, self.clock.monotonic())
-        except NotLeaderError:
-            self._stop_hosting()
-        self.wake()
-        return True
+        self.retained.compacted(before[: len(before) - kept])
 
     # --- status ---------------------------------------------------------------------------
 
@@ -597,7 +379,7 @@ class Replica:
             leader_id=node.leader_id,
             voters=node.configuration.voters,
             successors=node.configuration.successors,
-            hosting=self._host is not None,
+            hosting=self.runner.hosting,
             quorum=node.quorum_active and not self._failed,
             failed=self._failed,
         )
@@ -610,13 +392,13 @@ class Replica:
             node.leader_id,
             node.configuration,
             node.quorum_active,
-            self._host is None,
+            self.runner.hosting,
             self.epoch,
             self._failed,
         )
         if view == self._view:
             return  # the common case
         self._view = view
-        if (status := self._current_status()) != self._status:
-            self._status = status
+        if (status := self._current_status()) != self.status:
+            self.status = status
             self.listener.status(status)

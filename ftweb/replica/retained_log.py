@@ -22,9 +22,15 @@ import msgspec
 
 from ftweb.app import commands
 from ftweb.app.lineage import Lineage, Replayable
-from ftweb.limits import JOURNAL_CHARS, JOURNAL_REQUESTS, RECALL_CHARS, REMEMBERED_CHARS
+from ftweb.limits import (
+    JOURNAL_CHARS,
+    JOURNAL_REQUESTS,
+    LEFT_EPOCHS,
+    RECALL_CHARS,
+    REMEMBERED_CHARS,
+)
 from ftweb.protocol import frames
-from ftweb.raft import Entry, EntryKind
+from ftweb.raft import Entry, EntryKind, Node
 
 type Branch = tuple[list[Replayable], bool]
 """A branch's requests, and whether the list is complete."""
@@ -42,7 +48,18 @@ class RetainedLog:
         """Compressed batches with their sizes as JSON. They are rarely read, and as objects they
         would make every replica grow by some 25 MB during a lesson."""
         self._chars = 0
+        self.positions: list[frames.FinalPosition] = []
+        """Where the node left its earlier epochs, oldest first."""
         self._past: tuple[int, Sequence[Entry], Branch] = (0, (), NO_BRANCH)
+
+    def leave(
+        self, position: frames.FinalPosition, node: Node, lineage: Lineage, *, retain: bool
+    ) -> None:
+        """Record where a node leaves its epoch for good, and perhaps ``retain`` its log."""
+        if position.epoch:
+            self.positions = [*self.positions, position][-LEFT_EPOCHS:]
+        own = branch(lineage, node.entries_after(node.applied_index))
+        self.left(position.epoch if retain else 0, node.entries_after(0), own)
 
     def compacted(self, entries: Iterable[Entry]) -> None:
         """Retain the entries that were just compacted, which follow the earlier ones."""

@@ -37,7 +37,8 @@ from ftweb.rejoin import tab_epochs
 from ftweb.rejoin.genesis import build_epoch
 from ftweb.rejoin.life import summary_of
 from ftweb.replica.driver import drive
-from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
+from ftweb.replica.interface import Clock, Listener, NodeStatus
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage, Saved
 from ftweb.tab import messages
 from ftweb.tab.relay import SETTLE_SECONDS, TabRelay
@@ -124,7 +125,9 @@ class TabNode(Listener):
         self._relay: TabRelay | None = None
         self._settling: asyncio.TimerHandle | None = None
         storage = MemoryStorage()
-        self._replica = make_replica(node_id=node_id, storage=storage, clock=clock, server=server)
+        self._replica = make_replica(
+            node_id=node_id, storage=storage, clock=clock, listener=self, server=server
+        )
         self._epochs: tab_epochs.TabEpochs | None = None
         if server.on_quorum_loss == "continue":
             self._epochs = tab_epochs.TabEpochs(
@@ -135,8 +138,6 @@ class TabNode(Listener):
                 build=make_epoch,
             )
         self._linked = True
-        self._replica.on_begin, self._replica.on_end = self._begin, self._end
-        self._replica.listener = self
         self._directory = MergedDirectory(self._replica.receive)
         self._position = (0, 0, 0)
         self._task: asyncio.Task[None] | None = None
@@ -262,16 +263,16 @@ class TabNode(Listener):
         if self._loading is not None:
             self._loading.cancel()
         if self._load is not None:
-            self._loading = self._loop.create_task(self._take_up(bundle, self._load))
+            self._loading = self._loop.create_task(self._reload_app(bundle, self._load))
 
-    async def _take_up(self, bundle: str, load: Callable[[str], Awaitable[Server]]) -> None:
+    async def _reload_app(self, bundle: str, load: Callable[[str], Awaitable[Server]]) -> None:
         try:
             if bundle != self._bundle:
                 self._bundle = ""  # until loading has succeeded
                 server = await load(bundle)
                 if self._port is not None and server.web is not None:
                     await self._service.reload_app(server)
-                self._replica.take_up(server)
+                self._replica.runner.reload_app(server)
                 self._server, self._bundle = server, bundle
         except Exception as error:  # the waiting requests must be answered in any case
             _log.error("The new app does not run in this tab, so the old one stays: %s", error)
@@ -358,7 +359,7 @@ class TabNode(Listener):
                 successors=list(status.successors),
                 hosting=status.hosting,
                 quorum=status.quorum,
-                left=self._replica.left,
+                left=self._replica.retained.positions,
                 history=history,
             )
         )
@@ -377,7 +378,7 @@ class TabNode(Listener):
                 self._tell(messages.Position(left=replica.position()))
         self._tell(messages.FrameOut(text=codec.encode(frame)))
 
-    def _begin(self, forward: frames.Forward) -> None:
+    def handler_begins(self, forward: frames.Forward) -> None:
         self._tell(
             messages.HandlerBegan(
                 client_id=forward.source.client_id,
@@ -386,5 +387,5 @@ class TabNode(Listener):
             )
         )
 
-    def _end(self) -> None:
+    def handler_ended(self) -> None:
         self._tell(messages.HandlerEnded())

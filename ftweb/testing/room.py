@@ -149,7 +149,7 @@ class Room:
     def commit(self, request: Forward) -> Effect:
         """Run a request, commit its effects and return its answer. Used by :class:`Page`."""
         with mock.patch("time.time", return_value=self.time):
-            handled = asyncio.run_coroutine_threadsafe(self._host.handle(request), self._loop)
+            handled = asyncio.run_coroutine_threadsafe(self._host.run(request), self._loop)
             command = handled.result()
         assert command is not None, "a new request always has a command"
         index = self._machine.applied_index + 1

@@ -23,10 +23,10 @@ def test_commands_survive_the_round_trip() -> None:
         "kind": "genesis", "guid": "g", "name": "n", "bundle": "b", "state": {"a": [1]}, "at": 5
     }  # fmt: skip
     assert isinstance(commands.parse(genesis), commands.Genesis)
-    opened = commands.open_session(client_id="ada", at=6)
+    opened = commands.Open(client_id="ada", at=6)
     assert opened == {"kind": "open", "client_id": "ada", "at": 6}
     assert commands.parse(opened) == commands.Open(client_id="ada", at=6)
-    request = commands.request(
+    request = commands.Request(
         **REQUEST,
         at=7,
         request={"q": 1},
@@ -43,7 +43,7 @@ def test_commands_survive_the_round_trip() -> None:
 
 def test_errors_and_empty_replies_survive() -> None:
     error = Failure(code="x", message="y")
-    read = commands.parse(commands.request(**REQUEST, at=1, error=error))
+    read = commands.parse(commands.Request(**REQUEST, at=1, error=error))
     assert isinstance(read, commands.Request)
     assert (read.reply, read.error) == (None, error)
 
@@ -78,9 +78,9 @@ def test_malformed_commands_are_refused(data: Any) -> None:
 
 def test_a_command_fits_in_a_frame() -> None:
     big = "x" * (COMMAND_BYTES - 300)
-    command = commands.request(**REQUEST, at=1, reply=big)
+    command = commands.Request(**REQUEST, at=1, reply=big)
     with pytest.raises(LimitError):
-        commands.request(**REQUEST, at=1, reply=big + "x" * 300)
+        commands.Request(**REQUEST, at=1, reply=big + "x" * 300)
     with pytest.raises(LimitError):
         commands.genesis(guid="g", name="n", bundle="b", state="x" * COMMAND_BYTES, at=1)
     entry = Entry(index=2**50, term=2**50, kind=EntryKind.COMMAND, data=command)

@@ -62,7 +62,7 @@ class Branch(Rig):
 
     def join(self, *bridges: str) -> None:
         """Record bridges in the log."""
-        self.waiting.append(self.host.bridges(joined=bridges, heard=[]))
+        self.waiting.append(self.host.stamp(commands.Bridges(joined=bridges, heard=[], at=0)))
         self.commit()
 
     async def replay(self, item: Replayable) -> None:
@@ -104,10 +104,10 @@ async def test_a_fork_is_provisional_until_all_other_bridges_are_heard_from() ->
     assert (lineage.unheard, lineage.since, lineage.provisional) == (["b1"], ROOT, True)
     await fork.ask("ada", session_of(fork, "ada"), 1, {"id": "one"})
     assert [item.serial for item in lineage.journal] == [1]
-    fork.waiting.append(fork.host.bridges(joined=["b3"], heard=["b3"]))
+    fork.waiting.append(fork.host.stamp(commands.Bridges(joined=["b3"], heard=["b3"], at=0)))
     fork.commit()
     assert lineage.provisional, "one of them is still unheard"
-    fork.waiting.append(fork.host.bridges(joined=[], heard=["b1"]))
+    fork.waiting.append(fork.host.stamp(commands.Bridges(joined=[], heard=["b1"], at=0)))
     fork.commit()
     assert (lineage.provisional, lineage.since, lineage.journal) == (False, 0, [])
     assert lineage.bridges == ["b1", "b2", "b3"]
@@ -259,7 +259,7 @@ def test_a_full_journal_makes_the_epoch_firm() -> None:
     request: dict[str, Any] = {"client_id": "ada", "session": 1, "acknowledged": 0, "at": START}
     for serial in (1, 2, 3):
         assert lineage.provisional
-        command = commands.parse(commands.request(serial=serial, **request))
+        command = commands.parse(commands.Request(serial=serial, **request))
         assert isinstance(command, commands.Request)
         lineage.record(command)
     assert (lineage.provisional, lineage.since, lineage.journal) == (False, 0, [])

@@ -24,7 +24,7 @@ def begun(state: Any = None, **limits: Any) -> Machine:
 
 def request(client: str, session: int, serial: int, *, at: int = START, **fields: Any) -> Any:
     fields.setdefault("acknowledged", 0)
-    return commands.request(client_id=client, session=session, serial=serial, at=at, **fields)
+    return commands.Request(client_id=client, session=session, serial=serial, at=at, **fields)
 
 
 def test_genesis_says_which_app_this_is() -> None:
@@ -41,7 +41,7 @@ def test_genesis_says_which_app_this_is() -> None:
 
 def test_a_request_releases_change_messages_and_reply_in_this_order() -> None:
     machine = begun({"n": 1})
-    assert machine.apply(2, commands.open_session(client_id="ada", at=START)) == [
+    assert machine.apply(2, commands.Open(client_id="ada", at=START)) == [
         SessionOpened(client_id="ada", session=2)
     ]
     change = [{"op": "replace", "path": "/n", "value": 2}]
@@ -61,7 +61,7 @@ def test_a_request_releases_change_messages_and_reply_in_this_order() -> None:
 
 def test_the_same_request_twice_in_the_log_takes_effect_once() -> None:
     machine = begun({"list": []})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     for index, reply in ((3, "first"), (4, "second")):
         effects = machine.apply(
             index,
@@ -79,7 +79,7 @@ def test_the_same_request_twice_in_the_log_takes_effect_once() -> None:
 
 def test_requests_without_a_session_change_nothing() -> None:
     machine = begun({"n": 1})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     change = [{"op": "replace", "path": "/n", "value": 2}]
     for client, session in (("bo", 2), ("ada", 1), ("ada", 3)):
         effects = machine.apply(
@@ -91,7 +91,7 @@ def test_requests_without_a_session_change_nothing() -> None:
 
 def test_a_session_can_expire_at_the_entry_that_uses_it() -> None:
     machine = begun({"n": 1}, seconds=10)
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     change = [{"op": "replace", "path": "/n", "value": 2}]
     effects = machine.apply(3, request("ada", 2, 1, change=change, at=START + 10_001))
     assert effects == [Replied(client_id="ada", session=2, serial=1, error=EXPIRED)]
@@ -100,7 +100,7 @@ def test_a_session_can_expire_at_the_entry_that_uses_it() -> None:
 
 def test_errors_are_replies_and_are_kept() -> None:
     machine = begun({})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     error = Failure(code="poll_closed", message="Too late.")
     replied = Replied(client_id="ada", session=2, serial=1, error=error)
     assert machine.apply(3, request("ada", 2, 1, error=error)) == [replied]
@@ -109,7 +109,7 @@ def test_errors_are_replies_and_are_kept() -> None:
 
 def test_reply_for_says_only_what_is_certain() -> None:
     machine = begun({}, most=2)
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     assert machine.session_of("ada") == SessionOpened(client_id="ada", session=2)
     assert machine.session_of("bo") is None
     assert machine.reply_for("ada", 2, 1) is None
@@ -121,7 +121,7 @@ def test_reply_for_says_only_what_is_certain() -> None:
     assert two is not None
     assert (one.error, two.payload) == (ACKNOWLEDGED, 2)
     for index, client in ((5, "bo"), (6, "cy")):
-        machine.apply(index, commands.open_session(client_id=client, at=START))
+        machine.apply(index, commands.Open(client_id=client, at=START))
     gone = machine.reply_for("ada", 2, 2)
     assert gone is not None
     assert gone.error == EXPIRED
@@ -138,7 +138,7 @@ def test_reply_for_says_only_what_is_certain() -> None:
 )
 def test_a_defective_command_raises_and_changes_nothing(data: Any) -> None:
     machine = begun({"n": 1})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     before = machine.snapshot()
     with pytest.raises(FrameError):
         machine.apply(3, data)
@@ -154,7 +154,7 @@ def test_a_defective_command_raises_and_changes_nothing(data: Any) -> None:
 )
 def test_a_change_that_does_not_apply_gets_an_error_and_changes_nothing(change: Any) -> None:
     machine = begun({"n": 1})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     outbox = [commands.Outgoing(to=None, payload="never")]
     effects = machine.apply(3, request("ada", 2, 1, change=change, outbox=outbox, reply="yes"))
     (answer,) = effects
@@ -164,7 +164,7 @@ def test_a_change_that_does_not_apply_gets_an_error_and_changes_nothing(change: 
 
 
 def test_entries_are_applied_once_and_only_after_the_genesis() -> None:
-    opening = commands.open_session(client_id="ada", at=START)
+    opening = commands.Open(client_id="ada", at=START)
     with pytest.raises(FrameError, match="before the genesis"):
         Machine().apply(1, opening)
     machine = begun({})
@@ -192,7 +192,7 @@ def play(machine: Machine, steps: Any, first: int) -> list[Any]:
         at += gap
         session = machine.sessions.number_of(client)
         if what == "open" or session is None:
-            command = commands.open_session(client_id=client, at=at)
+            command = commands.Open(client_id=client, at=at)
         else:
             serial = index // 3 if what == "repeat" else index
             command = request(
@@ -220,7 +220,7 @@ def test_a_restored_machine_behaves_exactly_like_the_original(before: Any, after
 
 def test_a_snapshot_is_restored_as_a_whole_or_not_at_all() -> None:
     machine = begun({"n": 1})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     text = machine.snapshot()
     other = begun({"other": True})
     before = other.snapshot()
@@ -240,7 +240,7 @@ def test_a_snapshot_is_restored_as_a_whole_or_not_at_all() -> None:
 def test_digests_tell_states_apart() -> None:
     digests = {begun({"n": 1}).digest(), begun({"n": 2}).digest()}
     machine = begun({"n": 1})
-    machine.apply(2, commands.open_session(client_id="ada", at=START))
+    machine.apply(2, commands.Open(client_id="ada", at=START))
     digests.add(machine.digest())
     machine.apply(3, request("ada", 2, 1))
     digests.add(machine.digest())

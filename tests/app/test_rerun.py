@@ -148,4 +148,4 @@ async def test_a_handler_that_hangs_is_ended_and_undone(monkeypatch: pytest.Monk
 async def test_under_active_replication_no_host_puts_the_clock_back() -> None:
     server = init_server("active", replication="active")
     with pytest.raises(FrameError, match="puts the clock back"):
-        await Rerun(server, Machine(), Unverified()).apply(2, commands.clock(at=1))
+        await Rerun(server, Machine(), Unverified()).apply(2, commands.SetClock(at=1))

@@ -86,7 +86,7 @@ def damaged(draw: st.DrawFn, samples: st.SearchStrategy[bytes]) -> bytes:
 
 def request(serial: int) -> dict[str, Any]:
     """A command with a request, a change, a message and a reply."""
-    return commands.request(
+    return commands.Request(
         client_id="ada",
         session=2,
         serial=serial,
@@ -105,7 +105,7 @@ def request(serial: int) -> dict[str, Any]:
 GENESIS: Final = commands.genesis(
     guid="g", name="n", bundle="b", state={"votes": [], "count": 0}, at=0
 )
-OPENED: Final = commands.open_session(client_id="ada", at=1)
+OPENED: Final = commands.Open(client_id="ada", at=1)
 
 
 def started() -> Machine:

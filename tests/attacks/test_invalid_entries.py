@@ -97,7 +97,7 @@ def snapshot_with_unnumbered_session() -> str:
     """A snapshot that is valid except for a session without a number."""
     machine = Machine()
     machine.apply(1, commands.genesis(guid="g", name="n", bundle="b", state=None, at=1))
-    machine.apply(2, commands.open_session(client_id="ada", at=1))
+    machine.apply(2, commands.Open(client_id="ada", at=1))
     return machine.snapshot().replace('["ada",[2],', '["ada",[],')
 
 

@@ -36,7 +36,8 @@ from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Prover
 from ftweb.raft import NodeId, Role, Settings
 from ftweb.replica.driver import drive
-from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
+from ftweb.replica.interface import Clock, Listener, NodeStatus
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage
 from tests.bridge.binary import open_binary
 from tests.lan.campus import NatsServer
@@ -246,9 +247,9 @@ class Tab(Client):
                 jitter=random.random,
             ),
             server=server,
+            listener=_Told(self),
             settings=QUICK,
         )
-        self.replica.listener = _Told(self)
         self.submitter = Submitter(self.replica)
         self.port: HttpPort | None = None
         if server.web is not None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Literal
 
+import msgspec
 import pytest
 
 from ftweb.app import Server
@@ -91,11 +92,13 @@ def test_a_host_that_dies_in_the_window_can_lose_an_answered_vote(
 def test_only_the_leader_is_believed(leads: bool) -> None:
     lesson = Class("leader")
     assert lesson.host.node is not None
-    vars(lesson.host.node.replica._server)["ack"] = "quorum"  # so only the copy below is marked
+    vars(lesson.host.node.replica.runner.server)["ack"] = (
+        "quorum"  # so only the copy below is marked
+    )
     lesson.cut_off_the_tabs()
     vote, replica = lesson.vote("a"), lesson.bridge.node.replica
     (logged,) = replica.node.entries_after(replica.node.commit_index)
-    data = {**logged.data, "early": True}
+    data = msgspec.structs.replace(logged.data, early=True)
     sender = lesson.host if leads else lesson.tabs[0]
     message = AppendEntries(
         sender=NodeId(sender.node_id),

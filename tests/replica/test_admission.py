@@ -21,7 +21,7 @@ from ftweb.limits import JSON_DEPTH
 from ftweb.raft import Configuration, Entry, EntryKind, NodeId, Snapshot
 from ftweb.raft.configuration import to_data
 from ftweb.raft.snapshot import build
-from ftweb.replica.admission import check_entries, check_snapshot
+from ftweb.replica.admission import check_snapshot, read_entries
 from tests.app.strategies import VALUES
 
 
@@ -42,7 +42,7 @@ def command(index: int, data: Any) -> Entry:
 
 def test_the_deepest_values_that_an_app_may_use_are_admitted() -> None:
     deep = nested(JSON_DEPTH)
-    request = commands.request(
+    request = commands.Request(
         client_id="ada",
         session=2,
         serial=1,
@@ -53,20 +53,20 @@ def test_the_deepest_values_that_an_app_may_use_are_admitted() -> None:
         outbox=[commands.Outgoing(to=None, payload=deep)],
         reply=deep,
     )
-    check_entries([command(1, GENESIS), command(2, request)])
+    read_entries([command(1, GENESIS), command(2, request)])
 
 
 def test_a_log_begins_with_the_genesis() -> None:
     voters = to_data(VOTERS)
     first: list[Entry] = [
-        command(1, commands.open_session(client_id="ada", at=1)),
+        command(1, commands.Open(client_id="ada", at=1)),
         Entry(index=1, term=1, kind=EntryKind.NOOP),
         Entry(index=1, term=1, kind=EntryKind.CONFIGURATION, data=voters),
     ]
     for entry in first:
         with pytest.raises(FrameError, match="genesis"):
-            check_entries([entry])
-    check_entries(
+            read_entries([entry])
+    read_entries(
         [command(1, GENESIS), Entry(index=2, term=1, kind=EntryKind.CONFIGURATION, data=voters)]
     )
 
@@ -115,9 +115,9 @@ FORKS: Any = [{"epoch": epoch, "term": 1, "index": 1, "base": 2} for epoch in (5
 def test_an_unusable_snapshot_is_refused(place: tuple[Any, ...], value: Any) -> None:
     machine = Machine()
     machine.apply(1, GENESIS)
-    machine.apply(2, commands.open_session(client_id="ada", at=1))
+    machine.apply(2, commands.Open(client_id="ada", at=1))
     request: Any = {"client_id": "ada", "session": 2, "serial": 1, "acknowledged": 0, "at": 1}
-    machine.apply(3, commands.request(**request, reply="yes"))
+    machine.apply(3, commands.Request(**request, reply="yes"))
     content = json.loads(machine.snapshot())
     content["lineage"]["forks"] = FORKS
     check_snapshot(snapshot_of(json.dumps(content), 3), after=0, epoch=9)
@@ -184,7 +184,7 @@ def test_admitted_entries_can_be_applied_and_snapshotted(asked: Any, forked: boo
         machine.lineage.fork(Fork(epoch=1, term=1, index=1, base=2), "ada")
     for index, data in enumerate(asked, start=3):
         try:
-            check_entries([command(index, data)])
+            read_entries([command(index, data)])
         except FrameError:
             continue
         machine.apply(index, data)

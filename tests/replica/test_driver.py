@@ -26,7 +26,8 @@ from ftweb.raft.configuration import to_data
 from ftweb.raft.snapshot import build
 from ftweb.raft.types import Configuration, Entry, EntryKind, HardState, NodeId, Role
 from ftweb.replica.driver import drive
-from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
+from ftweb.replica.interface import Clock, Listener, NodeStatus
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage, Saved
 
 SECONDS = 20.0
@@ -130,10 +131,10 @@ class Cluster:
             node_id=node_id,
             storage=storage,
             clock=CLOCK,
+            listener=Told(),
             server=make_server() if kind == "tab" else None,
             settings=Settings(settle=100.0),
         )
-        replica.listener = Told()
         member = Member(node_id, device, kind, replica, storage)
         member.task = asyncio.create_task(drive(replica))
         self.members[node_id] = member

@@ -11,7 +11,8 @@ from ftweb.app import Effect
 from ftweb.limits import LEFT_EPOCHS
 from ftweb.protocol import frames
 from ftweb.raft import NodeId
-from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
+from ftweb.replica.interface import Clock, Listener, NodeStatus
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage, Saved
 
 CLOCK = Clock(monotonic=lambda: 1000.0, wall=lambda: 0.0, jitter=random.Random(1).random)
@@ -49,8 +50,8 @@ def replica(paper: Paper) -> Replica:
         node_id=NodeId("n"),
         storage=MemoryStorage(),
         clock=CLOCK,
+        listener=paper,
     )
-    made.listener = paper
     made.begin(Saved(epoch=1))
     return made
 
@@ -61,10 +62,10 @@ def enter(replica: Replica, epoch: int) -> None:
 
 
 def test_it_reports_the_last_epochs_that_it_left(replica: Replica) -> None:
-    assert replica.left == []
+    assert replica.retained.positions == []
     for epoch in range(2, LEFT_EPOCHS + 4):
         enter(replica, epoch)
-    left = [(one.node, one.epoch) for one in replica.left]
+    left = [(one.node, one.epoch) for one in replica.retained.positions]
     assert left == [("n", epoch) for epoch in range(3, LEFT_EPOCHS + 3)]
 
 
@@ -72,7 +73,7 @@ def test_it_never_returns_to_an_older_epoch(replica: Replica) -> None:
     enter(replica, 3)
     enter(replica, 2)
     assert replica.epoch == 3
-    assert [one.epoch for one in replica.left] == [1]
+    assert [one.epoch for one in replica.retained.positions] == [1]
 
 
 def test_it_answers_recalls_only_for_the_previous_epoch(replica: Replica, paper: Paper) -> None:

@@ -16,7 +16,8 @@ from ftweb.raft import NodeId
 from ftweb.rejoin.genesis import AppIdentity
 from ftweb.rejoin.restart import prepare
 from ftweb.relay.identity import LIMITS
-from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
+from ftweb.replica.interface import Clock, Listener, NodeStatus
+from ftweb.replica.replica import Replica
 
 CLOCK = Clock(
     monotonic=lambda: time.monotonic() * 1000,
@@ -49,8 +50,7 @@ class Bridge(Listener):
         storage = SqliteStorage(folder / "replica.sqlite")
         genesis = AppIdentity(guid="a" * 32, name="test", bundle="b" * 64, initial_state=state)
         node_id = prepare(storage, RecordFiles(storage, genesis, folder), has_app=True).node_id
-        self.replica = Replica(node_id=node_id, storage=storage, clock=CLOCK)
-        self.replica.listener = self
+        self.replica = Replica(node_id=node_id, storage=storage, clock=CLOCK, listener=self)
         self.storage = storage
         self.effects: list[Effect] = []
         self.to_tab: Callable[[frames.Frame], None] = lambda _frame: None

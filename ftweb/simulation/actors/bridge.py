@@ -27,12 +27,13 @@ from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.identity import Hosting, RelayInfo
 from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared, Wire
-from ftweb.replica.replica import Listener, NodeStatus
+from ftweb.replica.interface import Listener, NodeStatus
 from ftweb.replica.storage import Durable, Saved, SwitchableStorage
 from ftweb.simulation.actors.node import Environment, SimulatedNode, build_checked_epoch, clock_of
 from ftweb.simulation.actors.proofs import ChecksumVerifier
+from ftweb.simulation.actors.storage import at_once
 from ftweb.simulation.checks.invariants import Violation
-from ftweb.simulation.world.disk import Disk, at_once
+from ftweb.simulation.world.disk import Disk
 from ftweb.simulation.world.network import End, Socket
 from ftweb.simulation.world.world import Crashed, Process
 
@@ -101,19 +102,19 @@ class SimulatedWire(Wire):
 class _CrashingStorage(SwitchableStorage):
     """The real storage switch, with a crash point at every step."""
 
-    def __init__(self, durable: Durable, reach: Callable[[str], None]) -> None:
+    def __init__(self, durable: Durable, process: Process) -> None:
         super().__init__(durable)
-        self._reach = reach
+        self._process = process
 
     def leave(self) -> None:
-        self._reach("leave")
+        self._process.reach("leave")
         super().leave()
-        self._reach("left")
+        self._process.reach("left")
 
     def arrive(self, replays: Sequence[str]) -> None:
-        self._reach("arrive")
+        self._process.reach("arrive")
         super().arrive(replays)
-        self._reach("arrived")
+        self._process.reach("arrived")
 
 
 class Bridge(Listener, Place, Records):
@@ -163,7 +164,7 @@ class Bridge(Listener, Place, Records):
         process.wall_offset = wall_offset
         if (saved := self.disk.load()) is not None:
             setting.checks.saved(node_id, saved)
-        storage = _CrashingStorage(self.disk, process.reach)
+        storage = _CrashingStorage(self.disk, process)
         server = setting.app.server()
         self.node = SimulatedNode(
             setting,
@@ -171,9 +172,9 @@ class Bridge(Listener, Place, Records):
             node_id=node_id,
             storage=storage,
             clock=clock_of(process),
+            listener=self,
             checks=server if server.replication == "active" else None,
         )
-        self.node.listen(self)
         self.registry = Registry()
         loop = cast(asyncio.AbstractEventLoop, process)
         self.life = EpochLife(
@@ -208,7 +209,7 @@ class Bridge(Listener, Place, Records):
             verifier=self._verifier,
             on_hosting=self._on_hosting,
         )
-        self.node.wake()
+        self.node.need_turn()
         world.say(f"{node_id} starts, epoch {generation_of(self._epoch)}")
 
     @property

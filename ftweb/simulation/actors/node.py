@@ -8,11 +8,11 @@ saving, between two messages, and before and after releasing the effects of an e
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ftweb.app import Effect, Machine, Server
+from ftweb.app import Effect, Machine, Server, commands
 from ftweb.app.sessions import Sessions
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
@@ -20,13 +20,14 @@ from ftweb.raft import NodeId, Settings
 from ftweb.raft.types import Json
 from ftweb.rejoin.genesis import AppIdentity, build_epoch
 from ftweb.replica.checker import Checker
-from ftweb.replica.replica import Clock, Listener, NodeStatus, Replica
+from ftweb.replica.interface import Clock, Listener, NodeStatus, Wakeups
+from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved, Storage
 from ftweb.simulation.actors.proofs import ChecksumVerifier
+from ftweb.simulation.actors.storage import FaultyStorage
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
 from ftweb.simulation.checks.workload import App
-from ftweb.simulation.world.disk import FaultyStorage
 from ftweb.simulation.world.network import Network
 from ftweb.simulation.world.world import Process, World
 
@@ -77,12 +78,17 @@ class CheckedMachine(Machine):
 
     def __init__(self, setting: Environment, node: SimulatedNode | None = None) -> None:
         super().__init__(sessions=Sessions(most=setting.sessions))
+        self._setting = setting
         self._checks = setting.checks
         self._node = node
 
+    def empty(self) -> Machine:
+        return CheckedMachine(self._setting, self._node)
+
     def apply(self, index: int, data: Json) -> list[Effect]:
-        effects = super().apply(index, data)
-        self._checks.applied(self._node, self, index, data, effects)
+        command = commands.parse(data)
+        effects = super().apply(index, command)
+        self._checks.applied(self._node, self, index, command, effects)
         return effects
 
     def snapshot(self) -> str:
@@ -103,27 +109,23 @@ def build_checked_epoch(
     """:func:`ftweb.rejoin.genesis.build_epoch`, reporting to the checks."""
     snapshot = saved.snapshot if saved is not None else None
     setting.checks.epoch_begins(epoch, snapshot.last_index if snapshot else 0)
-    return build_epoch(
-        saved, genesis, epoch=epoch, new_machine=lambda: CheckedMachine(setting), **more
-    )
+    return build_epoch(saved, genesis, epoch=epoch, machine=CheckedMachine(setting), **more)
 
 
 class _Replica(Replica):
     """A replica that tells its node when it enters an epoch, and under which id."""
 
-    begins: Callable[[int, NodeId], None]
+    listener: SimulatedNode
 
     def begin(
-        self, build_epoch: Saved, *, node_id: NodeId | None = None, retain: bool = False
+        self, beginning: Saved, *, node_id: NodeId | None = None, retain: bool = False
     ) -> None:
-        self.begins(build_epoch.epoch, node_id or self.node_id)
-        super().begin(build_epoch, node_id=node_id, retain=retain)
+        self.listener.begins(beginning.epoch, node_id or self.node_id)
+        super().begin(beginning, node_id=node_id, retain=retain)
 
 
-class SimulatedNode(Listener):
+class SimulatedNode(Listener, Wakeups):
     """One replica, running in ``process``. The keyword arguments are passed to the replica."""
-
-    _listener: Listener
 
     def __init__(
         self,
@@ -133,44 +135,39 @@ class SimulatedNode(Listener):
         node_id: NodeId,
         storage: Storage,
         clock: Clock,
+        listener: Listener,
         server: Server | None = None,
         checks: Server | None = None,
     ) -> None:
         self.id: str = node_id
+        self._listener = listener
         self.started = False
         self.process = process
         self._checks = setting.checks
         self._stopped = self._turn_planned = self._serve_planned = False
         self._alarm = math.inf
         self.led = (0, 0)
-        self.storage = FaultyStorage(
-            node=node_id, storage=storage, saved=setting.checks.saved, reach=process.reach
-        )
+        self.storage = FaultyStorage(node_id, storage, process, setting.checks)
         if server is not None and server.replication == "active":
             checks = server
-        replica = _Replica(
+        self.replica: Replica = _Replica(
             node_id=node_id,
             storage=self.storage,
             clock=clock,
+            listener=self,
+            wakeups=self,
             server=server,
             checker=None
             if checks is None
             else Checker(checks, ChecksumVerifier(lies=setting.liar)),
             settings=setting.settings,
-            new_machine=lambda: CheckedMachine(setting, self),
+            machine=CheckedMachine(setting, self),
             compact_entries=setting.compact_entries,
         )
-        replica.begins, replica.wake, replica.work = self._begins, self.wake, self._work
-        self.replica: Replica = replica
         self.applied_upto = self.replica.node.applied_index
         self.seen_epoch = self.replica.epoch
         self._been: set[tuple[str, int]] = set()
         self.started = True
-
-    def listen(self, listener: Listener) -> None:
-        """Forward the replica's events to ``listener``."""
-        self._listener = listener
-        self.replica.listener = self
 
     def stop(self) -> None:
         """End the replica, although its process lives on."""
@@ -181,7 +178,7 @@ class SimulatedNode(Listener):
         self._checks.renamed(self.id, node_id, self.replica.epoch)
         self.id = self.storage.node = node_id
 
-    def _begins(self, epoch: int, node_id: NodeId) -> None:
+    def begins(self, epoch: int, node_id: NodeId) -> None:
         if (node_id, epoch) in self._been:
             raise Violation(
                 "election safety",
@@ -215,9 +212,15 @@ class SimulatedNode(Listener):
     def refused(self, sender: str, error: FrameError) -> None:
         raise Violation("honest words count", f"{self.id} refused what {sender} sent: {error}")
 
+    def handler_begins(self, forward: frames.Forward) -> None:
+        self._listener.handler_begins(forward)
+
+    def handler_ended(self) -> None:
+        self._listener.handler_ended()
+
     # --- turns ------------------------------------------------------------------------------
 
-    def wake(self) -> None:
+    def need_turn(self) -> None:
         """Schedule a turn, unless one is pending."""
         if not self._turn_planned:
             self._turn_planned = True
@@ -250,18 +253,18 @@ class SimulatedNode(Listener):
         else:
             self._set_alarm()
 
-    def _work(self) -> None:
+    def need_serving(self) -> None:
         if not self._serve_planned:
             self._serve_planned = True
             self.process.world.after(TURN, self.process.do, self._serve)
 
     def _serve(self) -> None:
         self._serve_planned = False
-        while self.replica.can_serve and self._serve_one():
+        while self._serve_one():
             pass
 
     def _serve_one(self) -> bool:
-        call = self.replica.serve_one()
+        call = self.replica.runner.serve_one()
         try:
             call.send(None)
         except StopIteration as done:

@@ -218,7 +218,6 @@ class SimulatedPage(Client):
             make_replica=self._make_replica,
             make_epoch=self._make_epoch,
         )
-        cast(SimulatedNode, self.node).listen(self.tab)  # made by _make_replica
         self.welcomed()
 
     def _make_replica(self, **wiring: Any) -> Replica:

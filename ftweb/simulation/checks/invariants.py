@@ -41,9 +41,9 @@ from typing import Any, Protocol
 
 import msgspec.json
 
-from ftweb.app import Effect, Machine, Replied, Sent
+from ftweb.app import Effect, Machine, Replied, Sent, commands
 from ftweb.app.effects import Changed
-from ftweb.client.events import ReplyReceived as Told
+from ftweb.client.events import ReplyReceived
 from ftweb.epochs import Fork
 from ftweb.protocol.frames import Failure
 from ftweb.raft import Entry, EntryKind, Role
@@ -178,7 +178,7 @@ class Checks:
             known = all_entries.get((epoch, index, term))
             if known is None:
                 all_entries[epoch, index, term] = (entry, before)
-            elif known[0] != entry or (before and known[1] and known[1] != before):
+            elif _differ(known[0], entry) or (before and known[1] and known[1] != before):
                 raise Violation(
                     "log matching", f"entry {index} of term {term} is not the same on {node}"
                 )
@@ -215,7 +215,7 @@ class Checks:
         node: CheckedNode | None,
         machine: Machine,
         index: int,
-        data: Json,
+        command: commands.Command,
         effects: list[Effect],
     ) -> None:
         """Check an applied command. ``node`` is None while a bridge replays its saved log."""
@@ -224,8 +224,9 @@ class Checks:
             return  # it has not heard yet that its epoch is over
         for effect in effects:
             if type(effect) is Replied:
+                assert type(command) is commands.Request
                 branch = epoch if self._apart else 0
-                self._answer(branch, index, effect, data, changes=Changed in map(type, effects))
+                self._answer(branch, index, effect, command, changes=Changed in map(type, effects))
             elif type(effect) is Sent:
                 places = self._sent.setdefault(msgspec.json.encode(effect.payload), {})
                 places[index, effect.position] = effect.to
@@ -233,7 +234,7 @@ class Checks:
             self.digest(node, machine)
 
     def _answer(
-        self, branch: int, index: int, replied: Replied, data: Json, *, changes: bool
+        self, branch: int, index: int, replied: Replied, command: commands.Request, *, changes: bool
     ) -> None:
         if replied.client_id == LIAR:
             return
@@ -253,7 +254,7 @@ class Checks:
                 f"entry {index} is request {replied.serial} of {replied.client_id}, who never"
                 " sent it",
             )
-        if changes and data["request"] != request.payload:
+        if changes and command.request != request.payload:
             raise Violation(
                 "from nothing", f"entry {index} is another request than {request.client} sent"
             )
@@ -262,7 +263,7 @@ class Checks:
         answer = (replied.payload, replied.error)
         known = self._answers.get(key)
         if known is None:
-            if not data.get("replay"):
+            if not command.replay:
                 self._in_order(branch, replied)
             self._branches[branch] = None
             self._answers[key] = (index, replied.payload, replied.error)
@@ -339,7 +340,7 @@ class Checks:
             if known is None:
                 self._needs_quorum(node, entry)
                 committed[entry.index] = entry, core.term
-            elif known[0].term != entry.term or known[0].data != entry.data:
+            elif _differ(known[0], entry):
                 raise Violation(
                     "state machine safety",
                     f"{node.id} applied another entry {entry.index} (term {entry.term}) than was"
@@ -379,7 +380,7 @@ class Checks:
 
     # --- clients --------------------------------------------------------------------------
 
-    def told(self, client: str, reply: Told) -> None:
+    def told(self, client: str, reply: ReplyReceived) -> None:
         """Check a reply that a client has received."""
         if reply.error is not None and reply.error.ftweb_code in _LATE_CODES:
             return
@@ -438,3 +439,8 @@ class Checks:
 
 _LATE_CODES = UNKNOWN_CODES | {"serial_acknowledged"}
 """Errors that a resend may get, whatever the original request's result was."""
+
+
+def _differ(one: Entry, other: Entry) -> bool:
+    """An entry that was loaded from a disk holds its command as JSON."""
+    return one != other and msgspec.to_builtins(one) != msgspec.to_builtins(other)

@@ -66,13 +66,13 @@ def work(storage: SqliteStorage, epoch: int, first: int) -> int:
                     index=first + 1,
                     term=7,
                     kind=EntryKind.COMMAND,
-                    data=commands.open_session(client_id=CLIENT, at=1000),
+                    data=commands.Open(client_id=CLIENT, at=1000),
                 ),
                 Entry(
                     index=first + 2,
                     term=7,
                     kind=EntryKind.COMMAND,
-                    data=commands.request(
+                    data=commands.Request(
                         client_id=CLIENT,
                         session=first + 1,
                         serial=1,

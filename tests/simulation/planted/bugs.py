@@ -408,7 +408,7 @@ def sessions_expire_by_the_local_clock(patch: Patch) -> None:
 @bug("exactly once", "no exception", "convergence", "state machine safety", aim=torn)
 def host_begins_before_it_knows_everything(patch: Patch) -> None:
     """A new leader serves before an entry of its own term is applied."""
-    patch.setattr(Replica, "_has_applied_own_term", lambda self: True)
+    patch.setattr("ftweb.replica.runner.has_applied_own_term", lambda node: True)
 
 
 def _full(plan: Plan) -> Plan:
@@ -434,13 +434,13 @@ def sends_before_saving(patch: Patch) -> None:
             )
             self._storage.save(new)
             if ready.snapshot is not None:
-                self._stop_hosting()
+                self.runner.stop()
                 self.machine.restore(ready.snapshot.data)
                 self._compacted = ready.snapshot.last_index
                 self.listener.restored()
             for entry in ready.committed:
                 self._apply(entry)
-            self._consider_hosting()
+            self.runner.review(self.node, self.machine, self.epoch)
         self._consider_compacting()
 
     patch.setattr(Replica, "_drain", drain)

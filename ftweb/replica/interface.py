@@ -1,0 +1,98 @@
+"""What a replica is given by its owner, and what it tells that owner."""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Protocol
+
+from ftweb.app import Effect
+from ftweb.errors import FrameError
+from ftweb.protocol import frames
+from ftweb.raft.types import NodeId, Record, Role
+
+_log = logging.getLogger(__name__)
+
+
+class NodeStatus(Record, frozen=True, kw_only=True):
+    """A node's view of itself and its cluster."""
+
+    node_id: NodeId
+    role: Role
+    epoch: int
+    term: int
+    leader_id: NodeId | None
+    voters: tuple[NodeId, ...]
+    successors: tuple[NodeId, ...]
+    hosting: bool
+    """The app's handlers run here, now."""
+    quorum: bool
+    """A leader is known and, as far as this node can tell, heard by a quorum."""
+    failed: bool = False
+    """The replica could not be saved and has stopped."""
+
+    @property
+    def members(self) -> tuple[NodeId, ...]:
+        """Voters, then successors. May contain duplicates."""
+        return (*self.voters, *self.successors)
+
+
+class Listener(Protocol):
+    """Receives a replica's output. Called in order during its turns, and must not block."""
+
+    def send(self, frame: frames.Frame) -> None:
+        """Send a frame to another node. Must not raise."""
+
+    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+        """Release the effects of an applied entry. Called exactly once per index."""
+
+    def restored(self) -> None:
+        """The state machine was replaced as a whole, by a snapshot or a new epoch."""
+
+    def status(self, status: NodeStatus) -> None:
+        """The node's view changed."""
+
+    def refused(self, sender: str, error: FrameError) -> None:
+        """A node sent something that no honest node would. A relay should disconnect it."""
+        _log.warning("Refused a message of node %s: %s", sender, error)
+
+    def handler_begins(self, forward: frames.Forward) -> None:
+        """A handler is about to run. A watchdog must end it if it does not return."""
+        return
+
+    def handler_ended(self) -> None:
+        """The handler has returned."""
+        return
+
+
+class Wakeups:
+    """Tells whoever drives a replica that it has something to do. A simulator overrides this."""
+
+    def __init__(self) -> None:
+        self.turn = asyncio.Event()
+        self.requests = asyncio.Event()
+
+    def need_turn(self) -> None:
+        """Consensus has work."""
+        self.turn.set()
+
+    def need_serving(self) -> None:
+        """There may be a request to run."""
+        self.requests.set()
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Clock:
+    """Time and randomness, injected so that a simulator can replace them.
+
+    Attributes:
+        monotonic: milliseconds that never go back.
+        wall: milliseconds since 1970.
+        jitter: uniformly distributed in [0, 1).
+    """
+
+    monotonic: Callable[[], float]
+    wall: Callable[[], float]
+    jitter: Callable[[], float]
