@@ -39,10 +39,11 @@ class Alarm:
         if self._handle is None:
             self.set(seconds)
 
-    def set_if_sooner(self, seconds: float) -> None:
-        """The same, unless it is set to run out by then."""
-        if self._handle is None or self._loop.time() + max(0.0, seconds) < self.due:
-            self.set(seconds)
+    def set_by(self, due: float) -> None:
+        """Run out at this time of the loop's clock, unless it is set to do so by then."""
+        if self._handle is None or due < self.due:
+            self.set(due - self._loop.time())
+            self.due = due
 
     def cancel(self) -> None:
         if self._handle is not None:

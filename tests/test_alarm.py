@@ -22,8 +22,8 @@ def test_set_if_idle_keeps_the_first_time():
     assert rings(("set_if_idle", 2), ("set_if_idle", 1)) == [2000]
 
 
-def test_set_if_sooner_keeps_the_earliest_time():
-    assert rings(("set_if_sooner", 2), ("set_if_sooner", 1), ("set_if_sooner", 3)) == [1000]
+def test_set_by_keeps_the_earliest_time():
+    assert rings(("set_by", 2), ("set_by", 1), ("set_by", 3)) == [1000]
 
 
 def test_a_cancelled_alarm_is_silent_until_it_is_set_again():

@@ -6,29 +6,31 @@ import asyncio
 import logging
 import random
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
+from ftweb.app import Effect
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.replica.bootstrap import RecordFiles, tell_of_saved
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.errors import FrameError
+from ftweb.protocol import frames
 from ftweb.protocol.proof import Verifier
 from ftweb.rejoin.genesis import AppIdentity
-from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import prepare
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry
-from ftweb.relay.identity import Hosting, RelayInfo
-from ftweb.relay.relay import Relay
+from ftweb.relay.identity import RelayInfo
+from ftweb.relay.news import News
 from ftweb.replica.checker import Checker
 from ftweb.replica.driver import drive
-from ftweb.replica.interface import Clock
+from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
-from ftweb.replica.storage import SwitchableStorage
 
 _log = logging.getLogger(__name__)
 
 
-class Member:
-    """The callbacks are those of :class:`~ftweb.relay.relay.Relay`.
+class Member(Listener):
+    """``on_news`` is called when the host or anything about the other bridges has changed.
 
     Raises:
         StorageError: the saved replica cannot be trusted, or nothing can be saved.
@@ -43,8 +45,7 @@ class Member:
         here: RelayInfo,
         registry: Registry,
         verifier: Verifier,
-        on_hosting: Callable[[Hosting], None],
-        on_links: Callable[[], None],
+        on_news: Callable[[News], None],
     ) -> None:
         loop = asyncio.get_running_loop()
         genesis = AppIdentity(
@@ -56,32 +57,22 @@ class Member:
         )
         records = RecordFiles(storage, genesis, config.data_dir)
         start = prepare(storage, records, has_app=config.app_dir is not None)
-        switching = SwitchableStorage(storage)
         self.replica = Replica(
             node_id=start.node_id,
-            storage=switching,
+            storage=start.storage,
             clock=_clock_of(loop),
+            listener=self,
             settings=config.settings,
             checker=None if config.checks is None else Checker(config.checks, verifier),
         )
-        self.relay = self.replica.listener = Relay(
-            here=here,
+        self.relay = BridgeRelay(
+            info=here,
             replica=self.replica,
             registry=registry,
             loop=loop,
-            life=EpochLife(
-                bridge=config.bridge_id,
-                start=start,
-                storage=switching,
-                records=records,
-                replica=self.replica,
-                verifier=verifier,
-                loop=loop,
-                continues=here.continues,
-            ),
+            startup=start,
             verifier=verifier,
-            on_hosting=on_hosting,
-            on_links=on_links,
+            on_news=on_news,
         )
         if start.before is not None and not start.listens and config.app_dir is not None:
             tell_of_saved(self.replica.machine.state, config)
@@ -97,6 +88,23 @@ class Member:
     def close(self) -> None:
         """Stop the timers, close the links."""
         self.relay.close()
+
+    # --- the replica's listener: the relay, which can be made only after it --------------------
+
+    def send(self, frame: frames.Frame) -> None:
+        self.relay.send(frame)
+
+    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+        self.relay.applied(index, effects)
+
+    def restored(self) -> None:
+        self.relay.restored()
+
+    def status(self, status: NodeStatus) -> None:
+        self.relay.status(status)
+
+    def refused(self, sender: str, error: FrameError) -> None:
+        self.relay.refused(sender, error)
 
 
 def _clock_of(loop: asyncio.AbstractEventLoop) -> Clock:

@@ -45,7 +45,8 @@ from ftweb.mdns.publisher import host_name
 from ftweb.protocol.proof import Verifier
 from ftweb.protocol.tokens import code_of
 from ftweb.relay.connection import Registry
-from ftweb.relay.identity import Hosting, RelayInfo
+from ftweb.relay.identity import RelayInfo
+from ftweb.relay.news import News
 
 _log = logging.getLogger(__name__)
 
@@ -149,8 +150,7 @@ class _Bridge:
             here=here,
             registry=registry,
             verifier=verifier,
-            on_hosting=self._on_hosting,
-            on_links=lambda: self._group.links_changed(),
+            on_news=self._on_news,
         )
         self._group = Group(
             config=config,
@@ -236,9 +236,12 @@ class _Bridge:
         self._hosts.keep_former(before.origins)
         self._member.relay.move(urls=self._started.origins, join_url=self._started.join_url)
 
-    def _on_hosting(self, hosting: Hosting) -> None:
-        self._web.hosting_changed()
-        self._group.hosting_changed(hosting)
+    def _on_news(self, news: News) -> None:
+        if News.HOST in news:
+            self._web.hosting_changed()
+            self._group.hosting_changed(self._member.relay.hosting)
+        if News.BRIDGES in news:
+            self._group.links_changed()
 
 
 @contextlib.contextmanager

@@ -5,7 +5,7 @@ without it (:mod:`ftweb.rejoin.genesis`). It becomes firm when enough of them sa
 left. Each node reports how far its log of the old epoch went: in ``node_up`` or ``node_update``
 when it follows another epoch, or in ``node_down`` when it ends.
 
-1. The reports of the last LEAVERS nodes are kept, since a later epoch may need them.
+1. The reports of the last DEPARTURES nodes are kept, since a later epoch may need them.
 2. Those that the present epoch still needs go to its leader with the directory, and to the other
    bridges, which may be closer to the leader.
 3. A page may report for a node that has gone, such as its own before a reload. Node ids are public,
@@ -15,30 +15,20 @@ when it follows another epoch, or in ``node_down`` when it ends.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Iterable
+from collections.abc import Collection, Iterable
 
 from ftweb.app.lineage import OpenEpoch
 from ftweb.limits import DEPARTURES
-from ftweb.protocol.frames import FinalPosition
+from ftweb.protocol.frames import FinalPosition, LinkState
+from ftweb.replica.replica import Replica
 
 
 class Departures:
-    """The reports that one relay has received.
+    """The reports that one relay has received."""
 
-    Args:
-        wants: whether the current epoch still needs a report.
-        elsewhere: returns the reports from other relays.
-    """
-
-    def __init__(
-        self,
-        *,
-        wants: Callable[[FinalPosition], bool],
-        elsewhere: Callable[[], Iterable[FinalPosition]] = tuple,
-    ) -> None:
-        self._wants = wants
-        self._elsewhere = elsewhere
-        self._said: dict[tuple[str, int], FinalPosition] = {}
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+        self._reports: dict[tuple[str, int], FinalPosition] = {}
         self._unproven: set[tuple[str, int]] = set()
         """Reports that anybody may have made."""
         self._devices: dict[str, str] = {}
@@ -55,7 +45,7 @@ class Departures:
         own = [one for one in left if one.node == node_id]
         for one in own:
             self._keep(one)
-        return any(self._wants(one) for one in own)
+        return any(map(self._replica.machine.lineage.wants, own))
 
     def note_for_gone_node(
         self, device_id: str, node_id: str, left: Iterable[FinalPosition]
@@ -64,7 +54,7 @@ class Departures:
         known = self._devices.get(node_id)
         if known not in (None, device_id):
             return False
-        new = [one for one in left if (one.node, one.epoch) not in self._said]
+        new = [one for one in left if (one.node, one.epoch) not in self._reports]
         wanted = self.note(node_id, new)
         if known is None:
             self._unproven.update((one.node, one.epoch) for one in new if one.node == node_id)
@@ -72,18 +62,18 @@ class Departures:
 
     def _keep(self, left: FinalPosition) -> None:
         key = (left.node, left.epoch)
-        self._said.pop(key, None)
+        self._reports.pop(key, None)
         self._unproven.discard(key)
-        self._said[key] = left
-        while len(self._said) > DEPARTURES:
-            oldest = next(iter(self._said))
-            del self._said[oldest]
+        self._reports[key] = left
+        while len(self._reports) > DEPARTURES:
+            oldest = next(iter(self._reports))
+            del self._reports[oldest]
             self._unproven.discard(oldest)
 
     def resigned(self, epoch: int) -> list[FinalPosition]:
         """The resignations from an epoch."""
-        said = self._said.items()
-        return [left for key, left in said if left.epoch == epoch and key not in self._unproven]
+        reports = self._reports.items()
+        return [left for key, left in reports if left.epoch == epoch and key not in self._unproven]
 
     def ended(self, nodes: Iterable[str], known: OpenEpoch) -> None:
         """Record that this bridge's earlier nodes left their epoch at the end of the saved log."""
@@ -97,15 +87,10 @@ class Departures:
             )
             self._keep(left)
 
-    @property
-    def said(self) -> list[FinalPosition]:
-        """All reports: local ones, oldest first, then those from other relays."""
-        return [*self._said.values(), *self._elsewhere()]
+    def all(self, others: Iterable[LinkState]) -> list[FinalPosition]:
+        """The local reports, oldest first, then those from these other bridges."""
+        return [*self._reports.values(), *(left for other in others for left in other.left)]
 
-    def wanted(self) -> list[FinalPosition]:
-        """The reports that the leader needs (rule 2)."""
-        return [left for left in self.said if self._wants(left)]
-
-    def wanted_local(self) -> list[FinalPosition]:
-        """The needed reports that arrived here, for sending to other bridges."""
-        return [left for left in self._said.values() if self._wants(left)]
+    def wanted(self, others: Iterable[LinkState]) -> list[FinalPosition]:
+        """Those among them that the present epoch still needs."""
+        return list(filter(self._replica.machine.lineage.wants, self.all(others)))

@@ -41,8 +41,8 @@ from typing import Final, Protocol
 
 import msgspec
 
+from ftweb.alarm import Alarm
 from ftweb.app import Effect, Replied, Sent
-from ftweb.app.lineage import Replayable
 from ftweb.app.provenance import ProofVerifier
 from ftweb.epochs import Summary, Verdict, begins, common_ancestor, is_awaited, is_plausible, judge
 from ftweb.errors import FtwebError, StorageError
@@ -51,11 +51,11 @@ from ftweb.protocol import frames
 from ftweb.rejoin import resignation
 from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.genesis import unreleased
-from ftweb.rejoin.recall import Connection
+from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
-from ftweb.rejoin.restart import Records, Startup
+from ftweb.rejoin.restart import Startup
 from ftweb.replica.replica import Replica
-from ftweb.replica.storage import Saved, SwitchableStorage
+from ftweb.replica.storage import Saved
 
 _log = logging.getLogger(__name__)
 
@@ -119,7 +119,7 @@ class Voters(Protocol):
 
 
 class Relaying(Protocol):
-    """What a :class:`ftweb.relay.relay.Relay` does for the state machine."""
+    """What a bridge's relay does for the state machine."""
 
     @property
     def reach(self) -> Voters: ...
@@ -127,8 +127,8 @@ class Relaying(Protocol):
     @property
     def departures(self) -> Departures: ...
 
-    def histories(self) -> Sequence[Summary]:
-        """The histories of the other reachable bridges, nearest first."""
+    def others(self) -> Sequence[frames.LinkState]:
+        """The reports of the other reachable bridges, nearest first."""
 
     def claims(self) -> Sequence[Summary]:
         """The histories claimed by connected tabs that lead."""
@@ -139,7 +139,7 @@ class Relaying(Protocol):
     def replay(self, forward: frames.Forward) -> None:
         """Send a request to the present host."""
 
-    def tell(self) -> None:
+    def announce_history(self) -> None:
         """Send this bridge's updated state to the others."""
 
     def replace_nodes(self) -> None:
@@ -167,68 +167,38 @@ def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
     )
 
 
-class NoEpochLife:
-    """Stands in at a tab's relay, which neither joins other epochs nor replays."""
-
-    replaying = False
-
-    def attach(self, relay: Relaying) -> None: ...
-
-    def review_soon(self) -> None: ...
-
-    def applied(self, effects: Sequence[Effect]) -> None: ...
-
-    def overrule(self) -> None: ...
-
-    def stop_waiting(self) -> None: ...
-
-    def close(self) -> None: ...
-
-    def holds(self, client_id: str) -> bool:
-        return False
-
-    def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
-        return False
-
-    def summary(self) -> None:
-        return None
-
-
 class EpochLife:
-    """Runs once a relay has called :meth:`attach`.
+    """Runs from :meth:`start` on.
 
     Args:
         bridge: this bridge's own id.
-        start: from :func:`ftweb.rejoin.restart.prepare`.
-        storage: the replica's storage.
+        startup: from :func:`ftweb.rejoin.restart.prepare`.
         verifier: checks who has sent the requests.
         loop: the clock and the timer.
         continues: the app wants to continue without a quorum.
     """
 
-    _relay: Relaying
-
     def __init__(
         self,
         *,
         bridge: str,
-        start: Startup,
-        storage: SwitchableStorage,
-        records: Records,
+        startup: Startup,
         replica: Replica,
+        relay: Relaying,
         verifier: ProofVerifier,
         loop: asyncio.AbstractEventLoop,
         continues: bool,
     ) -> None:
         self._bridge = bridge
-        self._start = start
-        self._storage = storage
-        self._records = records
+        self._storage = startup.storage
+        self._records = startup.records
+        self._relay = relay
         self._replica = replica
         self._loop = loop
         self._continues = continues
-        self._replay = Replay(storage.durable, replica, verifier)
-        self.phase: Phase = Listening(loop.time()) if start.listens else Running()
+        self._replay = Replay(self._storage.durable, replica, verifier)
+        self.recovery = RequestRecovery(replica)
+        self.phase: Phase = Listening(loop.time()) if startup.listens else Running()
         self._overruled: set[int] = set()
         self._forced = 0
         """The epoch in which a presenter has ended the wait."""
@@ -238,22 +208,19 @@ class EpochLife:
         self._withhold_until = math.inf
         self._told = (False, False)
         """Whether there is a quorum and a replay, as the other bridges know it."""
-        self._timer: asyncio.TimerHandle | None = None
-        self._due = 0.0
+        self._alarm = Alarm(loop, self._review)
+        if startup.before is not None:
+            earlier = [one for one in self._records.own_nodes() if one != startup.node_id]
+            relay.departures.ended(earlier, startup.before)
 
-    def attach(self, relay: Relaying) -> None:
-        """Attach the relay and schedule the first review."""
-        self._relay = relay
-        if self._start.before is not None:
-            earlier = [one for one in self._records.own_nodes() if one != self._start.node_id]
-            relay.departures.ended(earlier, self._start.before)
+    def start(self) -> None:
+        """Schedule the first review."""
         self._enter(self.phase)
         self.review_soon()
 
     def close(self) -> None:
         """Stop the timer."""
-        if self._timer is not None:
-            self._timer.cancel()
+        self._alarm.cancel()
 
     # --- what the relay asks ------------------------------------------------------------------
 
@@ -291,15 +258,21 @@ class EpochLife:
             if Replied in map(type, effects):
                 self.review_soon()
 
-    def recalled(self, connection: Connection, items: Sequence[Replayable]) -> bool:
-        """Queue requests that a tab recalls. False if they must be recalled again."""
+    def recalled(self, connection: RecallSource, frame: frames.Recalled) -> None:
+        """Queue the requests that a tab recalls.
+
+        Raises:
+            FrameError: they are malformed or too many.
+        """
+        if (items := self.recovery.read(connection, frame)) is None:
+            return
         if not self.replaying:
             self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
         saved = self._replay.add_recalled(connection, items, caught_up=caught_up)
         self._enter(self.phase)
         self.review_soon()
-        return saved
+        self.recovery.finish(connection, frame, kept=saved)
 
     def overrule(self) -> None:
         """Leave the present epoch, whose leader cannot be believed."""
@@ -315,29 +288,20 @@ class EpochLife:
     # --- transitions --------------------------------------------------------------------------
 
     def _wake(self, seconds: float) -> None:
-        due = self._loop.time() + seconds
-        if self._timer is not None:
-            if self._due <= due:
-                return
-            self._timer.cancel()
-        self._due = due
-        self._timer = self._loop.call_later(seconds, self._review)
+        self._alarm.set_by(self._loop.time() + seconds)
 
     def _review(self) -> None:
-        self._timer = None
         if self._replica.status.failed:
             return
         now = self._loop.time()
-        if now - self._due > LATE_SECONDS and not isinstance(self.phase, Running | Replaying):
+        if now - self._alarm.due > LATE_SECONDS and not isinstance(self.phase, Running | Replaying):
             # This process has stalled, so the others' frames are still unread.
             self.phase = replace(self.phase, since=now)
         try:
             self._enter(self._next(self.phase, now))
         except FtwebError as error:
             _log.error("Could not change the epoch: %s", error)
-            self.close()
-            self._timer = None
-            self._wake(QUORUM_LOSS_SECONDS)
+            self._alarm.set(QUORUM_LOSS_SECONDS)
             return
         if not isinstance(self.phase, Running) or self._firm_by is not None:
             self._wake(REVIEW_SECONDS)
@@ -355,7 +319,7 @@ class EpochLife:
             return self._begin_epoch(hold=True)
         others = self._others(mine)
         if (goal := _best_goal(mine, others)) is not None and self._start_join(mine, goal):
-            claimed = goal not in self._relay.histories()
+            claimed = goal not in self._histories()
             return Joining(goal, claimed, since=now, seen=now)
         if (resigned := self._proof(mine, others)) is not None:
             _log.info("Enough voters have resigned; continuing in a new epoch.")
@@ -378,7 +342,7 @@ class EpochLife:
         self._relay.withhold_state(isinstance(phase, Listening) or replays)
         before, self._told = self._told, (self._has_quorum(), self.replaying)
         if before != self._told:
-            self._relay.tell()  # others may be waiting for this change
+            self._relay.announce_history()  # others may be waiting for this change
         if before[1] and not self.replaying:
             self._relay.release()
 
@@ -386,6 +350,9 @@ class EpochLife:
         """Whether a majority is reachable and has a leader. Reachability alone is not enough: a
         bridge that missed membership changes may be counting former voters."""
         return self._relay.reach.has_quorum() and self._replica.status.quorum
+
+    def _histories(self) -> list[Summary]:
+        return [other.history for other in self._relay.others() if other.history is not None]
 
     def _others(self, mine: Summary) -> list[Summary]:
         """The histories of other bridges, and those of tabs that can be believed."""
@@ -395,7 +362,7 @@ class EpochLife:
             if is_plausible(claim, mine)
             and (claim.epoch == mine.epoch or common_ancestor(mine, claim) not in self._overruled)
         ]
-        return [*self._relay.histories(), *claims]
+        return [*self._histories(), *claims]
 
     def _continue_replay(self, now: float) -> None:
         if self._replay.backlog:
@@ -420,7 +387,7 @@ class EpochLife:
             shrinks = len(own.voters) == 3 and reach.awake_devices() < 2
             alone = self._replica.machine.lineage.bridges == [self._bridge]
             return resignation.proof(own, resigned) if shrinks and alone else None
-        known = {self._bridge, *(other.bridge for other in self._relay.histories())}
+        known = {self._bridge, *(other.bridge for other in self._histories())}
         firm = known.issuperset(self._replica.machine.lineage.bridges)
         if not (firm or self._continues) or not self._goes_first(mine, others):
             return None
@@ -448,7 +415,7 @@ class EpochLife:
             leaderless = isinstance(phase, NoQuorum) and now - phase.since >= QUORUM_LOSS_SECONDS
             if not (leaderless or reach.majority_is_silent()):
                 return False
-            if not (self._continues or is_awaited(mine, self._relay.histories())):
+            if not (self._continues or is_awaited(mine, self._histories())):
                 return False
             if not self._goes_first(mine, others):
                 return False
@@ -476,8 +443,8 @@ class EpochLife:
         """
         replica, restarted = self._replica, isinstance(self.phase, Listening | Joining)
         node_id = self._records.new_node_id() if restarted else replica.node_id
-        epoch = replica.epoch
-        earlier = [one for one in self._relay.departures.said if left is None or one.epoch != epoch]
+        epoch, departed = replica.epoch, self._relay.departures.all(self._relay.others())
+        earlier = [one for one in departed if left is None or one.epoch != epoch]
         first = self._records.next_epoch(node_id, [*earlier, *(left or ())])
         messages = [] if restarted else unreleased(replica)
         if hold and not self._continues and not replica.machine.lineage.provisional:
@@ -514,7 +481,7 @@ class EpochLife:
         self._replica.begin(Saved(epoch=goal.epoch), node_id=node_id)
         if goal.epoch <= mine.epoch:
             self._relay.replace_nodes()
-        self._relay.tell()
+        self._relay.announce_history()
         return True
 
     def _continue_join(self, phase: Joining, now: float) -> Phase:
@@ -543,7 +510,7 @@ class EpochLife:
         ):
             self._firm_by = now + FIRM_SECONDS
         self.phase = Replaying()
-        self._relay.tell()
+        self._relay.announce_history()
         self.review_soon()
         return self.phase
 
@@ -556,7 +523,7 @@ class EpochLife:
         self._replay.reload()  # the restored machine has the requests of its own journal
         following = self._begin_epoch()
         self._relay.replace_nodes()
-        self._relay.tell()
+        self._relay.announce_history()
         return following
 
 

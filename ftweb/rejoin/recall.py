@@ -25,7 +25,7 @@ bridge's epoch one by one, and must bring along what only they have:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Protocol
 from weakref import WeakKeyDictionary
@@ -33,21 +33,14 @@ from weakref import WeakKeyDictionary
 import msgspec
 
 from ftweb.app.lineage import Replayable
-from ftweb.epochs import Fork
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import RECALL_CHARS
 from ftweb.protocol import frames
+from ftweb.replica.replica import Replica
 
 
-class Node(Protocol):
-    node_id: str
-
-
-class Connection(Protocol):
+class RecallSource(Protocol):
     """A :class:`ftweb.relay.connection.Connection`."""
-
-    @property
-    def node(self) -> Node | None: ...
 
     def send(self, frame: frames.Frame) -> None: ...
 
@@ -62,31 +55,16 @@ class _PendingRecall:
 
 
 class RequestRecovery:
-    """Asks nodes for missing requests and processes their answers.
+    """Asks nodes for the requests that a bridge's replica lacks, and checks their answers."""
 
-    Args:
-        forks: returns where this branch left its ancestors. Returns None while that is unknown, and
-            always in a tab, which cannot replay.
-        take: queues requests for replay. Returns False if they must be recalled again.
-    """
-
-    def __init__(
-        self,
-        *,
-        forks: Callable[[], Sequence[Fork] | None],
-        take: Callable[[Connection, Sequence[Replayable]], bool],
-    ) -> None:
-        self._forks = forks
-        self._take = take
-        self._asked: WeakKeyDictionary[Connection, _PendingRecall] = WeakKeyDictionary()
+    def __init__(self, replica: Replica) -> None:
+        self._replica = replica
+        self._asked: WeakKeyDictionary[RecallSource, _PendingRecall] = WeakKeyDictionary()
         self._have: dict[int, tuple[int, int]] = {}
         """Epoch → the (term, index) up to which it has been recovered."""
 
-    def note(self, connection: Connection, told: Sequence[frames.FinalPosition]) -> None:
-        """Handle a node's reports of the epochs that it left, oldest first (rule 1)."""
-        left = told[-1] if told else None  # a node retains only the last one's entries
-        if left is None or connection.node is None:
-            return
+    def ask(self, connection: RecallSource, left: frames.FinalPosition) -> None:
+        """Ask a node for its requests, if its log of the epoch that it last left has new ones."""
         had = self._had(left)
         if had is None or (left.term, left.index) <= had or self._is_known(left):
             return
@@ -99,20 +77,20 @@ class RequestRecovery:
 
     def _had(self, left: frames.FinalPosition) -> tuple[int, int] | None:
         """This branch's last entry of that epoch; (0, 0) if it is not an ancestor. None means not
-        known yet, and :meth:`ftweb.relay.nodes.Nodes.recall` retries later."""
-        forks = self._forks()
-        if forks is None:
+        known yet."""
+        machine = self._replica.machine
+        if not machine.guid:
             return None
-        here = (fork for fork in forks if fork.epoch == left.epoch)
+        here = (fork for fork in machine.lineage.forks if fork.epoch == left.epoch)
         return next(((fork.term, fork.index) for fork in here), (0, 0))
 
     def _is_known(self, left: frames.FinalPosition) -> bool:
-        """Rule 3."""
+        """Whether a log that is at least as long has been recovered."""
         return (left.term, left.index) <= self._have.get(left.epoch, (0, 0))
 
-    def recalled(self, connection: Connection, frame: frames.Recalled) -> None:
-        """Process one piece. An unexpected piece is dropped: it may answer a question that was sent
-        over an earlier socket.
+    def read(self, connection: RecallSource, frame: frames.Recalled) -> list[Replayable] | None:
+        """Return the requests in one piece of an answer; call :meth:`finish` next. None if the
+        piece is not needed, or unexpected: it may answer a question on an earlier socket.
 
         Raises:
             FrameError: the piece is malformed or too large.
@@ -121,13 +99,17 @@ class RequestRecovery:
         if frame.left is not None:
             asked = self._asked[connection] = _PendingRecall(frame.left, unasked=True)
         if asked is None or asked.left.epoch != frame.epoch:
-            return
+            return None
         left = asked.left
-        had = self._had(left) or (0, 0)
-        if self._is_known(left) or (left.term, left.index) <= had:
-            kept = False  # another node has supplied it meanwhile
-        else:
-            kept = self._take(connection, _read(frame.items))
+        if self._is_known(left) or (left.term, left.index) <= (self._had(left) or (0, 0)):
+            del self._asked[connection]  # another node has supplied it meanwhile
+            return None
+        return _read(frame.items)
+
+    def finish(self, connection: RecallSource, frame: frames.Recalled, *, kept: bool) -> None:
+        """Record whether a piece's requests were ``kept``. If not, they are recalled again."""
+        asked = self._asked[connection]
+        left = asked.left
         if kept and not frame.last:
             return
         if kept and frame.whole and not asked.unasked:
@@ -136,8 +118,7 @@ class RequestRecovery:
             self._have[frame.epoch] = max(
                 (left.term, left.index), self._have.get(frame.epoch, (0, 0))
             )
-        if self._asked.get(connection) is asked:
-            del self._asked[connection]
+        del self._asked[connection]
 
 
 def _read(items: Sequence[object]) -> list[Replayable]:

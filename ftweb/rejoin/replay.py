@@ -22,7 +22,7 @@ from ftweb.errors import LimitError, StorageError
 from ftweb.limits import COMMAND_BYTES, PENDING_CHARS, REPLAY_SECONDS, REPLAY_WINDOW
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.backlog import Backlog
-from ftweb.rejoin.recall import Connection
+from ftweb.rejoin.recall import RecallSource
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Durable
 
@@ -69,7 +69,7 @@ class Replay:
                 self._released.add((effect.client_id, effect.serial))
 
     def add_recalled(
-        self, connection: Connection, items: Sequence[Replayable], *, caught_up: bool
+        self, connection: RecallSource, items: Sequence[Replayable], *, caught_up: bool
     ) -> bool:
         """Queue requests that a tab recalls from an earlier epoch.
 

@@ -20,7 +20,7 @@ from ftweb.app.lineage import OpenEpoch
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import HardState, NodeId
 from ftweb.rejoin.genesis import last_configurations, open_epoch_of
-from ftweb.replica.storage import Saved, Storage
+from ftweb.replica.storage import Durable, Saved, SwitchableStorage
 
 
 class Records(Protocol):
@@ -49,12 +49,14 @@ class Startup:
     """How a bridge starts."""
 
     node_id: NodeId
+    storage: SwitchableStorage
+    records: Records
     listens: bool
     before: OpenEpoch | None
     """Where the saved log ended; None if nothing was saved."""
 
 
-def prepare(storage: Storage, records: Records, *, has_app: bool) -> Startup:
+def prepare(storage: Durable, records: Records, *, has_app: bool) -> Startup:
     """Save what the replica starts from.
 
     Raises:
@@ -68,7 +70,13 @@ def prepare(storage: Storage, records: Records, *, has_app: bool) -> Startup:
         storage.save(Saved(epoch=saved.epoch, hard_state=HardState(term=term, vote=None)))
     elif saved is not None or has_app:
         storage.save(records.next_epoch(node_id))
-    return Startup(node_id=node_id, listens=listens, before=open_epoch_of(saved) if saved else None)
+    return Startup(
+        node_id=node_id,
+        storage=SwitchableStorage(storage),
+        records=records,
+        listens=listens,
+        before=open_epoch_of(saved) if saved else None,
+    )
 
 
 def may_have_continued(saved: Saved) -> bool:

@@ -24,6 +24,7 @@ from typing import Final
 
 import msgspec
 
+from ftweb.alarm import Alarm
 from ftweb.epochs import LEAP, SALTS, generation_of, next_epoch
 from ftweb.limits import QUORUM_LOSS_SECONDS
 from ftweb.protocol import frames
@@ -79,7 +80,7 @@ class TabEpochs:
         self._loop = loop
         self._device_id = device_id
         self._build = build
-        self._timer: asyncio.TimerHandle | None = None
+        self._alarm = Alarm(loop, self._tick)
         self._leaderless_since: float | None = None
         self._heard: dict[str, tuple[LogEnd, float]] = {}
         self._heard_since = 0.0
@@ -103,7 +104,7 @@ class TabEpochs:
             self._heard.clear()
         elif self._leaderless_since is None:
             self._leaderless_since = self._loop.time()
-            self._wake()
+            self._alarm.set_if_idle(TELL_SECONDS)
 
     def hear(self, frame: frames.Raft) -> None:
         """Handle a frame of one of the :data:`KINDS`."""
@@ -129,13 +130,8 @@ class TabEpochs:
         if has_it_all and generation_of(report.next_epoch) <= generation_of(replica.epoch) + LEAP:
             replica.receive(frames.Enter(epoch=report.next_epoch))
 
-    def _wake(self) -> None:
-        if self._timer is None:
-            self._timer = self._loop.call_later(TELL_SECONDS, self._tick)
-
     def _tick(self) -> None:
         replica, now = self._replica, self._loop.time()
-        self._timer = None
         if self._leaderless_since is not None:
             if self._goes_first(now - self._leaderless_since, now):
                 self._begin_epoch()
@@ -148,7 +144,7 @@ class TabEpochs:
             else:
                 self._begun = None
         if self._leaderless_since is not None or self._begun is not None:
-            self._wake()
+            self._alarm.set_if_idle(TELL_SECONDS)
 
     def _present(self, now: float) -> dict[str, LogEnd]:
         return {node: one for node, (one, at) in self._heard.items() if now - at <= HEAR_SECONDS}

@@ -6,6 +6,7 @@ frames works too.
 In dependency order::
 
     wire         the interface to which a relay writes
+    news         the kinds of changes that a relay passes on
     bucket       rate limits
     connection   a client that has joined, and the registry of all clients
     inflight     requests that a host is handling, and those that kill hosts
@@ -22,10 +23,11 @@ In dependency order::
     losses       tells nodes which others have just gone, the host among them
     directory    tells the leader which nodes can be reached
     trust        decides who may run a node
-    proof_filter checks the proofs of requests that others pass on
+    proof_filter checks the proofs of requests, and stops forgeries
     invitations  decides which pages load Python and stand by
     nodes        the nodes at this relay's sockets
-    referee      overrules a host whose results differ from the bridge's
+    disputes     overrules a host whose results differ from the bridge's
     balance      spreads clients evenly over the bridges
     relay        passes each frame on to where it belongs
+    bridge_relay adds what only a bridge does
 """

@@ -32,19 +32,17 @@ EVEN_SECONDS: Final = 5.0
 
 
 class Balance:
-    """Applies the rules above at the bridge whose id is ``own``."""
+    """Asks clients of this bridge to move to one that has fewer."""
 
     def __init__(
         self,
         *,
         registry: Registry,
-        own: str,
         loop: asyncio.AbstractEventLoop,
         links: Links,
         replica: Replica,
     ) -> None:
         self._registry = registry
-        self._own = own
         self._loop = loop
         self._links = links
         self._replica = replica
@@ -60,7 +58,7 @@ class Balance:
         if now - self._since < EVEN_SECONDS:
             return
         members = self._replica.status.members
-        asked = movers(self._registry, own=self._own, others=others, members=members)
+        asked = movers(self._registry, own=self._links.bridge, others=others, members=members)
         for connection in asked:
             connection.wire.close(MOVE, "another bridge has fewer clients")
         if asked:

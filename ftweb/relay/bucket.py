@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from collections import OrderedDict
 
-from ftweb.limits import BUCKETS_KEPT
+from ftweb.errors import FrameError
+from ftweb.limits import (
+    BUCKETS_KEPT,
+    CLIENT_FRAMES_PER_SECOND,
+    RATE_BURST_SECONDS,
+    REPLICA_FRAMES_PER_SECOND,
+)
 
 
 class TokenBucket:
@@ -28,11 +34,27 @@ class TokenBucket:
         self._tokens -= cost
         return True
 
-    def change(self, *, rate: float, burst: float) -> None:
-        """Set a new rate and refill the bucket."""
-        self._rate = rate
-        self._burst = burst
-        self._tokens = burst
+
+class FrameRate:
+    """Limits the frames on one socket. A client that runs a replica may send more."""
+
+    def __init__(self) -> None:
+        self._replica = False
+        self._bucket: TokenBucket | None = None
+
+    def count(self, now: float, *, replica: bool) -> None:
+        """Count a frame.
+
+        Raises:
+            FrameError: ``rate_limited``.
+        """
+        if self._bucket is None or replica is not self._replica:
+            rate = REPLICA_FRAMES_PER_SECOND if replica else CLIENT_FRAMES_PER_SECOND
+            self._bucket = TokenBucket(rate=rate, burst=rate * RATE_BURST_SECONDS, now=now)
+            self._replica = replica
+        if not self._bucket.take(now):
+            message = "Too many frames a second; wait before connecting again."
+            raise FrameError(message, code="rate_limited")
 
 
 class TokenBuckets:

@@ -82,8 +82,8 @@ class LocalNode:
     """Its last position in each earlier epoch."""
     reaches: list[str] = field(default_factory=list)
     """The members to which it has a data channel."""
-    leaving: bool = False
-    """Its device may not host any more (:mod:`ftweb.relay.trust`)."""
+    leave_by: float | None = None
+    """When it must be gone, since its device may not host any more (:mod:`ftweb.relay.trust`)."""
     outdated: tuple[int, int, int] | None = None
     """Its :attr:`claim` when the bridge began an epoch, which it may repeat until it notices."""
 

@@ -8,7 +8,7 @@
    profile, since they end together.
 3. The directory lists the nodes of all bridges that can be reached. Each of the others reports at
    most LINK_NODES nodes: its members, then the best of the rest. Many bridges share GROUP_NODES.
-4. Benched devices (:mod:`ftweb.relay.disputes`) are left out, as long as another tab is there.
+4. Banned devices (:mod:`ftweb.relay.disputes`) are left out, as long as another tab is there.
 5. One phone can invent hundreds of nodes. So the directory lists DIRECTORY_TABS of the tabs here,
    and goes to CLAIMANTS of those that claim to lead. Members come first, then addresses take turns.
 6. For CLOCK_SECONDS after its start, the bridge that runs the app adds the time. Tabs that went on
@@ -19,13 +19,11 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
-from collections.abc import Callable, Collection
+from collections.abc import Collection
 from typing import Final
 
 from ftweb.limits import CLAIMANTS, DIRECTORY_TABS, GROUP_NODES, LINK_NODES
 from ftweb.protocol import frames
-from ftweb.rejoin.departures import Departures
-from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.routes import Routes
@@ -43,71 +41,61 @@ SINCE_BASE: Final = 1e9
 
 
 class NodeDirectory:
-    """Sends the directory to the relay's own node, and to any leader at its sockets."""
+    """Builds the directory, and sends it to any leader at this relay's sockets."""
 
     def __init__(
         self,
         *,
-        here: RelayInfo,
+        info: RelayInfo,
         replica: Replica,
         registry: Registry,
         routes: Routes,
         loop: asyncio.AbstractEventLoop,
-        to_own_node: Callable[[frames.Frame], None],
-        departures: Departures,
-        life: EpochLife | NoEpochLife,
     ) -> None:
-        self._bridge = here.bridge
-        self._device_id = here.device_id
-        self._sets_clock = here.sets_clock
+        self._info = info
         self._replica = replica
         self._registry = registry
         self._routes = routes
         self._loop = loop
-        self._to_own_node = to_own_node
-        self._departures = departures
-        self._life = life
         self._started_at = loop.time()
-        self._timer: asyncio.TimerHandle | None = None
         self._sent_at = float("-inf")
-        self._banned: dict[str, asyncio.TimerHandle] = {}
-
-    def close(self) -> None:
-        """Stop the timers."""
-        for timer in (self._timer, *self._banned.values()):
-            if timer is not None:
-                timer.cancel()
+        self._banned_until: dict[str, float] = {}
 
     def ban(self, device_id: str, seconds: float) -> None:
-        """Leave a device out of the directory for a while (rule 4)."""
-        if device_id not in self._banned:
-            self._banned[device_id] = self._loop.call_later(seconds, self._end_ban, device_id)
+        """Leave a device out of the directory for a while."""
+        self._banned_until.setdefault(device_id, self._loop.time() + seconds)
 
-    def _end_ban(self, device_id: str) -> None:
-        del self._banned[device_id]
-        self.changed()
+    def end_bans(self) -> bool:
+        """End the bans that are over, and return whether there were any."""
+        before, now = self._banned_until, self._loop.time()
+        self._banned_until = {device: until for device, until in before.items() if until > now}
+        return len(self._banned_until) < len(before)
 
-    def changed(self) -> None:
-        """Schedule a directory: the nodes or the leader have changed (rule 1)."""
-        if self._timer is None:
-            wait = self._sent_at + DIRECTORY_SECONDS - self._loop.time()
-            self._timer = self._loop.call_later(max(0.0, wait), self._send)
+    def wait(self) -> float:
+        """The seconds until the next directory may be sent."""
+        return self._sent_at + DIRECTORY_SECONDS - self._loop.time()
 
-    def _send(self) -> None:
-        self._timer = None
+    def send(
+        self, own: frames.NodeInfo | None, left: list[frames.FinalPosition]
+    ) -> frames.Directory:
+        """Send the directory, and return it for the relay's own node.
+
+        Args:
+            own: the bridge's node; None in a tab, whose node is behind one of the connections.
+            left: the departures that the leader needs to know.
+        """
         self._sent_at = self._loop.time()
-        here = self._here()
+        here = self._tabs() if own is None else [own, *self._tabs()]
         known = {info.node_id for info in here}
         remote = self._routes.known_in(self._replica.epoch)
         elsewhere = [info for info in remote if info.node_id not in known]
-        tells_time = self._sets_clock and self._sent_at - self._started_at < CLOCK_SECONDS
+        tells_time = self._info.sets_clock and self._sent_at - self._started_at < CLOCK_SECONDS
         directory = frames.Directory(
             nodes=here + elsewhere,
             epoch=self._replica.epoch,
-            left=self._departures.wanted(),
+            left=left,
             clock=int(self._replica.clock.wall()) if tells_time else 0,
         )
-        self._to_own_node(directory)
         leader = self._registry.with_node(self._replica.status.leader_id)
         if leader is not None:
             leader.send(directory)
@@ -115,9 +103,10 @@ class NodeDirectory:
         for page in self._at_most(CLAIMANTS, claimants):
             if page is not leader:
                 page.send(directory)
+        return directory
 
     def _at_most(self, count: int, pages: list[Connection]) -> list[Connection]:
-        """Rule 5."""
+        """Choose among too many pages: members first, then addresses take turns."""
         if len(pages) <= count:
             return pages
         members = set(map(self._registry.with_node, self._replica.status.members))
@@ -129,9 +118,9 @@ class NodeDirectory:
 
         return sorted(pages, key=rank)[:count]
 
-    def best(self, members: Collection[str]) -> list[frames.NodeInfo]:
+    def best(self, own: frames.NodeInfo, members: Collection[str]) -> list[frames.NodeInfo]:
         """The local nodes to report to other bridges (rule 3), the bridge's own first."""
-        own, *tabs = self._here()
+        tabs = self._tabs()
         tabs.sort(
             key=lambda info: (
                 info.node_id not in members,
@@ -148,32 +137,32 @@ class NodeDirectory:
         """The clock of ``since``, in milliseconds."""
         return SINCE_BASE + (self._loop.time() - self._started_at) * 1000
 
-    def _here(self) -> list[frames.NodeInfo]:
+    def _tabs(self) -> list[frames.NodeInfo]:
         pages = [page for page in self._registry.nodes() if not page.wire.closing]
-        if self._banned:
-            pages = [page for page in pages if page.device_id not in self._banned] or pages
-        tabs = [self._info(page) for page in self._at_most(DIRECTORY_TABS, pages)]
-        return [self._own(), *tabs] if self._bridge else tabs
+        if self._banned_until:
+            pages = [page for page in pages if page.device_id not in self._banned_until] or pages
+        return [self._describe(page) for page in self._at_most(DIRECTORY_TABS, pages)]
 
-    def _own(self) -> frames.NodeInfo:
+    def own(self, *, replaying: bool) -> frames.NodeInfo:
+        """Describe the bridge's own node."""
         return frames.NodeInfo(
             node_id=self._replica.node_id,
-            device_id=self._device_id,
+            device_id=self._info.device_id,
             kind="bridge",
             local=True,
             visible=True,
             since=SINCE_BASE,
             rtt=0.0,
-            bridge=self._bridge,
-            replaying=self._life.replaying,
+            bridge=self._info.bridge,
+            replaying=replaying,
         )
 
-    def _info(self, connection: Connection) -> frames.NodeInfo:
+    def _describe(self, connection: Connection) -> frames.NodeInfo:
         node = connection.node
         assert node is not None
         return frames.NodeInfo(
             node_id=node.node_id,
-            device_id=self._device_id if connection.local else connection.device_id,
+            device_id=self._info.device_id if connection.local else connection.device_id,
             kind="tab",
             local=connection.local,
             visible=node.visible,
@@ -181,6 +170,6 @@ class NodeDirectory:
             rtt=connection.rtt,
             client=connection.client_id,
             sockets=node.sockets,
-            leaving=node.leaving,
-            presenter=connection.presenter and bool(self._bridge),
+            leaving=node.leave_by is not None,
+            presenter=connection.presenter and bool(self._info.bridge),
         )

@@ -20,6 +20,7 @@ import logging
 from collections import deque
 from typing import Final
 
+from ftweb.alarm import Alarm
 from ftweb.app import commands
 from ftweb.errors import CODES
 from ftweb.limits import BENCH_SECONDS, REQUESTS_TRACKED
@@ -59,12 +60,13 @@ class Disputes(Arbiter):
         self._loop = loop
         self._life = life
         self._disputed: deque[Key] = deque(maxlen=REQUESTS_TRACKED)
-        self._timer: asyncio.TimerHandle | None = None
+        self._alarm = Alarm(loop, self._settle)
+        self._next: tuple[int, str, DisputeError]
+        """The epoch, node and cause of the dispute that the alarm will settle."""
 
     def close(self) -> None:
         """Stop the timer."""
-        if self._timer is not None:
-            self._timer.cancel()
+        self._alarm.cancel()
 
     def ordered(self, command: commands.Request) -> bool:
         return command.error == self._inflight.refusal(_key(command))
@@ -78,13 +80,12 @@ class Disputes(Arbiter):
             self._plan(OBJECTION_SECONDS, node_id, DisputeError("it refuses the host's entries"))
 
     def _plan(self, seconds: float, node_id: str, error: DisputeError) -> None:
-        if self._timer is None or self._loop.time() + seconds < self._timer.when():
-            self.close()
-            epoch = self._replica.epoch
-            self._timer = self._loop.call_later(seconds, self._settle, epoch, node_id, error)
+        if not self._alarm.is_set or self._loop.time() + seconds < self._alarm.due:
+            self._next = self._replica.epoch, node_id, error
+            self._alarm.set(seconds)
 
-    def _settle(self, epoch: int, node_id: str, error: DisputeError) -> None:
-        self._timer = None
+    def _settle(self) -> None:
+        epoch, node_id, error = self._next
         if epoch != self._replica.epoch:
             return
         _log.warning("Overruled node %a: %s.", node_id[:8], error)

@@ -78,7 +78,7 @@ class Hosting(Record, frozen=True, kw_only=True):
     quorum: bool
 
 
-def welcome(here: RelayInfo, connection: Connection, *, node_id: str) -> frames.Welcome:
+def welcome(info: RelayInfo, connection: Connection, *, node_id: str) -> frames.Welcome:
     """The answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
         version=frames.PROTOCOL_VERSION,
@@ -86,13 +86,13 @@ def welcome(here: RelayInfo, connection: Connection, *, node_id: str) -> frames.
         device_id=connection.device_id,
         presenter=connection.presenter,
         bridge=node_id,
-        name=here.name,
-        guid=here.guid,
-        bundle=here.bundle,
-        runtime=here.runtime_url,
-        join_url=here.join_url if connection.presenter else "",
-        join_code=here.join_code if connection.presenter else "",
-        sealing_key=here.sealing_key,
+        name=info.name,
+        guid=info.guid,
+        bundle=info.bundle,
+        runtime=info.runtime_url,
+        join_url=info.join_url if connection.presenter else "",
+        join_code=info.join_code if connection.presenter else "",
+        sealing_key=info.sealing_key,
         local=connection.local,
         limits=LIMITS,
     )
@@ -110,7 +110,7 @@ def participants(registry: Registry, others: Sequence[frames.LinkState]) -> int:
 
 
 def bridges(
-    here: RelayInfo, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
+    info: RelayInfo, node_id: str, registry: Registry, others: Sequence[frames.LinkState]
 ) -> list[frames.BridgeAddress]:
     """The reachable bridges to list for clients, this one first.
 
@@ -118,9 +118,9 @@ def bridges(
     every bridge is the fallback for the same number of others.
     """
     if len(others) >= LINKED_BRIDGES:
-        ring = sorted(others, key=lambda state: (state.bridge < here.bridge, state.bridge))
+        ring = sorted(others, key=lambda state: (state.bridge < info.bridge, state.bridge))
         others = ring[: LINKED_BRIDGES - 1]
-    own = frames.BridgeAddress(node_id=node_id, urls=list(here.urls), clients=len(registry))
+    own = frames.BridgeAddress(node_id=node_id, urls=list(info.urls), clients=len(registry))
     return [
         own,
         *(

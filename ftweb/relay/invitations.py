@@ -22,14 +22,14 @@ from __future__ import annotations
 import asyncio
 import math
 from collections import Counter
-from collections.abc import Callable
-from dataclasses import dataclass
 from enum import IntEnum
 from typing import Final
 
+from ftweb.alarm import Alarm
 from ftweb.limits import BOOT_SECONDS, PING_SECONDS
 from ftweb.protocol import frames
 from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.reach import Reach
 from ftweb.relay.trust import Trust
 
 HEAD_START_SECONDS: Final = 2.0
@@ -60,16 +60,8 @@ class _Readiness(IntEnum):
     OVERDUE = 3
 
 
-@dataclass(frozen=True, kw_only=True, slots=True)
-class Elsewhere:
-    """The other bridges, and the devices that stand by there."""
-
-    bridges: int = 0
-    devices: int = 0
-
-
 class Invitations:
-    """See the rules above. ``places`` is the number of standby devices at all bridges together."""
+    """Invites volunteers. ``places`` is the number of standby devices at all bridges together."""
 
     def __init__(
         self,
@@ -78,20 +70,19 @@ class Invitations:
         registry: Registry,
         trust: Trust,
         loop: asyncio.AbstractEventLoop,
-        elsewhere: Callable[[], Elsewhere],
+        reach: Reach,
     ) -> None:
         self._places = places
         self._registry = registry
         self._trust = trust
         self._loop = loop
-        self._elsewhere = elsewhere
+        self._reach = reach
         self._waiting: dict[Connection, frames.Volunteer] = {}
         self._invited: dict[Connection, float] = {}
         """When the wait for each page's node began."""
         self._left: dict[str, float] = {}
         """Devices whose node has just gone with its page, and when."""
-        self._timer: asyncio.TimerHandle | None = None
-        self._due = math.inf
+        self._alarm = Alarm(loop, self._review)
         self._reviewed_at = -math.inf
 
     def volunteer(self, connection: Connection, frame: frames.Volunteer) -> None:
@@ -119,18 +110,14 @@ class Invitations:
 
     def close(self) -> None:
         """Stop the timer."""
-        if self._timer is not None:
-            self._timer.cancel()
+        self._alarm.cancel()
 
     def _review_at(self, due: float) -> None:
-        if self._waiting and due < self._due:
-            self.close()
-            self._due = due
-            self._timer = self._loop.call_later(max(0.0, due - self._loop.time()), self._review)
+        if self._waiting:
+            self._alarm.set_by(due)
 
     def _review(self) -> None:
         now = self._reviewed_at = self._loop.time()
-        self._due = math.inf
         self._left = {device: at for device, at in self._left.items() if now - at < LEFT_SECONDS}
         for connection in self._registry.nodes():
             if connection in self._invited:
@@ -151,28 +138,33 @@ class Invitations:
         page.send(frames.Invite())
 
     def _first_host_boots(self, now: float) -> bool:
-        if self._registry.nodes() or self._elsewhere().devices:
+        if self._registry.nodes() or self._devices_elsewhere():
             return False
         since = (at for page, at in self._invited.items() if _comes_first(page))
         return now - min(since, default=-math.inf) < HEAD_START_SECONDS
 
+    def _devices_elsewhere(self) -> int:
+        return len({info.device_id for info in self._reach.elsewhere() if info.kind == "tab"})
+
     def _next(self, now: float) -> list[Connection]:
         """The pages to invite next; none if the places are taken."""
-        shapes: dict[str, _Readiness] = {}
+        devices: dict[str, _Readiness] = {}
         addresses: Counter[str] = Counter()
         for page in {*self._invited, *self._registry.nodes()}:
-            device, shape = _device(page), self._readiness(page, now)
-            shapes[device] = min(shape, shapes.get(device, shape))
+            device, readiness = _device(page), self._readiness(page, now)
+            devices[device] = min(readiness, devices.get(device, readiness))
             addresses[device if page.local else page.address] += 1
-        if further_tabs := [page for page in self._waiting if _device(page) in shapes]:
+        if further_tabs := [page for page in self._waiting if _device(page) in devices]:
             return further_tabs
-        others = self._elsewhere()
-        places = max(math.ceil(self._places / (1 + others.bridges)), self._places - others.devices)
+        share = math.ceil(self._places / (1 + len(self._reach.routes.bridges)))
+        places = max(share, self._places - self._devices_elsewhere())
         pages = list(self._waiting)
-        if len(shapes) >= places + self._replacements(shapes, places):
+        if len(devices) >= places + self._replacements(devices, places):
             if len(addresses) >= places:
                 return []
-            pages = [page for page in pages if page.address not in addresses]  # rule 4
+            pages = [
+                page for page in pages if page.address not in addresses
+            ]  # one phone may pose as many
 
         def rank(page: Connection) -> tuple[int, ...]:
             said, taken = self._waiting[page], addresses[page.address]
@@ -180,12 +172,12 @@ class Invitations:
 
         return [min(pages, key=rank)] if pages else []
 
-    def _replacements(self, shapes: dict[str, _Readiness], places: int) -> int:
-        """Rule 5."""
-        count = Counter(shapes.values())
+    def _replacements(self, devices: dict[str, _Readiness], places: int) -> int:
+        """How many devices to invite beyond the places."""
+        count = Counter(devices.values())
         if count[_Readiness.LOADING] >= REPLACEMENTS_AT_ONCE:
             return 0
-        left = len(self._left.keys() - shapes.keys())
+        left = len(self._left.keys() - devices.keys())
         return count[_Readiness.OVERDUE] + min(places, count[_Readiness.DOUBTFUL] + left // 2)
 
     def _readiness(self, page: Connection, now: float) -> _Readiness:

@@ -43,6 +43,7 @@ from typing import Final, Protocol
 
 import msgspec
 
+from ftweb.alarm import Alarm
 from ftweb.errors import FrameError
 from ftweb.limits import (
     BATCH_BYTES,
@@ -120,7 +121,7 @@ class Link:
 
 
 class LinkListener(Protocol):
-    """Receives the events of all links (:class:`ftweb.relay.relay.Relay`)."""
+    """Receives the events of all links (:mod:`ftweb.relay.bridge_relay`)."""
 
     def describe(self) -> frames.LinkState:
         """This bridge's current report. :class:`Links` fills in ``seq`` and ``neighbours``."""
@@ -142,7 +143,7 @@ class LinkListener(Protocol):
 
 
 class Links:
-    """See the rules above. ``start`` is this bridge's start time, in milliseconds since 1970."""
+    """This bridge's links. ``start`` is its start time, in milliseconds since 1970."""
 
     def __init__(
         self, *, bridge: str, start: int, loop: asyncio.AbstractEventLoop, listener: LinkListener
@@ -156,10 +157,8 @@ class Links:
         self._seq = 0
         self._told: frames.LinkState | None = None
         self._told_at = float("-inf")
-        self._telling: asyncio.Handle | None = None
-        self._telling_at = float("inf")
-        self._beat: asyncio.TimerHandle | None = None
-        self._beat_due = 0.0
+        self._report_alarm = Alarm(loop, self._tell)
+        self._heartbeat_alarm = Alarm(loop, self._heartbeat)
         self._left: OrderedDict[str, None] = OrderedDict()
         self._requests: dict[str, list[str]] = {}
         """Encoded requests that wait for the end of this turn, by host (rule 9)."""
@@ -168,7 +167,7 @@ class Links:
 
     @property
     def many(self) -> bool:
-        """Whether the group is large enough for rules 6 to 9."""
+        """Whether the group is large enough to save messages."""
         return self.routes.size > FEW_BRIDGES
 
     # --- links ------------------------------------------------------------------------------
@@ -203,15 +202,14 @@ class Links:
             self.tell()
         else:
             self._tell()
-        if self._beat is None:
-            self._beat_later()
+        self._heartbeat_alarm.set_if_idle(LINK_PING_SECONDS)
         return link
 
     def down(self, link: Link) -> None:
         """A link's wire has ended."""
         if self._links.get(link.peer.bridge) is link:
             if len(self._links) == LINKED_BRIDGES:
-                self._doubt(self._links)  # rule 10 ends here, and idle links were silent for long
+                self._doubt(self._links)  # idle links stop taking turns, and were silent for long
             del self._links[link.peer.bridge]
             _log.debug("The link with bridge %s is down.", link.peer.bridge)
             self._rewire()
@@ -220,10 +218,8 @@ class Links:
     def close(self) -> None:
         """Stop the timers and close all links."""
         self._closed = True
-        for timer in (self._beat, self._telling):
-            if timer is not None:
-                timer.cancel()
-        self._beat = self._telling = None
+        self._heartbeat_alarm.cancel()
+        self._report_alarm.cancel()
         for link in list(self._links.values()):
             link.wire.close(GOING_AWAY, "the bridge is stopping")
 
@@ -245,14 +241,9 @@ class Links:
 
     # --- heartbeats -------------------------------------------------------------------------
 
-    def _beat_later(self) -> None:
-        self._beat_due = self._loop.time() + LINK_PING_SECONDS
-        self._beat = self._loop.call_later(LINK_PING_SECONDS, self._heartbeat)
-
     def _heartbeat(self) -> None:
-        self._beat = None
         now = self._loop.time()
-        stood_still = max(0.0, now - self._beat_due)
+        stood_still = max(0.0, now - self._heartbeat_alarm.due)
         for link in list(self._links.values()):
             link.heard_at = min(now, link.heard_at + stood_still)
             if link.owed and now - link.owed_since >= SETTLE_SECONDS:
@@ -270,11 +261,11 @@ class Links:
             else:
                 self._ping(link)
         if self._links:
-            self._beat_later()
+            self._heartbeat_alarm.set(LINK_PING_SECONDS)
 
     @property
     def _takes_turns(self) -> bool:
-        """Rule 10."""
+        """Whether there are so many links that idle ones are pinged in turns."""
         return len(self._links) >= LINKED_BRIDGES
 
     def _doubt(self, bridges: Iterable[str]) -> None:
@@ -344,7 +335,7 @@ class Links:
         self._compare(before, died_at=state.bridge)
 
     def _spread(self, author: str, report: Prepared, *, came_by: Link, settled: bool) -> None:
-        """Rules 1 and 6."""
+        """Pass a report on to the neighbours that may lack it."""
         many = self.many
         have_it = {author, *self.routes.neighbours_of(author)} if many else ()
         for link in [link for bridge, link in self._links.items() if bridge not in have_it]:
@@ -397,25 +388,11 @@ class Links:
     def _tell_after(self, pause: float) -> None:
         if self._closed or not self._links:
             return  # a new link gets a report anyway
-        now = self._loop.time()
-        at = max(now, self._told_at + pause)
-        if self._telling is not None:
-            if self._telling_at <= at:
-                return
-            self._telling.cancel()
-        self._telling_at = at
-        # Deferred, so that one report covers a whole turn of the loop.
-        self._telling = (
-            self._loop.call_soon(self._tell)
-            if at <= now
-            else self._loop.call_later(at - now, self._tell)
-        )
+        # Never at once, so that one report covers a whole turn of the loop.
+        self._report_alarm.set_by(max(self._loop.time(), self._told_at + pause))
 
     def _tell(self) -> None:
-        if self._telling is not None:
-            self._telling.cancel()
-            self._telling = None
-        self._telling_at = float("inf")
+        self._report_alarm.cancel()
         neighbours = [
             frames.Neighbour(bridge=bridge, rtt=round(link.routed_rtt, 3))
             for bridge, link in self._links.items()

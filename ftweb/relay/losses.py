@@ -11,9 +11,10 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable
+from functools import partial
 from typing import Final
 
+from ftweb.alarm import Alarm
 from ftweb.limits import LOSSES_KEPT
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Connection, Registry
@@ -38,15 +39,13 @@ class Losses:
         registry: Registry,
         routes: Routes,
         loop: asyncio.AbstractEventLoop,
-        to_own_node: Callable[[frames.Frame], None],
     ) -> None:
         self._replica = replica
         self._registry = registry
         self._routes = routes
         self._loop = loop
-        self._to_own_node = to_own_node
         self._lost: dict[str, float] = {}
-        self._reminders: dict[Connection, asyncio.TimerHandle] = {}
+        self._reminders: dict[Connection, Alarm] = {}
         """Timers for the nodes that are about to be told what they missed."""
 
     def close(self) -> None:
@@ -66,7 +65,7 @@ class Losses:
             receiver = self._registry.with_node(member)
             if receiver is not None:
                 receiver.send_prepared(prepared)
-        self._to_own_node(lost)
+        self._replica.receive(lost)
 
     def came(self, connection: Connection) -> None:
         """A node runs behind this connection now: tell it what it missed (rule 2)."""
@@ -78,8 +77,9 @@ class Losses:
         older = self._reminders.pop(connection, None)
         if older is not None:
             older.cancel()
-        remind = self._loop.call_later(max(0.0, wait), self._remind, connection, list(self._lost))
-        self._reminders[connection] = remind
+        reminder = Alarm(self._loop, partial(self._remind, connection, list(self._lost)))
+        self._reminders[connection] = reminder
+        reminder.set(wait)
 
     def _remind(self, connection: Connection, lost: list[str]) -> None:
         self._reminders.pop(connection, None)

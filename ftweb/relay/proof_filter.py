@@ -1,4 +1,4 @@
-"""Checks the senders' proofs of requests that others pass on, to stop forgeries.
+"""Checks the senders' proofs of requests, to stop forgeries.
 
 1. Only a bridge can check proofs. It forwards no request without one, and no log entry that holds
    such a request, whoever leads and whatever the tabs have committed without it.
@@ -12,17 +12,19 @@ import msgspec
 
 from ftweb.app import commands
 from ftweb.app.provenance import ProofVerifier, check_forwarded, is_backed
+from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import Entry, EntryKind
 from ftweb.raft.messages import AppendEntries
+from ftweb.relay.connection import Connection
 from ftweb.replica import admission
 from ftweb.replica.replica import Replica
 
 
 class ProofFilter:
-    """A tab has no ``verifier``, and checks nothing."""
+    """Stops forged requests at a bridge."""
 
-    def __init__(self, replica: Replica, verifier: ProofVerifier | None) -> None:
+    def __init__(self, replica: Replica, verifier: ProofVerifier) -> None:
         self._replica = replica
         self._verifier = verifier
         self._checked = b""
@@ -34,7 +36,7 @@ class ProofFilter:
         Raises:
             FrameError: the frame is malformed.
         """
-        if self._verifier is None or frame.kind != "append_entries":
+        if frame.kind != "append_entries":
             return None
         message = codec.decode_message(frame)
         assert type(message) is AppendEntries
@@ -54,14 +56,24 @@ class ProofFilter:
         self._checked = encoded
         return None
 
-    def check_request(self, forward: frames.Forward) -> None:
+    def check_forwarded_request(self, forward: frames.Forward) -> None:
         """Check a request that another bridge has forwarded.
 
         Raises:
             FrameError: ``bad_proof``.
         """
-        if self._verifier is not None:
-            check_forwarded(forward, self._verifier)
+        check_forwarded(forward, self._verifier)
+
+    def check_own_request(self, connection: Connection, request: frames.Request) -> None:
+        """Check a request that a client has sent itself.
+
+        Raises:
+            FrameError: ``bad_proof``: the request is another client's, or was altered.
+        """
+        if connection.source != self._verifier.request(
+            request.proof, session=request.session, serial=request.serial, payload=request.payload
+        ):
+            raise FrameError("This request is another client's.", code="bad_proof")
 
 
 def _is_forged(entry: Entry, own: Entry | None, verifier: ProofVerifier) -> bool:

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from ftweb.protocol import frames
 from ftweb.relay.connection import Registry
 from ftweb.relay.links import Links
-from ftweb.relay.routes import Remote
+from ftweb.relay.routes import Remote, Routes
 from ftweb.relay.silence import Silence
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
@@ -16,15 +16,16 @@ from ftweb.replica.replica import Replica
 class Reach:
     """One view of the nodes at this relay and at linked bridges."""
 
-    def __init__(self, *, replica: Replica, registry: Registry, links: Links) -> None:
+    def __init__(self, *, replica: Replica, registry: Registry, links: Links | None) -> None:
         self._replica = replica
         self._registry = registry
         self._links = links
+        self.routes = Routes("") if links is None else links.routes
         self.silence = Silence()
 
     def send(self, node_id: str, text: str) -> None:
         """Send a frame to a node, wherever it is. Drops the frame if the node is unreachable."""
-        if not self.send_here(node_id, text):
+        if not self.send_here(node_id, text) and self._links is not None:
             self._links.send(node_id, text)
 
     def send_here(self, node_id: str, text: str) -> bool:
@@ -49,7 +50,7 @@ class Reach:
         connection, remote = self._registry.with_node(host), self._remote(host)
         if connection is not None and connection.node is not None:
             return "", connection.node.sockets, True
-        if remote is None:
+        if remote is None or self._links is None:
             return None
         return remote.bridge, remote.info.sockets, self._links.linked(remote.bridge)
 
@@ -61,7 +62,7 @@ class Reach:
         remote = self._remote(host)
         if remote is None:
             return None
-        states = self._links.routes.bridges
+        states = self.routes.bridges
         urls = next((state.urls for state in states if state.bridge == remote.bridge), [])
         return urls[0] if urls else None
 
@@ -73,7 +74,7 @@ class Reach:
 
     def elsewhere(self) -> Sequence[frames.NodeInfo]:
         """The nodes at other bridges."""
-        return self._links.routes.known_in(self._replica.epoch)
+        return self.routes.known_in(self._replica.epoch)
 
     def awake_tabs(self) -> dict[str, str]:
         """The tabs that are in view or on a bridge's laptop, with their devices."""
@@ -90,7 +91,7 @@ class Reach:
         return len(set(self.awake_tabs().values()))
 
     def _remote(self, node_id: str | None) -> Remote | None:
-        return self._links.routes.node(node_id, epoch=self._replica.epoch)
+        return self.routes.node(node_id, epoch=self._replica.epoch)
 
     # --- the quorum ---------------------------------------------------------------------------
 

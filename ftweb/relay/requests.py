@@ -17,45 +17,53 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-
 import msgspec
 
 from ftweb.app import Replied, payload
-from ftweb.app.provenance import ProofVerifier
-from ftweb.errors import FrameError, LimitError
+from ftweb.errors import LimitError
 from ftweb.limits import HELD_CHARS, PENDING_REQUESTS, SESSIONS
 from ftweb.protocol import codec, frames
-from ftweb.rejoin.life import EpochLife, NoEpochLife
 from ftweb.relay.connection import Connection
 from ftweb.relay.inflight import InFlight, Key
 from ftweb.relay.reach import Reach
 from ftweb.relay.stream import Stream
 from ftweb.replica.replica import Replica
 
+type _Held = tuple[Connection, frames.Request, str]
+
+
+class HeldRequests:
+    """Requests that wait for a replay to end, or for an epoch to become firm."""
+
+    def __init__(self) -> None:
+        self._held: dict[str, dict[int, _Held]] = {}
+        """By client id and serial."""
+        self._chars = 0
+
+    def add(self, connection: Connection, request: frames.Request, text: str) -> None:
+        """Keep a request. Over the limit, drop it: its client repeats it."""
+        held = self._held.setdefault(connection.client_id, {})
+        before = held.get(request.serial)
+        chars = self._chars + len(text) - (0 if before is None else len(before[2]))
+        if chars <= HELD_CHARS and (before is not None or len(held) < PENDING_REQUESTS):
+            held[request.serial] = connection, request, text
+            self._chars = chars
+
+    def take(self) -> list[_Held]:
+        """Remove and return all requests, each client's in order."""
+        held, self._held, self._chars = self._held, {}, 0
+        return [one for requests in held.values() for _, one in sorted(requests.items())]
+
 
 class Requests:
-    """See the rules above. A tab has no ``verifier``."""
+    """Forwards requests to the host, or answers them from the replica."""
 
-    def __init__(
-        self,
-        *,
-        stream: Stream,
-        replica: Replica,
-        reach: Reach,
-        life: EpochLife | NoEpochLife,
-        verifier: ProofVerifier | None,
-    ) -> None:
+    def __init__(self, *, stream: Stream, replica: Replica, reach: Reach) -> None:
         self._stream = stream
         self._replica = replica
         self._reach = reach
-        self._life = life
-        self._verifier = verifier
-        self._held: dict[str, dict[int, tuple[Connection, frames.Request, str]]] = {}
-        """Client id → serial → waiting request (rule 3)."""
-        self._held_chars = 0
         self._counted: dict[str, None] = {}
-        """Clients already counted, oldest first (rule 6)."""
+        """Clients whose session was counted against their address, oldest first."""
         self.inflight = InFlight()
 
     def open_session(self, connection: Connection) -> None:
@@ -66,10 +74,10 @@ class Requests:
             return
         host = self._reach.host()
         if host is not None and self._may_open(connection):
-            self._send(host, self._forward(connection))
+            self._send(host, self._frame(connection))
 
     def _may_open(self, connection: Connection) -> bool:
-        """Rule 6."""
+        """Count a new client against its address; False if that has opened too many."""
         client_id = connection.client_id
         if client_id in self._counted:
             return True
@@ -82,23 +90,19 @@ class Requests:
             del self._counted[next(iter(self._counted))]
         return True
 
-    def request(self, connection: Connection, request: frames.Request, text: str) -> None:
-        """A client sends, or repeats, a request.
-
-        Raises:
-            FrameError: ``bad_proof``: the request is another client's, or was altered.
-        """
+    def is_valid(self, connection: Connection, request: frames.Request) -> bool:
+        """Check a request's payload, and refuse it if no host could run it."""
         try:
             payload.check(request.payload, what="The request")
         except (LimitError, ValueError) as error:
             code = error.code if isinstance(error, LimitError) else "bad_reply"
             failure = frames.Failure(code=code, message=str(error))
             connection.send(frames.Reply(serial=request.serial, error=failure))
-            return
-        self._check(connection, request)
-        if self._life.holds(connection.client_id):
-            self._hold(connection, request, text)
-            return
+            return False
+        return True
+
+    def forward(self, connection: Connection, request: frames.Request) -> None:
+        """A client sends, or repeats, a request."""
         key: Key = (connection.client_id, request.session, request.serial)
         replied = self._replica.machine.reply_for(*key)
         if replied is not None:
@@ -127,32 +131,9 @@ class Requests:
                 )
             )
             return
-        released = self.inflight.forward(key, host, self._forward(connection, request))
+        released = self.inflight.forward(key, host, self._frame(connection, request))
         if released is not None:
             self._send(host, released)
-
-    def _check(self, connection: Connection, request: frames.Request) -> None:
-        if self._verifier is not None and connection.source != self._verifier.request(
-            request.proof, session=request.session, serial=request.serial, payload=request.payload
-        ):
-            raise FrameError("This request is another client's.", code="bad_proof")
-
-    def _hold(self, connection: Connection, request: frames.Request, text: str) -> None:
-        """Keep a request until :meth:`release`. Over the limit, drop it: its client repeats it."""
-        held = self._held.setdefault(connection.client_id, {})
-        before = held.get(request.serial)
-        chars = self._held_chars + len(text) - (0 if before is None else len(before[2]))
-        if chars <= HELD_CHARS and (before is not None or len(held) < PENDING_REQUESTS):
-            held[request.serial] = connection, request, text
-            self._held_chars = chars
-
-    def release(self, client: Callable[[str], Connection | None]) -> None:
-        """Forward the held requests. A client that has reconnected repeats its own."""
-        held, self._held, self._held_chars = self._held, {}, 0
-        for requests in held.values():
-            for _, (connection, request, text) in sorted(requests.items()):
-                if client(connection.client_id) is connection:
-                    self.request(connection, request, text)
 
     def replay(self, forward: frames.Forward) -> None:
         """Send a request from another epoch to the current host, if there is one."""
@@ -166,11 +147,6 @@ class Requests:
         if released is not None:
             self._send(host, released)
 
-    def stuck(self, request: frames.RequestId, host: str) -> None:
-        """The watchdog of a host, here or elsewhere, had to end the worker that ran this."""
-        key = (request.client_id, request.session, request.serial)
-        self.inflight.stuck(key, host)
-
     def answered(self, replied: Replied) -> None:
         """A reply was applied."""
         released = self.inflight.replied((replied.client_id, replied.session, replied.serial))
@@ -178,18 +154,15 @@ class Requests:
         if released is not None and host is not None:
             self._send(host, released)
 
-    def restored(self) -> None:
-        """Send the replies that came in a snapshot. Their clients would take seconds to retry."""
-        for key in self.inflight.unanswered:
-            replied = self._replica.machine.reply_for(*key)
-            if replied is not None and not self._life.holds(replied.client_id):
-                self._stream.reply(replied)
-                self.answered(replied)
+    def answered_in_snapshot(self) -> list[Replied]:
+        """The replies that came in a snapshot. Their clients would take seconds to retry."""
+        replies = (self._replica.machine.reply_for(*key) for key in self.inflight.unanswered)
+        return [replied for replied in replies if replied is not None]
 
     def _send(self, host: str, forward: frames.Forward) -> None:
         self._reach.send(host, codec.encode(forward))
 
-    def _forward(
+    def _frame(
         self, connection: Connection, request: frames.Request | None = None
     ) -> frames.Forward:
         status = self._replica.status

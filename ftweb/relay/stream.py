@@ -40,6 +40,7 @@ from typing import Any, cast
 
 import msgspec
 
+from ftweb.alarm import Alarm
 from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened, view
 from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
@@ -151,13 +152,13 @@ def _patch(encoded: Iterable[bytes]) -> bytes:
 
 
 class Stream:
-    """Turns the replica's effects into frames for clients. With ``unsure`` every reply is marked
-    provisional."""
+    """Turns the replica's effects into frames for clients. With ``provisional`` every reply is
+    marked provisional."""
 
     def __init__(
-        self, *, registry: Registry, loop: asyncio.AbstractEventLoop, unsure: bool = False
+        self, *, registry: Registry, loop: asyncio.AbstractEventLoop, provisional: bool = False
     ) -> None:
-        self._unsure = unsure
+        self._provisional = provisional
         self._withheld = False
         self._registry = registry
         self._loop = loop
@@ -175,22 +176,20 @@ class Stream:
         self._messages: deque[_Message] = deque()
         self._message_bytes = 0
         self._first_seen: OrderedDict[str, int] = OrderedDict()
-        self._flush_timer: asyncio.TimerHandle | None = None
+        self._flush_alarm = Alarm(loop, self._flush)
         self._flushed_at = float("-inf")
         self._way: object = None
         self._status: frames.Status | None = None
         self._told: frames.Status | None = None
         self._status_frame: Prepared | None = None
         """The status last sent to everyone."""
-        self._status_timer: asyncio.TimerHandle | None = None
-        self._status_due = 0.0
+        self._status_alarm = Alarm(loop, self._send_status)
         self._status_at = float("-inf")
 
     def close(self) -> None:
         """Stop the timers."""
-        for timer in (self._flush_timer, self._status_timer):
-            if timer is not None:
-                timer.cancel()
+        self._flush_alarm.cancel()
+        self._status_alarm.cancel()
 
     # --- from the replica -------------------------------------------------------------------
 
@@ -208,7 +207,7 @@ class Stream:
         self._patch_bytes = 0
         self._state_frame = None
         if continues:
-            self._flush_now()  # first, so that a client's hello names the epoch of its last message
+            self._flush()  # first, so that a client's hello names the epoch of its last message
         else:
             self._want_flush()
 
@@ -240,7 +239,7 @@ class Stream:
         """Set whether the state is known to be behind (rule 8)."""
         before, self._withheld = self._withheld, behind
         if before and not behind:
-            self._flush_now()
+            self._flush()
 
     def reply(self, replied: Replied) -> None:
         """Give a client its answer, if it is here; if not, it will ask again."""
@@ -252,7 +251,7 @@ class Stream:
                     serial=replied.serial,
                     payload=replied.payload,
                     error=replied.error,
-                    provisional=provisional or self._unsure,
+                    provisional=provisional or self._provisional,
                 )
             )
 
@@ -344,18 +343,12 @@ class Stream:
         self._want_flush()
 
     def _want_flush(self) -> None:
-        if self._flush_timer is None:
+        if not self._flush_alarm.is_set:
             pause = max(1 / CHANGES_PER_SECOND, len(self._registry) / CHANGES_IN_ALL_PER_SECOND)
-            wait = self._flushed_at + pause - self._loop.time()
-            self._flush_timer = self._loop.call_later(max(0.0, wait), self._flush)
-
-    def _flush_now(self) -> None:
-        if self._flush_timer is not None:
-            self._flush_timer.cancel()
-        self._flush()
+            self._flush_alarm.set(self._flushed_at + pause - self._loop.time())
 
     def _flush(self) -> None:
-        self._flush_timer = None
+        self._flush_alarm.cancel()
         self._flushed_at = self._loop.time()
         news: dict[int, _Changes] = {}
         behind = False
@@ -488,17 +481,10 @@ class Stream:
             due = now + HOSTLESS_SECONDS
         else:
             due = max(now, self._status_at + _pause(told, status))
-        if self._status_timer is not None:
-            if self._status_due <= due:
-                return
-            self._status_timer.cancel()
-        self._status_due = due
-        self._status_timer = self._loop.call_later(due - now, self._send_status)
+        self._status_alarm.set_by(due)
 
     def _send_status(self) -> None:
-        if self._status_timer is not None:
-            self._status_timer.cancel()
-            self._status_timer = None
+        self._status_alarm.cancel()
         if self._status == self._told:
             return  # the changes cancelled out
         self._status_at = self._loop.time()

@@ -122,8 +122,9 @@ class Replica:
 
     def receive(self, frame: frames.Frame) -> None:
         """Queue a frame for the next turn. Never blocks."""
-        self._inbox.append(frame)
-        self.wakeups.need_turn()
+        if not self._failed:  # or they would pile up
+            self._inbox.append(frame)
+            self.wakeups.need_turn()
 
     def hand_over(self) -> None:
         """Start handing over to the next successor, if this node leads. Requests wait."""

@@ -21,10 +21,10 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable, Sequence
-from typing import Final
 
 import msgspec
 
+from ftweb.alarm import Alarm
 from ftweb.app import Effect, Server
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
@@ -41,50 +41,10 @@ from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage, Saved
 from ftweb.tab import messages
-from ftweb.tab.relay import SETTLE_SECONDS, TabRelay
+from ftweb.tab.directory import NOBODY, MergedDirectory
+from ftweb.tab.relay import SETTLE_SECONDS, Outbox, TabRelay
 
 _log = logging.getLogger(__name__)
-
-
-NOBODY: Final = frames.Directory(nodes=[])
-
-
-class MergedDirectory:
-    """Merges the bridge's directory with that of the relay in this tab.
-
-    A node is reachable if either lists it: when a bridge returns, nodes move to it one by one.
-    """
-
-    def __init__(self, receive: Callable[[frames.Frame], None]) -> None:
-        self._receive = receive
-        self._bridge = NOBODY
-        self._relay = NOBODY
-        self.settled = False
-        """The relay's directory can be trusted (:mod:`ftweb.tab.relay`, rule 5)."""
-
-    def of_bridge(self, directory: frames.Directory) -> None:
-        """Set the bridge's directory; ``NOBODY`` if the bridge is gone."""
-        self._bridge = directory
-        if directory.nodes or self.settled:
-            self.tell(clock=directory.clock)
-
-    def of_relay(self, frame: frames.Frame) -> None:
-        """Handle a frame from the relay."""
-        if not isinstance(frame, frames.Directory):
-            self._receive(frame)
-            return
-        self._relay = frame
-        if self.settled:
-            self.tell()
-
-    def tell(self, *, clock: int = 0) -> None:
-        """Send the merged directory to the node. The bridge's ``clock`` counts only while new."""
-        known = {info.node_id for info in self._bridge.nodes}
-        others = [info for info in self._relay.nodes if info.node_id not in known]
-        # The epoch is that of the bridges in the list, and a relay in a tab lists none.
-        epoch = (self._bridge if known else self._relay).epoch
-        nodes, left = self._bridge.nodes + others, self._bridge.left + self._relay.left
-        self._receive(frames.Directory(nodes=nodes, epoch=epoch, left=left, clock=clock))
 
 
 class TabNode(Listener):
@@ -123,7 +83,7 @@ class TabNode(Listener):
         self._welcome = welcome
         self._trusted = server.hosting == "trusted"
         self._relay: TabRelay | None = None
-        self._settling: asyncio.TimerHandle | None = None
+        self._settling = Alarm(loop, self._settled)
         storage = MemoryStorage()
         self._replica = make_replica(
             node_id=node_id, storage=storage, clock=clock, listener=self, server=server
@@ -138,7 +98,7 @@ class TabNode(Listener):
                 build=make_epoch,
             )
         self._linked = True
-        self._directory = MergedDirectory(self._replica.receive)
+        self._directory = MergedDirectory(self._replica)
         self._position = (0, 0, 0)
         self._task: asyncio.Task[None] | None = None
         self._port: HttpPort | None = None
@@ -195,12 +155,12 @@ class TabNode(Listener):
                 self._relay_for_guests().opened(opened)
             case messages.WireIn(link=link, text=text):
                 if self._relay is not None:
-                    self._relay.received(link, text)
+                    self._relay.heard(link, text)
             case messages.WireClosed(link=link, lost=lost):
                 self._wire_closed(link, lost=lost)
             case messages.BridgesFound(bridges=bridges):
                 if self._relay is not None:
-                    self._relay.bridges(bridges)
+                    self._relay.found_bridges(bridges)
             case messages.EpochOver():
                 for piece in self._replica.end():
                     self.send(piece)
@@ -289,14 +249,14 @@ class TabNode(Listener):
         if self._relay is None:
             self._relay = TabRelay(
                 replica=self._replica,
-                to_own_node=self._directory.of_relay,
+                directory=self._directory,
                 loop=self._loop,
                 welcome=self._welcome,
-                tell=self._tell,
+                outbox=Outbox(self._loop, self._tell),
                 trusted=self._trusted,
                 continues=self._epochs is not None,
             )
-            self._settling = self._loop.call_later(SETTLE_SECONDS, self._settled)
+            self._settling.set(SETTLE_SECONDS)
         return self._relay
 
     def _settled(self) -> None:
@@ -310,8 +270,7 @@ class TabNode(Listener):
         if self._relay.empty:
             self._relay.close()
             self._relay = None
-            if self._settling is not None:
-                self._settling.cancel()
+            self._settling.cancel()
             self._directory.settled = False
             self._directory.of_relay(NOBODY)
 
@@ -328,16 +287,16 @@ class TabNode(Listener):
         """Pass the effects to this tab's HTTP requests and to its guests (rule 3)."""
         self._submitter.applied(effects)
         if self._relay is not None:
-            self._relay.relay.applied(index, effects)
+            self._relay.applied(index, effects)
 
     def restored(self) -> None:
         if self._relay is not None:
-            self._relay.relay.restored()
+            self._relay.restored()
 
     def status(self, status: NodeStatus) -> None:
         """Report the status, or the replica's failure, to the net worker."""
         if self._relay is not None:
-            self._relay.relay.status(status)
+            self._relay.status(status)
         if self._epochs is not None:
             self._epochs.changed()
         if status.failed:
@@ -367,7 +326,7 @@ class TabNode(Listener):
     def refused(self, sender: str, error: FrameError) -> None:
         super().refused(sender, error)
         if self._relay is not None:
-            self._relay.relay.refused(sender, error)
+            self._relay.refused(sender, error)
 
     def send(self, frame: frames.Frame) -> None:
         if isinstance(frame, frames.Raft):

@@ -18,23 +18,23 @@ from __future__ import annotations
 
 import asyncio
 import logging
+from collections import defaultdict
 from collections.abc import Callable
 from typing import Final
 
+import msgspec
+
 from ftweb.errors import FrameError
-from ftweb.limits import (
-    CLIENT_FRAMES_PER_SECOND,
-    RATE_BURST_SECONDS,
-    REPLICA_FRAMES_PER_SECOND,
-)
 from ftweb.protocol import codec, frames
-from ftweb.relay.bucket import TokenBucket
+from ftweb.relay.bucket import FrameRate
 from ftweb.relay.connection import CLOSE_CODES, Connection, LocalNode, Registry
 from ftweb.relay.identity import RelayInfo
+from ftweb.relay.news import News
 from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
 from ftweb.tab import messages
+from ftweb.tab.directory import MergedDirectory
 
 _log = logging.getLogger(__name__)
 
@@ -67,29 +67,32 @@ class Outbox:
         for prepared, links in waiting:
             self._tell(messages.WireOut(links=links, text=prepared.text))
 
+    def close(self, link: str, code: int) -> None:
+        """Post the queued texts, then close a link."""
+        self.flush()
+        self._tell(messages.WireClose(link=link, code=code))
+
 
 class TabWire:
     """A guest's :class:`ftweb.relay.wire.Wire`. The net worker bounds its backlog."""
 
     backlog = 0
 
-    def __init__(self, link: str, outbox: Outbox, close: Callable[[str, int], None]) -> None:
+    def __init__(self, link: str, relay: TabRelay) -> None:
         self._link = link
-        self._outbox = outbox
-        self._close = close
+        self._relay = relay
         self.closing = False
 
     def write(self, prepared: Prepared) -> None:
         """Queue a frame."""
         if not self.closing:
-            self._outbox.add(prepared, self._link)
+            self._relay.outbox.add(prepared, self._link)
 
     def close(self, code: int, reason: str = "") -> None:
         """Flush the queued frames, then close."""
         if not self.closing:
             self.closing = True
-            self._outbox.flush()
-            self._close(self._link, code)
+            self._relay.disconnect(self._link, code)
 
 
 class OwnWire:
@@ -110,15 +113,15 @@ class OwnWire:
         """Do nothing: this wire never closes."""
 
 
-class TabRelay:
+class TabRelay(Relay):
     """Serves guests over data channels.
 
     Args:
         replica: the tab's own replica.
-        to_own_node: receives the relay's frames for that replica.
+        directory: takes the relay's directory for that replica.
         loop: runs the timers.
         welcome: a bridge's welcome, which describes the server and this tab's client.
-        tell: posts a message to the net worker.
+        outbox: posts to the net worker.
         trusted: the presenter decides which devices may run a node.
         continues: the app goes on without a quorum.
     """
@@ -127,24 +130,22 @@ class TabRelay:
         self,
         *,
         replica: Replica,
-        to_own_node: Callable[[frames.Frame], None],
+        directory: MergedDirectory,
         loop: asyncio.AbstractEventLoop,
         welcome: frames.Welcome,
-        tell: Callable[[messages.Outgoing], None],
+        outbox: Outbox,
         trusted: bool = False,
         continues: bool = False,
     ) -> None:
-        self._loop = loop
+        self.outbox = outbox
+        self._merged = directory
         self._own_client = welcome.client_id
-        self._tell = tell
-        self._outbox = Outbox(loop, tell)
-        self._registry = Registry()
+        self._found: list[frames.BridgeAddress] = []
         self._opened: dict[str, messages.WireOpen] = {}
         self._joined: dict[str, Connection] = {}
-        self._buckets: dict[str, tuple[bool, TokenBucket]] = {}
-        """By link: whether the client runs a replica, and its rate limit (rule 7)."""
-        self.relay = Relay(
-            here=RelayInfo(
+        self._rates: defaultdict[str, FrameRate] = defaultdict(FrameRate)
+        super().__init__(
+            info=RelayInfo(
                 bridge="",
                 device_id=welcome.device_id,
                 name=replica.machine.name,
@@ -153,12 +154,11 @@ class TabRelay:
                 runtime_url=welcome.runtime,
                 join_url="",
                 helpers=() if trusted else None,
-                continues=continues,
             ),
             replica=replica,
-            registry=self._registry,
+            registry=Registry(),
             loop=loop,
-            to_own_node=to_own_node,
+            provisional=continues,  # a bridge may have gone on without these replies
         )
         self._own = LocalNode(node_id=replica.node_id, visible=True, since=0.0)
         own = Connection(
@@ -177,9 +177,11 @@ class TabRelay:
         """The relay has no clients."""
         return not self._opened
 
-    def close(self) -> None:
-        """Stop the timers."""
-        self.relay.close()
+    def _send_directory(self) -> None:
+        self._merged.of_relay(self._directory.send(None, self.departures.wanted([])))
+
+    def _describe_status(self) -> frames.Status:
+        return msgspec.structs.replace(super()._describe_status(), bridges=self._found)
 
     # --- the net worker's messages ------------------------------------------------------------
 
@@ -188,34 +190,25 @@ class TabRelay:
         self.closed(message.link, lost=False)
         self._opened[message.link] = message
 
-    def received(self, link: str, text: str) -> None:
+    def heard(self, link: str, text: str) -> None:
         """A frame came over a channel."""
         opened = self._opened.get(link)
         if opened is None:
             return
         connection = self._joined.get(link)
         try:
-            self._spend(link, replica=connection is not None and connection.node is not None)
+            has_node = connection is not None and connection.node is not None
+            self._rates[link].count(self._loop.time(), replica=has_node)
             frame = codec.decode(text)
             if connection is None:
                 self._join(opened, frame)
             elif not self._of_own_node(connection, frame):
-                self.relay.received(connection, frame, text)
+                self.received(connection, frame, text)
         except FrameError as error:
             _log.warning("Closed the channel of client %s: %s", opened.client_id, error)
-            wire = self._wire(link) if connection is None else connection.wire
+            wire = TabWire(link, self) if connection is None else connection.wire
             wire.write(Prepared(codec.encode(frames.Error(code=error.code, message=error.message))))
             wire.close(CLOSE_CODES.get(error.code, 4400), error.code)
-
-    def _spend(self, link: str, *, replica: bool) -> None:
-        now = self._loop.time()
-        known = self._buckets.get(link)
-        if known is None or known[0] is not replica:
-            rate = REPLICA_FRAMES_PER_SECOND if replica else CLIENT_FRAMES_PER_SECOND
-            bucket = TokenBucket(rate=rate, burst=rate * RATE_BURST_SECONDS, now=now)
-            known = self._buckets[link] = replica, bucket
-        if not known[1].take(now):
-            raise FrameError("Too many frames a second.", code="rate_limited")
 
     def closed(self, link: str, *, lost: bool) -> None:
         """A client has left (rule 6), or its channel has died.
@@ -226,24 +219,25 @@ class TabRelay:
         """
         self._opened.pop(link, None)
         if lost:
-            self._buckets.pop(link, None)
+            self._rates.pop(link, None)
         connection = self._joined.pop(link, None)
         if connection is None:
             return
         node = connection.node
         if not lost and not connection.leaving and node is not None:
-            self.relay.moved(node.node_id)
-        self.relay.leave(connection)
+            self.moved(node.node_id)
+        self.leave(connection)
 
-    def bridges(self, found: list[frames.BridgeAddress]) -> None:
+    def found_bridges(self, found: list[frames.BridgeAddress]) -> None:
         """Send the clients to the bridges that the net worker has found."""
-        self.relay.tell_bridges(found)
+        self._found = found
+        self.announce(News.STATUS)
 
     def _join(self, opened: messages.WireOpen, frame: frames.Frame) -> None:
         if not isinstance(frame, frames.Hello):
             raise FrameError("The first frame must be a hello.")
         connection = Connection(
-            wire=self._wire(opened.link),
+            wire=TabWire(opened.link, self),
             client_id=opened.client_id,
             device_id=opened.device_id,
             presenter=opened.presenter,
@@ -251,13 +245,11 @@ class TabRelay:
             last_heard=self._loop.time(),
         )
         self._joined[opened.link] = connection
-        self.relay.join(connection, frame)
+        self.join(connection, frame)
 
-    def _wire(self, link: str) -> TabWire:
-        return TabWire(link, self._outbox, self._end)
-
-    def _end(self, link: str, code: int) -> None:
-        self._tell(messages.WireClose(link=link, code=code))
+    def disconnect(self, link: str, code: int) -> None:
+        """Close a guest's channel."""
+        self.outbox.close(link, code)
         # Deferred: the relay may be in the middle of a broadcast.
         self._loop.call_soon(lambda: self.closed(link, lost=True))
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+
 import pytest
 
 from ftweb.app.lineage import OpenEpoch
@@ -17,39 +19,43 @@ def left(node: str, epoch: int, index: int = 5) -> FinalPosition:
 @pytest.fixture
 def departures() -> Departures:
     """The departures at a bridge that wants reports about epoch 7."""
-    return Departures(wants=lambda one: one.epoch == 7, elsewhere=lambda: [left("c", 7)])
+    lineage = SimpleNamespace(wants=lambda one: one.epoch == 7)
+    return Departures(SimpleNamespace(machine=SimpleNamespace(lineage=lineage)))
 
 
 def test_each_epoch_that_a_node_has_left_counts(departures: Departures) -> None:
     """The only bridge that heard about one of them may have crashed."""
     assert not departures.note("a", [left("a", 6)])
     assert departures.note("a", [left("a", 6), left("a", 7), left("a", 9)])
-    assert departures.wanted_local() == [left("a", 7)]
-    assert departures.wanted() == [left("a", 7), left("c", 7)]
+    assert departures.wanted([]) == [left("a", 7)]
+    assert departures.wanted([SimpleNamespace(left=[left("c", 7), left("c", 6)])]) == [
+        left("a", 7),
+        left("c", 7),
+    ]
 
 
 def test_a_report_about_another_node_is_ignored(departures: Departures) -> None:
     assert not departures.note("a", [left("b", 7)])
-    assert departures.wanted_local() == []
+    assert departures.wanted([]) == []
 
 
 def test_the_latest_report_wins(departures: Departures) -> None:
     departures.note("a", [left("a", 7, index=5)])
     departures.note("a", [left("a", 7, index=6)])
-    assert departures.wanted_local() == [left("a", 7, index=6)]
+    assert departures.wanted([]) == [left("a", 7, index=6)]
 
 
 def test_the_number_of_reports_is_bounded(departures: Departures) -> None:
     for number in range(DEPARTURES + 3):
         departures.note(f"n{number}", [left(f"n{number}", 7)])
-    told = departures.wanted_local()
+    told = departures.wanted([])
     assert len(told) == DEPARTURES
     assert told[0].node == "n3"
 
 
-def test_the_bridges_own_former_nodes_count_as_leavers(departures: Departures) -> None:
+def test_the_bridges_own_former_nodes_count_as_departed(departures: Departures) -> None:
     departures.ended(["old"], OpenEpoch(epoch=7, term=3, index=8, voters=["old", "a", "b"]))
-    (word,) = departures.wanted_local()
+    (word,) = departures.wanted([])
     assert (word.node, word.term, word.index) == ("old", 3, 8)
 
 

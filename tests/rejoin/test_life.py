@@ -131,7 +131,7 @@ def test_an_app_that_waits_says_so_and_goes_on_when_a_phone_is_back() -> None:
     vote = lesson.vote(seconds=30)
     assert not vote.answered
     assert not lesson.status.quorum
-    assert isinstance(lesson.bridge.life.phase, NoQuorum)
+    assert isinstance(lesson.bridge.relay.life.phase, NoQuorum)
     voter.wake()
     lesson.wait(5)
     assert is_final(vote)
@@ -208,7 +208,7 @@ def test_a_restarted_bridge_shows_no_state_until_it_has_caught_up() -> None:
     lesson.bridge.start()
     newcomer = lesson.room.join(replica=False)
     lesson.wait(1)
-    assert isinstance(lesson.bridge.life.phase, Listening)
+    assert isinstance(lesson.bridge.relay.life.phase, Listening)
     assert newcomer.session.state.value is None
     for page in (lesson.laptop, *lesson.phones):
         page.wake()
@@ -226,7 +226,7 @@ def test_a_restarted_bridge_that_finds_nobody_begins_an_epoch() -> None:
     lesson.wait(LISTEN_SECONDS - 0.5)
     assert lesson.generation == 1
     lesson.wait(1)
-    assert (lesson.generation, lesson.bridge.life.phase) == (2, Running())
+    assert (lesson.generation, lesson.bridge.relay.life.phase) == (2, Running())
     assert lesson.has_all_votes()
 
 

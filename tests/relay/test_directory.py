@@ -2,18 +2,19 @@
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any, cast
 
 from ftweb.protocol import codec, frames
-from ftweb.rejoin.departures import Departures
-from ftweb.rejoin.life import NoEpochLife
 from ftweb.relay.connection import Connection, LocalNode, Registry
 from ftweb.relay.directory import DIRECTORY_SECONDS, NodeDirectory
+from ftweb.relay.news import News
 from ftweb.relay.routes import Routes
 from ftweb.relay.wire import Prepared, Wire
+from ftweb.simulation.checks.workload import Votes
+from ftweb.simulation.schedule.plan import Plan
+from ftweb.simulation.schedule.room import SimulatedRoom
+from ftweb.simulation.world.world import Process, World
 
 
 class Paper:
@@ -44,57 +45,59 @@ def tab(registry: Registry, name: str, *, local: bool) -> tuple[Connection, Pape
     return connection, paper
 
 
-def make_directory(
-    registry: Registry,
-    to_own_node: Callable[[frames.Frame], None] = lambda frame: None,
-    *,
-    leader: str | None = None,
-) -> NodeDirectory:
+def make_directory(registry: Registry, loop: Any, *, leader: str | None = None) -> NodeDirectory:
     status = SimpleNamespace(leader_id=leader, members=[leader])
     return NodeDirectory(
-        here=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop", sets_clock=False)),
+        info=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop", sets_clock=False)),
         replica=cast(Any, SimpleNamespace(node_id="bridge", epoch=1, status=status)),
         registry=registry,
         routes=Routes("a bridge"),
-        loop=asyncio.get_running_loop(),
-        to_own_node=to_own_node,
-        departures=Departures(wants=lambda left: True),
-        life=NoEpochLife(),
+        loop=loop,
     )
 
 
-async def test_the_leader_gets_the_directory_at_a_limited_rate() -> None:
+def test_only_the_leader_gets_the_directory() -> None:
     registry = Registry()
     _, told = tab(registry, "leader", local=True)
     _, other = tab(registry, "phone", local=False)
-    own: list[frames.Frame] = []
-    loop = asyncio.get_running_loop()
-    directory = make_directory(registry, own.append, leader="leader")
-    begun = loop.time()
-    for _ in range(30):
-        directory.changed()
-        await asyncio.sleep(DIRECTORY_SECONDS / 10)
-    took = loop.time() - begun
-    directories = told.frames
-    assert 1 <= len(directories) <= took / DIRECTORY_SECONDS + 2
-    assert other.frames == [], "only the leader gets the directory"
-    devices = {info.node_id: info.device_id for info in directories[-1].nodes}
+    directory = make_directory(registry, SimpleNamespace(time=lambda: 0.0), leader="leader")
+    sent = directory.send(directory.own(replaying=False), [])
+    assert (told.frames, other.frames) == ([sent], [])
+    devices = {info.node_id: info.device_id for info in sent.nodes}
     assert devices == {"bridge": "laptop", "leader": "laptop", "phone": "device-phone"}
-    assert own[-1] == directories[-1]
-    directory.close()
 
 
-async def test_a_node_that_claims_to_lead_gets_the_directory_too() -> None:
+def test_a_node_that_claims_to_lead_gets_the_directory_too() -> None:
     registry = Registry()
-    directory = make_directory(registry)
+    directory = make_directory(registry, SimpleNamespace(time=lambda: 0.0))
     claimant, told = tab(registry, "claimant", local=False)
     _, other = tab(registry, "other", local=False)
     assert claimant.node is not None
     claimant.node.leads = frames.Leads(epoch=1, term=7)
-    directory.changed()
-    await asyncio.sleep(0)
-    while not told.frames:  # noqa: ASYNC110 - no event to wait for
-        await asyncio.sleep(0.01)
+    directory.send(directory.own(replaying=False), [])
     assert [info.node_id for info in told.frames[0].nodes] == ["bridge", "claimant", "other"]
     assert other.frames == []
-    directory.close()
+
+
+def test_a_banned_device_is_left_out_for_a_while() -> None:
+    registry, world = Registry(), World(0)
+    tab(registry, "liar", local=False)
+    tab(registry, "other", local=False)
+    directory = make_directory(registry, Process(world, "bridge", lambda: None))
+    directory.ban("device-liar", 5.0)
+    for seconds, listed in ((4, ["other"]), (6, ["liar", "other"])):
+        world.run(seconds * 1000)
+        assert directory.end_bans() is (seconds > 5)
+        assert [info.node_id for info in directory.send(None, []).nodes] == listed
+
+
+def test_directories_are_sent_at_a_limited_rate() -> None:
+    room = SimulatedRoom(Plan(seed=1), Votes())
+    room.bridge.start()
+    world, relay = room.world, room.bridge.relay
+    claimant, told = tab(room.bridge.registry, "claimant", local=False)
+    claimant.node.leads = frames.Leads(epoch=1, term=7)
+    for _ in range(30):
+        relay.announce(News.NODES)
+        world.run(world.now + DIRECTORY_SECONDS * 1000 / 10)
+    assert len([frame for frame in told.frames if type(frame) is frames.Directory]) in (3, 4)

@@ -12,7 +12,7 @@ import pytest
 from ftweb.limits import BOOT_SECONDS
 from ftweb.protocol import frames
 from ftweb.relay.connection import Connection, LocalNode, Registry
-from ftweb.relay.invitations import HEAD_START_SECONDS, SLOW_MS, Elsewhere, Invitations
+from ftweb.relay.invitations import HEAD_START_SECONDS, SLOW_MS, Invitations
 from ftweb.relay.trust import Trust
 from ftweb.relay.wire import Wire
 from ftweb.simulation.world.world import Process, World
@@ -25,14 +25,15 @@ class Hall:
     def __init__(self, places: int, helpers: list[frames.Helper] | None = None) -> None:
         self.world = World(0)
         self.registry = Registry()
-        self.elsewhere = Elsewhere()
+        self.elsewhere: list[Any] = []
+        self.routes = SimpleNamespace(bridges=[])
         without_log = SimpleNamespace(node=SimpleNamespace(last_index=0))
         self.invitations = Invitations(
             places=places,
             registry=self.registry,
             trust=Trust(helpers, cast(Any, without_log)),
             loop=cast(asyncio.AbstractEventLoop, Process(self.world, "bridge", lambda: None)),
-            elsewhere=lambda: self.elsewhere,
+            reach=SimpleNamespace(routes=self.routes, elsewhere=lambda: self.elsewhere),
         )
         self._pages = 0
 
@@ -173,7 +174,8 @@ def test_bridges_share_the_places() -> None:
     hall = Hall(6)
     pages = hall.fill(10)
     for devices, here in ((6, 3), (2, 4), (0, 6)):
-        hall.elsewhere = Elsewhere(bridges=1, devices=devices)
+        hall.routes.bridges = ["another"]
+        hall.elsewhere = [SimpleNamespace(kind="tab", device_id=n) for n in range(devices)]
         assert hall.boot() == pages[:here]
 
 

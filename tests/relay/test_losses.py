@@ -23,11 +23,10 @@ def make_losses(
 ) -> Losses:
     status = SimpleNamespace(members=members)
     return Losses(
-        replica=cast(Any, SimpleNamespace(epoch=1, status=status)),
+        replica=cast(Any, SimpleNamespace(epoch=1, status=status, receive=to_own_node)),
         registry=registry,
         routes=Routes("a bridge"),
         loop=asyncio.get_running_loop(),
-        to_own_node=to_own_node,
     )
 
 

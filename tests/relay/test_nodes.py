@@ -2,44 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from functools import partial
 from types import SimpleNamespace
 from typing import Any, cast
 
 import pytest
 
 from ftweb.protocol import frames
-from ftweb.rejoin.life import NoEpochLife
 from ftweb.relay.connection import Registry
 from ftweb.relay.nodes import LEAVE_SECONDS, Nodes
+from ftweb.simulation.world.world import Process, World
 from tests.relay.test_directory import tab
 
 LEFT = frames.FinalPosition(node="gone", epoch=7, term=2, index=5, voters=["gone", "phone"])
 DOWN = frames.NodeDown(node_id="gone", reason="leaving", left=[LEFT])
-
-
-class Loop:
-    """An event loop whose clock the test advances."""
-
-    def __init__(self) -> None:
-        self._now = 0.0
-        self._timers: dict[object, tuple[float, Callable[[], None]]] = {}
-
-    def time(self) -> float:
-        return self._now
-
-    def call_later(self, delay: float, call: Callable[..., None], *args: Any) -> Any:
-        timer = object()
-        self._timers[timer] = self._now + delay, partial(call, *args)
-        return SimpleNamespace(cancel=lambda: self._timers.pop(timer))
-
-    def passes(self, seconds: float) -> None:
-        self._now += seconds
-        for timer, (at, call) in list(self._timers.items()):
-            if at <= self._now:
-                del self._timers[timer]
-                call()
 
 
 class Bridge:
@@ -48,10 +23,8 @@ class Bridge:
     def __init__(self) -> None:
         self.registry = Registry()
         self.elsewhere: set[str] = set()
-        self.loop = Loop()
-        self.machine = SimpleNamespace(
-            guid="", lineage=SimpleNamespace(forks=[], wants=lambda left: True)
-        )
+        self.world = World(0)
+        loop = Process(self.world, "bridge", lambda: None)
         routes = SimpleNamespace(
             is_of_another=lambda node, client: node in self.elsewhere,
             bridges=[],
@@ -60,29 +33,19 @@ class Bridge:
         )
         replica = SimpleNamespace(
             node_id="bridge",
-            machine=self.machine,
+            machine=SimpleNamespace(lineage=SimpleNamespace(wants=lambda left: True)),
+            receive=lambda frame: None,
             epoch=8,
             status=SimpleNamespace(leader_id=None, members=("phone",)),
         )
         self.nodes = Nodes(
-            here=cast(
-                Any,
-                SimpleNamespace(
-                    bridge="a bridge",
-                    device_id="laptop",
-                    helpers=None,
-                    standbys=12,
-                    sets_clock=False,
-                ),
-            ),
-            replica=cast(Any, replica),
+            info=SimpleNamespace(helpers=None),
+            replica=replica,
             registry=self.registry,
-            links=cast(Any, SimpleNamespace(routes=routes, tell=lambda at_once: None)),
-            loop=cast(Any, self.loop),
-            requests=cast(Any, None),
-            life=NoEpochLife(),
-            to_own_node=lambda frame: None,
-            changed=lambda: None,
+            routes=routes,
+            loop=loop,
+            directory=None,
+            inflight=None,
         )
         self.departures = self.nodes.departures
 
@@ -95,7 +58,7 @@ def bridge() -> Bridge:
 def test_the_log_position_of_a_node_that_ended_offline_still_counts(bridge: Bridge) -> None:
     phone, _ = tab(bridge.registry, "phone", local=False)
     bridge.nodes.down(phone, DOWN)
-    assert bridge.departures.wanted_local() == [LEFT]
+    assert bridge.departures.wanted([]) == [LEFT]
 
 
 @pytest.mark.parametrize("where", ["here", "elsewhere"])
@@ -106,7 +69,7 @@ def test_nobody_can_report_the_end_of_another_connected_node(bridge: Bridge, whe
     else:
         bridge.elsewhere.add("gone")
     bridge.nodes.down(phone, DOWN)
-    assert bridge.departures.wanted_local() == []
+    assert bridge.departures.wanted([]) == []
 
 
 @pytest.mark.parametrize(
@@ -120,20 +83,8 @@ def test_only_a_nodes_own_device_can_resign_for_it(
     if ran_on is not None:
         bridge.departures.claim_node("gone", ran_on, members=())
     bridge.nodes.down(phone, DOWN)
-    assert bridge.departures.wanted_local() == [LEFT] * reported
+    assert bridge.departures.wanted([]) == [LEFT] * reported
     assert bridge.departures.resigned(7) == [LEFT] * resigned
-
-
-def test_a_recall_is_postponed_until_the_bridge_has_a_state(bridge: Bridge) -> None:
-    phone, told = tab(bridge.registry, "phone", local=False)
-    left = frames.FinalPosition(node="phone", epoch=7, term=2, index=5)
-    update = frames.NodeUpdate(node_id="phone", visible=True, epoch=8, left=[left])
-    bridge.nodes.update(phone, update)
-    assert told.frames == []
-    bridge.machine.guid = "known by now"
-    bridge.nodes.recall()
-    bridge.nodes.recall()
-    assert told.frames == [frames.Recall(epoch=7, term=0, index=0)]
 
 
 def test_a_node_removed_a_second_time_gets_the_full_time_to_leave(bridge: Bridge) -> None:
@@ -142,12 +93,17 @@ def test_a_node_removed_a_second_time_gets_the_full_time_to_leave(bridge: Bridge
     trusted: list[Any] = []
     trust = SimpleNamespace(helpers=(), admits=lambda connection: connection in trusted)
     bridge.nodes.trust = cast(Any, trust)
-    for now in ([], [phone], []):
-        trusted[:] = now
-        bridge.nodes.review()
-        bridge.loop.passes(LEAVE_SECONDS * 0.4)
-    bridge.loop.passes(LEAVE_SECONDS * 0.5)
+
+    def review(*, after: float) -> float | None:
+        bridge.world.run(bridge.world.now + after * LEAVE_SECONDS * 1000)
+        return bridge.nodes.review_trust()
+
+    assert review(after=0) == LEAVE_SECONDS
+    trusted.append(phone)
+    assert review(after=0.4) is None
+    trusted.clear()
+    assert review(after=0.4) == review(after=0.9) == pytest.approx(1.8 * LEAVE_SECONDS)
     assert bridge.registry.nodes() == [phone]
-    bridge.loop.passes(LEAVE_SECONDS * 0.2)
+    assert review(after=0.1) is None
     assert bridge.registry.nodes() == []
     assert [one.code for one in told.frames if isinstance(one, frames.Error)] == ["not_trusted"]

@@ -9,13 +9,12 @@ from ftweb.app import Machine, Replied
 from ftweb.limits import HELD_CHARS, NEW_SESSIONS, PAYLOAD_BYTES, PENDING_REQUESTS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Connection, Registry
-from ftweb.relay.requests import Requests
+from ftweb.relay.requests import HeldRequests, Requests
 from tests.relay.test_directory import tab
 
 
 class Rig:
     def __init__(self) -> None:
-        self.holds = False
         self.hosts: str | None = "first"
         self.sent: list[tuple[str, frames.Forward]] = []
         self.replied: list[Replied] = []
@@ -26,8 +25,6 @@ class Rig:
                 Any, SimpleNamespace(machine=self.machine, status=SimpleNamespace(epoch=3, term=5))
             ),
             reach=cast(Any, SimpleNamespace(host=lambda: self.hosts, send=self.send)),
-            life=cast(Any, SimpleNamespace(holds=lambda client: self.holds)),
-            verifier=None,
         )
 
     def send(self, to: str, text: str) -> None:
@@ -50,8 +47,7 @@ def test_a_replayed_request_that_hangs_is_not_run_by_the_next_host() -> None:
     rig.requests.replay(REPLAYED)
     (to, forward), *_ = rig.sent
     assert (to, forward.epoch, forward.term, forward.refuse) == ("first", 3, 5, None)
-    stuck = frames.RequestId(client_id="ada", session=7, serial=2)
-    rig.requests.stuck(stuck, "first")
+    rig.requests.inflight.stuck(("ada", 7, 2), "first")
     rig.hosts = "second"
     rig.requests.replay(REPLAYED)
     to, forward = rig.sent[-1]
@@ -62,15 +58,14 @@ def test_a_replayed_request_that_hangs_is_not_run_by_the_next_host() -> None:
     assert len(rig.requests.inflight) == 0
 
 
-def test_replies_that_came_in_a_snapshot_are_given_at_once() -> None:
+def test_replies_that_came_in_a_snapshot_are_found() -> None:
     rig = Rig()
     rig.requests.replay(REPLAYED)
-    rig.requests.restored()
-    assert rig.replied == [], "it is still new"
+    assert rig.requests.answered_in_snapshot() == [], "it is still new"
     answer = Replied(client_id="ada", session=7, serial=2, payload="done")
     rig.machine.reply_for = lambda *key: answer  # type: ignore[method-assign]
-    rig.requests.restored()
-    assert rig.replied == [answer]
+    assert rig.requests.answered_in_snapshot() == [answer]
+    rig.requests.answered(answer)
     assert len(rig.requests.inflight) == 0
 
 
@@ -82,12 +77,10 @@ def test_without_a_host_nothing_is_replayed() -> None:
 
 
 def test_held_requests_are_bounded_and_released_in_order() -> None:
-    rig = Rig()
-    rig.holds = True
-    clients: dict[str, Connection] = {}
+    held = HeldRequests()
     text = "x" * PAYLOAD_BYTES
     for number in range(2 * HELD_CHARS // PAYLOAD_BYTES // PENDING_REQUESTS):
-        client = clients[f"c{number}"] = Connection(
+        client = Connection(
             wire=cast(Any, SimpleNamespace()),
             client_id=f"c{number}",
             device_id="phone",
@@ -97,11 +90,11 @@ def test_held_requests_are_bounded_and_released_in_order() -> None:
         )
         for serial in (*range(PENDING_REQUESTS + 1, 0, -1), 3, 3):
             request = frames.Request(session=2**40, serial=serial, acknowledged=0)
-            rig.requests.request(client, request, text)
-    rig.holds = False
-    rig.requests.release(clients.get)
-    assert len(rig.sent) == HELD_CHARS // PAYLOAD_BYTES
-    first = [frame.serial for _, frame in rig.sent if frame.source.client_id == "c0"]
+            held.add(client, request, text)
+    released = held.take()
+    assert held.take() == []
+    assert len(released) == HELD_CHARS // PAYLOAD_BYTES
+    first = [request.serial for client, request, _ in released if client.client_id == "c0"]
     assert first == list(range(2, PENDING_REQUESTS + 2))
 
 
@@ -127,6 +120,6 @@ def test_the_session_limit_counts_each_client_once_and_is_reported() -> None:
     late, told = tab(registry, "late", local=False)
     rig.requests.open_session(late)
     elsewhere = frames.Request(session=10**12, serial=1, acknowledged=0)
-    rig.requests.request(late, elsewhere, "")
+    rig.requests.forward(late, elsewhere)
     assert [(frame.code, frame.fatal) for frame in told.frames] == [("too_many_pages", False)] * 2
     assert len(rig.sent) == 3, "nor does it get one for a session of another epoch"

@@ -42,7 +42,7 @@ def frames_are_left_over(patch: pytest.MonkeyPatch) -> None:
 
 
 def nobody_asks(patch: pytest.MonkeyPatch) -> None:
-    patch.setattr(RequestRecovery, "note", lambda self, connection, left: None)
+    patch.setattr(RequestRecovery, "ask", lambda self, connection, left: None)
 
 
 def terms_do_not_count(patch: pytest.MonkeyPatch) -> None:

@@ -6,6 +6,7 @@ import asyncio
 import json
 from collections.abc import Callable
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -13,7 +14,8 @@ import pytest
 import ftweb
 from ftweb.app import Server, Source
 from ftweb.protocol import codec, frames
-from ftweb.tab.node import MergedDirectory, TabNode
+from ftweb.tab.directory import MergedDirectory
+from ftweb.tab.node import TabNode
 from tests.tab.bridge import Bridge
 from tests.tab.test_node import TAB, together
 
@@ -173,36 +175,36 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
         assert isinstance(frame, frames.Directory)
         told.append([node.node_id for node in frame.nodes])
 
-    whereabouts = MergedDirectory(receive)
-    whereabouts.of_bridge(listing(info("a"), info("b")))
-    whereabouts.of_bridge(listing())
+    merged = MergedDirectory(SimpleNamespace(receive=receive))
+    merged.of_bridge(listing(info("a"), info("b")))
+    merged.of_bridge(listing())
     assert told == [["a", "b"]], "that the bridge is gone says nothing of the nodes"
-    whereabouts.of_relay(listing(info("a")))
+    merged.of_relay(listing(info("a")))
     assert len(told) == 1, "the others are still arriving"
-    whereabouts.settled = True
-    whereabouts.of_relay(listing(info("a"), info("c")))
-    whereabouts.of_bridge(listing(info("c"), info("d")))
+    merged.settled = True
+    merged.of_relay(listing(info("a"), info("c")))
+    merged.of_bridge(listing(info("c"), info("d")))
     assert told[1:] == [["a", "c"], ["c", "d", "a"]]
 
 
 def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
     """Without it no further bridge would ever be brought into the log."""
     told: list[frames.Frame] = []
-    whereabouts = MergedDirectory(told.append)
-    whereabouts.of_bridge(listing(info("a"), epoch=7))
-    whereabouts.settled = True
-    whereabouts.of_relay(listing(info("b"), epoch=6))
+    merged = MergedDirectory(SimpleNamespace(receive=told.append))
+    merged.of_bridge(listing(info("a"), epoch=7))
+    merged.settled = True
+    merged.of_relay(listing(info("b"), epoch=6))
     assert [frame.epoch for frame in told if isinstance(frame, frames.Directory)] == [7, 7]
-    whereabouts.of_bridge(listing())
+    merged.of_bridge(listing())
     assert told[-1] == listing(info("b"), epoch=6)
 
 
 def test_the_merged_directory_keeps_the_nodes_that_left_an_epoch() -> None:
     """Without it an epoch would stay provisional while tabs host it."""
     told: list[frames.Frame] = []
-    whereabouts = MergedDirectory(told.append)
+    merged = MergedDirectory(SimpleNamespace(receive=told.append))
     left = frames.FinalPosition(node="a" * 32, epoch=1, term=2, index=3, voters=["a" * 32])
-    whereabouts.of_bridge(frames.Directory(nodes=[info("a")], epoch=7, left=[left]))
+    merged.of_bridge(frames.Directory(nodes=[info("a")], epoch=7, left=[left]))
     assert told == [frames.Directory(nodes=[info("a")], epoch=7, left=[left])]
 
 

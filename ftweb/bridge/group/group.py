@@ -41,8 +41,8 @@ from ftweb.mdns.browser import Found, browse
 from ftweb.mdns.publisher import Publisher, TxtRecord, host_name
 from ftweb.mdns.rivals import Rival, find_rivals, should_publish
 from ftweb.protocol import frames
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.identity import Hosting, RelayInfo
-from ftweb.relay.relay import Relay
 
 _log = logging.getLogger(__name__)
 
@@ -67,7 +67,7 @@ class Group:
         port: int,
         presenter_page: str,
         hosts: AllowedHosts,
-        relay: Relay,
+        relay: BridgeRelay,
         bundle: bytes,
     ) -> None:
         self._config = config
@@ -266,7 +266,7 @@ class Group:
                 self._publisher.announce()
             self._recheck_rivals.set()
             return
-        own = set(self._relay.urls)
+        own = set(self._relay.info.urls)
         linked = {origin for state in self._links.routes.bridges for origin in state.urls}
         origins = {url(address, found.port, "") for address in found.addresses}
         self._note_subnet(origins - own)

@@ -26,19 +26,16 @@ from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
 from ftweb.limits import (
-    CLIENT_FRAMES_PER_SECOND,
     HELLO_SECONDS,
     LATE_SECONDS,
-    RATE_BURST_SECONDS,
-    REPLICA_FRAMES_PER_SECOND,
     SILENCE_SECONDS,
 )
 from ftweb.mdns.addresses import shown_addresses
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Verifier
-from ftweb.relay.bucket import TokenBucket
+from ftweb.relay.bridge_relay import BridgeRelay
+from ftweb.relay.bucket import FrameRate
 from ftweb.relay.connection import CLOSED, GOING_AWAY, SILENT, Connection, Registry, fail
-from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Wire
 
 _log = logging.getLogger(__name__)
@@ -55,7 +52,7 @@ class Sockets:
         self,
         *,
         registry: Registry,
-        relay: Relay,
+        relay: BridgeRelay,
         config: BridgeConfig,
         verifier: Verifier,
         hosts: AllowedHosts,
@@ -155,28 +152,15 @@ class Sockets:
 
     async def _read(self, connection: Connection, receive: Receive) -> None:
         wire = connection.wire
-        bucket = TokenBucket(
-            rate=CLIENT_FRAMES_PER_SECOND,
-            burst=CLIENT_FRAMES_PER_SECOND * RATE_BURST_SECONDS,
-            now=_now(),
-        )
-        replica = False
+        rate = FrameRate()
         handled = 0
         while True:
             message = await receive()
             if message["type"] != "websocket.receive" or wire.closing:
                 return
             now = connection.last_heard = _now()
-            if replica is not (connection.node is not None):
-                replica = not replica
-                rate = REPLICA_FRAMES_PER_SECOND if replica else CLIENT_FRAMES_PER_SECOND
-                bucket.change(rate=rate, burst=rate * RATE_BURST_SECONDS)
-            if not bucket.take(now):
-                connection.fail(
-                    "rate_limited", "Too many frames a second; wait before connecting again."
-                )
-                return
             try:
+                rate.count(now, replica=connection.node is not None)
                 text = _text(message.get("text"))
                 self._relay.received(connection, codec.decode(text), text)
             except FrameError as error:

@@ -1,6 +1,6 @@
 """A bridge: the real relay, registry, stream, links and epochs, behind simulated sockets.
 
-Only the layer below :class:`ftweb.relay.relay.Relay` is simulated: the wire, the loop's timers, and
+Only the layer below :mod:`ftweb.relay.bridge_relay` is simulated: the wire, the loop's timers, and
 the few lines with which :mod:`ftweb.bridge.sockets.clients` joins a client and reads its frames.
 Tokens and rates are not checked here; they have their own tests.
 
@@ -13,6 +13,7 @@ from __future__ import annotations
 import asyncio
 import re
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from typing import Any, Final, Protocol, cast
 
 from ftweb.app import Changed, Effect
@@ -21,11 +22,11 @@ from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.rejoin.genesis import AppIdentity
-from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Records, prepare
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Connection, Registry
-from ftweb.relay.identity import Hosting, RelayInfo
-from ftweb.relay.relay import Relay
+from ftweb.relay.identity import RelayInfo
+from ftweb.relay.news import News
 from ftweb.relay.wire import Prepared, Wire
 from ftweb.replica.interface import Listener, NodeStatus
 from ftweb.replica.storage import Durable, Saved, SwitchableStorage
@@ -64,11 +65,10 @@ class Place(End, Protocol):
 class SimulatedWire(Wire):
     """The wire to a page. Frames in flight count as backlog only while the link is blocked."""
 
-    def __init__(self, socket: Socket, closed: Callable[[], object], shown: dict[int, int]) -> None:
+    def __init__(self, socket: Socket, bridge: Bridge) -> None:
         self._socket = socket
-        self._shown = shown
-        """By epoch: the index of the last change that this bridge has sent to anybody."""
-        self._closed = closed
+        self._bridge = bridge
+        self._shown = bridge.shown
         self._closing = False
 
     @property
@@ -96,7 +96,7 @@ class SimulatedWire(Wire):
         if not self.closing:
             self._closing = True
             self._socket.close_bridge(code)
-            self._closed()
+            self._bridge.process.call_later(0, self._bridge.forget, self._socket)
 
 
 class _CrashingStorage(SwitchableStorage):
@@ -147,7 +147,8 @@ class Bridge(Listener, Place, Records):
         )
         self._number = number
         self._epoch = self._ids = 0
-        self._shown: dict[int, int] = {}
+        self.shown: dict[int, int] = {}
+        """By epoch: the index of the last change that this bridge has sent to anybody."""
         self._pages: dict[Socket, Caller] = {}
 
     # --- life -----------------------------------------------------------------------------
@@ -176,19 +177,8 @@ class Bridge(Listener, Place, Records):
             checks=server if server.replication == "active" else None,
         )
         self.registry = Registry()
-        loop = cast(asyncio.AbstractEventLoop, process)
-        self.life = EpochLife(
-            bridge=self.device,
-            start=start,
-            storage=storage,
-            records=self,
-            replica=self.node.replica,
-            verifier=self._verifier,
-            loop=loop,
-            continues=setting.continues,
-        )
-        self.relay = Relay(
-            here=RelayInfo(
+        self.relay = BridgeRelay(
+            info=RelayInfo(
                 device_id=self.device,
                 name=self._genesis.name,
                 guid=self._genesis.guid,
@@ -204,10 +194,10 @@ class Bridge(Listener, Place, Records):
             ),
             replica=self.node.replica,
             registry=self.registry,
-            loop=loop,
-            life=self.life,
+            loop=cast(asyncio.AbstractEventLoop, process),
+            startup=replace(start, storage=storage),
             verifier=self._verifier,
-            on_hosting=self._on_hosting,
+            on_news=self._on_news,
         )
         self.node.need_turn()
         world.say(f"{node_id} starts, epoch {generation_of(self._epoch)}")
@@ -341,7 +331,8 @@ class Bridge(Listener, Place, Records):
     def status(self, status: NodeStatus) -> None:
         self.relay.status(status)
 
-    def _on_hosting(self, hosting: Hosting) -> None:
+    def _on_news(self, news: News) -> None:
+        hosting = self.relay.hosting
         if hosting.host is None:
             return
         seen = (hosting.epoch, hosting.term, hosting.host)
@@ -362,7 +353,7 @@ class Bridge(Listener, Place, Records):
         self.process.do(self._take, socket, text)
 
     def lost(self, socket: Socket, code: int) -> None:
-        self.process.do(self._forget, socket)
+        self.process.do(self.forget, socket)
 
     def _take(self, socket: Socket, text: str) -> None:
         connection = self.sockets.get(socket)
@@ -395,9 +386,7 @@ class Bridge(Listener, Place, Records):
             socket.close_bridge(4400)
             return
         connection = Connection(
-            wire=SimulatedWire(
-                socket, lambda: self.process.call_later(0, self._forget, socket), self._shown
-            ),
+            wire=SimulatedWire(socket, self),
             client_id=page.client_id,
             device_id=page.device,
             presenter=page.presenter,
@@ -407,7 +396,7 @@ class Bridge(Listener, Place, Records):
         self.sockets[socket] = connection
         self.relay.join(connection, hello)
 
-    def _forget(self, socket: Socket) -> None:
+    def forget(self, socket: Socket) -> None:
         self._pages.pop(socket, None)
         connection = self.sockets.pop(socket, None)
         if connection is not None:

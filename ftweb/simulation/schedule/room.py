@@ -408,7 +408,7 @@ class SimulatedRoom:
             node = by_id.get(member)
             if node is None or node.replica.node.applied_index != core.applied_index:
                 return False
-        return self._has_merged() if self.plan.apart else not self.bridge.life.replaying
+        return self._has_merged() if self.plan.apart else not self.bridge.relay.life.replaying
 
     def _has_merged(self) -> bool:
         """Whether all nodes are in one epoch, with nothing left to replay from others."""
@@ -418,7 +418,7 @@ class SimulatedRoom:
         for bridge in self.bridges:
             lineage = bridge.node.replica.machine.lineage
             missed = {voter for rest in lineage.open_epochs for voter in rest.unaccounted}
-            if bridge.life.replaying:
+            if bridge.relay.life.replaying:
                 return False
             if lineage.unheard or not there.isdisjoint(missed):
                 return False

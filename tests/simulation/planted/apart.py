@@ -136,7 +136,7 @@ def nobody_is_waited_for(patch: Patch) -> None:
 @bug("exactly once", within=5, aim=cut_off)
 def bridges_neither_come_over_nor_ask(patch: Patch) -> None:
     """Either one of them alone loses little."""
-    patch.setattr(RequestRecovery, "note", lambda self, connection, left: None)
+    patch.setattr(RequestRecovery, "ask", lambda self, connection, left: None)
     original = SimulatedPage._claim
 
     def claim(self: SimulatedPage) -> dict[str, Any]:

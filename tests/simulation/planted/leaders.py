@@ -20,7 +20,7 @@ from ftweb.raft.leadership import Leadership
 from ftweb.raft.log import Log
 from ftweb.raft.messages import AppendEntriesResponse
 from ftweb.raft.replication import Replication
-from ftweb.relay.relay import Relay
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.wire import Prepared
 from ftweb.simulation.schedule.plan import Plan, short_reigns
 from tests.simulation.planted.bugs import Patch, bug, torn
@@ -140,9 +140,9 @@ def pre_vote_without_check_quorum(patch: Patch) -> None:
 @bug("acknowledged too early")
 def reply_before_commit(patch: Patch) -> None:
     """The bridge answers as soon as a request stands in an entry on its way to its own replica."""
-    original = Relay._to_own_node
+    original = BridgeRelay._to_own_node
 
-    def to_own_node(self: Relay, frame: frames.Frame) -> None:
+    def to_own_node(self: BridgeRelay, frame: frames.Frame) -> None:
         if isinstance(frame, frames.Raft) and frame.kind == "append_entries":
             for entry in codec.decode_message(frame).entries:  # type: ignore[union-attr]
                 if entry.data is not None and entry.data.get("kind") == "request":
@@ -158,15 +158,15 @@ def reply_before_commit(patch: Patch) -> None:
                     )
         original(self, frame)
 
-    patch.setattr(Relay, "_to_own_node", to_own_node)
+    patch.setattr(BridgeRelay, "_to_own_node", to_own_node)
 
 
 @bug("message once")
 def outbox_released_again_with_a_new_host(patch: Patch) -> None:
     """Nobody knows what the old host had sent, so all of it is sent again."""
-    original = Relay.status
+    original = BridgeRelay.status
 
-    def status(self: Relay, status: Any) -> None:
+    def status(self: BridgeRelay, status: Any) -> None:
         before = self._leader
         original(self, status)
         if self._leader == before or self._leader[2] is None:
@@ -180,4 +180,4 @@ def outbox_released_again_with_a_new_host(patch: Patch) -> None:
             for connection in self._registry:
                 connection.send_prepared(Prepared(codec.encode(again)))
 
-    patch.setattr(Relay, "status", status)
+    patch.setattr(BridgeRelay, "status", status)

@@ -14,9 +14,9 @@ from ftweb.protocol import frames
 from ftweb.rejoin import resignation
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.replay import Replay
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.proof_filter import ProofFilter
 from ftweb.relay.reach import Reach
-from ftweb.relay.relay import Relay
 from ftweb.relay.stream import Stream
 from ftweb.simulation.schedule.plan import Fault, Plan
 from ftweb.simulation.schedule.sleep import draw_sleep
@@ -101,13 +101,13 @@ def open_socket_taken_for_a_voter(patch: Patch) -> None:
 
 @bug("answered in time", within=60, aim=silent)
 def claim_of_a_silent_leader_believed(patch: Patch) -> None:
-    patch.setattr(Relay, "forget_claims", lambda self: None)
+    patch.setattr(BridgeRelay, "forget_claims", lambda self: None)
 
 
 @bug("final reply", within=60, aim=cut_off)
 def replies_of_tabs_called_final(patch: Patch) -> None:
     original = Stream.__init__
-    patch.setattr(Stream, "__init__", lambda self, unsure, **more: original(self, **more))
+    patch.setattr(Stream, "__init__", lambda self, provisional, **more: original(self, **more))
 
 
 @bug("exactly once", "final reply", within=20, aim=laptop_dies_in_a_lull)

@@ -1,0 +1,372 @@
+"""What only a bridge's relay does: it checks proofs, links with other bridges, invites standbys,
+and runs the life of the epoch (:mod:`ftweb.rejoin.life`).
+
+- A leader that sends a forged request is disconnected and overruled
+  (:mod:`ftweb.relay.proof_filter`).
+- A frame is either delivered here or passed on, and a link carries it once. If a request still
+  arrives twice, its session makes sure that it takes effect once.
+- Nodes at bridges in another epoch cannot be reached, since they belong to another history. A
+  replica without an epoch takes the first one that it hears from.
+- Each node is told the present epoch (``enter``). A node of a lower epoch leaves that one for good,
+  and says so (:mod:`ftweb.rejoin.departures`).
+"""
+
+from __future__ import annotations
+
+import asyncio
+import dataclasses
+import logging
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final
+
+import msgspec
+
+from ftweb.alarm import Alarm
+from ftweb.app import Effect, Sent
+from ftweb.app.provenance import ProofVerifier
+from ftweb.epochs import Summary
+from ftweb.errors import FrameError
+from ftweb.limits import LINK_DEVICES, STATUS_PER_SECOND
+from ftweb.protocol import codec, frames
+from ftweb.rejoin.life import EpochLife
+from ftweb.rejoin.restart import Startup
+from ftweb.relay import cover, signaling
+from ftweb.relay.balance import Balance
+from ftweb.relay.connection import CLOSE_CODES, Connection, Registry
+from ftweb.relay.disputes import Disputes
+from ftweb.relay.early import EarlyReplies
+from ftweb.relay.identity import DEVICE_CHARS, RelayInfo, bridges
+from ftweb.relay.invitations import Invitations
+from ftweb.relay.links import LinkListener, Links
+from ftweb.relay.news import News
+from ftweb.relay.proof_filter import ProofFilter
+from ftweb.relay.relay import Relay
+from ftweb.relay.requests import HeldRequests
+from ftweb.relay.silence import CHECK_SECONDS
+from ftweb.replica.checker import OBJECTION
+from ftweb.replica.replica import Replica
+
+_log = logging.getLogger(__name__)
+
+CROWD: Final = 100
+"""Counting heads takes time in proportion to all clients. So above this many at a linked bridge,
+and always with many bridges, it is done STATUS_PER_SECOND times a second. Losses do not wait."""
+
+
+class BridgeRelay(Relay, LinkListener):
+    """``on_news`` is called when the host or anything about the other bridges has changed."""
+
+    def __init__(
+        self,
+        *,
+        info: RelayInfo,
+        replica: Replica,
+        registry: Registry,
+        loop: asyncio.AbstractEventLoop,
+        startup: Startup,
+        verifier: ProofVerifier,
+        on_news: Callable[[News], None],
+    ) -> None:
+        self.links = Links(bridge=info.bridge, start=info.start, loop=loop, listener=self)
+        super().__init__(info=info, replica=replica, registry=registry, loop=loop, links=self.links)
+        self._on_news = on_news
+        self._proofs = ProofFilter(replica, verifier)
+        self._held = HeldRequests()
+        self.early = EarlyReplies(replica, self._stream, self.inflight)
+        self.balance = Balance(registry=registry, loop=loop, links=self.links, replica=replica)
+        self._invitations = Invitations(
+            places=info.standbys, registry=registry, trust=self.trust, loop=loop, reach=self.reach
+        )
+        self._entered = 0
+        """The epoch last announced to all nodes."""
+        self._count_alarm = Alarm(loop, self._announce_bridges)
+        self._silence_alarm = Alarm(loop, self._check_silence)
+        self._silence_alarm.set(CHECK_SECONDS)
+        self.life = EpochLife(
+            bridge=info.bridge,
+            startup=startup,
+            replica=replica,
+            relay=self,
+            verifier=verifier,
+            loop=loop,
+            continues=info.continues,
+        )
+        self._disputes: Disputes | None = None
+        """Only with active replication."""
+        if replica.checker is not None:
+            replica.checker.arbiter = self._disputes = Disputes(
+                replica=replica,
+                registry=registry,
+                directory=self._directory,
+                inflight=self.inflight,
+                loop=loop,
+                life=self.life,
+            )
+        self.life.start()
+
+    def close(self) -> None:
+        """Stop the timers, close the links."""
+        if self._disputes is not None:
+            self._disputes.close()
+        self._count_alarm.cancel()
+        self._silence_alarm.cancel()
+        self._invitations.close()
+        self.life.close()
+        super().close()
+        self.links.close()
+
+    def move(self, *, urls: tuple[str, ...], join_url: str) -> None:
+        """Tell pages and bridges this machine's new addresses."""
+        self.info = dataclasses.replace(self.info, urls=urls, join_url=join_url)
+        self.announce(News.NODES | News.URGENT | News.STATUS)
+
+    # --- clients ------------------------------------------------------------------------------
+
+    def leave(self, connection: Connection) -> None:
+        self._invitations.leave(connection)
+        current = self._registry.client(connection.client_id) is connection
+        if current and connection.leaving and connection.node is not None:
+            self.links.broadcast(frames.NodeDown(node_id=connection.node.node_id, reason="leaving"))
+        super().leave(connection)
+
+    def _came_or_went(self, connection: Connection) -> None:
+        crowd = self.links.many or (self.links.routes.size > 1 and len(self._registry) > CROWD)
+        if crowd and connection.node is None:
+            self._count_alarm.set_if_idle(1 / STATUS_PER_SECOND)
+            self.links.tell_head_count()
+        else:
+            super()._came_or_went(connection)
+
+    def _handle(self, connection: Connection, frame: frames.Frame, text: str) -> None:
+        # Types are compared directly: ``match`` is slow with the frames that it does not match.
+        if type(frame) is frames.NodeUp or type(frame) is frames.NodeUpdate:
+            is_new = connection.node is None or type(frame) is frames.NodeUp
+            self._nodes.report(connection, frame)
+            self._recall_from(connection)
+            if is_new and connection.node is not None:
+                self._send_epoch(connection)
+        elif type(frame) is frames.Recalled:
+            self.life.recalled(connection, frame)
+        elif type(frame) is frames.Volunteer:
+            self._invitations.volunteer(connection, frame)
+        elif type(frame) is frames.Continue and connection.presenter:
+            self.life.stop_waiting()
+        else:
+            super()._handle(connection, frame, text)
+
+    def _request(self, connection: Connection, request: frames.Request, text: str) -> None:
+        self._proofs.check_own_request(connection, request)
+        if self._holds(connection.client_id):
+            self._held.add(connection, request, text)
+        else:
+            self._requests.forward(connection, request)
+
+    def _holds(self, client_id: str) -> bool:
+        return self.life.holds(client_id)
+
+    # --- consensus ----------------------------------------------------------------------------
+
+    def _pass_on(self, connection: Connection, frame: frames.Raft, text: str) -> None:
+        if (signed := self._proofs.before_forgery(frame)) is not None:
+            self._stop_forgery(connection, signed)
+        elif self._disputes is not None and frame.kind == OBJECTION:
+            self._disputes.objection(frame.sender)
+        else:
+            super()._pass_on(connection, frame, text)
+
+    def _stop_forgery(self, connection: Connection, signed: frames.Raft) -> None:
+        """Refuse entries with a forged request. Their sender may only have inherited it, so it gets
+        no error: that would fail its page's own requests."""
+        _log.warning("Node %a sent a request that was never made.", signed.sender[:8])
+        if self._may_lead(signed.sender):
+            self._to_own_node(signed)
+            self.life.overrule()
+        connection.wire.close(CLOSE_CODES["bad_proof"], "bad_proof")
+
+    def _to_own_node(self, frame: frames.Raft) -> None:
+        if self.info.ack == "leader" and not self._replica.status.failed:
+            self.early.see(frame)
+        super()._to_own_node(frame)
+
+    def _check_silence(self) -> None:
+        self._silence_alarm.set(CHECK_SECONDS)
+        silence = self.reach.silence
+        quiet, silent = silence.quiet, silence.silent
+        self.reach.check_silence(self._loop.time())
+        if silence.silent != silent:
+            self.announce(News.STATUS)
+        elif silence.quiet != quiet:
+            self.life.review_soon()
+        if self._directory.end_bans():
+            self.announce(News.NODES)
+
+    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+        super().applied(index, effects)
+        self.early.review()
+        self.life.applied(effects)
+
+    def restored(self) -> None:
+        super().restored()
+        self._recall_from_all()  # first: a node keeps the entries of one epoch only
+        if self._replica.epoch != self._entered:
+            self._entered = self._replica.epoch
+            for connection in self._registry.nodes():
+                self._send_epoch(connection)
+
+    # --- news ---------------------------------------------------------------------------------
+
+    def announce(self, news: News = News.NONE) -> News:
+        news = super().announce(news)
+        if News.NODES in news or (News.TRUST in news and self.trust.helpers is not None):
+            self._invitations.changed()
+        if news & (News.NODES | News.CLIENTS):
+            self.links.tell(at_once=News.URGENT in news)
+        if news & (News.STATUS | News.CLAIMS):
+            self.life.review_soon()
+        if news & (News.HOST | News.BRIDGES):
+            self._on_news(news)
+        return news
+
+    def _announce_bridges(self) -> None:
+        self._count_alarm.cancel()
+        self._registry.share_sessions(bridges=self.links.routes.size)
+        self.announce(News.BRIDGES | News.STATUS)
+
+    def _send_directory(self) -> None:
+        own = self._directory.own(replaying=self.life.replaying)
+        self._replica.receive(self._directory.send(own, self.departures.wanted(self.others())))
+
+    def _describe_status(self) -> frames.Status:
+        status, info = self._replica.status, self.info
+        return msgspec.structs.replace(
+            super()._describe_status(),
+            bridges=bridges(info, self._replica.node_id, self._registry, self.others()),
+            covered=cover.survives_laptop(
+                status, self.reach, self._registry, continues=info.continues
+            ),
+            storage_failed=status.failed,
+        )
+
+    # --- for the life of the epoch ------------------------------------------------------------
+
+    def others(self) -> list[frames.LinkState]:
+        """The latest reports of the other reachable bridges, nearest first."""
+        return self.links.routes.bridges
+
+    def claims(self) -> list[Summary]:
+        if self._disputes is not None:
+            return []  # adopting the tabs' epoch would mean trusting their state
+        nodes = (page.node for page in self._registry.nodes() if page.node is not None)
+        leading = [node.leads for node in nodes if node.leads and node.claim != node.outdated]
+        return [leads.history for leads in leading if leads.history is not None]
+
+    def forget_claims(self) -> None:
+        for connection in self._registry.nodes():
+            if connection.node is not None:
+                connection.node.outdated = connection.node.claim
+
+    def announce_history(self) -> None:
+        self.announce(News.NODES | News.URGENT)
+        self._recall_from_all()
+
+    def replace_nodes(self) -> None:
+        for connection in self._registry.nodes():
+            if connection.node is not None and connection.node.epoch != self._replica.epoch:
+                self._nodes.replace(connection, connection.node)
+        self.announce()
+
+    def release(self, messages: Sequence[Sent] = ()) -> None:
+        self._stream.send_late(messages)
+        for connection, request, text in self._held.take():
+            # A client that has reconnected repeats its own.
+            if self._registry.client(connection.client_id) is connection:
+                self._request(connection, request, text)
+
+    def withhold_state(self, behind: bool) -> None:
+        self._stream.withhold(behind)
+
+    def replay(self, forward: frames.Forward) -> None:
+        if self._disputes is not None:
+            forward = msgspec.structs.replace(forward, refuse=None)  # only a tab says so
+        self._requests.replay(forward)
+
+    def _recall_from_all(self) -> None:
+        """The replica may now know what to ask these nodes for."""
+        for connection in self._registry.nodes():
+            self._recall_from(connection)
+
+    def _recall_from(self, connection: Connection) -> None:
+        """What the present epoch lacks is known only once the bridge has left it too."""
+        node = connection.node
+        if node is not None and node.left and node.left[-1].epoch != self._replica.epoch:
+            self.life.recovery.ask(connection, node.left[-1])
+
+    def _send_epoch(self, connection: Connection) -> None:
+        if self._replica.epoch:
+            connection.send(frames.Enter(epoch=self._replica.epoch))
+
+    # --- links --------------------------------------------------------------------------------
+
+    def describe(self) -> frames.LinkState:
+        devices = sorted(device[:DEVICE_CHARS] for device in self._registry.devices)
+        own = self._directory.own(replaying=self.life.replaying)
+        return frames.LinkState(
+            bridge=self.info.bridge,
+            start=self.info.start,
+            seq=0,
+            node_id=self._replica.node_id,
+            epoch=self._replica.epoch,
+            now=0.0,
+            neighbours=[],
+            nodes=self._directory.best(own, self._replica.status.members),
+            urls=list(self.info.urls),
+            clients=len(self._registry),
+            presenters=self._registry.presenters,
+            devices=devices[:LINK_DEVICES],
+            history=self.life.summary(),
+            left=self.departures.wanted([]),
+        )
+
+    def clock(self) -> float:
+        return self._directory.now()
+
+    def arrived(self, to: str, frame: frames.Frame, text: str) -> None:
+        match frame:
+            case frames.Raft():
+                if to == self._replica.node_id:
+                    if self._replica.epoch in (0, frame.epoch):
+                        self._to_own_node(frame)
+                elif frame.epoch == self._replica.epoch:
+                    self.reach.send_here(to, text)
+            case frames.Forward():
+                try:
+                    self._proofs.check_forwarded_request(frame)
+                except FrameError as error:
+                    _log.warning("Dropped a request that came over a link: %s", error)
+                    return
+                self._nodes.see_request(frame.source, frame)
+                if self._nodes.news:
+                    self.announce()
+                self.reach.send_here(to, text)
+            case frames.Forwards():
+                for request in frame.requests:
+                    self.arrived(to, request, codec.encode(request))
+            case frames.NodeDown():
+                self.links.left(frame.node_id)
+                self._nodes.note_end(frame)
+            case frames.Signal():
+                signaling.arrived(frame, self._registry)
+            case _:
+                _log.debug("A %s frame came over a link.", type(frame).__name__)
+
+    def lost(self, nodes: Mapping[str, bool]) -> None:
+        for node_id, died in nodes.items():
+            if self._registry.with_node(node_id) is None:  # otherwise it has moved here
+                self._nodes.gone(node_id, died=died)
+        self.announce()
+
+    def changed(self) -> None:
+        if self.links.many and self.reach.host() == self.hosting.host:
+            self._count_alarm.set_if_idle(1 / STATUS_PER_SECOND)
+        else:
+            self._announce_bridges()
