@@ -132,13 +132,9 @@ def _smallest(result: Result, app: App, sleeping: bool) -> Plan:
     )
 
 
-<<<<<<< HEAD
-def _tell(summary: Totals, options: SimulateOptions, smallest: Plan | None, seconds: float) -> None:
-=======
 def _print_summary(
-    summary: Summary, options: SimulateOptions, smallest: Plan | None, seconds: float
+    summary: Totals, options: SimulateOptions, smallest: Plan | None, seconds: float
 ) -> None:
->>>>>>> 8f5b860 (Use plain verbs in the command line's code)
     share = max(1, summary.schedules) / 100
     click.echo(
         f"{summary.schedules} schedules (seeds {options.seed} to"
