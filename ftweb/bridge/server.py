@@ -260,7 +260,9 @@ def _stop_on_signals(stop: asyncio.Event) -> Iterator[None]:
             loop.remove_signal_handler(number)
 
 
-def _relay_info(config: BridgeConfig, started: Started, assets: Assets, bundle: Bundle) -> RelayInfo:
+def _relay_info(
+    config: BridgeConfig, started: Started, assets: Assets, bundle: Bundle
+) -> RelayInfo:
     return RelayInfo(
         bridge=config.bridge_id,
         device_id=config.bridge_id,

@@ -23,7 +23,7 @@ def test_commands_survive_the_round_trip() -> None:
         "kind": "genesis", "guid": "g", "name": "n", "bundle": "b", "state": {"a": [1]}, "at": 5
     }  # fmt: skip
     assert isinstance(commands.parse(genesis), commands.Genesis)
-    opened = commands.Open(client_id="ada", at=6)
+    opened = commands.to_json(commands.Open(client_id="ada", at=6))
     assert opened == {"kind": "open", "client_id": "ada", "at": 6}
     assert commands.parse(opened) == commands.Open(client_id="ada", at=6)
     request = commands.Request(
@@ -34,7 +34,7 @@ def test_commands_survive_the_round_trip() -> None:
         outbox=[commands.Outgoing(to=["bo"], payload=1), commands.Outgoing(to=None, payload=2)],
         reply=[True],
     )
-    read = commands.parse(request)
+    read = commands.parse(commands.to_json(request))
     assert isinstance(read, commands.Request)
     assert read.change == [{"op": "add", "path": "/a", "value": None}]
     assert [message.to for message in read.outbox] == [["bo"], None]
@@ -43,7 +43,7 @@ def test_commands_survive_the_round_trip() -> None:
 
 def test_errors_and_empty_replies_survive() -> None:
     error = Failure(code="x", message="y")
-    read = commands.parse(commands.Request(**REQUEST, at=1, error=error))
+    read = commands.parse(commands.to_json(commands.Request(**REQUEST, at=1, error=error)))
     assert isinstance(read, commands.Request)
     assert (read.reply, read.error) == (None, error)
 
@@ -78,9 +78,9 @@ def test_malformed_commands_are_refused(data: Any) -> None:
 
 def test_a_command_fits_in_a_frame() -> None:
     big = "x" * (COMMAND_BYTES - 300)
-    command = commands.Request(**REQUEST, at=1, reply=big)
+    command = commands.check_size(commands.Request(**REQUEST, at=1, reply=big))
     with pytest.raises(LimitError):
-        commands.Request(**REQUEST, at=1, reply=big + "x" * 300)
+        commands.check_size(commands.Request(**REQUEST, at=1, reply=big + "x" * 300))
     with pytest.raises(LimitError):
         commands.genesis(guid="g", name="n", bundle="b", state="x" * COMMAND_BYTES, at=1)
     entry = Entry(index=2**50, term=2**50, kind=EntryKind.COMMAND, data=command)

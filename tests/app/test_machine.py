@@ -24,7 +24,9 @@ def begun(state: Any = None, **limits: Any) -> Machine:
 
 def request(client: str, session: int, serial: int, *, at: int = START, **fields: Any) -> Any:
     fields.setdefault("acknowledged", 0)
-    return commands.Request(client_id=client, session=session, serial=serial, at=at, **fields)
+    return commands.to_json(
+        commands.Request(client_id=client, session=session, serial=serial, at=at, **fields)
+    )
 
 
 def test_genesis_says_which_app_this_is() -> None:

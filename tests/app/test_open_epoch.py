@@ -216,7 +216,7 @@ def shorter(self: OpenEpoch, left: FinalPosition) -> OpenEpoch:
     )
 
 
-@pytest.mark.parametrize("name, wrong", [("lives", property(majority)), ("without", shorter)])
+@pytest.mark.parametrize("name, wrong", [("may_commit", property(majority)), ("without", shorter)])
 def test_each_part_of_the_rule_is_needed(
     name: str, wrong: object, monkeypatch: pytest.MonkeyPatch
 ) -> None:

@@ -42,7 +42,7 @@ from ftweb.mdns.rivals import _Answers
 from ftweb.protocol import codec, frames
 from ftweb.raft import Configuration, Entry, EntryKind, NodeId
 from ftweb.raft.snapshot import build
-from ftweb.replica.admission import check_entries, check_snapshot
+from ftweb.replica.admission import check_snapshot, read_entries
 from tests.bridge.conftest import PATIENCE, Bridge
 from tests.protocol.test_codec_properties import FRAMES, MESSAGES, framed, of
 
@@ -86,26 +86,28 @@ def damaged(draw: st.DrawFn, samples: st.SearchStrategy[bytes]) -> bytes:
 
 def request(serial: int) -> dict[str, Any]:
     """A command with a request, a change, a message and a reply."""
-    return commands.Request(
-        client_id="ada",
-        session=2,
-        serial=serial,
-        acknowledged=0,
-        at=serial,
-        request={"choice": "B"},
-        change=[
-            {"op": "add", "path": "/votes/-", "value": {"_of": {"ada": "B"}}},
-            {"op": "replace", "path": "/count", "value": serial},
-        ],
-        outbox=[commands.Outgoing(to=["ada"], payload=[1])],
-        reply={"accepted": True},
+    return commands.to_json(
+        commands.Request(
+            client_id="ada",
+            session=2,
+            serial=serial,
+            acknowledged=0,
+            at=serial,
+            request={"choice": "B"},
+            change=[
+                {"op": "add", "path": "/votes/-", "value": {"_of": {"ada": "B"}}},
+                {"op": "replace", "path": "/count", "value": serial},
+            ],
+            outbox=[commands.Outgoing(to=["ada"], payload=[1])],
+            reply={"accepted": True},
+        )
     )
 
 
 GENESIS: Final = commands.genesis(
     guid="g", name="n", bundle="b", state={"votes": [], "count": 0}, at=0
 )
-OPENED: Final = commands.Open(client_id="ada", at=1)
+OPENED: Final = commands.to_json(commands.Open(client_id="ada", at=1))
 
 
 def started() -> Machine:
@@ -124,7 +126,7 @@ def read_frame(data: bytes) -> None:
 def read_entry(data: bytes) -> None:
     """Any entry that passes the check can be applied."""
     entry = Entry(index=3, term=1, kind=EntryKind.COMMAND, data=msgspec.json.decode(data))
-    check_entries([entry])
+    read_entries([entry])
     started().apply(3, entry.data)
 
 

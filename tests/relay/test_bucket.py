@@ -1,7 +1,15 @@
 from __future__ import annotations
 
-from ftweb.limits import BUCKETS_KEPT
-from ftweb.relay.bucket import TokenBucket, TokenBuckets
+import pytest
+
+from ftweb.errors import FrameError
+from ftweb.limits import (
+    BUCKETS_KEPT,
+    CLIENT_FRAMES_PER_SECOND,
+    RATE_BURST_SECONDS,
+    REPLICA_FRAMES_PER_SECOND,
+)
+from ftweb.relay.bucket import FrameRate, TokenBucket, TokenBuckets
 
 
 def test_burst_then_rate() -> None:
@@ -17,12 +25,13 @@ def test_idle_time_saves_up_at_most_one_burst() -> None:
     assert sum(bucket.take(1000.0) for _ in range(20)) == 5
 
 
-def test_a_new_rate_applies_at_once() -> None:
-    bucket = TokenBucket(rate=1, burst=1, now=0.0)
-    assert bucket.take(0.0)
-    assert not bucket.take(0.0)
-    bucket.change(rate=100, burst=200)
-    assert sum(bucket.take(0.0) for _ in range(300)) == 200
+def test_a_replica_gets_its_higher_rate_at_once() -> None:
+    rate = FrameRate()
+    for replica, allowed in [(False, CLIENT_FRAMES_PER_SECOND), (True, REPLICA_FRAMES_PER_SECOND)]:
+        for _ in range(int(allowed * RATE_BURST_SECONDS)):
+            rate.count(0.0, replica=replica)
+        with pytest.raises(FrameError, match="Too many frames"):
+            rate.count(0.0, replica=replica)
 
 
 def test_each_address_has_a_bucket_of_its_own() -> None:

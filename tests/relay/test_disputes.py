@@ -9,7 +9,7 @@ from typing import Any, Literal
 import msgspec
 import pytest
 
-from ftweb.app import Server
+from ftweb.app import Server, commands
 from ftweb.protocol import codec, frames
 from ftweb.raft import Configuration, snapshot
 from ftweb.relay.inflight import POISONOUS
@@ -86,7 +86,7 @@ class Class:
         """The first host writes this into each request's entry."""
         propose = self.replica.node.propose
         vars(self.replica.node)["propose"] = lambda data, now: propose(
-            data | lie if data["kind"] == "request" else data, now
+            commands.to_json(data) | lie if isinstance(data, commands.Request) else data, now
         )
 
     def goes_on(self) -> None:

@@ -42,16 +42,18 @@ def command(index: int, data: Any) -> Entry:
 
 def test_the_deepest_values_that_an_app_may_use_are_admitted() -> None:
     deep = nested(JSON_DEPTH)
-    request = commands.Request(
-        client_id="ada",
-        session=2,
-        serial=1,
-        acknowledged=0,
-        at=1,
-        request=deep,
-        change=[{"op": "add", "path": "/0" * JSON_DEPTH, "value": 1}],
-        outbox=[commands.Outgoing(to=None, payload=deep)],
-        reply=deep,
+    request = commands.to_json(
+        commands.Request(
+            client_id="ada",
+            session=2,
+            serial=1,
+            acknowledged=0,
+            at=1,
+            request=deep,
+            change=[{"op": "add", "path": "/0" * JSON_DEPTH, "value": 1}],
+            outbox=[commands.Outgoing(to=None, payload=deep)],
+            reply=deep,
+        )
     )
     read_entries([command(1, GENESIS), command(2, request)])
 
@@ -59,7 +61,7 @@ def test_the_deepest_values_that_an_app_may_use_are_admitted() -> None:
 def test_a_log_begins_with_the_genesis() -> None:
     voters = to_data(VOTERS)
     first: list[Entry] = [
-        command(1, commands.Open(client_id="ada", at=1)),
+        command(1, commands.to_json(commands.Open(client_id="ada", at=1))),
         Entry(index=1, term=1, kind=EntryKind.NOOP),
         Entry(index=1, term=1, kind=EntryKind.CONFIGURATION, data=voters),
     ]
@@ -115,9 +117,9 @@ FORKS: Any = [{"epoch": epoch, "term": 1, "index": 1, "base": 2} for epoch in (5
 def test_an_unusable_snapshot_is_refused(place: tuple[Any, ...], value: Any) -> None:
     machine = Machine()
     machine.apply(1, GENESIS)
-    machine.apply(2, commands.Open(client_id="ada", at=1))
+    machine.apply(2, commands.to_json(commands.Open(client_id="ada", at=1)))
     request: Any = {"client_id": "ada", "session": 2, "serial": 1, "acknowledged": 0, "at": 1}
-    machine.apply(3, commands.Request(**request, reply="yes"))
+    machine.apply(3, commands.to_json(commands.Request(**request, reply="yes")))
     content = json.loads(machine.snapshot())
     content["lineage"]["forks"] = FORKS
     check_snapshot(snapshot_of(json.dumps(content), 3), after=0, epoch=9)

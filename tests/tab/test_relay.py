@@ -146,7 +146,7 @@ async def test_a_node_whose_channel_dies_is_lost_and_one_that_goes_to_a_bridge_i
             guest.say(HELLO)
             guest.say(frames.NodeUp(node_id=f"node {guest.link}", visible=True))
         await guests[1].wait(frames.Welcome)
-        node._directory._receive = told.append
+        vars(node._replica)["receive"] = told.append
         guests[1].tell(kind="wire_closed", lost=False)
         guests[0].tell(kind="wire_closed", lost=True)
         assert [f.node_id for f in told if isinstance(f, frames.Lost)] == ["node dies"]

@@ -24,7 +24,7 @@ from ftweb.client.fetch import fetch, get_chunks
 from ftweb.errors import FileError
 from ftweb.files import Holders, Manifest, Transfer, find_manifests
 from ftweb.limits import FILES_KEPT
-from ftweb.relay.relay import Relay
+from ftweb.relay.bridge_relay import BridgeRelay
 
 MIRROR_SECONDS = 2.0
 RETRY_SECONDS_MOST = 60.0
@@ -49,7 +49,7 @@ class Mirror:
         self._refused: set[str] = set()
         """Why files were not mirrored in the last round."""
 
-    async def run(self, relay: Relay) -> None:
+    async def run(self, relay: BridgeRelay) -> None:
         """Delete unused files and fetch missing ones, until cancelled."""
         swept = time.monotonic()
         while True:

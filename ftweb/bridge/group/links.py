@@ -51,11 +51,11 @@ from ftweb.limits import (
     RATE_BURST_SECONDS,
 )
 from ftweb.protocol import codec, frames
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.bucket import TokenBucket
 from ftweb.relay.connection import SILENT, fail
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.links import Link, Links, Peer
-from ftweb.relay.relay import Relay
 from ftweb.relay.wire import Prepared, Wire
 
 _log = logging.getLogger(__name__)
@@ -91,7 +91,7 @@ class LinkEndpoint:
         config: BridgeConfig,
         here: RelayInfo,
         presenter_page: str,
-        relay: Relay,
+        relay: BridgeRelay,
         contexts: TlsContexts,
     ) -> None:
         self._config = config

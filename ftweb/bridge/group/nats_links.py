@@ -24,7 +24,7 @@ from ftweb.bridge.nats.endpoint import EVERYBODY, Beacon, Endpoint, Service
 from ftweb.bridge.nats.stream import NatsStream
 from ftweb.errors import ConnectError
 from ftweb.protocol import frames
-from ftweb.relay.relay import Relay
+from ftweb.relay.bridge_relay import BridgeRelay
 
 _log = logging.getLogger(__name__)
 
@@ -42,7 +42,7 @@ class NatsLinks:
         self,
         *,
         config: BridgeConfig,
-        relay: Relay,
+        relay: BridgeRelay,
         contexts: TlsContexts,
         hello: frames.LinkHello,
         answering: LinkEndpoint,

@@ -23,7 +23,7 @@ from nacl.secret import SecretBox
 
 from ftweb.bridge.nats.address import NatsAddress, derive
 from ftweb.bridge.nats.stream import PACKET_BYTES, NatsStream
-from ftweb.relay.relay import Relay
+from ftweb.relay.bridge_relay import BridgeRelay
 
 BEACON_SECONDS: Final = 1.0
 
@@ -78,7 +78,7 @@ class Endpoint:
         servers: Sequence[NatsAddress],
         presenter_token: str,
         *,
-        relay: Relay | None = None,
+        relay: BridgeRelay | None = None,
         here: str = "127.0.0.1",
     ) -> None:
         from ftweb.bridge.nats.client import NatsClient  # needs the extra
@@ -128,7 +128,7 @@ class Endpoint:
     def announce(self, to: str = EVERYBODY) -> None:
         """Send a beacon."""
         relay, number = self._relay, next(self._numbers)
-        bridge, urls = ("", ()) if relay is None else (relay.links.bridge, relay.urls)
+        bridge, urls = ("", ()) if relay is None else (relay.info.bridge, relay.info.urls)
         self._send(Beacon(sender=self.id, to=to, number=number, bridge=bridge, urls=urls))
 
     def open(self, to: str, service: Service) -> NatsStream:

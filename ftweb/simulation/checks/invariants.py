@@ -442,5 +442,10 @@ _LATE_CODES = UNKNOWN_CODES | {"serial_acknowledged"}
 
 
 def _differ(one: Entry, other: Entry) -> bool:
-    """An entry that was loaded from a disk holds its command as JSON."""
-    return one != other and msgspec.to_builtins(one) != msgspec.to_builtins(other)
+    """An entry that was loaded from a disk, or made by a liar, holds its command as JSON."""
+    if one == other:
+        return False
+    if one.term != other.term or not one.kind == other.kind == EntryKind.COMMAND:
+        return True
+    first, second = (commands.to_json(commands.parse(entry.data)) for entry in (one, other))
+    return first != second

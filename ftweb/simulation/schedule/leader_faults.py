@@ -22,7 +22,7 @@ def voters_change(room: SimulatedRoom, fault: Fault, *, of: SimulatedNode | None
         if core.role is Role.LEADER and not node.process.frozen:
             new = _add_or_remove_voter(room, node, fault)
             if new is not None and core.change_configuration(new, node.process.monotonic()):
-                node.wake()
+                node.need_turn()
                 changed = True
     return changed
 

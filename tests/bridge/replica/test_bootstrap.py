@@ -66,20 +66,22 @@ def work(storage: SqliteStorage, epoch: int, first: int) -> int:
                     index=first + 1,
                     term=7,
                     kind=EntryKind.COMMAND,
-                    data=commands.Open(client_id=CLIENT, at=1000),
+                    data=commands.to_json(commands.Open(client_id=CLIENT, at=1000)),
                 ),
                 Entry(
                     index=first + 2,
                     term=7,
                     kind=EntryKind.COMMAND,
-                    data=commands.Request(
-                        client_id=CLIENT,
-                        session=first + 1,
-                        serial=1,
-                        acknowledged=0,
-                        at=2000,
-                        change=add,
-                        reply="counted",
+                    data=commands.to_json(
+                        commands.Request(
+                            client_id=CLIENT,
+                            session=first + 1,
+                            serial=1,
+                            acknowledged=0,
+                            at=2000,
+                            change=add,
+                            reply="counted",
+                        )
                     ),
                 ),
                 Entry(index=first + 3, term=7, kind=EntryKind.NOOP),
