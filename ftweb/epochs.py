@@ -2,35 +2,35 @@
 
 A history is a tree. Every epoch except the first was begun by one bridge from its own replica,
 after a restart or because the quorum was lost for good. The *lineage* of an epoch lists its
-ancestors, each with the last entry (term, index) that this branch has of it. Rules:
+ancestors, each with the last entry (term, index) that this branch has of it.
 
-1. **Numbers.** An epoch's number is ``generation * 2**20 + salt``: a higher number usually means a
-   later epoch, and two that begin independently at the same time still differ.
-2. **Indexes jump.** A new epoch's log skips a salted number of indexes (:func:`first_index`). A
-   session number is an index, so it shows which branch issued it: one in a gap, or beyond the end
-   of the log, comes from another branch.
-3. **Which survives.** Of two epochs, the one whose branch has more of the last common ancestor's
-   log, by (term, index), survives. By Raft's argument that log holds every entry that a quorum of
-   the ancestor had accepted, so nothing that was acknowledged there is missing. An epoch that *is*
-   the ancestor survives, since it has the whole log. If the branches are equal, their numbers
-   decide. This is a total order, so both sides reach the same result, for any number of epochs in
-   any order of meeting. Facts that change during a meeting (the length of a history, who can be
-   heard) are left out on purpose.
-4. **Which can be given up.** A branch can be given up only if its requests can be run again in the
-   other one: its journal reaches back to the common ancestor, or it has no requests of its own. If
-   one branch cannot be given up, the other one is. If neither can, rule 3 decides, and the loser's
-   data is set aside.
-5. **Nothing to lose.** A bridge has nothing of its own if it lacks a quorum and its log of an
-   ancestor ends before the other branch left it. Everything that it ever acknowledged is in the
-   other branch, so it may simply join that.
-6. A bridge moves to the other epoch only while that one has a quorum; otherwise both wait. If only
-   the side that would move has a quorum, the other's voters may have gone there for good. The other
-   side then begins a new epoch that can be joined (:func:`is_awaited`).
-7. **Claims by tabs.** A tab that continued without a bridge reports its history as bridges do, but
-   anybody can open a tab. So the history counts only if an honest group could have it
-   (:func:`is_plausible`): it shares an epoch with this bridge and is not implausibly far ahead. A
-   bridge never sets its own data aside for such a claim: while others may be running, everything it
-   would give up is in the journal (:mod:`ftweb.app.lineage`).
+- **Numbers.** An epoch's number is ``generation * 2**20 + salt``: a higher number usually means a
+  later epoch, and two that begin independently at the same time still differ.
+- **Indexes jump.** A new epoch's log skips a salted number of indexes (:func:`first_index`). A
+  session number is an index, so it shows which branch issued it: one in a gap, or beyond the end of
+  the log, comes from another branch.
+- **Which survives.** Of two epochs, the one whose branch has more of the last common ancestor's
+  log, by (term, index), survives. By Raft's argument that log holds every entry that a quorum of
+  the ancestor had accepted, so nothing that was acknowledged there is missing. An epoch that *is*
+  the ancestor survives, since it has the whole log. If the branches are equal, their numbers
+  decide. This is a total order, so both sides reach the same result, for any number of epochs in
+  any order of meeting. Facts that change during a meeting (the length of a history, who can be
+  heard) are left out on purpose.
+- **Which can be given up.** A branch can be given up only if its requests can be run again in the
+  other one: its journal reaches back to the common ancestor, or it has no requests of its own. If
+  one branch cannot be given up, the other one is. If neither can, that order decides, and the
+  loser's data is set aside.
+- **Nothing to lose.** A bridge has nothing of its own if it lacks a quorum and its log of an
+  ancestor ends before the other branch left it. Everything that it ever acknowledged is in the
+  other branch, so it may simply join that.
+- A bridge moves to the other epoch only while that one has a quorum; otherwise both wait. If only
+  the side that would move has a quorum, the other's voters may have gone there for good. The other
+  side then begins a new epoch that can be joined (:func:`is_awaited`).
+- **Claims by tabs.** A tab that continued without a bridge reports its history as bridges do, but
+  anybody can open a tab. So the history counts only if an honest group could have it
+  (:func:`is_plausible`): it shares an epoch with this bridge and is not implausibly far ahead. A
+  bridge never sets its own data aside for such a claim: while others may be running, everything it
+  would give up is in the journal (:mod:`ftweb.app.lineage`).
 """
 
 from __future__ import annotations
@@ -93,7 +93,7 @@ class Fork(msgspec.Struct, frozen=True, kw_only=True):
     index: Count
     """The ancestor's last entry in this branch."""
     base: Count
-    """The next epoch's entries start above this index; those in between are skipped (rule 2)."""
+    """The next epoch's entries start above this index; those in between are skipped."""
 
 
 class Summary(msgspec.Struct, frozen=True, kw_only=True):
@@ -137,7 +137,7 @@ class Verdict(enum.Enum):
 
 
 def judge(mine: Summary, theirs: Summary) -> Verdict:
-    """Decide what ``mine`` does on meeting ``theirs`` (rules 3 to 6).
+    """Decide what ``mine`` does on meeting ``theirs``.
 
     At most one side is told to move.
     """
@@ -159,7 +159,7 @@ def judge(mine: Summary, theirs: Summary) -> Verdict:
 
 
 def is_plausible(told: Summary, mine: Summary) -> bool:
-    """Whether a bridge with history ``mine`` can believe what a tab has ``told`` it (rule 7)."""
+    """Whether a bridge with history ``mine`` can believe what a tab has ``told`` it."""
     if not mine.epoch or told.epoch == mine.epoch:
         return True
     return (
@@ -189,7 +189,7 @@ def _left(summary: Summary, ancestor: int) -> tuple[tuple[int, int], int] | None
 
 
 def _rank(one: Summary, other: Summary) -> tuple[int, tuple[int, int], int]:
-    """Rule 3: the higher rank survives."""
+    """The higher rank survives."""
     ancestor = common_ancestor(one, other)
     if not ancestor:
         # The server was started from scratch twice, perhaps after losing its data directory. Any
@@ -200,7 +200,7 @@ def _rank(one: Summary, other: Summary) -> tuple[int, tuple[int, int], int]:
 
 
 def _can_go(one: Summary, other: Summary) -> bool:
-    """Rule 4: whether the journal has every request that is unique to this branch."""
+    """Whether the journal has every request that is unique to this branch."""
     if not one.since:
         return False
     ancestor = common_ancestor(one, other)
@@ -209,7 +209,7 @@ def _can_go(one: Summary, other: Summary) -> bool:
 
 
 def _has_nothing_of_its_own(one: Summary, other: Summary) -> bool:
-    """Rule 5."""
+    """Whether ``one`` lacks a quorum, and all of its log is in the other branch."""
     if one.quorum or one.epoch != common_ancestor(one, other):
         return False
     left = _left(other, one.epoch)
@@ -220,7 +220,7 @@ def begins(mine: Summary, linked: list[Summary]) -> bool:
     """Whether a bridge whose quorum is gone for good is the one to begin a new epoch.
 
     Among linked bridges in the same epoch, the one with the longest log begins. The others then
-    have nothing of their own (rule 5) and join it. A bridge that can join an existing epoch does
+    have nothing of their own and join it. A bridge that can join an existing epoch does
     that instead.
     """
     for other in linked:

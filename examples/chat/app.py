@@ -1,13 +1,13 @@
 """A chat with one order for everybody, sealed private messages and a status board.
 
-1. ``log`` has the room's messages in their order. ``_of`` has a box for each device, with its
-   private messages and its posts that wait for approval.
-2. Both halves of a split network keep working. When they rejoin, one half's requests are *replayed*
-   in the other and renumbered. So requests name a message by its id, never by its number.
-3. The time in a request comes from the sender. It counts only in a replay, so a wrong clock alone
-   cannot take a name from its known holder. A forged replay can (see README.md).
-4. Each message is charged to its sender's account. When the space runs out, whoever uses the most
-   loses their oldest messages. A message that waits to be read or approved is never dropped.
+- ``log`` has the room's messages in their order. ``_of`` has a box for each device, with its
+  private messages and its posts that wait for approval.
+- Both halves of a split network keep working. When they rejoin, one half's requests are *replayed*
+  in the other and renumbered. So requests name a message by its id, never by its number.
+- The time in a request comes from the sender. It counts only in a replay, so a wrong clock alone
+  cannot take a name from its known holder. A forged replay can (see README.md).
+- Each message is charged to its sender's account. When the space runs out, whoever uses the most
+  loses their oldest messages. A message that waits to be read or approved is never dropped.
 
 README.md lists the requests and the refusals.
 """
@@ -289,7 +289,7 @@ def mute(device: Id, muted: bool) -> None:
         find_person(state, device)["muted"] = muted
 
 
-# --- space (rule 4) -------------------------------------------------------------------------------
+# --- space ----------------------------------------------------------------------------------------
 
 
 def charge(

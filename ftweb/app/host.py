@@ -2,21 +2,21 @@
 
 A host begins when a new leader has applied its whole log, and ends when it stops leading. It keeps
 a *head*: the state and the sessions as they will be once all the commands it has returned are
-applied. Rules:
+applied.
 
-1. Requests run one at a time, in the order of the calls to :meth:`Host.handle`. A client's requests
-   run in serial order: one that arrives early waits (:meth:`Host.next`). Replayed requests keep
-   their original order across clients, since each names its predecessor.
-2. A handler changes the head state in place, and a request that fails is undone there. The state is
-   copied only once, when the host begins.
-3. The head sessions take the same steps as the replicas' will, with the same time stamps, so both
-   decide alike about a request. That is why the commands from :meth:`Host.handle` must be proposed
-   at once, in order, and without others between them. If that fails, or the node stops leading, the
-   host is thrown away.
-4. Every answer goes through the log, errors included. For a request whose reply is already in the
-   log :meth:`Host.handle` returns None: applying that entry releases the reply, and a replica that
-   has applied it can look it up (:meth:`ftweb.app.machine.Machine.reply_for`).
-5. Once all commands are applied, the head equals the committed state (:meth:`Host.assert_in_step`).
+- Requests run one at a time, in the order of the calls to :meth:`Host.handle`. A client's requests
+  run in serial order: one that arrives early waits (:meth:`Host.next`). Replayed requests keep
+  their original order across clients, since each names its predecessor.
+- A handler changes the head state in place, and a request that fails is undone there. The state is
+  copied only once, when the host begins.
+- The head sessions take the same steps as the replicas' will, with the same time stamps, so both
+  decide alike about a request. That is why the commands from :meth:`Host.handle` must be proposed
+  at once, in order, and without others between them. If that fails, or the node stops leading, the
+  host is thrown away.
+- Every answer goes through the log, errors included. For a request whose reply is already in the
+  log :meth:`Host.handle` returns None: applying that entry releases the reply, and a replica that
+  has applied it can look it up (:meth:`ftweb.app.machine.Machine.reply_for`).
+- Once all commands are applied, the head equals the committed state (:meth:`Host.assert_in_step`).
 """
 
 from __future__ import annotations
@@ -109,7 +109,7 @@ class Host:
         self._opening: deque[Index] = deque()
         """These numbers, one for each pending ``open``."""
         self._early: dict[tuple[str, int], Forward] = {}
-        """Early requests, keyed by the client id and serial that they wait for (rule 1)."""
+        """Early requests, keyed by the client id and serial that they wait for."""
         self._lock = asyncio.Lock()
         self._ahead = max(0, machine.clock - int(clock()))
         """How far an earlier host's clock was ahead of ours. Added to every time stamp."""
@@ -280,7 +280,7 @@ class Host:
         return failure
 
     def _awaited(self, forward: Forward) -> tuple[str, int] | None:
-        """Client id and serial of the request that has yet to run before this one (rule 1)."""
+        """Client id and serial of the request that has yet to run before this one."""
         client_id, serial, after = forward.source.client_id, forward.serial, forward.after
         if forward.replay is None:
             follows = self._sessions.follows(client_id, serial, forward.acknowledged)

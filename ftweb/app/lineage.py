@@ -1,25 +1,25 @@
 """Tracks a history's ancestors, and who may be running a competing branch.
 
 It is part of the replicated state and of every snapshot, so any bridge can take part when two
-epochs meet, even after a restart. Rules:
+epochs meet, even after a restart.
 
-1. ``forks`` are the ancestors, each with the point at which this branch left it
-   (:mod:`ftweb.epochs`).
-2. ``bridges`` are all the bridges that ever held this history; a log entry adds a bridge before it
-   gets any other entry. ``unheard`` are those that were missing when this epoch began and are still
-   missing: they may have an epoch of their own.
-3. ``open_epochs`` are earlier epochs that voters may be continuing among themselves, from tab to
-   tab (:class:`OpenEpoch`).
-4. While a bridge is unheard, or an open epoch may commit, this epoch is *provisional*. The
-   ``journal`` then holds every request that was run, with its reply, so that another branch can run
-   them again.
-5. Requests that were in the saved log when the epoch began are in the journal too, since nobody
-   knows which of them a quorum had accepted. Sessions filter out the duplicates. This applies even
-   if an entry in that log had made the previous epoch firm.
-6. Once no bridge is unheard and no open epoch may commit, the epoch is firm and the journal is
-   dropped.
-7. A full journal is dropped as well. From then on the epoch is firm: it is not given up for another
-   one.
+- ``forks`` are the ancestors, each with the point at which this branch left it
+  (:mod:`ftweb.epochs`).
+- ``bridges`` are all the bridges that ever held this history; a log entry adds a bridge before it
+  gets any other entry. ``unheard`` are those that were missing when this epoch began and are still
+  missing: they may have an epoch of their own.
+- ``open_epochs`` are earlier epochs that voters may be continuing among themselves, from tab to tab
+  (:class:`OpenEpoch`).
+- While a bridge is unheard, or an open epoch may commit, this epoch is *provisional*. The
+  ``journal`` then holds every request that was run, with its reply, so that another branch can run
+  them again.
+- Requests that were in the saved log when the epoch began are in the journal too, since nobody
+  knows which of them a quorum had accepted. Sessions filter out the duplicates. This applies even
+  if an entry in that log had made the previous epoch firm.
+- Once no bridge is unheard and no open epoch may commit, the epoch is firm and the journal is
+  dropped.
+- A full journal is dropped as well. From then on the epoch is firm: it is not given up for another
+  one.
 """
 
 from __future__ import annotations
@@ -89,7 +89,7 @@ class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
 
     @property
     def may_commit(self) -> bool:
-        """Whether others may still be committing (rule 3)."""
+        """Whether others may still be committing."""
         return bool(self.voters) and 2 * len(self.unaccounted) >= len(self.voters)
 
     @property
@@ -130,7 +130,7 @@ class Lineage:
         """The journal holds everything since this epoch was left; 0: there is none."""
         self.journal: list[Replayable] = []
         self._tail: tuple[int, list[Replayable]] | None = None
-        """The epoch and requests of a saved log, while that log is being applied (rule 5)."""
+        """The epoch and requests of a saved log, while that log is being applied."""
 
     def empty(self) -> Lineage:
         """A new one with the same limits."""
@@ -194,7 +194,7 @@ class Lineage:
             self._bound()
 
     def _bound(self) -> None:
-        """Rule 7."""
+        """Drop a full journal, which makes the epoch firm."""
         if len(self.journal) > self._most or self._chars > self._most_chars:
             self._settle()
 

@@ -1,12 +1,12 @@
 """Runs the requests of a log again, and compares the results with the logged ones.
 
-1. A handler gets what it got on the host: the state before the entry, the request, its sender as
-   the proof names it, and the entry's time and seed. It must produce the same change, messages,
-   reply and error.
-2. The entry is then applied as it was logged. So one wrong entry does not invalidate later ones.
-3. Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
-   replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
-4. A host may log a request whose handler never returns. So a run is ended after RERUN_SECONDS.
+- A handler gets what it got on the host: the state before the entry, the request, its sender as the
+  proof names it, and the entry's time and seed. It must produce the same change, messages, reply
+  and error.
+- The entry is then applied as it was logged. So one wrong entry does not invalidate later ones.
+- Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
+  replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
+- A host may log a request whose handler never returns. So a run is ended after RERUN_SECONDS.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ class Finding(Record, frozen=True, kw_only=True):
     index: Index
     command: commands.Request
     wrong: bool
-    """False: it could not be checked (rule 3)."""
+    """False: it could not be checked."""
     reason: str
     """Never quotes the state, which may be hidden."""
 
@@ -108,7 +108,7 @@ class Rerun:
         return None if reason is None else (True, reason)
 
     async def _compare(self, logged: commands.Request, source: Source) -> str | None:
-        """Rule 1: what differs, if anything."""
+        """What differs, if anything."""
         if self._host is None:
             machine, limit = self._machine, _TimeLimit()
             self._host = Host(
@@ -154,7 +154,8 @@ class _TooLong(BaseException):
 
 
 class _TimeLimit:
-    """Enforces rule 4 with a trace function, since tabs and Windows lack timer signals."""
+    """Ends a run that takes too long with a trace function, since tabs and Windows lack timer
+    signals."""
 
     def __init__(self) -> None:
         self._deadline = 0.0

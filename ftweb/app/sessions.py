@@ -3,31 +3,31 @@
 The table of sessions is part of the replicated state and of every snapshot. All replicas change it
 in the same way, in log order.
 
-1. A session is opened by a log entry whose index becomes its number. A client (one page load) has
-   at most one; opening again gives the same number. No number is used twice, so an old session
-   cannot be mistaken for a new one.
-2. A reply is kept under (client, session, serial) until the client acknowledges it. A repeated
-   request gets the kept reply, whichever host answers.
-3. Each session has a *floor*: replies up to it are gone. It rises as the client acknowledges
-   replies, to at least ``serial - SESSION_REPLIES`` (a client may not be further ahead than that),
-   and when the table holds too much (rule 6). A serial at or below the floor is answered
-   ``serial_acknowledged`` and never run. A request can acknowledge only earlier serials. No proof
-   covers that number, so a lying host could otherwise get all later requests refused.
-4. So a serial is *new* if it is above the floor and has no reply. Serials may arrive in any order.
-5. A session ends when it has been silent for ``SESSION_SECONDS``, or is the least recently used of
-   more than ``SESSIONS``. No replica looks at its own clock: leaders stamp the time on entries, and
-   it is made monotonic. At most ``SESSION_GAP_SECONDS`` count between two entries, so a leader with
-   a wrong clock cannot end every session.
-6. All kept replies together stay within ``SESSIONS_CHARS``. Beyond that the session that holds the
-   most loses its oldest ones.
-7. A request in an expired or unknown session is answered ``session_expired``.
-8. While a group is in two parts, a client may be given a session in each. When the parts meet, the
-   number from the other part is *adopted*: it becomes another number of the client's session, or
-   the number of a new one. The host decides which, and the log entry says so. A number is adopted
-   only once; when its session has ended, rule 7 applies.
-9. Replies given in the other part can raise the floor past serials that were never run here. These
-   serials are the session's *holes*. A request replayed from the other part is new if its serial is
-   in a hole, and fills it. Nothing else below the floor is ever run.
+- A session is opened by a log entry whose index becomes its number. A client (one page load) has at
+  most one; opening again gives the same number. No number is used twice, so an old session cannot
+  be mistaken for a new one.
+- A reply is kept under (client, session, serial) until the client acknowledges it. A repeated
+  request gets the kept reply, whichever host answers.
+- Each session has a *floor*: replies up to it are gone. It rises as the client acknowledges
+  replies, to at least ``serial - SESSION_REPLIES`` (a client may not be further ahead than that),
+  and when the table holds too much. A serial at or below the floor is answered
+  ``serial_acknowledged`` and never run. A request can acknowledge only earlier serials. No proof
+  covers that number, so a lying host could otherwise get all later requests refused.
+- So a serial is *new* if it is above the floor and has no reply. Serials may arrive in any order.
+- A session ends when it has been silent for ``SESSION_SECONDS``, or is the least recently used of
+  more than ``SESSIONS``. No replica looks at its own clock: leaders stamp the time on entries, and
+  it is made monotonic. At most ``SESSION_GAP_SECONDS`` count between two entries, so a leader with
+  a wrong clock cannot end every session.
+- All kept replies together stay within ``SESSIONS_CHARS``. Beyond that the session that holds the
+  most loses its oldest ones.
+- A request in an expired or unknown session is answered ``session_expired``.
+- While a group is in two parts, a client may be given a session in each. When the parts meet, the
+  number from the other part is *adopted*: it becomes another number of the client's session, or the
+  number of a new one. The host decides which, and the log entry says so. A number is adopted only
+  once; it expires with its session.
+- Replies given in the other part can raise the floor past serials that were never run here. These
+  serials are the session's *holes*. A request replayed from the other part is new if its serial is
+  in a hole, and fills it. Nothing else below the floor is ever run.
 """
 
 from __future__ import annotations
@@ -84,12 +84,12 @@ class CachedReply(Record, frozen=True, kw_only=True):
 @dataclass(kw_only=True, slots=True)
 class _Session:
     numbers: list[Index]
-    """The first one is told to the client; the others were adopted (rule 8)."""
+    """The first one is told to the client; the others were adopted."""
     used: int
     """The table's time when it was last used."""
     floor: int = 0
     holes: list[tuple[int, int]] = field(default_factory=list)
-    """Ranges of serials up to the floor, both ends included, that were never run here (rule 9)."""
+    """Ranges of serials up to the floor, both ends included, that were never run here."""
     replies: dict[int, CachedReply] = field(default_factory=dict)
     weight: int = 0
 
@@ -125,12 +125,12 @@ class Sessions:
         self._sessions: dict[str, _Session] = {}
         """By client id, least recently used first."""
         self._adopted: dict[tuple[str, Index], None] = {}
-        """Adopted (client id, number) pairs, oldest first (rule 8)."""
+        """Adopted (client id, number) pairs, oldest first."""
         self._weight = 0
         self.clock = 0
         """Milliseconds since 1970, as stamped by leaders; goes back only to correct it."""
         self.time = 0
-        """Milliseconds that count towards expiry (rule 5)."""
+        """Milliseconds that count towards expiry."""
 
     def __len__(self) -> int:
         return len(self._sessions)

@@ -1,12 +1,12 @@
 """Tracks which devices a presenter has allowed to host (``hosting="trusted"``).
 
-1. Any device can *offer* to help host. The offer gets a number, shown on that device and on the
-   presenter's page, so the presenter can compare the two.
-2. A presenter admits or removes a device with a built-in request, which bypasses the app.
-3. Each replica takes the outcome from the logged request, which names the device. So it takes
-   effect once, is in every snapshot, and is replayed when two epochs meet, as all requests are.
-4. Offers never expire, and a full list refuses new ones. The list on the presenter's page must not
-   shift just before a click.
+- Any device can *offer* to help host. The offer gets a number, shown on that device and on the
+  presenter's page, so the presenter can compare the two.
+- A presenter admits or removes a device with a built-in request, which bypasses the app.
+- Each replica takes the outcome from the logged request, which names the device. So it takes effect
+  once, is in every snapshot, and is replayed when two epochs meet, as all requests are.
+- Offers never expire, and a full list refuses new ones. The list on the presenter's page must not
+  shift just before a click.
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ def refusal(asked: Offer | Decision, helpers: Helpers, source: Source) -> str | 
 
 
 def after(helpers: Helpers, command: commands.Request) -> Helpers:
-    """The helpers once a request has been answered (rule 3)."""
+    """The helpers once a request has been answered."""
     asked = read(command.request)
     if asked is None or command.error is not None:
         return helpers

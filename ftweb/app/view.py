@@ -1,13 +1,13 @@
 """What each viewer sees of the state.
 
-1. A member whose name begins with an underscore is hidden: only presenters see it.
-2. A device also sees its own entry in ``_of``, as a member ``mine`` next to ``_of``. Hidden members
-   inside it stay hidden. The name ``mine`` is reserved in objects that have ``_of``.
-3. :func:`view` filters a state for a viewer, and :func:`translate` filters a change. Applying the
-   translated change to the old view produces the new view.
-4. Operations are translated without the previous state, so a relay needs no copy of it. When a
-   whole ``_of`` is replaced or removed, its former owners are unknown. So all viewers are told to
-   drop ``mine``, whether they have it or not.
+- A member whose name begins with an underscore is hidden: only presenters see it.
+- A device also sees its own entry in ``_of``, as a member ``mine`` next to ``_of``. Hidden members
+  inside it stay hidden. The name ``mine`` is reserved in objects that have ``_of``.
+- :func:`view` filters a state for a viewer, and :func:`translate` filters a change. Applying the
+  translated change to the old view produces the new view.
+- Operations are translated without the previous state, so a relay needs no copy of it. When a whole
+  ``_of`` is replaced or removed, its former owners are unknown. So all viewers are told to drop
+  ``mine``, whether they have it or not.
 """
 
 from __future__ import annotations
@@ -132,7 +132,7 @@ def translate(
 
 
 def _all_parts(operation: Operation, mine: str, device_id: str | None) -> list[Operation]:
-    """Translate an operation on a whole ``_of`` (rule 4)."""
+    """Translate an operation on a whole ``_of``."""
     parts = operation.get("value")
     if type(parts) is dict and device_id in parts:
         return [{"op": "add", "path": mine, "value": view(parts[device_id], device_id)}]

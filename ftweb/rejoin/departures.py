@@ -5,12 +5,12 @@ without it (:mod:`ftweb.rejoin.genesis`). It becomes firm when enough of them sa
 left. Each node reports how far its log of the old epoch went: in ``node_up`` or ``node_update``
 when it follows another epoch, or in ``node_down`` when it ends.
 
-1. The reports of the last DEPARTURES nodes are kept, since a later epoch may need them.
-2. Those that the present epoch still needs go to its leader with the directory, and to the other
-   bridges, which may be closer to the leader.
-3. A page may report for a node that has gone, such as its own before a reload. Node ids are public,
-   so the report is ignored if that node is known to have run on another device. It is a
-   *resignation*, on which an epoch may begin, only if the node is known to have run on this one.
+- The reports of the last DEPARTURES nodes are kept, since a later epoch may need them.
+- Those that the present epoch still needs go to its leader with the directory, and to the other
+  bridges, which may be closer to the leader.
+- A page may report for a node that has gone, such as its own before a reload. Node ids are public,
+  so the report is ignored if that node is known to have run on another device. It is a
+  *resignation*, on which an epoch may begin, only if the node is known to have run on this one.
 """
 
 from __future__ import annotations
@@ -50,7 +50,7 @@ class Departures:
     def note_for_gone_node(
         self, device_id: str, node_id: str, left: Iterable[FinalPosition]
     ) -> bool:
-        """The same for a device's reports about a node that has gone (rule 3)."""
+        """The same for a device's reports about a node that has gone."""
         known = self._devices.get(node_id)
         if known not in (None, device_id):
             return False

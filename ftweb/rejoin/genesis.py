@@ -68,7 +68,7 @@ def build_epoch(
     left: Iterable[FinalPosition] = (),
     earlier: Sequence[Replayable] = (),
 ) -> Saved:
-    """Build a new epoch's initial replica (rules 1 to 6), without side effects.
+    """Build a new epoch's initial replica, without side effects.
 
     Args:
         saved: the replica to continue from, if any.
@@ -193,7 +193,7 @@ def last_configurations(saved: Saved) -> list[Configuration]:
 def open_epoch_of(
     saved: Saved, *, own: Collection[str] = (), left: Iterable[FinalPosition] = ()
 ) -> OpenEpoch:
-    """Work out who may still be running the saved epoch (rule 4)."""
+    """Work out who may still be running the saved epoch."""
     term, index = end_of(saved)
     old = OpenEpoch(
         epoch=saved.epoch,

@@ -5,22 +5,22 @@ may have committed and acknowledged more. While they have a leader, their epoch 
 bridge joins it (:mod:`ftweb.rejoin.life`). But if they have lost their quorum too, they join the
 bridge's epoch one by one, and must bring along what only they have:
 
-1. A node that has left an epoch reports how far its log went (``left``). If this branch has less,
-   it asks the node for the missing requests (``recall``), and the node sends them in order
-   (``recalled``). They are run again like those of a journal.
-2. A quorum may never have accepted some of them. Their clients asked for them all the same, and
-   each is run at most once.
-3. The longest of these logs, by (term, index), has every acknowledged request that anybody still
-   has; Raft's elections rely on the same fact. So nodes with nothing new are not asked. A log that
-   began with a snapshot lacks earlier entries, and does not count as complete.
-4. If the epoch is not an ancestor of this branch, everything since the last common ancestor is
-   missing here, and is requested with ``recall`` and index 0. A node cannot go back to an earlier
-   epoch. So if this epoch is the earlier one, the node ends and hands in the same requests unasked
-   (``left``). This happens to tabs whose bridge was killed in its own epoch and returns in another.
-5. Each piece of an answer is processed on arrival, and only requests that need replaying are kept
-   (:meth:`ftweb.rejoin.replay.Replay.add_recalled`). Verifying their proofs blocks the bridge, so
-   pieces are limited to RECALL_CHARS.
-6. Other nodes are still asked until a complete answer has arrived.
+- A node that has left an epoch reports how far its log went (``left``). If this branch has less, it
+  asks the node for the missing requests (``recall``), and the node sends them in order
+  (``recalled``). They are run again like those of a journal.
+- A quorum may never have accepted some of them. Their clients asked for them all the same, and each
+  is run at most once.
+- The longest of these logs, by (term, index), has every acknowledged request that anybody still
+  has; Raft's elections rely on the same fact. So nodes with nothing new are not asked. A log that
+  began with a snapshot lacks earlier entries, and does not count as complete.
+- If the epoch is not an ancestor of this branch, everything since the last common ancestor is
+  missing here, and is requested with ``recall`` and index 0. A node cannot go back to an earlier
+  epoch. So if this epoch is the earlier one, the node ends and hands in the same requests unasked
+  (``left``). This happens to tabs whose bridge was killed in its own epoch and returns in another.
+- Each piece of an answer is processed on arrival, and only requests that need replaying are kept
+  (:meth:`ftweb.rejoin.replay.Replay.add_recalled`). Verifying their proofs blocks the bridge, so
+  pieces are limited to RECALL_CHARS.
+- Other nodes are still asked until a complete answer has arrived.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ class RecallSource(Protocol):
 class _PendingRecall:
     left: frames.FinalPosition
     unasked: bool = False
-    """The node is handing in its requests as it ends (rule 4)."""
+    """The node is handing in its requests as it ends."""
 
 
 class RequestRecovery:

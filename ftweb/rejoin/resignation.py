@@ -3,13 +3,13 @@
 A voter *resigns* when its page is closed, hidden or frozen, or when its bridge asks it to. It then
 accepts nothing more in that epoch, and says where its log ended.
 
-1. A resignation counts like a vote in an election: only for a bridge whose log is at least as long.
-   If the bridge and such voters are a majority, nothing that the bridge lacks was committed, or
-   ever will be (:class:`ftweb.app.lineage.OpenEpoch`). So the next epoch is firm and loses nothing.
-2. A longer log counts for nothing, and neither do the voters that it names. So a voter that lies
-   has no more weight than its one vote.
-3. If every voter has resigned, nobody is left to wait for, even if their logs are longer. What the
-   bridge lacks is recalled from the pages that still have it (:mod:`ftweb.rejoin.recall`).
+- A resignation counts like a vote in an election: only for a bridge whose log is at least as long.
+  If the bridge and such voters are a majority, nothing that the bridge lacks was committed, or ever
+  will be (:class:`ftweb.app.lineage.OpenEpoch`). So the next epoch is firm and loses nothing.
+- A longer log counts for nothing, and neither do the voters that it names. So a voter that lies has
+  no more weight than its one vote.
+- If every voter has resigned, nobody is left to wait for, even if their logs are longer. What the
+  bridge lacks is recalled from the pages that still have it (:mod:`ftweb.rejoin.recall`).
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ def request(
     own: FinalPosition, resigned: Sequence[FinalPosition], present: Collection[str]
 ) -> Resign:
     """What to ask of the ``present`` voters. One with a longer log keeps its vote, since it may yet
-    win an election, unless no other voter is left to elect it (rule 3)."""
+    win an election, unless no other voter is left to elect it."""
     if {own.node, *present, *(left.node for left in resigned)}.issuperset(own.voters):
         return Resign(epoch=own.epoch, term=SAFE_INTEGER, index=SAFE_INTEGER)
     return Resign(epoch=own.epoch, term=own.term, index=own.index)

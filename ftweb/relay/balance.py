@@ -2,15 +2,15 @@
 
 A difference of two clients or more is evened out.
 
-1. The bridge with the most clients asks; among equals the one with the lowest id. It moves half the
-   difference to the one with the fewest, and at most MOVES clients at a time, so that they do not
-   swing back and forth.
-2. It waits for EVEN_SECONDS after any change. Just after a bridge has gone its clients are still on
-   the way, and nobody should be interrupted twice.
-3. It asks the clients that cost least to move: first those without a replica, then those whose
-   replica is not a member. Members, which include the host, and this laptop's own tabs stay.
-4. Nobody is moved in a group of more than LINKED_BRIDGES. It spans many rooms, and pages are not
-   told of all its bridges.
+- The bridge with the most clients asks; among equals the one with the lowest id. It moves half the
+  difference to the one with the fewest, and at most MOVES clients at a time, so that they do not
+  swing back and forth.
+- It waits for EVEN_SECONDS after any change. Just after a bridge has gone its clients are still on
+  the way, and nobody should be interrupted twice.
+- It asks the clients that cost least to move: first those without a replica, then those whose
+  replica is not a member. Members, which include the host, and this laptop's own tabs stay.
+- Nobody is moved in a group of more than LINKED_BRIDGES. It spans many rooms, and pages are not
+  told of all its bridges.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ MOVES: Final = 20
 """How many clients are asked at a time. A lecture hall of 500 is evened out within a minute."""
 
 EVEN_SECONDS: Final = 5.0
-"""The pause after a change (rule 2)."""
+"""The pause after a change."""
 
 
 class Balance:

@@ -1,18 +1,16 @@
 """One client's socket once it has joined, and the registry of all of them.
 
-Rules:
-
-1. A connection never waits. Data that cannot be written yet stays in the transport's buffer. Beyond
-   SLOW_READER_BYTES the socket is closed, since the peer reads too slowly (1013). An empty buffer
-   takes a frame of any size.
-2. A client that joins again with the same id replaces its older connection, which is left over from
-   a change of network. Its replica moves to the new connection, so a host that changes its socket
-   stays host.
-3. A node id belongs to one connection at a time; only its own client may take it over.
-4. Participants are counted as devices, since two tabs of one browser are one person.
-5. When there are too many client sessions, a new one evicts the one that has been idle longest. So
-   each address may open only NEW_SESSIONS in an hour, and NEW_SESSIONS_IN_ALL at all bridges
-   together.
+- A connection never waits. Data that cannot be written yet stays in the transport's buffer. Beyond
+  SLOW_READER_BYTES the socket is closed, since the peer reads too slowly (1013). An empty buffer
+  takes a frame of any size.
+- A client that joins again with the same id replaces its older connection, which is left over from
+  a change of network. Its replica moves to the new connection, so a host that changes its socket
+  stays host.
+- A node id belongs to one connection at a time; only its own client may take it over.
+- Participants are counted as devices, since two tabs of one browser are one person.
+- When there are too many client sessions, a new one evicts the one that has been idle longest. So
+  each address may open only NEW_SESSIONS in an hour, and NEW_SESSIONS_IN_ALL at all bridges
+  together.
 """
 
 from __future__ import annotations
@@ -116,7 +114,7 @@ class Connection:
     nodes_up: int = 0
     """Replicas announced in the minute that began at ``nodes_since``."""
     sessions: TokenBuckets | None = None
-    """Limits new sessions per address (rule 5). The registry sets it."""
+    """Limits new sessions per address. The registry sets it."""
     leaving: bool = False
     """The client said ``bye``."""
     gave_up: bool = False
@@ -140,7 +138,7 @@ class Connection:
         self.send_prepared(Prepared(codec.encode(frame)))
 
     def send_prepared(self, prepared: Prepared) -> None:
-        """Send an encoded frame (rule 1)."""
+        """Send an encoded frame."""
         wire = self.wire
         backlog = wire.backlog
         if backlog and backlog + len(prepared) > SLOW_READER_BYTES:
@@ -209,13 +207,13 @@ class Registry:
             del self._open[address]
 
     def share_sessions(self, *, bridges: int) -> None:
-        """Split each address's allowance of sessions among this many bridges (rule 5)."""
+        """Split each address's allowance of sessions among this many bridges."""
         self._sessions.price = max(1.0, bridges * NEW_SESSIONS / NEW_SESSIONS_IN_ALL)
 
     # --- clients ----------------------------------------------------------------------------
 
     def add(self, connection: Connection) -> Connection | None:
-        """Add a connection. Returns the one that it replaces, if any (rule 2)."""
+        """Add a connection. Returns the one that it replaces, if any."""
         older = self._clients.get(connection.client_id)
         if older is not None:
             self.remove(older)
@@ -270,7 +268,7 @@ class Registry:
     # --- nodes ------------------------------------------------------------------------------
 
     def add_node(self, connection: Connection, node: LocalNode) -> bool:
-        """Register a connection's node; False if another client has that id (rule 3)."""
+        """Register a connection's node; False if another client has that id."""
         holder = self._nodes.get(node.node_id)
         if holder is not None and holder is not connection:
             return False

@@ -1,18 +1,18 @@
 """Tells the leader which nodes can be reached.
 
-1. The directory goes to the leader, which manages the membership. It is sent at most ten times a
-   second, when a node comes, goes or is hidden, and when the leader changes. Any node that claims
-   to lead gets it too: this bridge may have been away during the election, and its replica learns
-   of the new leader only after that leader has heard of the bridge.
-2. A tab on the bridge's machine counts as the same device as the bridge, whatever its browser
-   profile, since they end together.
-3. The directory lists the nodes of all bridges that can be reached. Each of the others reports at
-   most LINK_NODES nodes: its members, then the best of the rest. Many bridges share GROUP_NODES.
-4. Banned devices (:mod:`ftweb.relay.disputes`) are left out, as long as another tab is there.
-5. One phone can invent hundreds of nodes. So the directory lists DIRECTORY_TABS of the tabs here,
-   and goes to CLAIMANTS of those that claim to lead. Members come first, then addresses take turns.
-6. For CLOCK_SECONDS after its start, the bridge that runs the app adds the time. Tabs that went on
-   without it may have kept a wrong clock, and their host corrects it (:mod:`ftweb.app.commands`).
+- The directory goes to the leader, which manages the membership. It is sent at most ten times a
+  second, when a node comes, goes or is hidden, and when the leader changes. Any node that claims to
+  lead gets it too: this bridge may have been away during the election, and its replica learns of
+  the new leader only after that leader has heard of the bridge.
+- A tab on the bridge's machine counts as the same device as the bridge, whatever its browser
+  profile, since they end together.
+- The directory lists the nodes of all bridges that can be reached. Each of the others reports at
+  most LINK_NODES nodes: its members, then the best of the rest. Many bridges share GROUP_NODES.
+- Banned devices (:mod:`ftweb.relay.disputes`) are left out, as long as another tab is there.
+- One phone can invent hundreds of nodes. So the directory lists DIRECTORY_TABS of the tabs here,
+  and goes to CLAIMANTS of those that claim to lead. Members come first, then addresses take turns.
+- For CLOCK_SECONDS after its start, the bridge that runs the app adds the time. Tabs that went on
+  without it may have kept a wrong clock, and their host corrects it (:mod:`ftweb.app.commands`).
 """
 
 from __future__ import annotations
@@ -119,7 +119,7 @@ class NodeDirectory:
         return sorted(pages, key=rank)[:count]
 
     def best(self, own: frames.NodeInfo, members: Collection[str]) -> list[frames.NodeInfo]:
-        """The local nodes to report to other bridges (rule 3), the bridge's own first."""
+        """The local nodes to report to other bridges, the bridge's own first."""
         tabs = self._tabs()
         tabs.sort(
             key=lambda info: (

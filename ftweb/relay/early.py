@@ -1,15 +1,15 @@
 """Answers requests before they are replicated, for apps with ``ack="leader"``.
 
-1. The host marks such entries ``early``. The relay takes the reply from an entry before its own
-   replica has saved it. Changes and messages still wait for the commit, so no page shows a state
-   that is later rolled back.
-2. Only the current leader is believed, and only about requests that this relay has forwarded. A
-   lying leader can send a reply that no log holds, so the mark counts only if the app allows it.
-3. The commit releases the reply again, as always. Clients ignore a second one.
-4. A client does not repeat what was answered. If the entry is lost, its next request acknowledges
-   the serial, which becomes a hole in its session (:mod:`ftweb.app.sessions`). So nothing waits for
-   the lost request, and a stray copy of it cannot run after later ones.
-5. The relay counts what was lost, and measures how long replies were ahead of their commits.
+- The host marks such entries ``early``. The relay takes the reply from an entry before its own
+  replica has saved it. Changes and messages still wait for the commit, so no page shows a state
+  that is later rolled back.
+- Only the current leader is believed, and only about requests that this relay has forwarded. A
+  lying leader can send a reply that no log holds, so the mark counts only if the app allows it.
+- The commit releases the reply again, as always. Clients ignore a second one.
+- A client does not repeat what was answered. If the entry is lost, its next request acknowledges
+  the serial, which becomes a hole in its session (:mod:`ftweb.app.sessions`). So nothing waits for
+  the lost request, and a stray copy of it cannot run after later ones.
+- The relay counts what was lost, and measures how long replies were ahead of their commits.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ WINDOWS_KEPT: Final = 1_000
 
 
 class EarlyReplies:
-    """See the rules above."""
+    """Releases replies from the leader's entries, and keeps count of those that were lost."""
 
     def __init__(self, replica: Replica, stream: Stream, inflight: InFlight) -> None:
         self._replica = replica
@@ -79,7 +79,7 @@ class EarlyReplies:
         )
 
     def review(self) -> None:
-        """Rule 5, for the entries whose fate is known by now."""
+        """Count the entries whose fate is known by now."""
         while self._open:
             machine, node = self._replica.machine, self._replica.node
             key, (index, term, since) = next(iter(self._open.items()))

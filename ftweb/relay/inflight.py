@@ -3,19 +3,19 @@
 A handler that never returns, or that crashes its tab, must not do so on one host after another. The
 bridge sees hosts die, so it keeps count:
 
-1. A request is *in flight* from when it is forwarded until its reply is applied.
-2. If a tab's watchdog had to end a stuck worker, it names the request. The request is then
-   *poisonous*: every later host is told to refuse it without running it.
-3. If a host dies without a word, any request in flight there may have caused it. After
-   HOST_DEATHS_PER_REQUEST deaths a request is a *suspect*.
-4. If a host dies with only one suspect, that one is poisonous. If there were several, most are
-   innocent. So suspects then go to the host one at a time, and the next death finds the culprit.
-   Turns belong to one (epoch, term), since a host drops requests that are meant for another. When
-   the host changes, waiting requests are dropped and turns end. Clients that are still there repeat
-   their requests for the new host. One that is repeated for the same host has waited long enough:
-   the one before it may wait there for a request that was lost.
-5. Leaving properly (``bye``, or ``node_down`` without a request) does not count as a death. Nor
-   does silence: a host whose network fails lives on.
+- A request is *in flight* from when it is forwarded until its reply is applied.
+- If a tab's watchdog had to end a stuck worker, it names the request. The request is then
+  *poisonous*: every later host is told to refuse it without running it.
+- If a host dies without a word, any request in flight there may have caused it. After
+  HOST_DEATHS_PER_REQUEST deaths a request is a *suspect*.
+- If a host dies with only one suspect, that one is poisonous. If there were several, most are
+  innocent. So suspects then go to the host one at a time, and the next death finds the culprit.
+  Turns belong to one (epoch, term), since a host drops requests that are meant for another. When
+  the host changes, waiting requests are dropped and turns end. Clients that are still there repeat
+  their requests for the new host. One that is repeated for the same host has waited long enough:
+  the one before it may wait there for a request that was lost.
+- Leaving properly (``bye``, or ``node_down`` without a request) does not count as a death. Nor does
+  silence: a host whose network fails lives on.
 """
 
 from __future__ import annotations
@@ -61,7 +61,8 @@ class _Tracked:
 
 @dataclass(kw_only=True, slots=True)
 class InFlight:
-    """The bookkeeping of rules 1 to 5. Knows nothing of sockets."""
+    """The requests in flight, and the deaths of hosts counted against each. Knows nothing of
+    sockets."""
 
     start_watch: Callable[[], Callable[[], None]] = lambda: lambda: None
     """Called for each new request. What it returns is called when the reply is applied."""
@@ -96,7 +97,7 @@ class InFlight:
         """A client sent, or repeated, a request while ``host`` leads.
 
         Returns:
-            What to send to the host; None for a suspect that has to wait (rule 4).
+            What to send to the host; None for a suspect that has to wait.
         """
         reign = self._reign = (frame.epoch, frame.term)
         tracked = self._tracked.get(key)
@@ -147,7 +148,7 @@ class InFlight:
                 self._forget(key)
 
     def stuck(self, key: Key, host: str) -> None:
-        """The watchdog of ``host`` had to end the worker that ran this request (rule 2)."""
+        """The watchdog of ``host`` had to end the worker that ran this request."""
         tracked = self._tracked.get(key)
         if tracked is not None and tracked.host == host:
             self.poison(key, POISONOUS)
@@ -161,7 +162,7 @@ class InFlight:
             self._suspects.pop(key, None)
 
     def died(self, host: str) -> None:
-        """A node's socket ended unexpectedly (rules 3 and 4)."""
+        """A node's socket ended unexpectedly."""
         suspects = []
         for key, tracked in self._tracked.items():
             if tracked.host == host:

@@ -3,33 +3,31 @@
 A link begins when both bridges have proved themselves, over any :class:`~ftweb.relay.wire.Wire`. It
 carries four kinds of frames: ``link_state``, ``routed``, ``ping`` and ``pong``.
 
-Rules:
-
-1. A bridge sends its ``link_state`` to every neighbour, and each neighbour passes on what is new. A
-   new neighbour gets everything that is known. Losses are reported at once, arrivals at most
-   LINK_STATES_PER_SECOND times a second.
-2. A frame for a distant node or bridge takes the cheapest path (:mod:`ftweb.relay.routes`), over at
-   most LINK_HOPS links. If the frame with its envelope is too large, it is dropped: no honest node
-   sends such a frame, and it would end the link.
-3. Both ends ping. After LINK_SILENCE_SECONDS of silence a link is down, and bridges, nodes and
-   clients without another path are reported lost at once. Time in which this bridge itself stood
-   still, because of a slow disk or a paused process, does not count, since frames are then waiting
-   to be read.
-4. Two bridges keep one link. If both open one at the same time, the one opened by the lower id
-   stays. An older link from an earlier start, or opened by the same side, is replaced.
-5. If a node disappears from a bridge that can still be reached, it has died, unless that bridge
-   sent ``node_down`` before. If it disappears together with its bridge, the request that it was
-   handling is not to blame.
+- A bridge sends its ``link_state`` to every neighbour, and each neighbour passes on what is new. A
+  new neighbour gets everything that is known. Losses are reported at once, arrivals at most
+  LINK_STATES_PER_SECOND times a second.
+- A frame for a distant node or bridge takes the cheapest path (:mod:`ftweb.relay.routes`), over at
+  most LINK_HOPS links. If the frame with its envelope is too large, it is dropped: no honest node
+  sends such a frame, and it would end the link.
+- Both ends ping. After LINK_SILENCE_SECONDS of silence a link is down, and bridges, nodes and
+  clients without another path are reported lost at once. Time in which this bridge itself stood
+  still, because of a slow disk or a paused process, does not count, since frames are then waiting
+  to be read.
+- Two bridges keep one link. If both open one at the same time, the one opened by the lower id
+  stays. An older link from an earlier start, or opened by the same side, is replaced.
+- If a node disappears from a bridge that can still be reached, it has died, unless that bridge sent
+  ``node_down`` before. If it disappears together with its bridge, the request that it was handling
+  is not to blame.
 
 A hundred bridges have 4,950 links. So a group of more than FEW_BRIDGES saves messages:
 
-6. A report is passed on only to bridges that have no link with its author. While links are coming
-   up, that waits for SETTLE_SECONDS: by then it is rarely needed.
-7. Paths are chosen by their number of links. Round trips vary with load, and would all be reported.
-8. Head counts are reported so that each bridge hears LINK_STATES_PER_SECOND of them in all.
-9. Requests that arrive in one turn of the loop go to the host in one frame.
-10. With more than LINKED_BRIDGES only links in use are watched as closely as rule 3 says. Idle ones
-    take turns, and are pinged at once when there is a sign of trouble.
+- A report is passed on only to bridges that have no link with its author. While links are coming
+  up, that waits for SETTLE_SECONDS: by then it is rarely needed.
+- Paths are chosen by their number of links. Round trips vary with load, and would all be reported.
+- Head counts are reported so that each bridge hears LINK_STATES_PER_SECOND of them in all.
+- Requests that arrive in one turn of the loop go to the host in one frame.
+- With more than LINKED_BRIDGES only links in use are watched this closely. Idle ones take turns,
+  and are pinged at once when there is a sign of trouble.
 """
 
 from __future__ import annotations
@@ -102,7 +100,7 @@ class Link:
     used_at: float = float("-inf")
     """When it last carried a routed frame."""
     owed: set[str] = field(default_factory=set)
-    """Bridges whose reports wait to be passed on over it (rule 6)."""
+    """Bridges whose reports wait to be passed on over it."""
     owed_since: float = 0.0
 
     def owe(self, bridges: Iterable[str], now: float) -> None:
@@ -133,7 +131,7 @@ class LinkListener(Protocol):
         """A routed frame for this bridge, or for a node behind it, has come."""
 
     def lost(self, nodes: Mapping[str, bool]) -> None:
-        """Remote nodes are gone. Each value says whether the node died (rule 5)."""
+        """Remote nodes are gone. Each value says whether the node died."""
 
     def moved(self, node_id: str) -> None:
         """A node has appeared at another bridge, so any socket that it has here is stale."""
@@ -161,7 +159,7 @@ class Links:
         self._heartbeat_alarm = Alarm(loop, self._heartbeat)
         self._left: OrderedDict[str, None] = OrderedDict()
         self._requests: dict[str, list[str]] = {}
-        """Encoded requests that wait for the end of this turn, by host (rule 9)."""
+        """Encoded requests that wait for the end of this turn, by host."""
         self._request_bytes = 0
         self._closed = False
 
@@ -173,7 +171,7 @@ class Links:
     # --- links ------------------------------------------------------------------------------
 
     def up(self, peer: Peer, wire: Wire) -> Link | None:
-        """Add a link. Closes it and returns None if it is a duplicate (rule 4)."""
+        """Add a link. Closes it and returns None if it is a duplicate."""
         if self._closed:
             wire.close(GOING_AWAY, "the bridge is stopping")
             return None
@@ -370,7 +368,7 @@ class Links:
         self._listener.changed()
 
     def left(self, node_id: str) -> None:
-        """A remote node has announced that it is leaving, so it will not count as dead (rule 5)."""
+        """A remote node has announced that it is leaving, so it will not count as dead."""
         self._left[node_id] = None
         if len(self._left) > _LEAVERS_KEPT:
             self._left.popitem(last=False)
@@ -378,11 +376,11 @@ class Links:
     # --- our reports --------------------------------------------------------------------------
 
     def tell(self, *, at_once: bool = False) -> None:
-        """Report a change at this bridge to the others (rule 1)."""
+        """Report a change at this bridge to the others."""
         self._tell_after(0.0 if at_once else 1 / LINK_STATES_PER_SECOND)
 
     def tell_head_count(self) -> None:
-        """A client has come or gone (rule 8)."""
+        """A client has come or gone."""
         self._tell_after((self.routes.size if self.many else 1) / LINK_STATES_PER_SECOND)
 
     def _tell_after(self, pause: float) -> None:

@@ -1,11 +1,11 @@
 """Tells nodes which others have just gone, the host among them.
 
-1. If a node's socket ends, every member is told at once, which makes a takeover quick. This is a
-   hint, and members decide for themselves.
-2. Nodes that come over from a lost bridge have missed such hints. They are told of the losses of
-   the last LOST_KEPT_SECONDS, except for nodes that have come over too. This waits until
-   LOST_BACK_SECONDS after the last loss, since all arrive at about the same time. Only the latest
-   LOSSES_KEPT are told, since only members matter.
+- If a node's socket ends, every member is told at once, which makes a takeover quick. This is a
+  hint, and members decide for themselves.
+- Nodes that come over from a lost bridge have missed such hints. They are told of the losses of the
+  last LOST_KEPT_SECONDS, except for nodes that have come over too. This waits until
+  LOST_BACK_SECONDS after the last loss, since all arrive at about the same time. Only the latest
+  LOSSES_KEPT are told, since only members matter.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class Losses:
             reminder.cancel()
 
     def tell(self, node_id: str) -> None:
-        """A node has just gone: tell the members (rule 1)."""
+        """A node has just gone: tell the members."""
         lost = frames.Lost(node_id=node_id)
         self._lost.pop(node_id, None)
         self._lost[node_id] = self._loop.time()
@@ -68,7 +68,7 @@ class Losses:
         self._replica.receive(lost)
 
     def came(self, connection: Connection) -> None:
-        """A node runs behind this connection now: tell it what it missed (rule 2)."""
+        """A node runs behind this connection now: tell it what it missed."""
         now = self._loop.time()
         self._lost = {one: at for one, at in self._lost.items() if now - at < LOST_KEPT_SECONDS}
         if not self._lost:

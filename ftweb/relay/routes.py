@@ -1,13 +1,13 @@
 """Finds the cheapest path to each bridge: link state and shortest paths.
 
-1. Every bridge tells all others about its direct links, with their round trips, and about its
-   nodes. These reports are numbered by (start, seq), and only the latest counts.
-2. A link is used only if both ends report it. A path costs the sum of its round trips plus HOP_COST
-   for each link, so that among equal paths the one with fewer links wins.
-3. A bridge without a path counts as gone, and so do its nodes. Its last report is kept, since its
-   pages may come to another bridge and are recognised by its addresses.
-4. If several bridges claim a node, it belongs to the one that claimed it last: a tab may reach its
-   new bridge before the old one has noticed its loss.
+- Every bridge tells all others about its direct links, with their round trips, and about its nodes.
+  These reports are numbered by (start, seq), and only the latest counts.
+- A link is used only if both ends report it. A path costs the sum of its round trips plus HOP_COST
+  for each link, so that among equal paths the one with fewer links wins.
+- A bridge without a path counts as gone, and so do its nodes. Its last report is kept, since its
+  pages may come to another bridge and are recognised by its addresses.
+- If several bridges claim a node, it belongs to the one that claimed it last: a tab may reach its
+  new bridge before the old one has noticed its loss.
 
 No clock and no I/O. Times are milliseconds of the caller's clock.
 """
@@ -90,7 +90,7 @@ class Routes:
         self._reroute()
 
     def claimed_here(self, node_id: str) -> None:
-        """A node is behind our own bridge from now on (rule 4)."""
+        """A node is behind our own bridge from now on."""
         self.released_here(node_id)
         self._claims.setdefault(node_id, []).append(self._bridge)
         self._recompute()

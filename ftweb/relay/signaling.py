@@ -1,16 +1,16 @@
 """Passes on the signals that open data channels between tabs, with their sender and address.
 
-1. An offer goes to the client of a node, and an answer goes to a client, here or at another bridge.
-   Only a client's own bridge knows where it is, so answers go to all bridges. An offer without a
-   receiver is refused, so that its sender need not wait; other such signals are dropped.
-2. The relay vouches for the sender. The descriptions contain fingerprints of the keys that encrypt
-   the channel, so a channel is as trustworthy as the relay that passed them on.
-3. Browsers write ``<uuid>.local`` instead of an address, which only multicast resolves, and many
-   networks block that. The relay sees the real address, and adds a copy of each such candidate with
-   that address and the same port. The name stays too, since behind a router that rewrites addresses
-   the relay sees a different one.
-4. A client that is far behind with reading gets no signals. Otherwise anybody could have it
-   disconnected as a slow reader.
+- An offer goes to the client of a node, and an answer goes to a client, here or at another bridge.
+  Only a client's own bridge knows where it is, so answers go to all bridges. An offer without a
+  receiver is refused, so that its sender need not wait; other such signals are dropped.
+- The relay vouches for the sender. The descriptions contain fingerprints of the keys that encrypt
+  the channel, so a channel is as trustworthy as the relay that passed them on.
+- Browsers write ``<uuid>.local`` instead of an address, which only multicast resolves, and many
+  networks block that. The relay sees the real address, and adds a copy of each such candidate with
+  that address and the same port. The name stays too, since behind a router that rewrites addresses
+  the relay sees a different one.
+- A client that is far behind with reading gets no signals. Otherwise anybody could have it
+  disconnected as a slow reader.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ _ADDRESS = 4
 def route(
     signal: frames.Signal, sender: Connection, registry: Registry, links: Links | None = None
 ) -> None:
-    """Pass a client's signal on (rules 1 to 4)."""
+    """Pass a client's signal on."""
     receiver = registry.with_node(signal.to) or registry.client(signal.to)
     node = sender.node
     filled = msgspec.structs.replace(
@@ -58,7 +58,7 @@ def arrived(signal: frames.Signal, registry: Registry) -> None:
 
 
 def with_addresses(sdp: str, addresses: Sequence[str]) -> str:
-    """Apply rule 3. Returns the description unchanged if it would become too long."""
+    """Add a copy of each hidden candidate for each real address, unless that is too long."""
     lines: list[str] = []
     hidden = 0
     for line in sdp.split("\r\n"):

@@ -1,34 +1,32 @@
 """Sends clients what the bridge's replica has applied: state, changes, messages, replies, status.
 
-Rules:
-
-1. Only applied entries are released, so nothing is sent before it is committed. Apps can ask for
-   one exception (:mod:`ftweb.relay.early`).
-2. Replies and messages are sent at once. The first change is too, and later ones are combined, at
-   most CHANGES_PER_SECOND times a second. With many clients they come less often, so that all
-   frames together stay below CHANGES_IN_ALL_PER_SECOND. A count that a hundred votes have raised
-   is sent once.
-3. A change is encoded once for all clients with the same state, which usually means the whole
-   class: 500 clients cost one encoding and 500 writes. Only presenters, and devices whose own part
-   has changed, get frames of their own: no client is sent what is hidden from it
-   (:mod:`ftweb.app.view`).
-4. A client that is too far behind, or has the state of another epoch, gets the whole state, which
-   is also encoded once. A client with unread frames gets no change until it has read them, and then
-   a single one for everything.
-5. The last OUTBOX_REPLAY messages, and outcomes of what was answered provisionally, are kept. A
-   client that returns names the entry of its last message, gets everything from there on, and
-   ignores what it has seen. A new client gets no old messages. They are kept into an epoch that
-   continues this one.
-6. A client that sees nothing of a change is sent nothing, and keeps its earlier index. Once the
-   bridge has dropped the patches after that index, an empty change moves the client forward.
-7. A new host, a lost or restored quorum, and changes of the bridges are reported at once, head
-   counts and successors at most STATUS_PER_SECOND times a second. The lack of a host is reported
-   only after HOSTLESS_SECONDS, unless there is a new one by then. So a hand-over wakes each page
-   once, not three times, while waiting votes need the bandwidth. If the same host returns, or is
-   reached over another socket, its absence is reported first: requests were lost meanwhile, and
-   pages repeat them when they see a change. A crowd hears head counts less often.
-8. While the state is known to lack acknowledged requests, no client is given it as a whole. Pages
-   keep the one that they have, and newcomers wait.
+- Only applied entries are released, so nothing is sent before it is committed. Apps can ask for one
+  exception (:mod:`ftweb.relay.early`).
+- Replies and messages are sent at once. The first change is too, and later ones are combined, at
+  most CHANGES_PER_SECOND times a second. With many clients they come less often, so that all frames
+  together stay below CHANGES_IN_ALL_PER_SECOND. A count that a hundred votes have raised is sent
+  once.
+- A change is encoded once for all clients with the same state, which usually means the whole class:
+  500 clients cost one encoding and 500 writes. Only presenters, and devices whose own part has
+  changed, get frames of their own: no client is sent what is hidden from it
+  (:mod:`ftweb.app.view`).
+- A client that is too far behind, or has the state of another epoch, gets the whole state, which is
+  also encoded once. A client with unread frames gets no change until it has read them, and then a
+  single one for everything.
+- The last OUTBOX_REPLAY messages, and outcomes of what was answered provisionally, are kept. A
+  client that returns names the entry of its last message, gets everything from there on, and
+  ignores what it has seen. A new client gets no old messages. They are kept into an epoch that
+  continues this one.
+- A client that sees nothing of a change is sent nothing, and keeps its earlier index. Once the
+  bridge has dropped the patches after that index, an empty change moves the client forward.
+- A new host, a lost or restored quorum, and changes of the bridges are reported at once, head
+  counts and successors at most STATUS_PER_SECOND times a second. The lack of a host is reported
+  only after HOSTLESS_SECONDS, unless there is a new one by then. So a hand-over wakes each page
+  once, not three times, while waiting votes need the bandwidth. If the same host returns, or is
+  reached over another socket, its absence is reported first: requests were lost meanwhile, and
+  pages repeat them when they see a change. A crowd hears head counts less often.
+- While the state is known to lack acknowledged requests, no client is given it as a whole. Pages
+  keep the one that they have, and newcomers wait.
 """
 
 from __future__ import annotations
@@ -122,7 +120,7 @@ class _Changes:
 
 
 def _latest(entries: list[_Entry]) -> list[bytes]:
-    """The public part of each entry; empty if a later entry overwrites it (rule 2)."""
+    """The public part of each entry; empty if a later entry overwrites it."""
     seen: list[bytes] = []
     later: set[tuple[str, ...]] = set()
     for entry in reversed(entries):
@@ -236,7 +234,7 @@ class Stream:
             self._sent(message)
 
     def withhold(self, behind: bool) -> None:
-        """Set whether the state is known to be behind (rule 8)."""
+        """Set whether the state is known to be behind."""
         before, self._withheld = self._withheld, behind
         if before and not behind:
             self._flush()
@@ -383,7 +381,7 @@ class Stream:
         return True
 
     def _change(self, connection: Connection, news: _Changes) -> Prepared | None:
-        """What a client sees of the news; None if that is nothing (rule 6)."""
+        """What a client sees of the news; None if that is nothing."""
         after = connection.state_index
         own = news.own(connection.device_id, presenter=connection.presenter)
         if own is None and after in news.frames:
@@ -457,7 +455,7 @@ class Stream:
     # --- status -----------------------------------------------------------------------------
 
     def status(self, status: frames.Status, *, way: object = None) -> None:
-        """Send the status to everyone, now or later (rule 7).
+        """Send the status to everyone, now or later.
 
         Args:
             way: the path to the host. If it changes, requests in transit may be lost.
@@ -506,7 +504,7 @@ def _route(status: frames.Status) -> tuple[int, int, str | None]:
 
 
 def _pause(told: frames.Status, status: frames.Status) -> float:
-    """The seconds between non-urgent statuses (rule 7). Many bridges make a status long."""
+    """The seconds between non-urgent statuses. Many bridges make a status long."""
     if (status.successors, status.presenters) != (told.successors, told.presenters) or (
         status.awake > 0,
         status.covered,
@@ -517,7 +515,7 @@ def _pause(told: frames.Status, status: frames.Status) -> float:
 
 
 def _is_urgent(told: frames.Status, status: frames.Status) -> bool:
-    """Whether the new status must be sent at once (rule 7)."""
+    """Whether the new status must be sent at once."""
     host, term = (told.host, told.term) if status.host is None else (status.host, status.term)
     return _urgent_of(told) != msgspec.structs.replace(_urgent_of(status), host=host, term=term)
 

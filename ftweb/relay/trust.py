@@ -1,12 +1,12 @@
 """Decides who may run a node, if the app leaves that to the presenter (:mod:`ftweb.app.trust`).
 
-1. Presenters' pages may run a node, and so may devices that a presenter has let in. Node frames
-   from anyone else are dropped, so no leader hears of such a node or makes it a member.
-2. The end of the replica's log decides, since a bridge that has just returned has applied little.
-3. The replica has no log while the bridge is new or is switching epochs. Then the last known list
-   applies: those devices may be the group's only way to reach this bridge.
-4. A device is out as soon as this relay sees the presenter's request to remove it. Waiting for the
-   log would not do: the device may be the host, which writes the log.
+- Presenters' pages may run a node, and so may devices that a presenter has let in. Node frames from
+  anyone else are dropped, so no leader hears of such a node or makes it a member.
+- The end of the replica's log decides, since a bridge that has just returned has applied little.
+- The replica has no log while the bridge is new or is switching epochs. Then the last known list
+  applies: those devices may be the group's only way to reach this bridge.
+- A device is out as soon as this relay sees the presenter's request to remove it. Waiting for the
+  log would not do: the device may be the host, which writes the log.
 """
 
 from __future__ import annotations
@@ -22,14 +22,13 @@ from ftweb.replica.replica import Replica
 
 
 class Trust:
-    """See the rules above. ``helpers`` is the list at the start; None lets any device run a
-    node."""
+    """``helpers`` lists the devices that may run a node at the start; None lets any."""
 
     def __init__(self, helpers: Sequence[Helper] | None, replica: Replica) -> None:
         self._helpers = helpers
         self._replica = replica
         self._removed: set[str] = set()
-        """Removed devices that the log still lists (rule 4)."""
+        """Removed devices that the log still lists."""
 
     @property
     def helpers(self) -> Sequence[Helper] | None:
@@ -57,7 +56,7 @@ class Trust:
         return trusted and device_id not in self._removed
 
     def decides(self, payload: Any) -> bool:
-        """Note a presenter's request. Returns whether it decides who may host (rule 4)."""
+        """Note a presenter's request. Returns whether it decides who may host."""
         asked = trust.read(payload)
         if type(asked) is not trust.Decision:
             return False

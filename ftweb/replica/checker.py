@@ -1,13 +1,13 @@
 """Active replication: a replica runs each request itself before it accepts the entry.
 
-1. The check (:mod:`ftweb.app.rerun`) comes before the entry is in the log. So it does not matter
-   what the leader calls committed, or whom it calls voters.
-2. Handlers run on the *head*: a second state machine, with the whole log applied. It is rebuilt
-   when anything other than checked entries changes the log.
-3. A host's claim that it gave up on a request cannot be checked. A tab believes it. A bridge
-   believes it only if it told the host to (:mod:`ftweb.relay.disputes`).
-4. A tab that has refused an entry neither follows its sender nor votes for it for the rest of the
-   epoch. It answers with an *objection*, which the bridge sees on the way.
+- The check (:mod:`ftweb.app.rerun`) comes before the entry is in the log. So it does not matter
+  what the leader calls committed, or whom it calls voters.
+- Handlers run on the *head*: a second state machine, with the whole log applied. It is rebuilt when
+  anything other than checked entries changes the log.
+- A host's claim that it gave up on a request cannot be checked. A tab believes it. A bridge
+  believes it only if it told the host to (:mod:`ftweb.relay.disputes`).
+- A tab that has refused an entry neither follows its sender nor votes for it for the rest of the
+  epoch. It answers with an *objection*, which the bridge sees on the way.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from ftweb.raft import Entry, EntryKind, Node
 _log = logging.getLogger(__name__)
 
 OBJECTION: Final = "objection"
-"""The kind of a ``raft`` frame that is not for the core (rule 4)."""
+"""The kind of a ``raft`` frame that is not for the core."""
 
 
 class DisputeError(FrameError):

@@ -1,10 +1,10 @@
 """Tracks the nodes around a replica, and logs what all replicas must know about them.
 
-1. The directory says which nodes are there. A bridge may become a member only after a log entry has
-   added it to this history: it may begin another epoch later, so all replicas must know it before
-   it gets entries.
-2. Leader only: log which bridges are present, which missing ones have returned, and which voters
-   have left earlier epochs (:mod:`ftweb.app.lineage`). The same change is logged once.
+- The directory says which nodes are there. A bridge may become a member only after a log entry has
+  added it to this history: it may begin another epoch later, so all replicas must know it before it
+  gets entries.
+- Leader only: log which bridges are present, which missing ones have returned, and which voters
+  have left earlier epochs (:mod:`ftweb.app.lineage`). The same change is logged once.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class Neighbours:
         self._bridges = {}
 
     def peers(self, lineage: Lineage) -> list[PeerInfo]:
-        """The nodes that may become members (rule 1)."""
+        """The nodes that may become members."""
         known = lineage.bridges
         return [_peer(info) for info in self._nodes if not info.bridge or info.bridge in known]
 

@@ -1,19 +1,19 @@
 """A tab's node: the replica with the app's handlers, wired to the net worker's messages.
 
-1. It gets a new id here, after randomness was seeded. A reloaded tab gets another one.
-2. It stores nothing on disk. A reloaded tab is a new node and catches up from the others.
-3. Bridges serve the clients from their own replicas. A tab only takes part in consensus and, as
-   host, runs the handlers. If no bridge is left, other tabs join here over data channels, and
-   :mod:`ftweb.tab.relay` serves them.
-4. An app answers HTTP over a separate socket (:mod:`ftweb.flyweb.port`), which this node has while
-   it is a member.
-5. The net worker learns where the log ends before anybody hears of a new entry. Once the page is
-   gone nobody can ask, but a bridge may need to know what this node had accepted
-   (:mod:`ftweb.rejoin.genesis`).
-6. The net worker is told before and after each handler runs. If a handler hangs, it can end this
-   worker; nothing inside the worker could.
-7. It follows a later epoch only if a bridge leads it there, or a tab has begun one that has its
-   whole log (:mod:`ftweb.rejoin.tab_epochs`).
+- It gets a new id here, after randomness was seeded. A reloaded tab gets another one.
+- It stores nothing on disk. A reloaded tab is a new node and catches up from the others.
+- Bridges serve the clients from their own replicas. A tab only takes part in consensus and, as
+  host, runs the handlers. If no bridge is left, other tabs join here over data channels, and
+  :mod:`ftweb.tab.relay` serves them.
+- An app answers HTTP over a separate socket (:mod:`ftweb.flyweb.port`), which this node has while
+  it is a member.
+- The net worker learns where the log ends before anybody hears of a new entry. Once the page is
+  gone nobody can ask, but a bridge may need to know what this node had accepted
+  (:mod:`ftweb.rejoin.genesis`).
+- The net worker is told before and after each handler runs. If a handler hangs, it can end this
+  worker; nothing inside the worker could.
+- It follows a later epoch only if a bridge leads it there, or a tab has begun one that has its
+  whole log (:mod:`ftweb.rejoin.tab_epochs`).
 """
 
 from __future__ import annotations
@@ -284,7 +284,7 @@ class TabNode(Listener):
     # --- what the replica tells -----------------------------------------------------------------
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        """Pass the effects to this tab's HTTP requests and to its guests (rule 3)."""
+        """Pass the effects to this tab's HTTP requests and to its guests."""
         self._submitter.applied(effects)
         if self._relay is not None:
             self._relay.applied(index, effects)

@@ -1,17 +1,17 @@
 """Lets other tabs connect to this one when no bridge is left: the bridge's relay over data
 channels.
 
-1. It is the same :class:`ftweb.relay.relay.Relay` with other wires. Frames pass through the net
-   worker, which has the data channels.
-2. The relay that passed on the signals has vouched for the client, and encryption binds the client
-   to the channel. So it shows a tab neither its token nor its keys, which only bridges may see.
-3. The tab's own node has a connection that ends in this process, so that requests reach the host in
-   the usual way. The tab's page joins like all others.
-4. A text for many clients is posted once, with a list of their channels.
-5. No directory is sent in the first SETTLE_SECONDS: the others are still arriving, and nodes that
-   are missing from a directory count as dead.
-6. A client that leaves while its channel is open has gone to a bridge, so its node is not lost.
-7. Frames are limited to the same rates as at a bridge (:mod:`ftweb.bridge.sockets.clients`).
+- It is the same :class:`ftweb.relay.relay.Relay` with other wires. Frames pass through the net
+  worker, which has the data channels.
+- The relay that passed on the signals has vouched for the client, and encryption binds the client
+  to the channel. So it shows a tab neither its token nor its keys, which only bridges may see.
+- The tab's own node has a connection that ends in this process, so that requests reach the host in
+  the usual way. The tab's page joins like all others.
+- A text for many clients is posted once, with a list of their channels.
+- No directory is sent in the first SETTLE_SECONDS: the others are still arriving, and nodes that
+  are missing from a directory count as dead.
+- A client that leaves while its channel is open has gone to a bridge, so its node is not lost.
+- Frames are limited to the same rates as at a bridge (:mod:`ftweb.bridge.sockets.clients`).
 """
 
 from __future__ import annotations
@@ -39,11 +39,11 @@ from ftweb.tab.directory import MergedDirectory
 _log = logging.getLogger(__name__)
 
 SETTLE_SECONDS: Final = 1.5
-"""Rule 5. A page needs half a second to notice that the bridge is gone and to join here."""
+"""A page needs half a second to notice that the bridge is gone and to join here."""
 
 
 class Outbox:
-    """Collects what is written in one turn of the loop (rule 4)."""
+    """Collects what is written in one turn of the loop."""
 
     def __init__(
         self, loop: asyncio.AbstractEventLoop, tell: Callable[[messages.Outgoing], None]
@@ -96,7 +96,7 @@ class TabWire:
 
 
 class OwnWire:
-    """The wire to the tab's own node (rule 3), which needs only forwarded requests."""
+    """The wire to the tab's own node, which needs only forwarded requests."""
 
     backlog = 0
     closing = False
@@ -211,7 +211,7 @@ class TabRelay(Relay):
             wire.close(CLOSE_CODES.get(error.code, 4400), error.code)
 
     def closed(self, link: str, *, lost: bool) -> None:
-        """A client has left (rule 6), or its channel has died.
+        """A client has left, or its channel has died.
 
         Args:
             link: names the channel.

@@ -2,10 +2,10 @@
 
 Both follow ``tests/vectors/apart.json``:
 
-1. A member stays in its history for ``hold`` seconds after it last saw its group work without a
-   bridge, whatever a bridge says. Leaving would lose acknowledged requests.
-2. A bridge that has begun another history has ``meet`` seconds to join the tab's. Until then the
-   tab ignores frames about the bridge's history. If the bridge does not join, the tab follows it.
+- A member stays in its history for ``hold`` seconds after it last saw its group work without a
+  bridge, whatever a bridge says. Leaving would lose acknowledged requests.
+- A bridge that has begun another history has ``meet`` seconds to join the tab's. Until then the tab
+  ignores frames about the bridge's history. If the bridge does not join, the tab follows it.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class ReplicaView(Protocol):
 
 
 class EpochHold:
-    """Implements the rules above. ``time`` returns monotonic seconds."""
+    """Keeps a tab in its history. ``time`` returns monotonic seconds."""
 
     def __init__(
         self, time: Callable[[], float], node: ReplicaView, *, hold: float, meet: float
@@ -52,13 +52,13 @@ class EpochHold:
 
     @property
     def holds(self) -> bool:
-        """Rule 1: the tab stays in its history."""
+        """Whether the tab stays in its history."""
         epoch, at = self._seen
         lately = self._time() - at < self._hold
         return self._node.member and self._node.epoch == epoch > 0 and lately
 
     def is_foreign(self, frame: frames.Frame) -> bool:
-        """Rule 2: whether to ignore a frame. Called until the tab accepts the bridge's status."""
+        """Whether to ignore a frame. Called until the tab accepts the bridge's status."""
         if not (self.holds and self._node.lives_on):
             self.over()
             return False

@@ -1,12 +1,12 @@
 """A malicious page: it sends any valid frame at any moment, and overhears all traffic.
 
-1. It has the join code. It sees what crosses the Wi-Fi in plain text: ids, terms, requests and
-   replies. It has nobody else's keys.
-2. It replays overheard frames, or builds frames of any kind from overheard field values, sometimes
-   slightly altered.
-3. With trusted hosting it may send anything. Where anyone may host, it announces no node: that node
-   could vote and lead, and consensus does not tolerate lying members.
-4. It stays active to the end, and no invariant is relaxed for the other pages.
+- It has the join code. It sees what crosses the Wi-Fi in plain text: ids, terms, requests and
+  replies. It has nobody else's keys.
+- It replays overheard frames, or builds frames of any kind from overheard field values, sometimes
+  slightly altered.
+- With trusted hosting it may send anything. Where anyone may host, it announces no node: that node
+  could vote and lead, and consensus does not tolerate lying members.
+- It stays active to the end, and no invariant is relaxed for the other pages.
 """
 
 from __future__ import annotations
@@ -69,7 +69,7 @@ _type_info: Final[Callable[[Any], inspect.Type]] = cache(inspect.type_info)
 
 
 class Liar(End):
-    """Implements the rules above. ``places`` returns the relays that it can currently join."""
+    """The malicious page. ``places`` returns the relays that it can currently join."""
 
     client_id = device = LIAR
     presenter = local = False
@@ -135,7 +135,7 @@ class Liar(End):
 
 
 class Lies:
-    """Builds frames from overheard traffic (rule 2)."""
+    """Builds frames from overheard traffic."""
 
     def __init__(self, world: World) -> None:
         self._said = world.said
