@@ -10,8 +10,8 @@
    (:mod:`ftweb.app.lineage`).
 4. Other bridges may continue the old epoch. So may tabs, over data channels, if enough voters are
    neither this bridge nor known to have left (:class:`ftweb.app.lineage.OpenEpoch`). Count who has
-   left to know whether the old epoch can still commit. After REST_SECONDS without an entry it is
-   presumed dead.
+   left to know whether the old epoch can still commit. After OPEN_EPOCH_SECONDS without an entry it
+   is presumed dead.
 5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
    be given from another device.
 6. The shared clock is put back if it is far ahead of this machine's. Hosts only move it forward,

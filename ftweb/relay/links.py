@@ -68,7 +68,7 @@ SETTLE_SECONDS: Final = 1.0
 _SLOW: Final = 1013
 _RTT_STEP: Final = 2.0
 """A round trip must change by this many milliseconds before routes are recomputed."""
-_LEAVERS_KEPT: Final = 256
+_DEPARTURES_KEPT: Final = 256
 """How many announced departures are remembered until a report confirms them."""
 
 
@@ -370,7 +370,7 @@ class Links:
     def left(self, node_id: str) -> None:
         """A remote node has announced that it is leaving, so it will not count as dead."""
         self._left[node_id] = None
-        if len(self._left) > _LEAVERS_KEPT:
+        if len(self._left) > _DEPARTURES_KEPT:
             self._left.popitem(last=False)
 
     # --- our reports --------------------------------------------------------------------------
