@@ -163,7 +163,7 @@ def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ())
     return machine
 
 
-def unreleased(replica: Replica) -> list[Sent]:
+def unsent_messages(replica: Replica) -> list[Sent]:
     """The messages in entries that are not applied yet. A new epoch counts those entries as
     committed, but applies them in silence."""
     entries = replica.node.entries_after(replica.node.applied_index)

@@ -50,7 +50,7 @@ from ftweb.limits import ARRIVE_SECONDS, LATE_SECONDS, LISTEN_SECONDS, QUORUM_LO
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
 from ftweb.rejoin.departures import Departures
-from ftweb.rejoin.genesis import unreleased
+from ftweb.rejoin.genesis import unsent_messages
 from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
 from ftweb.rejoin.restart import Startup
@@ -145,7 +145,7 @@ class Relaying(Protocol):
     def replace_nodes(self) -> None:
         """Make tabs start new nodes, unless theirs are already in this epoch."""
 
-    def release(self, messages: Sequence[Sent] = ()) -> None:
+    def flush_held(self, messages: Sequence[Sent] = ()) -> None:
         """Forward the requests that were held back, and send these messages."""
 
     def withhold_state(self, behind: bool) -> None:
@@ -344,7 +344,7 @@ class EpochLife:
         if before != self._told:
             self._relay.announce_history()  # others may be waiting for this change
         if before[1] and not self.replaying:
-            self._relay.release()
+            self._relay.flush_held()
 
     def _has_quorum(self) -> bool:
         """Whether a majority is reachable and has a leader. Reachability alone is not enough: a
@@ -372,7 +372,7 @@ class EpochLife:
     def _review_hold(self, deadline: float, now: float) -> None:
         if now >= deadline or not self._replica.machine.lineage.provisional:
             self._firm_by = None
-            self._relay.release()
+            self._relay.flush_held()
 
     # --- beginning an epoch -------------------------------------------------------------------
 
@@ -386,12 +386,12 @@ class EpochLife:
         if 2 * len(present) > len(own.voters):
             shrinks = len(own.voters) == 3 and reach.awake_devices() < 2
             alone = self._replica.machine.lineage.bridges == [self._bridge]
-            return resignation.proof(own, resigned) if shrinks and alone else None
+            return resignation.sufficient(own, resigned) if shrinks and alone else None
         known = {self._bridge, *(other.bridge for other in self._histories())}
         firm = known.issuperset(self._replica.machine.lineage.bridges)
         if not (firm or self._continues) or not self._goes_first(mine, others):
             return None
-        found = resignation.proof(own, resigned)
+        found = resignation.sufficient(own, resigned)
         if found is None and resignation.would_prove(own, resigned, present):
             request = resignation.request(own, resigned, present)
             for node_id in present:
@@ -445,15 +445,15 @@ class EpochLife:
         node_id = self._records.new_node_id() if restarted else replica.node_id
         epoch, departed = replica.epoch, self._relay.departures.all(self._relay.others())
         earlier = [one for one in departed if left is None or one.epoch != epoch]
-        first = self._records.next_epoch(node_id, [*earlier, *(left or ())])
-        messages = [] if restarted else unreleased(replica)
+        first = self._records.build_next_epoch(node_id, [*earlier, *(left or ())])
+        messages = [] if restarted else unsent_messages(replica)
         if hold and not self._continues and not replica.machine.lineage.provisional:
             self._firm_by = self._loop.time() + FIRM_SECONDS
         self.phase = Running()
         replica.begin(first, node_id=node_id)
         if not restarted:
             self._relay.forget_claims()
-        self._relay.release(messages)
+        self._relay.flush_held(messages)
         return NoQuorum(self._loop.time())  # until it has elected itself, in its next turn
 
     # --- joining another epoch ----------------------------------------------------------------

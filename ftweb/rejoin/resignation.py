@@ -22,7 +22,7 @@ from ftweb.app.payload import SAFE_INTEGER
 from ftweb.protocol.frames import FinalPosition, Resign
 
 
-def proof(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition] | None:
+def sufficient(own: FinalPosition, resigned: Sequence[FinalPosition]) -> list[FinalPosition] | None:
     """The resignations that end the epoch for a bridge whose log ends at ``own``; None if they are
     not enough."""
     behind = _not_longer(own, resigned)
@@ -40,7 +40,7 @@ def would_prove(
         FinalPosition(node=node, epoch=own.epoch, term=own.term, index=own.index)
         for node in present
     ]
-    return proof(own, [*resigned, *theirs]) is not None
+    return sufficient(own, [*resigned, *theirs]) is not None
 
 
 def request(

@@ -32,7 +32,7 @@ class Records(Protocol):
     def own_nodes(self) -> list[str]:
         """This bridge's most recent node ids."""
 
-    def next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
+    def build_next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
         """Build the start of the next epoch from the saved replica. Only its number is saved.
 
         Args:
@@ -69,7 +69,7 @@ def prepare(storage: Durable, records: Records, *, has_app: bool) -> Startup:
         term = saved.hard_state.term if saved.hard_state is not None else 0
         storage.save(Saved(epoch=saved.epoch, hard_state=HardState(term=term, vote=None)))
     elif saved is not None or has_app:
-        storage.save(records.next_epoch(node_id))
+        storage.save(records.build_next_epoch(node_id))
     return Startup(
         node_id=node_id,
         storage=SwitchableStorage(storage),

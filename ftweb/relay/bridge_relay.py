@@ -155,7 +155,7 @@ class BridgeRelay(Relay, LinkListener):
             super()._handle(connection, frame, text)
 
     def _request(self, connection: Connection, request: frames.Request, text: str) -> None:
-        self._proofs.check_own_request(connection, request)
+        self._proofs.check_client_request(connection, request)
         if self._holds(connection.client_id):
             self._held.add(connection, request, text)
         else:
@@ -167,7 +167,7 @@ class BridgeRelay(Relay, LinkListener):
     # --- consensus ----------------------------------------------------------------------------
 
     def _pass_on(self, connection: Connection, frame: frames.Raft, text: str) -> None:
-        if (signed := self._proofs.before_forgery(frame)) is not None:
+        if (signed := self._proofs.cut_at_forgery(frame)) is not None:
             self._stop_forgery(connection, signed)
         elif self._disputes is not None and frame.kind == OBJECTION:
             self._disputes.objection(frame.sender)
@@ -185,7 +185,7 @@ class BridgeRelay(Relay, LinkListener):
 
     def _to_own_node(self, frame: frames.Raft) -> None:
         if self.info.ack == "leader" and not self._replica.status.failed:
-            self.early.see(frame)
+            self.early.release_from(frame)
         super()._to_own_node(frame)
 
     def _check_silence(self) -> None:
@@ -275,7 +275,7 @@ class BridgeRelay(Relay, LinkListener):
                 self._nodes.replace(connection, connection.node)
         self.announce()
 
-    def release(self, messages: Sequence[Sent] = ()) -> None:
+    def flush_held(self, messages: Sequence[Sent] = ()) -> None:
         self._stream.send_late(messages)
         for connection, request, text in self._held.take():
             # A client that has reconnected repeats its own.

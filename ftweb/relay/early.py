@@ -49,7 +49,7 @@ class EarlyReplies:
         self._windows: deque[float] = deque(maxlen=WINDOWS_KEPT)
         self._answered = self._lost = 0
 
-    def see(self, frame: frames.Raft) -> None:
+    def release_from(self, frame: frames.Raft) -> None:
         """Answer the early entries of a frame that is on its way to the relay's replica."""
         if _MARK not in bytes(frame.body):
             return
@@ -74,7 +74,7 @@ class EarlyReplies:
             return
         self._open[key] = entry.index, entry.term, self._replica.clock.monotonic()
         self._answered += 1
-        self._stream.reply(
+        self._stream.release_reply(
             Replied(client_id=client_id, session=session, serial=serial, payload=command.reply)
         )
 

@@ -30,7 +30,7 @@ class ProofFilter:
         self._checked = b""
         """The entries that passed last, as JSON: a leader sends the same to every member."""
 
-    def before_forgery(self, frame: frames.Raft) -> frames.Raft | None:
+    def cut_at_forgery(self, frame: frames.Raft) -> frames.Raft | None:
         """If a frame holds a forged request, return the entries before it, for the own replica.
 
         Raises:
@@ -64,7 +64,7 @@ class ProofFilter:
         """
         check_forwarded(forward, self._verifier)
 
-    def check_own_request(self, connection: Connection, request: frames.Request) -> None:
+    def check_client_request(self, connection: Connection, request: frames.Request) -> None:
         """Check a request that a client has sent itself.
 
         Raises:

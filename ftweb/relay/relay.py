@@ -222,7 +222,7 @@ class Relay(Listener):
         self._stream.restored(self._replica.epoch, self._replica.machine)
         for replied in self._requests.answered_in_snapshot():
             if not self._holds(replied.client_id):
-                self._stream.reply(replied)
+                self._stream.release_reply(replied)
                 self._requests.answered(replied)
         for left in self._replica.retained.positions:
             self.departures.note(left.node, [left])

@@ -107,7 +107,7 @@ class Requests:
         replied = self._replica.machine.reply_for(*key)
         if replied is not None:
             self.inflight.replied(key)
-            self._stream.reply(replied)
+            self._stream.release_reply(replied)
             return
         host = self._reach.host()
         if host is None:

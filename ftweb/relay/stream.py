@@ -222,7 +222,7 @@ class Stream:
                 case Sent():
                     self._sent(effect)
                 case Replied():
-                    self.reply(effect)
+                    self.release_reply(effect)
                 case SessionOpened():
                     self.session(effect.client_id, effect.session)
                 case ChangedReply():
@@ -239,7 +239,7 @@ class Stream:
         if before and not behind:
             self._flush()
 
-    def reply(self, replied: Replied) -> None:
+    def release_reply(self, replied: Replied) -> None:
         """Give a client its answer, if it is here; if not, it will ask again."""
         connection = self._registry.client(replied.client_id)
         if connection is not None:

@@ -66,7 +66,7 @@ class Checker:
         self._head: Rerun | None = None
         self._head_index = 0
 
-    def begin_epoch(self) -> None:
+    def forget_epoch(self) -> None:
         """Forget the previous epoch."""
         self._head = None
         self._refused.clear()

@@ -39,7 +39,7 @@ class Neighbours:
         """The number of bridges in the directory."""
         return len(self._bridges)
 
-    def begin_epoch(self) -> None:
+    def forget_epoch(self) -> None:
         """Forget the bridges until the new epoch's directory arrives."""
         self._bridges = {}
 

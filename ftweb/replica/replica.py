@@ -99,7 +99,7 @@ class Replica:
         """Reset the node and the state machine to the saved data."""
         self.epoch = saved.epoch
         self.machine = self.machine.empty()
-        self._neighbours.begin_epoch()
+        self._neighbours.forget_epoch()
         self._compacted = 0
         self.node = Node(
             node_id=self.node_id,
@@ -113,7 +113,7 @@ class Replica:
             check_entries=None if self.checker is None else self._check_entries,
         )
         if self.checker is not None:
-            self.checker.begin_epoch()
+            self.checker.forget_epoch()
         if saved.snapshot:
             self.machine.restore(saved.snapshot.data)
             self._compacted = saved.snapshot.last_index

@@ -345,7 +345,7 @@ def test_cover_counts_phones_that_are_awake_and_reach_one_another(
             test_another_phone_cannot_resign_for_the_silent_ones,
         ),
         (
-            "ftweb.rejoin.life.unreleased",
+            "ftweb.rejoin.life.unsent_messages",
             lambda _: [],
             test_a_message_is_sent_once_if_only_the_new_epoch_commits_it,
         ),

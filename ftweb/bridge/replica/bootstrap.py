@@ -57,7 +57,7 @@ class RecordFiles(Records):
     def own_nodes(self) -> list[str]:
         return own_nodes(self._data_dir)
 
-    def next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
+    def build_next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
         saved = self._storage.load()
         before = max(saved.epoch if saved else 0, last_epoch(self._data_dir))
         epoch = next_epoch(before, secrets.randbelow(SALTS))

@@ -216,7 +216,7 @@ class Bridge(Listener, Place, Records):
     def own_nodes(self) -> list[str]:
         return [f"{self.name}-{number + 1}" for number in range(self._ids)]
 
-    def next_epoch(self, node_id: NodeId, left: Iterable[frames.FinalPosition] = ()) -> Saved:
+    def build_next_epoch(self, node_id: NodeId, left: Iterable[frames.FinalPosition] = ()) -> Saved:
         if self.process.alive and self.node.storage.full:
             raise StorageError("The disk is full.")
         saved = self.disk.load()

@@ -33,7 +33,7 @@ def storage(tmp_path: Path) -> Iterator[SqliteStorage]:
 def begin_epoch(storage: SqliteStorage, genesis: AppIdentity, *, data_dir: Path) -> NodeId:
     records = RecordFiles(storage, genesis, data_dir)
     node_id = records.new_node_id()
-    storage.save(records.next_epoch(node_id))
+    storage.save(records.build_next_epoch(node_id))
     return node_id
 
 

@@ -147,7 +147,7 @@ def reply_before_commit(patch: Patch) -> None:
             for entry in codec.decode_message(frame).entries:  # type: ignore[union-attr]
                 if entry.data is not None and entry.data.get("kind") == "request":
                     error = entry.data.get("error")
-                    self._stream.reply(
+                    self._stream.release_reply(
                         Replied(
                             client_id=entry.data["client_id"],
                             session=entry.data["session"],

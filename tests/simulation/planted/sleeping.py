@@ -129,7 +129,7 @@ def state_shown_while_listening(patch: Patch) -> None:
 
 @bug("from nothing", within=20, aim=forgery)
 def leaders_believed(patch: Patch) -> None:
-    patch.setattr(ProofFilter, "before_forgery", lambda self, frame: None)
+    patch.setattr(ProofFilter, "cut_at_forgery", lambda self, frame: None)
 
 
 @bug("from nothing", within=40, aim=forgery_in_a_snapshot)
