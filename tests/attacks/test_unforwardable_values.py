@@ -129,9 +129,8 @@ async def test_invented_nodes_neither_bloat_nor_multiply_the_directory() -> None
         papers.append(paper)
     tab(registry, "leader", local=False)[0].address = "prankster 0"
     tab(registry, "honest", local=False)
-    sent: list[Any] = []
-    make_directory(registry, sent.append, leader="leader").changed()
-    await eventually(lambda: sent)
-    assert len(codec.encode(sent[0])) < FRAME_BYTES / 4
-    assert {"leader", "honest"} <= {info.node_id for info in sent[0].nodes}
+    directory = make_directory(registry, asyncio.get_running_loop(), leader="leader")
+    sent = directory.send(directory.own(replaying=False), [])
+    assert len(codec.encode(sent)) < FRAME_BYTES / 4
+    assert {"leader", "honest"} <= {info.node_id for info in sent.nodes}
     assert sum(len(paper.frames) for paper in papers) < 10
