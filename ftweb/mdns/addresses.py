@@ -1,9 +1,8 @@
 """This machine's addresses, and which of them to show in what order.
 
-- Only IPv4 addresses are shown: people type them, and every phone has IPv4 on a LAN.
-- Only addresses that a LAN uses are shown and published: private ones, link-local ones, the
-  documentation ranges (laboratories use them) and the shared range of carriers. A public
-  address would make Chrome ask each visitor for permission, and would publish the class.
+- IPv4 addresses are shown, since people type them. IPv6 counts only on a network without IPv4.
+- Private addresses come before public ones, which some campuses give to laptops. Beside a private
+  one, a public one is shown only if it has the default route.
 - Addresses of Wi-Fi and Ethernet come first, led by the one with the default route. Phones cannot
   reach a tunnel (a VPN, which often has the default route) or a network of containers and virtual
   machines, so those addresses are shown only if there are no others, or with ``--host``.
@@ -37,11 +36,11 @@ _INSIDE = re.compile(
 _DEVICES = Path("/sys/class/net")
 _ETHERNET = "1"
 """Linux's ARPHRD_ETHER, which includes Wi-Fi. WireGuard, PPP and modems have other types."""
-_DOCUMENTATION = tuple(
-    ipaddress.IPv4Network(text)
-    for text in ("192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24", "198.18.0.0/15")
-)
-_SHARED = ipaddress.IPv4Network("100.64.0.0/10")
+_TRANSLATED = ipaddress.IPv4Network("192.0.0.0/29")
+"""What a machine gives itself on a network that has only IPv6 (RFC 7335). Nobody else sees it."""
+
+EVERYWHERE = ("", "0.0.0.0", "::")
+"""The ways to listen on all addresses."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -84,14 +83,16 @@ def lan_addresses(addresses: Sequence[Address] | None = None) -> tuple[str, ...]
             return 2
         return int(ipaddress.IPv4Address(address.ip).is_link_local)
 
-    candidates = [address for address in addresses if is_lan(address.ip)]
+    candidates = [address for address in addresses if _is_reachable(address.ip)]
     nearest = min(map(distance, candidates), default=0)
     shown = [address.ip for address in candidates if distance(address) == nearest]
-    return tuple(dict.fromkeys(sorted(shown, key=lambda ip: ip != first)))
+    if not all(map(is_public, shown)):
+        shown = [ip for ip in shown if ip == first or not is_public(ip)]
+    return tuple(dict.fromkeys(sorted(shown, key=lambda ip: (is_public(ip), ip != first))))
 
 
 def _is_tunnel(address: Address) -> bool:
-    if address.prefix == 32 or _TUNNEL.search(address.interface):
+    if (address.prefix == 32 and ":" not in address.ip) or _TUNNEL.search(address.interface):
         return True  # a /32 network has no other hosts
     device = _DEVICES / address.interface
     try:
@@ -101,27 +102,50 @@ def _is_tunnel(address: Address) -> bool:
     return kind != _ETHERNET or (device / "tun_flags").exists()
 
 
-def shown_addresses(host: str) -> tuple[str, ...]:
+def shown_addresses(host: str, addresses: Sequence[Address] | None = None) -> tuple[str, ...]:
     """The addresses to show for a server that listens on ``host``; never empty."""
-    if host in ("", "0.0.0.0", "::"):
-        return lan_addresses() or ("127.0.0.1",)
-    return (host,)
+    if host not in EVERYWHERE:
+        return (host,)
+    if addresses is None:
+        addresses = machine_addresses()
+    ipv6 = _without_ipv4(addresses) if host == "::" else ()
+    return ipv6 or lan_addresses(addresses) or ("127.0.0.1",)
 
 
-def is_lan(ip: str) -> bool:
-    """Whether an IPv4 address is one that a LAN uses."""
+def host_to_listen_on(host: str) -> str:
+    """``host``, or both kinds of IP instead of all of IPv4 if the network has only IPv6."""
+    return "::" if host == "0.0.0.0" and _without_ipv4(machine_addresses()) else host
+
+
+def _without_ipv4(addresses: Sequence[Address]) -> tuple[str, ...]:
+    """The IPv6 addresses of Wi-Fi and Ethernet, if neither has a usable IPv4 address."""
+    real = [one for one in addresses if not (_INSIDE.search(one.interface) or _is_tunnel(one))]
+    ips = [ipaddress.ip_address(one.ip.partition("%")[0]) for one in real]
+    usable = [ip for ip in ips if not (ip.is_loopback or ip.is_link_local or ip in _TRANSLATED)]
+    return () if any(ip.version == 4 for ip in usable) else tuple(map(str, usable))
+
+
+def _is_reachable(ip: str) -> bool:
+    """Whether this is an IPv4 address at which another device may reach this machine."""
     try:
         address = ipaddress.IPv4Address(ip)
     except ValueError:
         return False
-    if address.is_loopback or address.is_unspecified or address.is_multicast:
+    inside = address.is_loopback or address in _TRANSLATED
+    return not (inside or address.is_unspecified or address.is_multicast)
+
+
+def is_public(host: str) -> bool:
+    """Whether this is an IP address of the internet."""
+    try:
+        return ipaddress.ip_address(host).is_global
+    except ValueError:
         return False
-    return (
-        address.is_private
-        or address.is_link_local
-        or address in _SHARED
-        or any(address in network for network in _DOCUMENTATION)
-    )
+
+
+def is_loopback(host: str) -> bool:
+    """Whether only this machine can use that name or address."""
+    return host in ("localhost", "::1") or host.startswith("127.")
 
 
 def default_route_address() -> str | None:
@@ -134,7 +158,8 @@ def default_route_address() -> str | None:
             return None
 
 
-def url(host: str, port: int, path: str = "/") -> str:
-    """An ``http`` URL; port 80 is left out, IPv6 literals are put in brackets."""
+def url(host: str, port: int, path: str = "/", *, secure: bool = False) -> str:
+    """A URL as browsers write it: without the scheme's own port, and with IPv6 in brackets."""
+    scheme, usual = ("https", 443) if secure else ("http", 80)
     shown = f"[{host}]" if ":" in host else host
-    return f"http://{shown}{'' if port == 80 else f':{port}'}{path}"
+    return f"{scheme}://{shown}{'' if port == usual else f':{port}'}{path}"

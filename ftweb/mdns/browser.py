@@ -17,8 +17,8 @@ from typing import Final
 from zeroconf import BadTypeInNameException, IPVersion, ServiceStateChange, Zeroconf
 from zeroconf.asyncio import AsyncServiceBrowser, AsyncServiceInfo, AsyncZeroconf
 
-from ftweb.mdns.addresses import lan_addresses
-from ftweb.mdns.publisher import LABEL_BYTES, TYPES, check_multicast
+from ftweb.mdns.address_watch import mdns_addresses
+from ftweb.mdns.publisher import DOT, LABEL_BYTES, TYPES, check_multicast
 
 RESOLVE_MILLISECONDS: Final = 1500
 """How long to query for records that an announcement did not include."""
@@ -70,7 +70,7 @@ async def browse(
         queue.put_nowait((service_type, name, state_change))
 
     deadline = None if timeout is None else asyncio.get_running_loop().time() + timeout
-    listen_on = list(interfaces if interfaces is not None else lan_addresses() or ("127.0.0.1",))
+    listen_on = list(await mdns_addresses(interfaces))
     check_multicast(listen_on)
     seen: dict[str, _Seen] = {}
     async with AsyncZeroconf(interfaces=listen_on, ip_version=IPVersion.V4Only) as zeroconf:
@@ -137,7 +137,7 @@ def _found(info: AsyncServiceInfo) -> Found | None:
     if not guid or len(guid) > LABEL_BYTES or info.port is None:
         return None
     return Found(
-        name=_printable(info.get_name()),
+        name=_printable(info.get_name()).replace(DOT, "."),
         guid=_printable(guid),
         host=_printable((info.server or "").rstrip(".")),
         addresses=tuple(sorted(info.parsed_addresses(IPVersion.V4Only))),

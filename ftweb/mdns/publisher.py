@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import hashlib
 import logging
 import re
 import socket
@@ -33,7 +34,7 @@ from zeroconf import (
 )
 from zeroconf.asyncio import AsyncServiceInfo, AsyncZeroconf
 
-from ftweb.mdns.addresses import lan_addresses
+from ftweb.mdns.address_watch import mdns_addresses
 
 _log = logging.getLogger(__name__)
 
@@ -45,6 +46,10 @@ MULTICAST: Final = "224.0.0.251"
 
 NAMES_TRIED = 9
 """How many numbered names are tried before giving up: more servers of one name are a mistake."""
+
+DOT: Final = "\N{ONE DOT LEADER}"
+"""Stands for a dot in an instance name. DNS-SD allows dots there (RFC 6763, section 4.3), but
+zeroconf ends a label at each."""
 
 LABEL_BYTES = 63
 """Longest DNS label."""
@@ -102,7 +107,7 @@ class Publisher:
         self._name = instance_label(name)
         self._port = port
         self._record = record
-        self._fixed = tuple(interfaces) if interfaces is not None else None
+        self._fixed = interfaces
         self._on_host_name = on_host_name
         self._zeroconf: AsyncZeroconf | None = None
         self._number = 1
@@ -156,11 +161,8 @@ class Publisher:
             await self._withdraw()
             await asyncio.sleep(pause)
 
-    def _wanted_addresses(self) -> tuple[str, ...]:
-        return self._fixed if self._fixed is not None else lan_addresses() or ("127.0.0.1",)
-
     async def _publish(self) -> None:
-        self._addresses = self._wanted_addresses()
+        self._addresses = await mdns_addresses(self._fixed)
         check_multicast(self._addresses)
         self._zeroconf = AsyncZeroconf(
             interfaces=list(self._addresses), ip_version=IPVersion.V4Only
@@ -225,7 +227,7 @@ class Publisher:
                 async with asyncio.timeout(WATCH_SECONDS):
                     await self._changed.wait()
             except TimeoutError:
-                if self._wanted_addresses() == self._addresses:
+                if await mdns_addresses(self._fixed) == self._addresses:
                     continue
                 _log.info("The addresses of this machine changed; restarting mDNS.")
                 return
@@ -271,7 +273,7 @@ def check_multicast(addresses: Sequence[str]) -> None:
 def instance_label(name: str) -> str:
     """A server's name as a DNS-SD instance: any text, without control characters, 63 bytes."""
     cleaned = "".join(c for c in name if unicodedata.category(c)[0] != "C").strip() or "ftweb"
-    return _cut(cleaned, LABEL_BYTES - len(" (9)"))
+    return _cut(cleaned.replace(".", DOT), LABEL_BYTES - len(" (9)"))
 
 
 def numbered(name: str, number: int) -> str:
@@ -280,9 +282,15 @@ def numbered(name: str, number: int) -> str:
 
 
 def host_name(name: str, number: int = 1) -> str:
-    """The ``.local`` host name of a server: letters, digits and hyphens."""
-    plain = unicodedata.normalize("NFKD", name).encode("ascii", "ignore").decode().lower()
+    """The ``.local`` host name of a server: letters, digits and hyphens. Letters of other scripts
+    become a short hash, so that different names get different hosts."""
+    letters = unicodedata.normalize("NFKD", name)
+    plain = letters.encode("ascii", "ignore").decode().lower()
     label = re.sub(r"[^a-z0-9]+", "-", plain).strip("-")[: LABEL_BYTES - 2].strip("-") or "ftweb"
+    others = (c for c in letters if unicodedata.category(c) in ("Lu", "Ll", "Lo", "So"))
+    if any("LATIN" not in unicodedata.name(c, "") for c in others):
+        digest = hashlib.sha256(letters.encode(errors="replace")).hexdigest()[:6]
+        label = f"{label[: LABEL_BYTES - 9].strip('-')}-{digest}"
     return f"{label}.local." if number == 1 else f"{label}-{number}.local."
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import threading
 
 import pytest
 from websockets.asyncio.client import connect
@@ -17,32 +18,23 @@ from tests.bridge.conftest import Bridge, eventually
 HOME, CAFE = "192.0.2.7", "198.51.100.9"
 
 
-async def changes(monkeypatch: pytest.MonkeyPatch, *readings: list[str]) -> list[tuple[str, ...]]:
-    """What is reported if the machine has these addresses, one reading after the other."""
-    left = [tuple(reading) for reading in readings]
-    monkeypatch.setattr(address_watch, "shown_addresses", lambda _: left.pop(0))
+async def test_adapters_are_listed_off_the_event_loop(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(address_watch, "machine_addresses", threading.current_thread)
+    monkeypatch.setattr(address_watch, "lan_addresses", threading.current_thread)
     monkeypatch.setattr(address_watch, "ADDRESSES_SECONDS", 0)
-    told: list[tuple[str, ...]] = []
-    with contextlib.suppress(IndexError):  # the readings are used up
-        async for addresses in address_watch.address_changes("0.0.0.0"):
-            told.append(addresses)
-    return told
-
-
-async def test_a_change_is_reported_once(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert await changes(monkeypatch, [HOME], [HOME], [CAFE, HOME], [CAFE, HOME]) == [(CAFE, HOME)]
-
-
-async def test_turning_the_wifi_off_and_on_is_no_change(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert await changes(monkeypatch, [HOME], ["127.0.0.1"], [HOME]) == []
+    async with contextlib.aclosing(address_watch.address_readings()) as readings:
+        assert await anext(readings) is not threading.current_thread()
+    assert await address_watch.mdns_addresses(None) is not threading.current_thread()
 
 
 async def test_pages_and_the_terminal_are_told(
     config: BridgeConfig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     has = [HOME]
-    for module in (server_module, address_watch):
-        monkeypatch.setattr(module, "shown_addresses", lambda _: tuple(has))
+    readings: list[str] = []
+    monkeypatch.setattr(
+        server_module, "shown_addresses", lambda *_: readings.extend(has) or tuple(has)
+    )
     monkeypatch.setattr(address_watch, "ADDRESSES_SECONDS", 0.01)
     ready: asyncio.Future[Started] = asyncio.get_running_loop().create_future()
     moves: list[Started] = []
@@ -54,6 +46,8 @@ async def test_pages_and_the_terminal_are_told(
         presenter = await bridge.join(bridge.prover(presenter=True))
         welcome = await presenter.wait(frames.Welcome)
         assert welcome.join_url.startswith(f"http://{HOME}:{before.port}/")
+        has[:] = ["127.0.0.1"]  # turning the Wi-Fi off is no change
+        await eventually(lambda: "127.0.0.1" in readings)
         has[:] = [CAFE]
         status = await presenter.wait(
             frames.Status, lambda status: status.bridges[0].urls == [f"http://{CAFE}:{before.port}"]

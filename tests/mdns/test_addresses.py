@@ -5,37 +5,12 @@ import pytest
 from ftweb.mdns import addresses as module
 from ftweb.mdns.addresses import (
     Address,
-    is_lan,
+    host_to_listen_on,
     lan_addresses,
     machine_addresses,
     shown_addresses,
     url,
 )
-
-
-@pytest.mark.parametrize(
-    "ip",
-    [
-        "192.168.1.5",
-        "10.0.0.9",
-        "172.16.3.4",
-        "169.254.8.8",
-        "100.64.0.1",
-        "192.0.2.7",
-        "198.51.100.1",
-    ],
-)
-def test_addresses_of_a_lan(ip: str) -> None:
-    assert is_lan(ip)
-
-
-@pytest.mark.parametrize(
-    "ip",
-    ["127.0.0.1", "8.8.8.8", "172.32.0.1", "0.0.0.0", "224.0.0.251", "fe80::1", "", "localhost"],
-)
-def test_other_addresses_are_not_of_a_lan(ip: str) -> None:
-    assert not is_lan(ip)
-
 
 HOME, OFFICE, CABLE = "192.168.1.5", "10.8.0.6", "10.9.8.7"
 
@@ -110,6 +85,40 @@ def test_a_link_local_address_is_the_last_resort(monkeypatch: pytest.MonkeyPatch
     cable = at("169.254.8.8", "eth0", 16)
     assert lan_addresses([at("172.17.0.1", "docker0", 16), cable]) == ("169.254.8.8",)
     assert lan_addresses([cable, at(HOME, "wlan0")]) == (HOME,)
+
+
+CAMPUS = "8.8.8.8"
+IPV6 = "2001:db8::7"
+
+
+@pytest.mark.parametrize("ip", [HOME, CABLE, "172.16.3.4", "100.64.0.1", "192.0.2.7", CAMPUS])
+def test_a_laptops_only_address_is_shown(ip: str) -> None:
+    assert lan_addresses([at("127.0.0.1", "lo"), at(ip, "wlan0")]) == (ip,)
+
+
+@pytest.mark.parametrize("ip", ["127.0.0.1", "0.0.0.0", "224.0.0.251", "fe80::1", "192.0.0.2"])
+def test_an_address_that_nobody_else_sees_is_not(ip: str) -> None:
+    assert lan_addresses([at(ip, "en0")]) == ()
+
+
+@pytest.mark.parametrize(
+    "idle", [at("172.22.0.1", "Hyper-V Virtual Ethernet Adapter"), at("169.254.8.8", "eth9", 16)]
+)
+def test_a_public_address_beats_an_idle_adapter(monkeypatch: pytest.MonkeyPatch, idle) -> None:
+    monkeypatch.setattr(module, "default_route_address", lambda: CAMPUS)
+    assert lan_addresses([idle, at(CAMPUS, "wlan0")]) == (CAMPUS,)
+    assert lan_addresses([at(CAMPUS, "wlan0"), at(HOME, "ap0")]) == (HOME, CAMPUS)
+
+
+def test_a_hotspot_with_only_ipv6_is_used(monkeypatch: pytest.MonkeyPatch) -> None:
+    mac = [at("::1", "lo0", 128), at("fe80::1", "en0", 64), at(IPV6, "en0", 64)]
+    mac += [at("192.0.0.2", "en0", 32), at("fd00::1", "utun3", 64)]
+    monkeypatch.setattr(module, "machine_addresses", lambda: mac)
+    assert shown_addresses(host_to_listen_on("0.0.0.0")) == (IPV6,)
+    assert host_to_listen_on("127.0.0.1") == "127.0.0.1"
+    mac.append(at(HOME, "en0"))
+    assert host_to_listen_on("0.0.0.0") == "0.0.0.0", "IPv6 is not opened without need"
+    assert shown_addresses("::") == (HOME,)
 
 
 def test_this_machine_has_loopback() -> None:

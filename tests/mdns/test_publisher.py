@@ -4,10 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import re
 
 import pytest
+from zeroconf import DNSOutgoing, DNSQuestion
 
 from ftweb.mdns.publisher import (
+    DOT,
+    FLYWEB,
     HTTP,
     LABEL_BYTES,
     Publisher,
@@ -46,7 +50,8 @@ async def test_leaving_before_anything_was_published() -> None:
     [
         ("vote", "vote", "vote.local."),
         ("Klasse 7b: Wahl!", "Klasse 7b: Wahl!", "klasse-7b-wahl.local."),
-        ("投票", "投票", "ftweb.local."),
+        ("Física y Größe", "Física y Größe", "fisica-y-groe.local."),
+        ("Dr. Smith", f"Dr{DOT} Smith", "dr-smith.local."),
         ("  \x00\x1b[31m ", "[31m", "31m.local."),
         ("", "ftweb", "ftweb.local."),
         ("---", "---", "ftweb.local."),
@@ -55,6 +60,21 @@ async def test_leaving_before_anything_was_published() -> None:
 def test_labels_and_host_names_are_sanitised(name: str, label: str, host: str) -> None:
     assert instance_label(name) == label
     assert host_name(name) == host
+
+
+def test_names_in_other_scripts_get_hosts_of_their_own() -> None:
+    names = ["投票", "数学", "Химия 5A", "Физика 5A", "تصويت", "😀", "😎", "ftweb", "5A"]
+    hosts = {host_name(name) for name in names}
+    assert len(hosts) == len(names)
+    assert all(re.fullmatch(r"[a-z0-9-]+\.local\.", host) for host in hosts)
+
+
+@pytest.mark.parametrize("name", ["Dr. Smith", "Quiz no. 3.", "...", "a..b"])
+def test_a_name_with_dots_is_one_label_on_the_wire(name: str) -> None:
+    packet = DNSOutgoing(0)
+    packet.add_question(DNSQuestion(f"{instance_label(name)}.{FLYWEB}", 33, 1))
+    question = packet.packets()[0][12:]
+    assert question[1 + question[0] :].startswith(b"\x07_flyweb\x04_tcp\x05local\0")
 
 
 @pytest.mark.parametrize("name", ["x" * 200, "ä" * 100, "😀" * 40])
