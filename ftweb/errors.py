@@ -88,6 +88,7 @@ CODES: Final[dict[str, str]] = {
     "packages_failed": "The packages in the app's requirements.txt cannot be installed for tabs.",
     "port_in_use": "Another program listens on that port.",
     "cannot_listen": "The address or port given to listen on cannot be used on this machine.",
+    "bad_certificate": "The certificate or key for HTTPS cannot be used; the message says why.",
     "nats_missing": "The NATS client or server is not installed; the message says how to get it.",
     "server_not_found": "No server of that name answers on this network.",
     "connect_failed": "The server could not be reached.",

@@ -18,6 +18,7 @@ In dependency order::
     member       the bridge's replica and relay, through all epochs
     health       the state of the bridge
     metrics      its figures for Prometheus
+    advice       why no phone may be getting through
     web          everything that answers at its port
     server       starts and stops all parts in order
 
@@ -31,7 +32,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
     from ftweb.bridge.base.config import BridgeConfig, Identity, load_identity
-    from ftweb.bridge.server import Started, serve
+    from ftweb.bridge.base.started import Started
+    from ftweb.bridge.server import serve
     from ftweb.mdns.browser import Found, browse
 
 __all__ = ["BridgeConfig", "Found", "Identity", "Started", "browse", "load_identity", "serve"]
@@ -40,7 +42,7 @@ _HOMES: Final = {
     "BridgeConfig": "ftweb.bridge.base.config",
     "Found": "ftweb.mdns.browser",
     "Identity": "ftweb.bridge.base.config",
-    "Started": "ftweb.bridge.server",
+    "Started": "ftweb.bridge.base.started",
     "browse": "ftweb.mdns.browser",
     "load_identity": "ftweb.bridge.base.config",
     "serve": "ftweb.bridge.server",

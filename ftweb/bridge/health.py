@@ -1,22 +1,25 @@
 """``GET /healthz``: the state of this bridge, for scripts and monitors.
 
-============  ==================================================================================
-field         meaning
-============  ==================================================================================
-``status``    ``ok``; ``waiting`` without a host; ``no_quorum``; ``failed`` when the bridge's own
-              replica has stopped, as it does when nothing can be saved
-``version``   of ftweb
-``name``      of the server
-``epoch``     and ``term``: of the present host
-``host``      its node id, or null
-``nodes``     replicas that are reachable, this bridge's own included
-``standbys``  tabs that could take over from the host, at all bridges
-``clients``   that have joined, each page or script once
-``quorum``    whether requests can be acknowledged
-``spare``     how many voters can fail without losing the quorum; lost voters are replaced
-              within about a second
-``storage``   ``ok`` or ``failed``
-============  ==================================================================================
+==============  ================================================================================
+field           meaning
+==============  ================================================================================
+``status``      ``ok``; ``waiting`` without a host; ``no_quorum``; ``failed`` when the bridge's own
+                replica has stopped, as it does when nothing can be saved
+``version``     of ftweb
+``name``        of the server
+``local_name``  under which mDNS publishes it, or null
+``epoch``       and ``term``: of the present host
+``host``        its node id, or null
+``nodes``       replicas that are reachable, this bridge's own included
+``standbys``    tabs that could take over from the host, at all bridges
+``clients``     that have joined, each page or script once
+``visitors``    how many of them are on other machines
+``reached``     whether any other machine has sent a request to the present address
+``quorum``      whether requests can be acknowledged
+``spare``       how many voters can fail without losing the quorum; lost voters are replaced
+                within about a second
+``storage``     ``ok`` or ``failed``
+==============  ================================================================================
 
 A bridge that has answered requests early adds its counts of them (:mod:`ftweb.relay.early`).
 One with ``--nats`` adds ``nats_servers``, and ``nats_connected``: how many of them it can use now.
@@ -33,6 +36,7 @@ from typing import Any
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 
+from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.group.group import Group
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -51,13 +55,21 @@ class Health:
     """The endpoint ``/healthz``."""
 
     def __init__(
-        self, *, name: str, member: Member, registry: Registry, storage: SqliteStorage, group: Group
+        self,
+        *,
+        name: str,
+        member: Member,
+        registry: Registry,
+        storage: SqliteStorage,
+        group: Group,
+        hosts: AllowedHosts,
     ) -> None:
         self._name = name
         self._member = member
         self._registry = registry
         self._storage = storage
         self._group = group
+        self._hosts = hosts
 
     def report(self) -> dict[str, Any]:
         """The fields of the table above."""
@@ -73,12 +85,15 @@ class Health:
             "status": status,
             "version": version(),
             "name": self._name,
+            "local_name": self._group.local_name,
             "epoch": hosting.epoch,
             "term": hosting.term,
             "host": hosting.host,
             "nodes": 1 + len(self._registry.nodes()),
             "standbys": relay.reach.standbys(),
             "clients": len(self._registry),
+            "visitors": sum(not connection.local for connection in self._registry),
+            "reached": self._hosts.reached,
             "quorum": hosting.quorum,
             "spare": relay.reach.spare(),
             "storage": "failed" if self._storage.failed else "ok",

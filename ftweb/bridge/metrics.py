@@ -2,6 +2,7 @@
 
 - Anybody who reaches the bridge may read them, like ``/healthz``. They are counts and times, with
   no ids, addresses or state. A token would travel in the clear with every scrape.
+- A proxy's visitors may not: the internet has no business with them.
 - They are collected at most once a second, so a flood of scrapes costs no more than other pages.
 - An app that answers HTTP, or has a page of that name, keeps ``/metrics``. ``/ftweb/metrics`` is
   always the bridge's.
@@ -21,6 +22,7 @@ from starlette.requests import Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from ftweb.bridge.base.proxy import PROXIED
 from ftweb.bridge.health import Health
 from ftweb.bridge.member import Member
 from ftweb.bridge.pages.assets import Assets
@@ -81,6 +83,8 @@ class Metrics(Collector):
         return lambda: self._durations.observe(time.monotonic() - started)
 
     async def _answer(self, request: Request) -> Response:
+        if PROXIED in request.scope:
+            return Response("The metrics are not public.\n", 404, media_type="text/plain")
         now = time.monotonic()
         if now - self._collected_at >= FRESH_SECONDS:
             self._text, self._collected_at = generate_latest(self._collectors), now

@@ -17,7 +17,6 @@ import logging
 import signal
 import socket
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
 from pathlib import Path
 
 from ftweb.bridge.base.bundle import Bundle, make_bundle
@@ -25,6 +24,7 @@ from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.security import AllowedHosts
+from ftweb.bridge.base.started import Started, describe
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.group.group import Group
@@ -36,45 +36,20 @@ from ftweb.bridge.playground import Playground
 from ftweb.bridge.replica.archive import ArchivingStorage
 from ftweb.bridge.replica.bootstrap import next_start
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
-from ftweb.bridge.sockets.http_server import HttpServer, listen, uvicorn_config
+from ftweb.bridge.sockets.http_server import HttpServer, uvicorn_config
+from ftweb.bridge.sockets.listener import listen, report_unless_reset
 from ftweb.bridge.web import Web
 from ftweb.client.sealing import KeyPair
-from ftweb.mdns.address_watch import address_changes
-from ftweb.mdns.addresses import shown_addresses, url
+from ftweb.errors import FtwebError
+from ftweb.mdns.address_watch import address_readings
+from ftweb.mdns.addresses import is_loopback, shown_addresses
 from ftweb.mdns.publisher import host_name
 from ftweb.protocol.proof import Verifier
-from ftweb.protocol.tokens import code_of
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.news import News
 
 _log = logging.getLogger(__name__)
-
-
-@dataclass(frozen=True, kw_only=True, slots=True)
-class Started:
-    """The addresses and tokens of a running bridge."""
-
-    name: str
-    guid: str
-    port: int
-    urls: tuple[str, ...]
-    """Pages for this server, best address first, without tokens."""
-    local_url: str
-    """The URL on this machine: a secure origin, and the best place for a host."""
-    join_url: str
-    """What a phone opens; holds the join token."""
-    presenter_url: str
-    """What the presenter opens on this machine; holds the presenter token."""
-    join_token: str
-    join_code: str
-    """What can be typed at ``urls`` instead of the token."""
-    presenter_token: str
-
-    @property
-    def origins(self) -> tuple[str, ...]:
-        """The origins of ``urls``."""
-        return tuple(address.rstrip("/") for address in self.urls)
 
 
 async def serve(
@@ -97,7 +72,7 @@ async def serve(
     Raises:
         AppLoadError: the app's files or the runtime are missing or not usable.
         StorageError: the data directory or the replica in it is not usable.
-        FtwebError: ``port_in_use`` or ``cannot_listen``.
+        FtwebError: ``port_in_use``, ``cannot_listen`` or ``bad_certificate``.
     """
     bundle = config.bundle or make_bundle(config.app_dir or Path())
     assets = Assets(runtime_dir=config.runtime_dir or find_runtime(), bundle=bundle)
@@ -108,7 +83,7 @@ async def serve(
         storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
         listener = stack.enter_context(listen(config.host, config.port))
         port: int = listener.getsockname()[1]
-        started = _started(config, port, home=_home(bundle))
+        started = describe(config, port, shown_addresses(config.host), home=_home(bundle))
         bridge = _Bridge(
             config=config,
             started=started,
@@ -135,12 +110,15 @@ class _Bridge:
     ) -> None:
         self._config = config
         self._started = started
+        self._home = _home(bundle)
         self._storage = storage
         registry = Registry(raise_client_capacity())
         self._hosts = AllowedHosts(
             port=started.port,
-            names=[host_name(config.name).rstrip("."), *_names(config.host), *config.names],
+            names=_names(config),
             fronted=config.fronted,
+            proxy=config.proxy,
+            secure=config.certificate is not None,
         )
         here = _relay_info(config, started, assets, bundle)
         verifier = Verifier(guid=config.guid, presenter_token=config.identity.presenter_token)
@@ -167,6 +145,7 @@ class _Bridge:
             registry=registry,
             storage=storage,
             group=self._group,
+            hosts=self._hosts,
         )
         self._web = Web(
             config=config,
@@ -190,16 +169,19 @@ class _Bridge:
         """Serve on a listening socket until told to stop."""
 
         async def follow_addresses() -> None:
-            async for addresses in address_changes(self._config.host):
-                self._move(addresses)
-                on_moved(self._started)
+            async for addresses in address_readings():
+                self._hosts.set_addresses(addresses)
+                if self._move(shown_addresses(config.host, addresses)):
+                    on_moved(self._started)
 
-        server = HttpServer(uvicorn_config(self._web.app))
+        config = self._config
+        tls = config.certificate.context if config.certificate else None
+        server = HttpServer(uvicorn_config(self._web.app, config.proxy), listener, tls)
         copier = Copier(self._storage, self._config)
-        with _stop_on_signals(stop), contextlib.closing(copier):
+        with _stop_on_signals(stop), _quiet_resets(), contextlib.closing(copier):
             async with asyncio.TaskGroup() as tasks:
                 replica = tasks.create_task(self._member.run(), name="replica")
-                http = tasks.create_task(server.serve(sockets=[listener]), name="http")
+                http = tasks.create_task(server.serve(sockets=[]), name="http")
                 web = tasks.create_task(self._web.run(), name="web")
                 moving = tasks.create_task(follow_addresses(), name="watch addresses")
                 links = tasks.create_task(self._group.run_links(), name="links")
@@ -224,17 +206,25 @@ class _Bridge:
                         connection.transport.abort()  # downloads that outlasted STOP_SECONDS
                     self._member.close()
 
-    def _move(self, addresses: tuple[str, ...]) -> None:
-        before = self._started
-        _, _, page = before.join_url.removeprefix("http://").partition("/")
-        self._started = dataclasses.replace(
-            before,
-            urls=tuple(url(address, before.port) for address in addresses),
-            join_url=url(addresses[0], before.port, f"/{page}"),
-        )
+    def _move(self, addresses: tuple[str, ...]) -> bool:
+        """Show these addresses from now on. False if nothing has changed."""
+        if is_loopback(addresses[0]):
+            return False  # with the Wi-Fi off nobody could be told, and usually the address returns
+        config, before = self._config, self._started
+        try:
+            started = describe(config, before.port, addresses, home=self._home)
+        except FtwebError:  # the certificate is for the former address, but plain HTTP works
+            config = dataclasses.replace(config, certificate=None)
+            started = describe(config, before.port, addresses, home=self._home)
+        if started == before:
+            return False
+        self._started = started
         _log.info("The addresses of this machine have changed: %s.", ", ".join(addresses))
         self._hosts.keep_former(before.origins)
-        self._member.relay.move(urls=self._started.origins, join_url=self._started.join_url)
+        if started.join_url != before.join_url:
+            self._hosts.reached = False
+        self._member.relay.move(urls=started.origins, join_url=started.join_url)
+        return True
 
     def _on_news(self, news: News) -> None:
         if News.HOST in news:
@@ -242,6 +232,17 @@ class _Bridge:
             self._group.hosting_changed(self._member.relay.hosting)
         if News.BRIDGES in news:
             self._group.links_changed()
+
+
+@contextlib.contextmanager
+def _quiet_resets() -> Iterator[None]:
+    loop = asyncio.get_running_loop()
+    before = loop.get_exception_handler()
+    loop.set_exception_handler(before or report_unless_reset)
+    try:
+        yield
+    finally:
+        loop.set_exception_handler(before)
 
 
 @contextlib.contextmanager
@@ -292,28 +293,8 @@ def _presenter_page(bundle: Bundle) -> str:
     return "/presenter.html" if "presenter.html" in bundle.pages else _home(bundle)
 
 
-def _started(config: BridgeConfig, port: int, *, home: str) -> Started:
-    identity = config.identity
-    addresses = shown_addresses(config.host)
-    everywhere = config.host in ("", "0.0.0.0", "::", "127.0.0.1", "localhost")
-    local = "localhost" if everywhere else config.host
-    join = f"join={identity.join_token}"
-    return Started(
-        name=config.name,
-        guid=config.guid,
-        port=port,
-        urls=tuple(url(address, port) for address in addresses),
-        local_url=url(local, port),
-        join_url=url(addresses[0], port, f"{home}#{join}"),
-        presenter_url=url(
-            local, port, f"/presenter.html#presenter={identity.presenter_token}&{join}"
-        ),
-        join_token=identity.join_token,
-        join_code=code_of(identity.join_token),
-        presenter_token=identity.presenter_token,
-    )
-
-
-def _names(host: str) -> list[str]:
-    """The listening address as an allowed Host, if it is a name."""
-    return [host] if host and not host[0].isdigit() and ":" not in host else []
+def _names(config: BridgeConfig) -> list[str]:
+    """The names by which it may be addressed, besides the machine's own."""
+    certified = config.certificate.names if config.certificate else ()
+    listening = [config.host] if config.host[:1].isalpha() and ":" not in config.host else []
+    return [host_name(config.name).rstrip("."), *listening, *certified, *config.names]

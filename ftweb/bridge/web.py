@@ -7,6 +7,7 @@ import asyncio
 from starlette.applications import Starlette
 from starlette.routing import Mount, Route, WebSocketRoute
 
+from ftweb.bridge.advice import Advice
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import AllowedHosts, App, Guard
 from ftweb.bridge.files.mirror import Mirror
@@ -61,6 +62,7 @@ class Web:
             routes=[
                 Route("/healthz", health.answer, methods=["GET"]),
                 *Metrics(member, registry, health).routes(assets),
+                Route("/ftweb/advice", Advice(config, hosts, relay).answer, methods=["GET"]),
                 Route("/ftweb/join", JoinCodes(config.identity).answer, methods=["POST"]),
                 WebSocketRoute("/ftweb/socket", self._sockets),
                 WebSocketRoute("/ftweb/socket/{attempt:int}", self._sockets),

@@ -133,9 +133,8 @@ async def get(
         http.client.HTTPException: the server does not speak HTTP.
     """
     parts = urlsplit(origin)
-    connection = http.client.HTTPConnection(
-        parts.hostname or "", parts.port, timeout=FILE_STALL_SECONDS
-    )
+    kind = http.client.HTTPSConnection if parts.scheme == "https" else http.client.HTTPConnection
+    connection = kind(parts.hostname or "", parts.port, timeout=FILE_STALL_SECONDS)
 
     def begin() -> http.client.HTTPResponse:
         connection.request("GET", path, headers=headers)

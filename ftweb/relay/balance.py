@@ -82,7 +82,7 @@ def movers(
     free = [
         connection
         for connection in registry
-        if not connection.local
+        if not (connection.local or connection.stays)
         and (connection.node is None or connection.node.node_id not in members)
         and not connection.wire.closing
     ]

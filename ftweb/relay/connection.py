@@ -106,6 +106,8 @@ class Connection:
     """The socket's remote address."""
     addresses: tuple[str, ...] = ()
     """The addresses at which other devices reach it, as far as this relay can tell."""
+    stays: bool = False
+    """It is never asked to move: it may be unable to reach another bridge."""
     rtt: float = 0.0
     node: LocalNode | None = None
     renewing: str = ""

@@ -23,7 +23,8 @@ def report(host: str | None, quorum: bool, failed: bool, storage_failed: bool) -
         member=SimpleNamespace(relay=relay, replica=replica),
         registry=Registry(),
         storage=SimpleNamespace(failed=storage_failed),
-        group=SimpleNamespace(report=dict),
+        group=SimpleNamespace(report=dict, local_name=None),
+        hosts=SimpleNamespace(reached=False),
     ).report()
 
 

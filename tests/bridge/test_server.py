@@ -18,7 +18,7 @@ import pytest
 
 from ftweb.bridge import BridgeConfig, browse, serve
 from ftweb.bridge.sockets import http_server
-from ftweb.bridge.sockets.http_server import listen
+from ftweb.bridge.sockets.listener import listen
 from ftweb.epochs import generation_of
 from ftweb.errors import AppLoadError, FtwebError, StorageError
 from ftweb.protocol import frames

@@ -114,6 +114,8 @@ class Bridge:
     @property
     def join_url(self) -> str:
         """The URL that a phone opens: the LAN address, with the token in the fragment."""
+        if {"--public-url", "--certfile"} & set(self.options):
+            return str(self.info["join_url"])
         home = "" if (self.app / "pages" / "index.html").is_file() else "ftweb/host"
         return f"http://{self.host.address}:{self.port}/{home}#join={self.info['join_token']}"
 

@@ -57,6 +57,7 @@ FLAGS = (
     "--password-store=basic",
     "--use-mock-keychain",
     "--mute-audio",
+    "--ignore-certificate-errors",  # the tests' proxies sign their own
     "--hide-scrollbars",
 )
 
@@ -67,7 +68,7 @@ times slower. For tests only: benchmarks use the browser's defaults."""
 
 EXPECTED_CONSOLE = (
     # The browser logs each connection that fails (no bridge) or that it cuts (frozen page).
-    re.compile(r"^WebSocket connection to 'ws://[^']*/ftweb/socket[^']*' failed"),
+    re.compile(r"^WebSocket connection to 'wss?://[^']*/ftweb/socket[^']*' failed"),
     # Likewise for fetches, but only those that fail because the network is down.
     re.compile(r"^Failed to load resource: net::ERR_(CONNECTION|INTERNET|ADDRESS|NETWORK|TIMED)"),
 )

@@ -19,7 +19,8 @@ from ftweb.cli import main
 class SocketsOfOneMachine(Sockets):
     def __init__(self, **arguments: Any) -> None:
         arguments["hosts"] = SimpleNamespace(
-            owns_ip=lambda ip: ipaddress.ip_address(ip).is_loopback
+            owns_ip=arguments["hosts"].owns_ip,
+            is_local=lambda scope: ipaddress.ip_address(scope["client"][0]).is_loopback,
         )
         super().__init__(**arguments)
 

@@ -29,7 +29,21 @@ def wanted() -> list[Requirement]:
     return [Requirement(text) for text in texts if not text.startswith("ftweb")]
 
 
-@pytest.mark.parametrize("requirement", wanted(), ids=str)
+INTEL_MAC = {"sys_platform": "darwin", "platform_machine": "x86_64"}
+LINUX = {"sys_platform": "linux"}
+
+
+def on(system: dict[str, str]) -> list[Requirement]:
+    return [one for one in wanted() if one.marker is None or one.marker.evaluate(system)]
+
+
+def test_an_intel_mac_gets_a_cryptography_that_has_a_wheel() -> None:
+    ranges = [one.specifier for one in on(INTEL_MAC) if one.name == "cryptography"]
+    assert all("48.0.0" in one for one in ranges)
+    assert not all("49.0.0" in one for one in ranges)
+
+
+@pytest.mark.parametrize("requirement", on(LINUX), ids=str)
 def test_constraints_fit_the_ranges(requirement: Requirement) -> None:
     assert pins("constraints.txt")[requirement.name.lower()] in requirement.specifier
 

@@ -21,8 +21,10 @@ from typing import Any, Literal
 
 from ftweb.app import Server
 from ftweb.bridge.base.bundle import Bundle
+from ftweb.bridge.base.certificate import Certificate
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
+from ftweb.bridge.base.proxy import Proxy
 from ftweb.errors import StorageError
 from ftweb.limits import STANDBYS
 from ftweb.protocol.frames import Helper
@@ -78,6 +80,10 @@ class BridgeConfig:
     """Host names by which it may be addressed, besides its own."""
     fronted: bool = False
     """A proxy on this machine may stand in front (:mod:`.security`)."""
+    proxy: Proxy | None = None
+    """A proxy or tunnel through which people reach it (:mod:`.proxy`)."""
+    certificate: Certificate | None = None
+    """With one, the port also speaks HTTPS."""
     on_quorum_loss: Literal["wait", "continue"] = "wait"
     """What to do when a majority of the voters is gone (:mod:`ftweb.rejoin.life`)."""
     ack: Literal["quorum", "leader"] = "quorum"

@@ -4,12 +4,14 @@
   interfaces, by ``localhost``, or by one of its ``.local`` names, with the port. Otherwise the
   answer is 421 (``bad_host``).
 - **Origin** (against cross-site WebSockets and posts): on WebSockets, and on every method except
-  GET and HEAD, an ``Origin`` must be ``http://`` and an allowed host. Browsers always send one
+  GET and HEAD, an ``Origin`` must be an allowed host. Browsers always send one
   there. Python clients send none, but still need the token. WebSockets and files also accept the
   origins of this server's other bridges, learned over proven links, since pages move here when
   their own bridge is gone. Otherwise the answer is 403 (``bad_origin``). Under ``ftweb dev``
   another server on this machine, such as Vite's, may stand in front. Then any port is allowed,
   but a page may only ask the very Host that it came from.
+- **A public URL** adds its host and origin. Its proxy may also name the bridge in ``Host``, or drop
+  the port. Proofs and apps then see the public host, as the browser did.
 - A pure ASGI middleware in front of everything checks both, using the parsed ``scope`` and never a
   URL rebuilt from it. It also limits the head of a request to HTTP_HEADER_BYTES, or answers 431
   (``head_too_large``), and takes only targets that begin with a slash, or answers 400
@@ -30,15 +32,16 @@ import hmac
 import ipaddress
 import secrets
 import socket
-import time
 from collections import deque
 from collections.abc import Awaitable, Callable, Iterable, MutableMapping
 from typing import Any
 
 from ftweb.bridge.base.config import Identity
+from ftweb.bridge.base.proxy import PROXIED, Proxy
 from ftweb.errors import FrameError
 from ftweb.limits import HTTP_HEADER_BYTES
-from ftweb.mdns.addresses import machine_addresses
+from ftweb.mdns.address_watch import address_readings
+from ftweb.mdns.addresses import Address, machine_addresses
 from ftweb.protocol import codec
 from ftweb.protocol.frames import Challenge, Source
 from ftweb.protocol.proof import Verifier
@@ -49,10 +52,6 @@ type Scope = MutableMapping[str, Any]
 type Receive = Callable[[], Awaitable[MutableMapping[str, Any]]]
 type Send = Callable[[MutableMapping[str, Any]], Awaitable[None]]
 type App = Callable[[Scope, Receive, Send], Awaitable[None]]
-
-REREAD_SECONDS = 1.0
-"""An unknown Host makes us read the interfaces again, in case the laptop has changed networks.
-Anyone can send one, so rereads are at least this far apart."""
 
 HOST_CHARS = 255
 """The longest DNS name."""
@@ -69,16 +68,41 @@ class AllowedHosts:
         port: the port it listens on.
         names: host names besides ``localhost`` and the machine's own ``.local`` name.
         fronted: another server on this machine may stand in front, so any port is allowed.
+        proxy: through which people may come too.
+        secure: the port also speaks HTTPS.
+
+    Attributes:
+        reached: a request has come from another machine.
     """
 
-    def __init__(self, *, port: int, names: Iterable[str] = (), fronted: bool = False) -> None:
-        self._port = port
+    def __init__(
+        self,
+        *,
+        port: int,
+        names: Iterable[str] = (),
+        fronted: bool = False,
+        proxy: Proxy | None = None,
+        secure: bool = False,
+    ) -> None:
+        self.port = port
         self.fronted = fronted
+        self.proxy = proxy
+        self._secure = secure
         self._names = {"localhost", _own_name(), *(name.lower() for name in names)}
-        self._ips = _machine_ips()
-        self._read_at = time.monotonic()
         self._linked: frozenset[bytes] = frozenset()
         self._former: deque[bytes] = deque(maxlen=FORMER_ORIGINS)
+        self.reached = False
+        self.set_addresses(machine_addresses())
+
+    def set_addresses(self, addresses: Iterable[Address]) -> None:
+        """Set this machine's addresses, which change with the network."""
+        found = (_ip(address.ip.partition("%")[0]) for address in addresses)
+        self._ips = frozenset(ip for ip in found if ip is not None)
+
+    async def follow_addresses(self) -> None:
+        """Keep the addresses up to date, until cancelled."""
+        async for addresses in address_readings():
+            self.set_addresses(addresses)
 
     def add_name(self, name: str) -> None:
         """Allow another host name: the one under which mDNS publishes this bridge."""
@@ -92,23 +116,29 @@ class AllowedHosts:
         """Keep allowing pages that were loaded before this machine's addresses changed."""
         self._former.extend(origin.encode("ascii", "replace") for origin in origins)
 
-    def allows_host(self, value: bytes | None) -> bool:
+    def allows_host(self, value: bytes | None, *, secure: bool = False) -> bool:
         """Whether the value of a Host header is one of ours. Never raises."""
         parsed = _split_host(value)
         if parsed is None:
             return False
         name, port = parsed
-        if not self.fronted and (80 if port is None else port) != self._port:
+        usual = 443 if secure else 80
+        if not self.fronted and (usual if port is None else port) != self.port:
             return False
-        if name in self._names:
-            return True
-        ip = _ip(name)
-        return ip is not None and self.owns_ip(ip)
+        return name in self._names or self.owns_ip(name)
+
+    def is_public_host(self, value: bytes) -> bool:
+        """Whether a Host header has the name in the public URL, with any port."""
+        given, public = _split_host(value), _split_host(self.proxy.host if self.proxy else None)
+        return given is not None and public is not None and given[0] == public[0]
 
     def allows_origin(self, value: bytes) -> bool:
         """Whether an Origin header names a page that this bridge served."""
-        scheme, found, rest = value.partition(b"://")
-        return bool(found) and scheme == b"http" and self.allows_host(rest)
+        if self.proxy is not None and value == self.proxy.origin.encode():
+            return True
+        scheme, _, rest = value.partition(b"://")
+        secure = self._secure and scheme == b"https"
+        return (secure or scheme == b"http") and self.allows_host(rest, secure=secure)
 
     def allows_page(self, value: bytes) -> bool:
         """Whether an Origin header names a page that this or a linked bridge served."""
@@ -117,18 +147,14 @@ class AllowedHosts:
     def owns_ip(self, ip: str) -> bool:
         """Whether an address is one of this machine's own, loopback included."""
         canonical = _ip(ip)
-        if canonical is None:
-            return False
-        if canonical in self._ips:
-            return True
-        if ipaddress.ip_address(canonical).is_loopback:
-            return True
-        now = time.monotonic()
-        if now - self._read_at < REREAD_SECONDS:
-            return False
-        self._read_at = now
-        self._ips = _machine_ips()
-        return canonical in self._ips
+        return canonical is not None and (
+            canonical in self._ips or ipaddress.ip_address(canonical).is_loopback
+        )
+
+    def is_local(self, scope: Scope) -> bool:
+        """Whether a request comes from this machine itself, and not through a proxy on it."""
+        client = scope.get("client")
+        return client is not None and PROXIED not in scope and self.owns_ip(client[0])
 
 
 class Guard:
@@ -142,10 +168,15 @@ class Guard:
         if scope["type"] not in ("http", "websocket"):
             await self._app(scope, receive, send)
             return
+        hosts = self._hosts
+        hosts.reached = hosts.reached or not hosts.is_local(scope)
         refusal = self._refusal(scope)
         if refusal is not None:
             await _refuse(scope, send, *refusal)
             return
+        if hosts.proxy is not None and PROXIED in scope:
+            others = (header for header in scope["headers"] if header[0] != b"host")
+            scope["headers"] = [(b"host", hosts.proxy.host), *others]
 
         async def send_with_headers(message: MutableMapping[str, Any]) -> None:
             if message["type"] == "http.response.start":
@@ -158,11 +189,12 @@ class Guard:
         if _head_bytes(scope) > HTTP_HEADER_BYTES:  # h11 limits only heads that arrive in parts
             return 431, "head_too_large", "The request line and headers are too long."
         hosts = [value for name, value in scope["headers"] if name == b"host"]
-        if len(hosts) != 1 or not self._hosts.allows_host(hosts[0]):
+        if len(hosts) != 1 or not self._knows(hosts[0], scope):
             return (
                 421,
                 "bad_host",
-                "This address is not one of this bridge's. Use an address that it printed.",
+                "This address is not one of this bridge's. Use an address that it printed. Behind a"
+                " proxy, start it with --public-url.",
             )
         if not scope["raw_path"].startswith(b"/"):
             return 400, "bad_target", "Ask for a path: this is a server, not a proxy."
@@ -175,6 +207,12 @@ class Guard:
             if len(origins) > 1 or not all(allows(origin) for origin in origins):
                 return 403, "bad_origin", "Pages of other origins may not connect."
         return None
+
+    def _knows(self, host: bytes, scope: Scope) -> bool:
+        secure = scope.get("scheme") in ("https", "wss")
+        if PROXIED in scope and self._hosts.is_public_host(host):
+            return True
+        return self._hosts.allows_host(host, secure=secure)
 
 
 _ALWAYS = (
@@ -299,11 +337,6 @@ def _ip(text: str) -> str | None:
         if address.scope_id is not None:
             return None
     return str(address)
-
-
-def _machine_ips() -> frozenset[str]:
-    found = (_ip(address.ip.partition("%")[0]) for address in machine_addresses())
-    return frozenset(ip for ip in found if ip is not None)
 
 
 def _own_name() -> str:

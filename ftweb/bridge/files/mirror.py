@@ -57,7 +57,8 @@ class Mirror:
             if time.monotonic() - swept >= SWEEP_SECONDS:
                 swept = time.monotonic()
                 self._files.sweep()
-            await self.round({url for bridge in relay.others() for url in bridge.urls})
+            urls = {url for bridge in relay.others() for url in bridge.urls}
+            await self.round({url for url in urls if url.startswith("http://")})
 
     async def round(self, origins: set[str]) -> None:
         """Look at each file of the state once. ``origins`` are those of the other bridges."""

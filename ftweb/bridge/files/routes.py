@@ -219,8 +219,7 @@ class Files:
             # Tabs are asked to fetch these, so only public files are included.
             self._named = {one.id: one for one in find_manifests(view.view(self.state))}
             self._named_at = now
-        client = request.scope.get("client")
-        local = client is not None and self._hosts.owns_ip(client[0])
+        local = self._hosts.is_local(request.scope)
         answer = self.keepers.record(report, self._named, now, local=local)
         counts = self.keepers.counts(self._named, now)
         await request.send_json(200, answer.to_dict() | {"browsers": counts})

@@ -36,7 +36,8 @@ from ftweb.bridge.group.links import Dialer, LinkEndpoint
 from ftweb.bridge.group.nats_links import NatsLinks
 from ftweb.bridge.group.tls import TlsContexts
 from ftweb.limits import LINKED_BRIDGES
-from ftweb.mdns.addresses import lan_addresses, url
+from ftweb.mdns.address_watch import mdns_addresses
+from ftweb.mdns.addresses import url
 from ftweb.mdns.browser import Found, browse
 from ftweb.mdns.publisher import Publisher, TxtRecord, host_name
 from ftweb.mdns.rivals import Rival, find_rivals, should_publish
@@ -86,6 +87,8 @@ class Group:
         self._dialer = Dialer(links=relay.links, contexts=contexts, hello=hello, own=here.urls)
         self._saved_origins: tuple[str, ...] = ()
         self._publisher: Publisher | None = None
+        self.local_name: str | None = None
+        """The host name that this bridge publishes."""
         self._rivals: tuple[Rival, ...] = ()
         """Bridges that publish this server and are not linked."""
         self._asked_from: list[str] = []
@@ -140,7 +143,7 @@ class Group:
         known = self._links.routes.ever
         self._note_subnet({rival.origin for rival in self._rivals})
         for state in self._nearby(known):
-            self._dialer.add(state.urls, bridge=state.bridge)
+            self._dialer.add(_direct(state.urls), bridge=state.bridge)
         origins = [origin for state in known for origin in state.urls]
         self._hosts.set_linked(self._pages(origins))
         self._has_seen_others = self._has_seen_others or bool(self._nearby(known))
@@ -168,7 +171,7 @@ class Group:
         for state in self._links.routes.bridges:
             if heard.intersection(state.urls):
                 self._same_subnet.add(state.bridge)
-                self._dialer.add(state.urls, bridge=state.bridge)
+                self._dialer.add(_direct(state.urls), bridge=state.bridge)
                 self._changed.set()
 
     def _pages(self, origins: list[str]) -> set[str]:
@@ -206,7 +209,7 @@ class Group:
                 async with asyncio.timeout(RECHECK_SECONDS if self._rivals else None):
                     await self._recheck_rivals.wait()
             self._recheck_rivals.clear()
-            addresses = self._config.mdns_interfaces or lan_addresses() or ("127.0.0.1",)
+            addresses = await mdns_addresses(self._config.mdns_interfaces)
             found = await find_rivals(
                 self._config.name, self._config.guid, port=self._port, interfaces=addresses
             )
@@ -241,14 +244,18 @@ class Group:
                 ),
                 interfaces=self._config.mdns_interfaces,
                 ours=self._has_seen_others,
-                on_host_name=self._hosts.add_name,
+                on_host_name=self._named,
             ) as self._publisher:
                 try:
                     while self._should_publish():
                         await self._changed.wait()
                         self._changed.clear()
                 finally:
-                    self._publisher = None
+                    self._publisher = self.local_name = None
+
+    def _named(self, name: str) -> None:
+        self._hosts.add_name(name)
+        self.local_name = name.rstrip(".")
 
     async def _browse(self) -> None:
         while True:
@@ -274,3 +281,8 @@ class Group:
             self._dial(sorted(origins))  # at once: whoever answers is dialled anyway
         if origins - own - linked:
             self._recheck_rivals.set()
+
+
+def _direct(origins: Iterable[str]) -> list[str]:
+    """Links have their own TLS, so they need neither a bridge's proxy nor its certificate."""
+    return [origin for origin in origins if origin.startswith("http://")]

@@ -42,6 +42,9 @@ SERVER_FILE: Final = "server.json"
 BRIDGES_FILE: Final = "bridges.json"
 NATS_FILE: Final = "nats-servers"
 
+QUOTES: Final = "'\"\u2018\u2019\u201c\u201d"
+"""Windows' cmd.exe passes single quotes on, and mail programs curl them."""
+
 FETCH_SECONDS: Final = 30.0
 """How long the bundle may take: 16 MiB over a bad Wi-Fi."""
 
@@ -83,13 +86,13 @@ def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
     Raises:
         ConnectError: ``connect_failed``: the address is invalid; ``bad_token``: there is no token.
     """
-    given = address.strip()
+    given = address.strip().strip(QUOTES)
     parts = urlsplit(given if "://" in given else f"http://{given}")
     try:
-        port = parts.port or 80
+        port = parts.port or {"http": 80, "https": 443}.get(parts.scheme)
     except ValueError:
         port = 0
-    if parts.scheme != "http" or not parts.hostname or not port:
+    if parts.scheme not in ("http", "https") or not parts.hostname or not port:
         raise ConnectError(
             f"{address!r} is not a bridge's address. Copy the command that the first laptop's"
             " `ftweb run` printed: ftweb bridge 'http://192.0.2.7:8765/#presenter=…'."
@@ -103,7 +106,7 @@ def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
             code="bad_token",
         )
     host = f"[{parts.hostname}]" if ":" in parts.hostname else parts.hostname
-    return Presenter(origin=f"http://{host}:{port}", token=found)
+    return Presenter(origin=f"{parts.scheme}://{host}:{port}", token=found)
 
 
 async def ask(presenter: Presenter) -> frames.LinkWelcome:
@@ -202,7 +205,7 @@ def known_bridges(data_dir: Path) -> tuple[str, ...]:
         return ()
     if not isinstance(found, list):
         return ()
-    origins = [each for each in found if isinstance(each, str) and each.startswith("http://")]
+    origins = [each for each in found if isinstance(each, str) and each.startswith("http")]
     return tuple(origins[: 4 * LINKED_BRIDGES])
 
 

@@ -41,7 +41,8 @@ from ftweb.bridge.base.security import AllowedHosts, App, Guard, Receive, Scope,
 from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channel, TabStream
-from ftweb.bridge.sockets.http_server import listen, serving
+from ftweb.bridge.sockets.http_server import serving
+from ftweb.bridge.sockets.listener import listen
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError, LimitError
 from ftweb.flyweb.wire import Headers
@@ -294,6 +295,7 @@ class PageServers:
             hosts = AllowedHosts(port=port, names=[host_name(wanted.name).rstrip(".")])
             app = Guard(_without_cookies(Forwarder(pages)), hosts)
             await stack.enter_async_context(serving(app, listener))
+            stack.callback(asyncio.create_task(hosts.follow_addresses()).cancel)
             if self._config.mdns:
                 await stack.enter_async_context(self._announced(wanted, port, hosts))
             pages.open(port)

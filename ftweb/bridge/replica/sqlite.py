@@ -138,6 +138,7 @@ class SqliteStorage(Durable):
             db.execute("PRAGMA locking_mode=EXCLUSIVE")
             db.execute("PRAGMA journal_mode=WAL")
             db.execute("PRAGMA synchronous=FULL")
+            db.execute("PRAGMA fullfsync=ON")  # on macOS a plain fsync stops at the drive's cache
             db.execute("PRAGMA cache_size=-256")  # KiB: the log is read only at the start
             db.execute(f"PRAGMA journal_size_limit={WAL_BYTES}")
             db.execute("BEGIN IMMEDIATE")  # takes the lock, which is then kept

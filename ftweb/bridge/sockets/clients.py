@@ -17,10 +17,12 @@ from __future__ import annotations
 
 import asyncio
 import logging
+from urllib.parse import urlsplit
 
 import msgspec
 
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.proxy import PROXIED
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
 from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
@@ -30,7 +32,6 @@ from ftweb.limits import (
     LATE_SECONDS,
     SILENCE_SECONDS,
 )
-from ftweb.mdns.addresses import shown_addresses
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.bridge_relay import BridgeRelay
@@ -125,7 +126,9 @@ class Sockets:
         except FrameError as error:
             fail(wire, error.code, error.message)
             return None
-        local = self._hosts.owns_ip(address)
+        # A tunnel that adds no header looks like this machine. Its visitors are no presenters.
+        local = self._hosts.is_local(scope) and (source.presenter or self._config.proxy is None)
+        own = dict.fromkeys(urlsplit(origin).hostname or "" for origin in self._relay.info.urls)
         connection = Connection(
             wire=BatchingWire(wire),
             client_id=source.client_id,
@@ -134,7 +137,8 @@ class Sockets:
             local=local,
             last_heard=_now(),
             address=address,
-            addresses=shown_addresses(self._config.host) if local else (address,),
+            addresses=tuple(filter(self._hosts.owns_ip, own)) if local else (address,),
+            stays=PROXIED in scope or scope["scheme"] == "wss",
         )
         return connection, hello
 

@@ -1,12 +1,12 @@
-"""The HTTP servers of a bridge: their listening socket, and the common settings of uvicorn."""
+"""The HTTP servers of a bridge: uvicorn, with our own limits, WebSockets and accepting."""
 
 from __future__ import annotations
 
 import asyncio
 import contextlib
-import errno
-import os
+import functools
 import socket
+import ssl
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, Final, override
 
@@ -15,17 +15,17 @@ import uvicorn
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
 from ftweb.alarm import Alarm
+from ftweb.bridge.base.proxy import Proxy, ProxyReader
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.base.slots import Slot, Slots
+from ftweb.bridge.sockets.listener import accepted, speaks_tls
 from ftweb.bridge.sockets.websocket import SocketWire, is_handshake
-from ftweb.errors import FtwebError
 from ftweb.limits import (
     HELLO_SECONDS,
     HTTP_CONCURRENCY,
     HTTP_HEADER_BYTES,
     HTTP_IDLE,
     HTTP_STALL_SECONDS,
-    UNSENT_BYTES,
 )
 
 ABORT: Final = "ftweb.abort"
@@ -57,10 +57,13 @@ class HttpConnection(H11Protocol):
         self._lost = asyncio.Event()
         self._socket: SocketWire | None = None
         self._slot: Slot | None = None
+        self._address = ""
+        """Of the last visitor: a proxy sends many over one connection."""
 
     async def answer(self, app: App, scope: Scope, receive: Receive, send: Send) -> None:
         """Run the app for a request whose head has arrived."""
         self._answering += 1
+        self._address = scope["client"][0] if scope["client"] else ""
         if is_handshake(scope):
             self._socket = SocketWire(self.transport, on_joined=self._release_slot)
         self._take_slot(ACTIVE)
@@ -93,7 +96,7 @@ class HttpConnection(H11Protocol):
     def _take_slot(self, slots: Slots) -> None:
         self._release_slot()
         if not self._lost.is_set():
-            self._slot = slots.take(self.client[0] if self.client else "", self.transport.abort)
+            self._slot = slots.take(self._address, self.transport.abort)
 
     def _release_slot(self) -> None:
         if self._slot is not None:
@@ -109,6 +112,9 @@ class HttpConnection(H11Protocol):
 
     def connection_made(self, transport: asyncio.Transport) -> None:  # type: ignore[override]
         super().connection_made(transport)
+        if self.client:  # a socket for both kinds of IP writes IPv4 addresses as IPv6
+            self._address = self.client[0].removeprefix("::ffff:")
+            self.client = (self._address, self.client[1])
         self._take_slot(IDLE)
         self._set_timer()
 
@@ -156,18 +162,78 @@ _HEAD_TOO_LARGE: Final = (
 
 
 class HttpServer(uvicorn.Server):
-    """Leaves signals to us: uvicorn would raise them again, and the exit status would be wrong."""
+    """Serves an application on a listening socket. Start it with ``serve(sockets=[])``.
+
+    Args:
+        tls: with it the same port also speaks HTTPS.
+    """
+
+    def __init__(
+        self, config: uvicorn.Config, listener: socket.socket, tls: ssl.SSLContext | None = None
+    ) -> None:
+        super().__init__(config)
+        self._listener = listener
+        self._tls = tls
+
+    @override
+    async def main_loop(self) -> None:
+        accepting = asyncio.create_task(self._accept(), name="accept")
+        try:
+            await super().main_loop()
+        finally:
+            accepting.cancel()
+            await asyncio.wait([accepting])
+            self._listener.close()
+
+    async def _accept(self) -> None:
+        async with asyncio.TaskGroup() as tasks:
+            async for connection in accepted(self._listener):
+                opening = tasks.create_task(self._open(connection))
+                opening.add_done_callback(functools.partial(_close_unless_open, connection))
+
+    async def _open(self, connection: socket.socket) -> bool:
+        loop, task, slot = asyncio.get_running_loop(), asyncio.current_task(), None
+        assert task is not None
+        try:
+            tls = None
+            if self._tls is not None:
+                slot = IDLE.take(connection.getpeername()[0], task.cancel)
+                tls = self._tls if await speaks_tls(connection) else None
+            await loop.connect_accepted_socket(
+                self._protocol,
+                connection,
+                ssl=tls,
+                ssl_handshake_timeout=HELLO_SECONDS if tls else None,
+            )
+        except OSError:  # also a failed handshake, and a timeout
+            return False
+        finally:
+            if slot is not None:
+                slot.release()
+        return True
+
+    def _protocol(self) -> HttpConnection:
+        return HttpConnection(config=self.config, server_state=self.server_state, app_state={})
 
     @contextlib.contextmanager
     def capture_signals(self) -> Iterator[None]:
+        """Leave signals to us: uvicorn would raise them again, with a wrong exit status."""
         yield
 
 
-def uvicorn_config(app: App) -> uvicorn.Config:
+def _close_unless_open(connection: socket.socket, opening: asyncio.Task[bool]) -> None:
+    if opening.cancelled() or not opening.result():
+        connection.close()
+
+
+def uvicorn_config(app: App, proxy: Proxy | None = None) -> uvicorn.Config:
     """The settings shared by all HTTP servers of a bridge."""
+    reader = None if proxy is None else ProxyReader(proxy)
 
     async def answer(scope: Scope, receive: Receive, send: Send) -> None:
         connection: HttpConnection = scope["state"].pop(_CONNECTION)
+        if reader is not None:
+            reader.mark(scope)
         await connection.answer(app, scope, receive, send)
 
     return uvicorn.Config(
@@ -178,52 +244,18 @@ def uvicorn_config(app: App) -> uvicorn.Config:
         log_config=None,
         log_level="error",  # it warns of every malformed request, and anybody may send those
         access_log=False,
-        proxy_headers=False,  # clients could forge their address
+        proxy_headers=False,  # ftweb.bridge.base.proxy reads them
         server_header=False,
         h11_max_incomplete_event_size=HTTP_HEADER_BYTES,
         timeout_graceful_shutdown=STOP_SECONDS,
     )
 
 
-@contextlib.contextmanager
-def listen(host: str, port: int) -> Iterator[socket.socket]:
-    """Bind the port early, so that a conflict is reported before anything starts."""
-    family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    # asyncio disables Nagle's algorithm only if the socket names IPPROTO_TCP, and accepted sockets
-    # inherit that from the listener. With Nagle on, small frames wait 40 ms a hop for a delayed
-    # acknowledgement.
-    listener = socket.socket(family, socket.SOCK_STREAM, socket.IPPROTO_TCP)
-    try:
-        if os.name != "nt":  # there it would let us take a port in use
-            listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        if hasattr(socket, "TCP_NOTSENT_LOWAT"):  # accepted sockets inherit it
-            listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT, UNSENT_BYTES)
-        try:
-            listener.bind((host, port))
-            listener.listen(2048)
-        except OSError as error:
-            if error.errno == errno.EADDRINUSE:
-                raise FtwebError(
-                    f"Another program listens on port {port}. Stop it, or choose another port"
-                    " (--port).",
-                    code="port_in_use",
-                ) from error
-            raise FtwebError(
-                f"Cannot listen on {host} port {port}: {error.strerror or error}. Choose another"
-                " address or port (--host, --port).",
-                code="cannot_listen",
-            ) from error
-        listener.setblocking(False)
-        yield listener
-    finally:
-        listener.close()
-
-
 @contextlib.asynccontextmanager
 async def serving(app: Any, listener: socket.socket) -> AsyncIterator[None]:
     """Serve an application on a listening socket while the context lasts; then cut it off."""
-    server = HttpServer(uvicorn_config(app))
-    task = asyncio.get_running_loop().create_task(server.serve(sockets=[listener]))
+    server = HttpServer(uvicorn_config(app), listener)
+    task = asyncio.get_running_loop().create_task(server.serve(sockets=[]))
     try:
         yield
     finally:

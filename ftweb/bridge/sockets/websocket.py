@@ -197,7 +197,8 @@ class SocketWire(asyncio.Protocol):
             )
             self.write(Prepared(codec.encode(error)))
         self._end(close.code, close.reason)
-        self._transport.write_eof()  # we no longer wait for its close frame
+        if self._transport.can_write_eof():  # TLS cannot
+            self._transport.write_eof()  # we no longer wait for its close frame
 
     def pause_writing(self) -> None:
         self._writable.clear()
@@ -230,7 +231,7 @@ class SocketWire(asyncio.Protocol):
         websocket = {
             **scope,
             "type": "websocket",
-            "scheme": "ws",
+            "scheme": scope["scheme"].replace("http", "ws"),
             "subprotocols": [name.strip() for each in offered for name in each.split(",")],
             "extensions": {"websocket.http.response": {}, EXTENSION: self},
         }

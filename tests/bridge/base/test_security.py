@@ -12,7 +12,6 @@ from starlette.responses import PlainTextResponse
 from ftweb.bridge.base import security
 from ftweb.bridge.base.config import Identity
 from ftweb.bridge.base.security import (
-    REREAD_SECONDS,
     AllowedHosts,
     Guard,
     who_joins,
@@ -28,12 +27,11 @@ KEY = "5" * 32
 
 
 class Machine:
-    """A machine whose addresses and clock the test sets."""
+    """A machine whose addresses the test sets."""
 
     def __init__(self) -> None:
         self.ips: list[str] = []
         self.reads = 0
-        self.now = 0.0
 
     def read(self) -> list[SimpleNamespace]:
         self.reads += 1
@@ -48,7 +46,6 @@ class Machine:
 def machine(monkeypatch: pytest.MonkeyPatch) -> Machine:
     made = Machine()
     monkeypatch.setattr(security, "machine_addresses", made.read)
-    monkeypatch.setattr(security, "time", SimpleNamespace(monotonic=lambda: made.now))
     return made
 
 
@@ -173,21 +170,19 @@ def test_port_80_may_be_left_out(machine: Machine) -> None:
     assert not hosts.allows_host(b"192.0.2.7:8765")
 
 
-def test_an_address_that_the_machine_got_later_is_found(machine: Machine) -> None:
+def test_an_address_that_the_machine_got_later_is_allowed(machine: Machine) -> None:
     hosts = machine.hosts("127.0.0.1")
-    machine.now += REREAD_SECONDS
     assert not hosts.allows_host(b"192.0.2.50:8765")
     machine.ips.append("192.0.2.50")
-    machine.now += REREAD_SECONDS
+    hosts.set_addresses(machine.read())
     assert hosts.allows_host(b"192.0.2.50:8765")
 
 
-def test_unknown_hosts_do_not_make_it_read_the_interfaces_again_and_again(machine: Machine) -> None:
+def test_unknown_hosts_do_not_make_it_read_the_interfaces(machine: Machine) -> None:
     hosts = machine.hosts("127.0.0.1")
-    machine.now += REREAD_SECONDS
     for last in range(250):
         hosts.allows_host(f"198.51.100.{last}:8765".encode())
-    assert machine.reads == 2
+    assert machine.reads == 1
 
 
 def test_a_name_published_over_mdns_becomes_allowed(machine: Machine) -> None:

@@ -316,3 +316,8 @@ def test_a_failure_to_open_says_why(tmp_path: Path) -> None:
     full = sqlite3.OperationalError("database or disk is full")
     full.sqlite_errorcode = sqlite3.SQLITE_FULL
     assert "the disk is full. Free some space" in unusable(tmp_path, full).message
+
+
+def test_a_mac_is_asked_to_flush_its_drive(tmp_path: Path) -> None:
+    with SqliteStorage(tmp_path / "replica.sqlite") as storage:
+        assert storage._db.execute("PRAGMA fullfsync").fetchone() == (1,)

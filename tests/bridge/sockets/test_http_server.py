@@ -12,7 +12,8 @@ import uvicorn
 from websockets.asyncio.client import connect
 
 from ftweb.bridge.sockets import http_server
-from ftweb.bridge.sockets.http_server import ABORT, listen, serving
+from ftweb.bridge.sockets.http_server import ABORT, serving
+from ftweb.bridge.sockets.listener import listen
 from ftweb.bridge.sockets.websocket import EXTENSION
 from ftweb.limits import CLOSE_SECONDS
 
@@ -116,7 +117,7 @@ async def test_the_rest_of_a_response_that_nobody_reads_is_dropped(
 
     with listen("127.0.0.1", 0) as listener, socket.socket() as client:
         async with asyncio.timeout(10), serving(broken_off, listener):
-            before = len(asyncio.all_tasks())
+            before = count_tasks()
             client.connect(listener.getsockname())
             client.sendall(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
             await tasks_come(before)
@@ -131,7 +132,7 @@ async def test_an_abandoned_handshake_leaves_no_task_behind() -> None:
     )
     with listen("127.0.0.1", 0) as listener:
         async with asyncio.timeout(10), serving(app, listener):
-            before = len(asyncio.all_tasks())
+            before = count_tasks()
             with socket.create_connection(listener.getsockname()) as client:
                 client.sendall(handshake + b"Content-Length: 1\r\n\r\n")
                 await tasks_come(before)
@@ -139,12 +140,17 @@ async def test_an_abandoned_handshake_leaves_no_task_behind() -> None:
 
 
 async def tasks_come(before: int) -> None:
-    while len(asyncio.all_tasks()) <= before:  # noqa: ASYNC110 - no event to wait for
+    while count_tasks() <= before:  # noqa: ASYNC110 - no event to wait for
         await asyncio.sleep(0.005)
 
 
+def count_tasks() -> int:
+    """Without the one that accepts, which starts a moment after the server."""
+    return sum(task.get_name() != "accept" for task in asyncio.all_tasks())
+
+
 async def tasks_go(before: int) -> None:
-    while len(asyncio.all_tasks()) > before:  # noqa: ASYNC110 - no event to wait for
+    while count_tasks() > before:  # noqa: ASYNC110 - no event to wait for
         await asyncio.sleep(0.005)
 
 
