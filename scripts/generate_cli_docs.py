@@ -2,15 +2,19 @@
 
 from __future__ import annotations
 
+import copy
+import dataclasses
 import sys
 from pathlib import Path
 
 import click
 
 from ftweb.cli.commands import cli
+from ftweb.cli.network import NetworkOptions
 
 PAGE = Path(__file__).parent.parent / "docs" / "cli.md"
 WIDTH = 80
+SHARED = {field.name for field in dataclasses.fields(NetworkOptions)}
 
 HEAD = """# Command line
 
@@ -33,18 +37,25 @@ object on its first line, once it can be reached; `ftweb browse` one object per 
 
 
 def help_of(command: click.Command, name: str) -> str:
-    """What a command's ``--help`` prints on a terminal 80 columns wide."""
+    """What a command's ``--help`` prints on a terminal 80 columns wide, without that option."""
     context = click.Context(command, info_name=name, terminal_width=WIDTH, max_content_width=WIDTH)
-    context.help_option_names = ["-h", "--help"]
+    context.help_option_names = []
     return command.get_help(context).rstrip()
 
 
 def render() -> str:
     """The whole page."""
-    parts = [HEAD, f"## ftweb\n\n```text\n{help_of(cli, 'ftweb')}\n```\n"]
+    overview = help_of(cli, "ftweb").partition("\n\nCommands:")[0]  # each has its section
+    parts = [HEAD, f"## ftweb\n\n```text\n{overview}\n```\n"]
     for name in sorted(cli.commands):
-        shown = help_of(cli.commands[name], f"ftweb {name}")
-        parts.append(f"## ftweb {name}\n\n```text\n{shown}\n```\n")
+        command, more = copy.copy(cli.commands[name]), ""
+        if name == "bridge":
+            shared = [one for one in command.params if one.name in SHARED]
+            command.params = [one for one in command.params if one not in shared]
+            listed = ", ".join(f"`{one.opts[0]}`" for one in shared)
+            more = f"\nIt also takes {listed}, as [`run`](#ftweb-run) does.\n"
+        shown = help_of(command, f"ftweb {name}")
+        parts.append(f"## ftweb {name}\n\n```text\n{shown}\n```\n{more}")
     return "\n".join(parts)
 
 

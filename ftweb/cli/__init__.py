@@ -16,6 +16,8 @@ module                   concept
 :mod:`.new`              ``ftweb new``
 :mod:`.dev`              ``ftweb dev``
 :mod:`.bridge`           ``ftweb bridge``
+:mod:`.network`          the options that ``run`` and ``bridge`` share
+:mod:`.doctor`           ``ftweb doctor``
 :mod:`.audit`            ``ftweb audit``
 :mod:`.browse`           ``ftweb browse``
 :mod:`.simulate`         ``ftweb simulate``
@@ -27,6 +29,8 @@ module                   concept
 :mod:`.banner`           the first output of ``run``
 :mod:`.qr`               QR codes in a terminal
 :mod:`.narrator`         status messages in the terminal
+:mod:`.watcher`          watches a running bridge, and keeps the laptop awake
+:mod:`.terminal`         logs, colours and quoting in any terminal
 :mod:`.errors`           errors as one line and an exit status
 =======================  ==============================================================
 """

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import json
-import os
 import shlex
 import shutil
 import sys
@@ -17,6 +16,8 @@ from ftweb.bridge import Started
 from ftweb.bridge.nats.address import parse
 from ftweb.bridge.pages import host_page
 from ftweb.cli.qr import qr_lines
+from ftweb.cli.terminal import has_colours
+from ftweb.mdns.addresses import is_loopback, is_public, url
 
 
 def as_json(started: Started, *, data_dir: str, nats: str = "") -> str:
@@ -27,8 +28,7 @@ def as_json(started: Started, *, data_dir: str, nats: str = "") -> str:
 
 def bridge_command(started: Started, nats: str = "") -> str:
     """The command that adds another laptop as a bridge."""
-    origin = started.join_url.partition("#")[0].rstrip("/")
-    parts = urlsplit(origin)
+    parts = urlsplit(_direct(started))
     servers = ",".join(server.url(parts.hostname or "") for server in parse(nats))
     command = f"ftweb bridge --nats {shlex.quote(servers)}" if servers else "ftweb bridge"
     return f"{command} '{parts.scheme}://{parts.netloc}/#presenter={started.presenter_token}'"
@@ -54,8 +54,7 @@ def for_people(
         out: where it will be printed.
     """
     out = out or sys.stdout
-    terminal = out.isatty()
-    colour = terminal and not os.environ.get("NO_COLOR") and os.environ.get("TERM") != "dumb"
+    terminal, colour = out.isatty(), has_colours(out)
 
     def bold(text: str) -> str:
         return click.style(text, bold=True) if colour else text
@@ -77,15 +76,17 @@ def for_people(
         f"               or {typed} with the join code {bold(started.join_code)}",
         f"  Presenter    {started.presenter_url}",
     ]
-    if others:
+    if others := [other for other in others if not _only_here(other)]:
         page = shown.removeprefix(best)
         lines += [
             "",
-            "This laptop is on several networks. If phones cannot open that address, try",
-            *(f"  {url}{page}" for url in others),
+            "On this laptop's own network phones can also open"
+            if _is_fronted(started)
+            else "This laptop is on several networks. If phones cannot open that address, try",
+            *(f"  {other}{page}" for other in others),
             'For its QR code press "Try another address" on the presenter\'s page.',
         ]
-    if not (alone or _only_here(started)):
+    if not (alone or _only_here(_direct(started))):
         lines += [
             "",
             "On another laptop, so that nobody depends on this one:"
@@ -99,21 +100,31 @@ def for_people(
     return "\n".join(lines)
 
 
-def _only_here(started: Started) -> bool:
-    host = urlsplit(started.join_url).hostname or ""
-    return host == "localhost" or host == "::1" or host.startswith("127.")
+def _direct(started: Started) -> str:
+    """The best address that leads to the bridge without a proxy or a certificate."""
+    plain = (one for one in started.urls if one == url(urlsplit(one).hostname or "", started.port))
+    return next(plain, started.urls[0])
+
+
+def _is_fronted(started: Started) -> bool:
+    return _direct(started) != started.urls[0]
+
+
+def _only_here(address: str) -> bool:
+    return is_loopback(urlsplit(address).hostname or "")
 
 
 def _reach(started: Started) -> str:
-    if _only_here(started):
+    if _only_here(started.join_url):
         return (
             "Only this machine can open these: it is on no network, or --host keeps others out.\n"
             "Join the phones' network (it needs no internet); the new address will appear here."
         )
-    return (
-        "Phones have to be on the same network. A guest network may keep them apart: then use a "
-        "hotspot."
-    )
+    if _is_fronted(started):
+        return f"Anybody who can open {started.urls[0]} and has the code can join."
+    if is_public(urlsplit(started.join_url).hostname or ""):
+        return "This address is public: anybody who has the code may be able to join from anywhere."
+    return "Phones have to be on the same network. If none gets through: ftweb doctor"
 
 
 def _can_print(out: TextIO, text: str) -> bool:

@@ -30,7 +30,9 @@ from ftweb.bridge.group.join import (
 )
 from ftweb.cli.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
-from ftweb.cli.run import check_nats, check_port, serve_and_print, set_up_logs
+from ftweb.cli.network import NetworkOptions, check_nats
+from ftweb.cli.run import serve_and_print
+from ftweb.cli.terminal import logs_in_background
 from ftweb.errors import ConnectError
 from ftweb.mdns.browser import Found, browse
 
@@ -42,11 +44,8 @@ LOOK_SECONDS = 3.0
 class BridgeOptions:
     address: str | None
     token: str | None = dataclasses.field(repr=False)
-    host: str
-    port: int
+    network: NetworkOptions
     data: Path | None
-    mdns: bool
-    nats: str = dataclasses.field(repr=False)
     as_json: bool
 
 
@@ -56,23 +55,21 @@ def run_bridge(options: BridgeOptions) -> None:
     Raises:
         FtwebError: the server cannot be joined, or the port or the data directory cannot be used.
     """
-    set_up_logs()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    with contextlib.suppress(KeyboardInterrupt):
+    with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         offering_copy(lambda: asyncio.run(_run(options)))
 
 
 async def _run(options: BridgeOptions) -> None:
-    check_nats(options.nats)
-    check_port(options.host, options.port)
+    network = options.network.checked()
     data_dir, presenter = await _choose_server(options)
     if presenter is not None:
-        data_dir = await _join(dataclasses.replace(presenter, nats=options.nats), data_dir)
+        data_dir = await _join(dataclasses.replace(presenter, nats=options.network.nats), data_dir)
     assert data_dir is not None, "either is known"
     kept = load_joined(data_dir)
     assert kept is not None
     joined, bundle = kept
-    nats = remember_nats(data_dir, options.nats)
+    nats = remember_nats(data_dir, options.network.nats)
     check_nats(nats)
     load_keys(data_dir)
     config = BridgeConfig.create(
@@ -87,10 +84,7 @@ async def _run(options: BridgeOptions) -> None:
         standbys=joined.standbys,
         ack=joined.ack,
         helpers=joined.helpers,
-        host=options.host,
-        port=options.port,
-        mdns=options.mdns,
-        nats=nats,
+        **network | {"nats": nats},
     )
     await serve_and_print(
         config, presenter_page=joined.presenter_page, as_json=options.as_json, open_browser=False
@@ -104,7 +98,7 @@ async def _choose_server(options: BridgeOptions) -> tuple[Path | None, Presenter
         return data_dir, parse_presenter(options.address, token=options.token)
     if data_dir is not None and load_joined(data_dir) is not None:
         return data_dir, None
-    found = await _find() if options.mdns else []
+    found = [] if options.network.no_mdns else await _find()
     if not found:
         kept = _kept_by_default() if data_dir is None else []
         if len(kept) == 1:

@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-import shlex
 import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
+from typing import Any
 
 import click
 
 import ftweb
 from ftweb.cli import errors
 from ftweb.cli.errors import debugging
+from ftweb.cli.terminal import quoted
 from ftweb.limits import GROUP_BRIDGES, SESSIONS
 
 PORT = 8765
@@ -48,14 +49,49 @@ _port = click.option(
     show_default=True,
     help="Port to listen on; 0 lets the system choose.",
 )
-_nats = click.option(
-    "--nats",
-    metavar="URL[,URL]",
-    envvar="FTWEB_NATS",
-    default="",
-    help="Link with bridges in other subnets over these NATS servers: nats://HOST[:PORT], "
-    "tls://HOST[:PORT], or embedded[:PORT] to run one here; default: $FTWEB_NATS.",
+_FILE = click.Path(path_type=Path)
+_NETWORK = (
+    _host,
+    _port,
+    click.option("--no-mdns", is_flag=True, help="Do not publish or look for the server by name."),
+    click.option(
+        "--nats",
+        metavar="URL[,URL]",
+        envvar="FTWEB_NATS",
+        default="",
+        help="Link with bridges in other subnets over these NATS servers: nats://HOST[:PORT], "
+        "tls://HOST[:PORT], or embedded[:PORT] to run one here; default: $FTWEB_NATS.",
+    ),
+    click.option(
+        "--public-url",
+        metavar="URL",
+        help="Where people reach this bridge through a proxy or tunnel, such as "
+        "https://vote.example.org. The QR code shows it, and the LAN address works beside it.",
+    ),
+    click.option(
+        "--trusted-proxy",
+        metavar="A[,A]",
+        multiple=True,
+        help="Addresses or networks of that proxy, whose X-Forwarded-For counts; default: "
+        "loopback.",
+    ),
+    click.option(
+        "--certfile",
+        metavar="FILE",
+        type=_FILE,
+        help="Serve HTTPS with this PEM certificate, on the same port as HTTP.",
+    ),
+    click.option(
+        "--keyfile", metavar="FILE", type=_FILE, help="Its key, if that is a separate file."
+    ),
 )
+
+
+def _network[F: Callable[..., None]](command: F) -> F:
+    """Add the options of :class:`ftweb.cli.network.NetworkOptions`."""
+    for option in reversed(_NETWORK):
+        command = option(command)
+    return command
 
 
 @click.group(invoke_without_command=True, context_settings=_SETTINGS)
@@ -71,6 +107,7 @@ def cli(context: click.Context) -> None:
       ftweb dev my_app              develop it, with a reload on every save
       ftweb bridge ADDRESS          add this laptop to a running server
       ftweb browse                  list the servers on this network
+      ftweb doctor                  see why phones do not get through
       ftweb backup term.zip         save state, keys and shared files in one file
       ftweb check my_app            see whether tabs can run it
       ftweb audit ./saved           see whether a host has lied
@@ -85,8 +122,6 @@ def cli(context: click.Context) -> None:
 @cli.command()
 @click.argument("app_dir", metavar="APP_DIR", type=click.Path(path_type=Path))
 @click.option("--name", metavar="NAME", help="Name of this server; default: the app's own.")
-@_host
-@_port
 @click.option(
     "--data",
     metavar="DIR",
@@ -95,8 +130,7 @@ def cli(context: click.Context) -> None:
     "among the user's data.",
 )
 @click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
-@click.option("--no-mdns", is_flag=True, help="Do not publish the server by name.")
-@_nats
+@_network
 @click.option(
     "--audit",
     is_flag=True,
@@ -116,15 +150,12 @@ def cli(context: click.Context) -> None:
 def run(
     app_dir: Path,
     name: str | None,
-    host: str,
-    port: int,
     data: Path | None,
     no_browser: bool,
-    no_mdns: bool,
-    nats: str,
     audit: bool,
     new_join_code: bool,
     as_json: bool,
+    **network: Any,
 ) -> None:
     """Serve the app in APP_DIR on this network until Ctrl-C.
 
@@ -141,6 +172,7 @@ def run(
       ftweb run voting --name "Physics 101" --port 8000
       ftweb run my_app --data ./saved        keep tokens and state in ./saved
       ftweb run voting --nats embedded       for rooms in several subnets
+      ftweb run voting --public-url https://vote.example.org
       BROWSER=none ftweb run my_app          like --no-browser
       ftweb run my_app --json                for scripts: name, guid, port, urls,
                                              join_url, presenter_url, join_token,
@@ -148,18 +180,16 @@ def run(
                                              bridge_command
     """
     from ftweb.cli.builtin import find_app
+    from ftweb.cli.network import NetworkOptions
     from ftweb.cli.run import RunOptions, run_app
 
     run_app(
         RunOptions(
             app_dir=find_app(app_dir),
             name=name,
-            host=host,
-            port=port,
+            network=NetworkOptions(**network),
             data=data,
             open_browser=not no_browser,
-            mdns=not no_mdns,
-            nats=nats,
             audit=audit,
             new_join_code=new_join_code,
             as_json=as_json,
@@ -193,7 +223,7 @@ def new(directory: Path, template: str) -> None:
 
     create_app(directory, template)
     steps = _NEXT_STEPS + (_BUILD_FIRST if template == "typescript" else "")
-    click.echo(steps.format(app=shlex.quote(str(directory))))
+    click.echo(steps.format(app=quoted(directory)))
 
 
 @cli.command()
@@ -260,8 +290,6 @@ def check(app_dir: Path, as_json: bool) -> None:
 @click.option(
     "--token", metavar="T", help="The presenter token, unless ADDRESS has it after #presenter=."
 )
-@_host
-@_port
 @click.option(
     "--data",
     metavar="DIR",
@@ -269,8 +297,7 @@ def check(app_dir: Path, as_json: bool) -> None:
     help="Where the app, tokens and saved votes are kept; default: a directory of this server "
     "among the user's data.",
 )
-@click.option("--no-mdns", is_flag=True, help="Do not look for or publish the server by name.")
-@_nats
+@_network
 @click.option(
     "--json",
     "as_json",
@@ -280,12 +307,9 @@ def check(app_dir: Path, as_json: bool) -> None:
 def bridge(
     address: str | None,
     token: str | None,
-    host: str,
-    port: int,
     data: Path | None,
-    no_mdns: bool,
-    nats: str,
     as_json: bool,
+    **network: Any,
 ) -> None:
     """Join a running server with this laptop, so that the first one may leave.
 
@@ -308,19 +332,45 @@ def bridge(
       ftweb bridge ADDRESS --json           for scripts: as ftweb run
     """
     from ftweb.cli.bridge import BridgeOptions, run_bridge
+    from ftweb.cli.network import NetworkOptions
 
     run_bridge(
         BridgeOptions(
             address=address,
             token=token,
-            host=host,
-            port=port,
+            network=NetworkOptions(**network),
             data=data,
-            mdns=not no_mdns,
-            nats=nats,
             as_json=as_json,
         )
     )
+
+
+@cli.command()
+@_host
+@_port
+@click.option(
+    "--data",
+    metavar="DIR",
+    type=_FILE,
+    help="The data directory to check; default: ftweb's among the user's data.",
+)
+@click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
+def doctor(host: str, port: int, data: Path | None, as_json: bool) -> None:
+    """Check this laptop's addresses, port, firewall, mDNS, data directory and clock.
+
+    Each gets one line, with a remedy where there is one. It changes nothing and contacts no other
+    machine, and may run beside a class. The exit status is 1 if it finds a problem.
+
+    \b
+    Examples:
+      ftweb doctor
+      ftweb doctor --port 8000
+      ftweb doctor --json           ok, and for addresses, port, firewall, mdns, data
+                                    and clock: status, text, command
+    """
+    from ftweb.cli.doctor import examine
+
+    click.get_current_context().exit(examine(host=host, port=port, data=data, as_json=as_json))
 
 
 @cli.command()

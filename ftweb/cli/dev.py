@@ -28,8 +28,10 @@ from ftweb.bridge.base.private import OURS
 from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import data_dir_by_path
+from ftweb.cli.network import check_port
 from ftweb.cli.packages import WANTED
-from ftweb.cli.run import app_to_check, check_port, open_page, presenter_page, set_up_logs
+from ftweb.cli.run import app_to_check, open_page, presenter_page
+from ftweb.cli.terminal import logs_in_background
 from ftweb.errors import AppLoadError
 
 HOST = "127.0.0.1"
@@ -65,14 +67,13 @@ def develop(options: DevOptions) -> None:
         FtwebError: the port or the data directory cannot be used.
         AppLoadError: there is no app.
     """
-    set_up_logs()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     if options.port == 0:
         with socket.create_server((HOST, 0)) as free:
             options = replace(options, port=free.getsockname()[1])
     check_port(HOST, options.port)
     start: StartMode | None = StartMode(first=True)
-    with contextlib.suppress(KeyboardInterrupt):
+    with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         while start is not None:
             start = asyncio.run(_Run(options).serve(start))
     if not options.as_json:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import io
 import json
 import re
-import shlex
 import zipfile
 from pathlib import Path
 from typing import Any, Final
@@ -14,6 +13,7 @@ import click
 
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.cli.check import AppFacts, check_app
+from ftweb.cli.terminal import quoted
 
 
 def report_app(app_dir: Path, *, as_json: bool) -> None:
@@ -69,7 +69,7 @@ _HOSTS: Final = {
 def _for_people(found: dict[str, Any], app_dir: Path) -> str:
     pages = [name for name in found["pages"] if name.endswith(".html")]
     own = "" if found["presenter_page"] or not pages else " (the presenter opens it, too)"
-    typed = shlex.quote(str(app_dir))
+    typed = quoted(app_dir)
     lines = {
         "messages": found["messages"] or "none",
         "HTTP": "an ASGI application" if found["http"] else "none",

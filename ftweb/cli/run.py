@@ -9,22 +9,14 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
-import errno
-import http.client
-import importlib.util
-import json
 import logging
 import os
-import shlex
 import signal
-import socket
 import sys
 import threading
 import webbrowser
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
-from urllib.parse import urlsplit
 
 import click
 
@@ -34,7 +26,6 @@ from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.label import keep_label
-from ftweb.bridge.nats import address, embedded
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import in_use
 from ftweb.cli import banner
@@ -43,30 +34,22 @@ from ftweb.cli.audit import note_app
 from ftweb.cli.backup import offering_copy
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import label_of
-from ftweb.cli.errors import debugging
-from ftweb.cli.narrator import Narrator
+from ftweb.cli.network import NetworkOptions
 from ftweb.cli.report import notes
+from ftweb.cli.terminal import logs_in_background, quoted
+from ftweb.cli.watcher import Watcher
 from ftweb.errors import FtwebError
 
 _LOG = logging.getLogger("ftweb.cli")
-
-POLL_SECONDS = 1.0
-"""How often the bridge's health is polled."""
-
-PORTS_TRIED = 20
-"""How many further ports are tried when suggesting a free one."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class RunOptions:
     app_dir: Path
     name: str | None
-    host: str
-    port: int
+    network: NetworkOptions
     data: Path | None
     open_browser: bool
-    mdns: bool
-    nats: str = dataclasses.field(repr=False)
     as_json: bool
     audit: bool
     new_join_code: bool = False
@@ -79,10 +62,9 @@ def run_app(options: RunOptions) -> None:
         FtwebError: the app, the port or the data directory cannot be used.
         click.UsageError: ``--name`` is invalid.
     """
-    set_up_logs()
     # Treat SIGTERM like Ctrl-C until the bridge installs its own handlers.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
-    with contextlib.suppress(KeyboardInterrupt):
+    with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         offering_copy(lambda: _run(options))
 
 
@@ -93,13 +75,12 @@ def _run(options: RunOptions) -> None:
         name = check_name(options.name if options.name is not None else facts.name)
     except ValueError as error:
         raise click.UsageError(f"--name: {error}", click.get_current_context(silent=True)) from None
-    check_nats(options.nats)
-    if options.nats and facts.options["replication"] == "active":
+    network = options.network.checked(name=name)
+    if options.network.nats and facts.options["replication"] == "active":
         raise FtwebError(
             "An app with active replication runs with one bridge only. Leave out --nats.",
             code="one_bridge_only",
         )
-    check_port(options.host, options.port, name=name)
     label = label_of(app_dir, name)
     data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
     if is_in_use(data_dir):
@@ -115,18 +96,15 @@ def _run(options: RunOptions) -> None:
         standbys=facts.standbys,
         ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],
-        host=options.host,
-        port=options.port,
-        mdns=options.mdns,
-        nats=options.nats,
         audit=options.audit,
         checks=app_to_check(app_dir, facts),
         serves_http=facts.serves_http,
         helpers=() if facts.options["hosting"] == "trusted" else None,
+        **network,
     )
     if options.audit:
         note_app(data_dir, app_dir)
-        command = f"ftweb audit {shlex.quote(str(data_dir))}"
+        command = f"ftweb audit {quoted(data_dir)}"
         click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
     for note in notes(app_dir, facts):
         click.echo(f"Note: {note}", err=True)
@@ -158,7 +136,8 @@ async def serve_and_print(
     config: BridgeConfig, *, presenter_page: str, as_json: bool, open_browser: bool
 ) -> None:
     """Run a bridge, and print its address and events. ``presenter_page`` is a URL path."""
-    watching: list[asyncio.Task[None]] = []
+    loop = asyncio.get_running_loop()
+    watcher = Watcher(config)
 
     def with_page(started: Started) -> Started:
         page = f"{started.local_url}{presenter_page.lstrip('/')}"
@@ -176,9 +155,12 @@ async def serve_and_print(
         )
 
     def moved(started: Started) -> None:
+        watcher.started = started
         if not as_json:
-            click.echo("This laptop's address has changed. From now on:")
-            click.echo(for_people(with_page(started)))
+            text = (
+                f"This laptop's address has changed. From now on:\n{for_people(with_page(started))}"
+            )
+            loop.run_in_executor(None, click.echo, text)  # the terminal may block
 
     def ready(started: Started) -> None:
         started = with_page(started)
@@ -188,13 +170,12 @@ async def serve_and_print(
             click.echo(for_people(started))
         if open_browser and os.environ.get("BROWSER", "").lower() != "none":
             open_page(started.presenter_url)
-        watching.append(asyncio.create_task(_watch(started), name="narrator"))
+        watcher.start(started)
 
     try:
         await serve(config, on_ready=ready, on_moved=moved)
     finally:
-        for task in watching:
-            task.cancel()
+        await asyncio.to_thread(watcher.stop)
     if not as_json:
         click.echo("Stopped. What was acknowledged is saved; the same command resumes from there.")
 
@@ -204,79 +185,6 @@ def presenter_page(app_dir: Path) -> str:
     if (app_dir / "pages" / "presenter.html").is_file():
         return "/presenter.html"
     return "/" if (app_dir / "pages" / "index.html").is_file() else host_page.PATH
-
-
-def check_nats(given: str) -> None:
-    """Check the value of ``--nats``, and that what it needs is installed.
-
-    Raises:
-        click.UsageError: it is not a list of servers.
-        FtwebError: ``nats_missing``.
-    """
-    try:
-        servers = address.parse(given)
-    except ValueError as error:
-        raise click.UsageError(f"--nats: {error}", click.get_current_context(silent=True)) from None
-    if servers and importlib.util.find_spec("nats") is None:
-        raise FtwebError('--nats needs an extra: pip install "ftweb[campus]".', code="nats_missing")
-    if any(server.embedded for server in servers):
-        embedded.find_program()
-
-
-def check_port(host: str, port: int, *, name: str | None = None) -> None:
-    """Check that a port is free. With ``name``, detect that this server is already running.
-
-    Raises:
-        FtwebError: ``port_in_use`` or ``cannot_listen``.
-    """
-    try:
-        _bind(host, port)
-    except OSError as error:
-        if error.errno != errno.EADDRINUSE:
-            raise FtwebError(
-                f"Cannot listen on {host or 'all addresses'}, port {port}: "
-                f"{error.strerror or error}. Choose another with --host or --port.",
-                code="cannot_listen",
-            ) from None
-        for other in range(port + 1, min(port + PORTS_TRIED, 65535) + 1):
-            with contextlib.suppress(OSError):
-                _bind(host, other)
-                break
-        else:
-            other = 0
-        running = _health("127.0.0.1", port, POLL_SECONDS).get("name")
-        if running is not None and running == name:
-            said = (
-                f"{name} is running already, on port {port} of this laptop: use that one. For "
-                f'another class beside it: --port {other} --name "Another class".'
-            )
-        else:
-            said = (
-                f"{running or 'Another program'} is using port {port}. Stop it, or choose another "
-                f"port: --port {other}."
-            )
-        raise FtwebError(said, code="port_in_use") from None
-
-
-def _health(host: str, port: int, seconds: float) -> dict[str, Any]:
-    """``GET /healthz``; empty if no ftweb server answers. Blocks."""
-    connection = http.client.HTTPConnection(host, port, timeout=seconds)
-    try:
-        connection.request("GET", "/healthz")
-        report = json.loads(connection.getresponse().read(64 * 1024))
-    except (OSError, http.client.HTTPException, ValueError):
-        return {}
-    finally:
-        connection.close()
-    return report if isinstance(report, dict) else {}
-
-
-def _bind(host: str, port: int) -> None:
-    family = socket.AF_INET6 if ":" in host else socket.AF_INET
-    with socket.socket(family, socket.SOCK_STREAM) as probe:
-        if os.name != "nt":  # on Windows it would let us bind a port in use
-            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        probe.bind((host, port))
 
 
 def open_page(url: str) -> threading.Thread:
@@ -298,24 +206,3 @@ def open_page(url: str) -> threading.Thread:
     opening = threading.Thread(target=run, name="browser", daemon=True)
     opening.start()
     return opening
-
-
-async def _watch(started: Started) -> None:
-    clock = asyncio.get_running_loop().time
-    narrator = Narrator(now=clock())
-    host = urlsplit(started.local_url).hostname or "localhost"
-    while True:
-        if report := await asyncio.to_thread(_health, host, started.port, 5 * POLL_SECONDS):
-            for line in narrator.take(report, clock()):
-                _LOG.info("%s", line)
-        await asyncio.sleep(POLL_SECONDS)
-
-
-def set_up_logs() -> None:
-    logging.basicConfig(
-        level=logging.WARNING, format="%(asctime)s  %(message)s", datefmt="%H:%M:%S"
-    )
-    logging.getLogger("ftweb").setLevel(logging.DEBUG if debugging() else logging.INFO)
-    if not debugging():
-        # zeroconf logs a traceback when the Wi-Fi drops. We report that ourselves.
-        logging.getLogger("zeroconf").setLevel(logging.ERROR)

@@ -13,7 +13,6 @@ import gc
 import json
 import logging
 import os
-import shlex
 import time
 from dataclasses import dataclass
 from pathlib import Path
@@ -24,6 +23,7 @@ from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
 from ftweb.cli.packages import prepare
+from ftweb.cli.terminal import quoted
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.schedule import shrink
 from ftweb.simulation.schedule.campus import Campus
@@ -162,7 +162,7 @@ def _print_summary(
     for result in summary.violations[:SHOWN]:
         click.secho(f"seed {result.seed}: {result.violation}", fg="red")
     if smallest is not None:
-        app = f" --app {shlex.quote(str(options.app_dir))}" if options.app_dir else ""
+        app = f" --app {quoted(options.app_dir)}" if options.app_dir else ""
         app += " --sleeping" if options.sleeping else ""
         click.echo(
             f"Smallest schedule that shows it; as a file, for --replay:\n{shrink.to_json(smallest)}"

@@ -23,7 +23,6 @@ from typing import Final
 import click
 
 from ftweb.cli import check, commands, errors
-from ftweb.errors import FtwebError
 
 APP: Final = "voting"
 
@@ -92,6 +91,7 @@ def _vote() -> None:
     from ftweb.cli import run
     from ftweb.cli.adopt import find_data_dir
     from ftweb.cli.builtin import built_in_apps
+    from ftweb.cli.network import free_port
 
     app = built_in_apps()[APP]
     server = load_app(app)
@@ -104,10 +104,7 @@ def _vote() -> None:
             click.echo("The vote is running already. Opening its page.")
             run.open_page(f"http://localhost:{(data / 'port').read_text()}{page}").join()
             return
-        for port in range(commands.PORT, commands.PORT + run.PORTS_TRIED):
-            with contextlib.suppress(FtwebError):
-                run.check_port("0.0.0.0", port)
-                break
+        port = free_port("0.0.0.0", commands.PORT) or commands.PORT
         (data / "port").write_text(str(port))
         commands.cli(["run", APP, "--port", str(port)], standalone_mode=False)
 

@@ -95,6 +95,21 @@ def test_the_code_of_an_http_app_without_pages_leads_to_the_app(
     assert "Stand-by" not in banner.for_people(STARTED, serves_http=True, out=Terminal())
 
 
+def test_behind_a_proxy_another_laptop_is_given_the_lan_address() -> None:
+    public = "https://vote.example.org/"
+    urls = (public, STARTED.urls[0])
+    started = dataclasses.replace(STARTED, urls=urls, join_url=f"{public}#join=JOIN")
+    text = banner.for_people(started, out=Terminal(tty=False))
+    assert f"Phones       {public}#join=JOIN" in text
+    assert f"own network phones can also open\n  {STARTED.join_url}" in text
+    assert "ftweb bridge 'http://192.0.2.7:8765/#" in text
+
+
+def test_a_public_address_is_called_so() -> None:
+    started = dataclasses.replace(STARTED, join_url="http://8.8.8.8:8765/#join=JOIN")
+    assert "This address is public" in banner.for_people(started, out=Terminal())
+
+
 def test_no_color_turns_off_escape_codes(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("NO_COLOR", "1")

@@ -1,0 +1,66 @@
+"""What differs between terminals: logs that may block, escape codes, and quoting."""
+
+from __future__ import annotations
+
+import contextlib
+import logging
+import logging.handlers
+import os
+import queue
+import re
+import shlex
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Final, TextIO
+
+from ftweb.cli.errors import debugging
+
+_VIRTUAL_TERMINAL: Final = 0x0004
+"""ENABLE_VIRTUAL_TERMINAL_PROCESSING, a mode of Windows' console."""
+
+
+@contextlib.contextmanager
+def logs_in_background() -> Iterator[None]:
+    """Write logs to stderr from a thread. Writing blocks while somebody selects text in Windows'
+    console or has pressed Ctrl-S, and that must not stop the class."""
+    printing = logging.StreamHandler()
+    printing.setFormatter(logging.Formatter("%(asctime)s  %(message)s", datefmt="%H:%M:%S"))
+    records: queue.SimpleQueue[logging.LogRecord] = queue.SimpleQueue()
+    queueing = logging.handlers.QueueHandler(records)
+    listener = logging.handlers.QueueListener(records, printing)
+    logging.getLogger().addHandler(queueing)
+    logging.getLogger("ftweb").setLevel(logging.DEBUG if debugging() else logging.INFO)
+    if not debugging():
+        # zeroconf logs a traceback when the Wi-Fi drops. We report that ourselves.
+        logging.getLogger("zeroconf").setLevel(logging.ERROR)
+    listener.start()
+    try:
+        yield
+    finally:
+        logging.getLogger().removeHandler(queueing)
+        listener.stop()
+
+
+def has_colours(out: TextIO) -> bool:
+    """Whether escape codes may be written there. Windows' classic console must be asked to obey."""
+    if not out.isatty() or os.environ.get("NO_COLOR") or os.environ.get("TERM") == "dumb":
+        return False
+    if sys.platform == "win32":
+        import ctypes
+        import msvcrt
+
+        console, mode = ctypes.c_void_p(msvcrt.get_osfhandle(out.fileno())), ctypes.c_ulong()
+        kernel = ctypes.windll.kernel32
+        return bool(
+            kernel.GetConsoleMode(console, ctypes.byref(mode))
+            and kernel.SetConsoleMode(console, mode.value | _VIRTUAL_TERMINAL)
+        )
+    return True
+
+
+def quoted(path: Path, platform: str = sys.platform) -> str:
+    """A path as part of a command to type. cmd.exe knows no single quotes."""
+    if platform != "win32":
+        return shlex.quote(str(path))
+    return str(path) if re.fullmatch(r"[\w.:/\\-]+", str(path)) else f'"{path}"'
