@@ -89,6 +89,8 @@ const inFolder = await Promise.all(
     "code.css",
     "code.ts",
     "digest.ts",
+    "join-help.css",
+    "join-help.ts",
     "math.css",
     "qr.ts",
     "rtc.ts",

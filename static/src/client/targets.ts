@@ -15,6 +15,8 @@
  *   clients: everybody who lost the same bridge chooses from the same list at the same moment.
  *   A page that is asked to move takes the one with the fewest: its bridge counts on that.
  * - A bridge may have several addresses; each round tries the next one of each.
+ * - A page keeps to its own scheme. Browsers allow no plain socket from an HTTPS page, and a page on
+ *   the LAN may have no internet.
  * - Extra targets are a fallback, so they come after all bridges. They are left
  *   out as long as the bridge may only be silent because this phone roams.
  */
@@ -149,7 +151,7 @@ export class BridgeTargets implements Targets {
 
   /** The bridges' addresses to show to people: those that others can reach, not `localhost`. */
   get publicAddresses(): readonly string[] {
-    const listed = this.listed.flatMap(({ urls }) => urls.find((url) => ORIGIN.test(url)) ?? []);
+    const listed = this.listed.flatMap((bridge) => this.usable(bridge)[0] ?? []);
     return listed.length > 0 ? listed : [this.home];
   }
 
@@ -192,9 +194,14 @@ export class BridgeTargets implements Targets {
     return attempt;
   }
 
+  private usable({ urls }: BridgeAddress): string[] {
+    const { protocol } = new URL(this.home);
+    return urls.filter((url) => ORIGIN.test(url) && url.startsWith(protocol));
+  }
+
   /** Which of its addresses to try in this round. */
-  private addresses({ urls }: BridgeAddress): string[] {
-    const good = urls.filter((url) => ORIGIN.test(url));
+  private addresses(bridge: BridgeAddress): string[] {
+    const good = this.usable(bridge);
     return good.length === 0 ? [] : [good[this.rounds % good.length] ?? ""];
   }
 

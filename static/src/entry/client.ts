@@ -34,6 +34,7 @@ import {
 } from "../client/connection";
 import { browserStorage, tabStorage } from "../client/storage";
 import { loadModule } from "../module";
+import { isDisguisedIpad, isIos } from "../tab/apple";
 import type * as Code from "./code";
 import type * as Digest from "./digest";
 import type * as Qr from "./qr";
@@ -53,7 +54,7 @@ export interface ConnectOptions {
   readonly token?: string;
   /** The presenter token. It replaces the join token and is never sent. */
   readonly presenterToken?: string;
-  /** The app's own words for the dialog that asks for the join code. */
+  /** The app's own words for the dialogs that ask for the join code, and report a blocked socket. */
   readonly words?: Code.CodeWords;
 }
 
@@ -62,6 +63,9 @@ export interface ConnectOptions {
  * cache. Its worker stops too, and must get its last frame out first.
  */
 const LEAVING_MS = 30;
+
+/** A socket that is not open after this long is probably blocked. A slow one takes a few seconds. */
+const BLOCKED_MS = 10_000;
 
 /** Time for the goodbye to go out, and for the last results to come. */
 const LAST_WORDS_MS = 1000;
@@ -121,6 +125,8 @@ class PageClient {
   private sealing: Promise<Sealing.Sealer> | undefined;
   /** The worker has sent a message, so its script has loaded. */
   private workerLoaded = false;
+  /** Aborted by the first welcome, or by the end. */
+  private readonly joining = new AbortController();
 
   constructor(private readonly options: ConnectOptions) {
     const given = { join: options.token, presenter: options.presenterToken };
@@ -153,7 +159,9 @@ class PageClient {
       unanswered: storedUnanswered(),
       positions: tabStorage.getItem(POSITIONS) ?? "",
       rtc: typeof RTCPeerConnection === "function",
+      ipad: isDisguisedIpad(navigator),
     });
+    setTimeout(() => this.helpIfBlocked(), BLOCKED_MS);
     followPage((message) => this.post(message), this.crashes, this.lifetime.signal);
   }
 
@@ -167,6 +175,8 @@ class PageClient {
 
   private handleWelcome({ presenter, join_url: joinUrl }: Welcome): void {
     performance.mark("ftweb:welcome");
+    if (presenter && !this.joining.signal.aborted) keepScreenOn(this.lifetime.signal);
+    this.joining.abort();
     const { join } = this.tokens;
     if (presenter && join !== undefined && (this.tokens.presenter ?? join) === join) {
       // It was given the presenter token in place of the join token.
@@ -174,6 +184,15 @@ class PageClient {
       hideFromAddress("join");
     }
     keepJoinToken(this.place, joinUrl);
+  }
+
+  private helpIfBlocked(): void {
+    const { signal } = this.joining;
+    if (signal.aborted) return;
+    loadModule<typeof Code>("code.js", RUNTIME).then(
+      ({ explainIfBlocked }) => explainIfBlocked(signal, this.options.words),
+      () => setTimeout(() => this.helpIfBlocked(), BLOCKED_MS),
+    );
   }
 
   private sealer(): Promise<Sealing.Sealer> {
@@ -256,11 +275,24 @@ class PageClient {
   private end(): void {
     if (pageClient === this) pageClient = undefined;
     this.lifetime.abort();
+    this.joining.abort();
     this.crashes.setVisible(false);
     this.rtc.endAll();
     if (this.workerLoaded) remember(UNANSWERED, ""); // their promises have been rejected
     setTimeout(() => this.worker.terminate(), LAST_WORDS_MS);
   }
+}
+
+/** A presenter's page is on the projector. Browsers drop the lock whenever the page is hidden. */
+function keepScreenOn(signal: AbortSignal): void {
+  if (!("wakeLock" in navigator)) return; // only secure pages have it, such as localhost
+  const ask = (): void =>
+    void navigator.wakeLock.request("screen").then(
+      (lock) => signal.addEventListener("abort", () => void lock.release()),
+      () => undefined, // hidden, or saving its battery
+    );
+  document.addEventListener("visibilitychange", ask, { signal });
+  ask();
 }
 
 /** Take a token out of the address bar, which is often on a projector. */
@@ -363,7 +395,7 @@ function watchCrashes(id: string, signal: AbortSignal): CrashTracker {
   };
   window.addEventListener("storage", answer, { signal });
   const stores = { session: tabStorage, local: browserStorage };
-  return new CrashTracker({ ...stores, now: () => Date.now(), isAlive }, id);
+  return new CrashTracker({ ...stores, ios: isIos(navigator), now: () => Date.now(), isAlive }, id);
 }
 
 /** Only other tabs get the storage event. The timestamp makes every write a change. */

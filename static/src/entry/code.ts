@@ -1,23 +1,32 @@
-/** Asks for the join code when a page has no token. A shadow root isolates its styles. */
+/**
+ * The dialogs of a page that cannot join: it has no token, or its socket is blocked. A shadow root
+ * isolates their styles.
+ */
 
 const OFFLINE = "The laptop does not answer. Are you on the same Wi-Fi?";
 
 /** An app's own words for the dialog. */
 export type CodeWords = Partial<
-  Record<`code${"Title" | "How" | "Label" | "Join" | "Wrong" | "Offline"}`, string>
+  Record<
+    | `code${"Title" | "How" | "Label" | "Join" | "Wrong" | "Offline"}`
+    | `blocked${"Title" | "How" | "Try"}`
+    | "close",
+    string
+  >
 >;
 
-let asking: HTMLElement | undefined;
+const BLOCKED =
+  "This page has loaded, but its live connection does not open. Turn off any VPN, proxy or " +
+  "content blocker, or try another browser. The page keeps trying.";
+
+const ASK_AGAIN_MS = 5000;
+
+let asking = false;
 
 /** Ask until the code is right, then reload the page with the join token. */
 export function askForCode(own: CodeWords = {}): void {
-  if (asking !== undefined) return;
-  asking = document.createElement("div");
-  const root = asking.attachShadow({ mode: "open" });
-  // Use a link: the page's CSP forbids inline styles, and old Safari cannot construct sheets.
-  const { href } = new URL("code.css", import.meta.url);
-  root.append(made("link", { rel: "stylesheet", href }));
-
+  if (asking) return;
+  asking = true;
   const title = made("h1", {
     textContent: own.codeTitle ?? `Join ${document.title || "this class"}`,
   });
@@ -36,15 +45,9 @@ export function askForCode(own: CodeWords = {}): void {
   const join = made("button", { textContent: own.codeJoin ?? "Join" });
   const form = made("form", {});
   form.append(title, how, label, wrong, join);
-  const dialog = made("dialog", {});
-  dialog.setAttribute("aria-label", title.textContent ?? "");
-  dialog.append(form);
-  root.append(dialog);
-  document.body.append(asking);
-  if ("showModal" in dialog) {
-    dialog.addEventListener("close", () => dialog.showModal()); // there is nothing to go back to
-    dialog.showModal();
-  }
+  const { dialog } = showDialog(title, form);
+  // There is nothing to go back to.
+  dialog.addEventListener("close", () => dialog.showModal());
 
   const submit = async (): Promise<void> => {
     join.disabled = true;
@@ -64,6 +67,51 @@ export function askForCode(own: CodeWords = {}): void {
     event.preventDefault();
     void submit();
   });
+}
+
+/** Say so if the bridge answers HTTP while no socket opens, until `joined` is aborted. */
+export async function explainIfBlocked(joined: AbortSignal, own: CodeWords = {}): Promise<void> {
+  const health = await fetch("/healthz")
+    .then((response) => response.json() as Promise<{ local_name?: unknown }>)
+    .catch(() => undefined);
+  // A bridge that has just come back gets its socket within a moment.
+  await new Promise((resolve) => setTimeout(resolve, ASK_AGAIN_MS));
+  if (joined.aborted) return;
+  if (health === undefined) return explainIfBlocked(joined, own);
+  const title = made("h1", { textContent: own.blockedTitle ?? "Can’t connect" });
+  const form = made("form", { method: "dialog" });
+  form.setAttribute("data-testid", "blocked");
+  form.append(title, made("p", { textContent: own.blockedHow ?? BLOCKED }));
+  // Safari 26 is reported to refuse sockets to LAN addresses, but not to .local names.
+  const name = health.local_name;
+  const numeric = location.protocol === "http:" && /^[\d.]+$/.test(location.hostname);
+  if (numeric && typeof name === "string" && /^[a-z\d-]+\.local$/.test(name)) {
+    const other = new URL(location.href);
+    other.hostname = name;
+    const line = made("p", { textContent: `${own.blockedTry ?? "On an iPhone, try"} ` });
+    line.append(made("a", { href: other.href, textContent: other.host }));
+    form.append(line);
+  }
+  form.append(made("button", { textContent: own.close ?? "Close" }));
+  const { holder } = showDialog(title, form);
+  joined.addEventListener("abort", () => holder.remove());
+}
+
+function showDialog(
+  title: HTMLElement,
+  form: HTMLFormElement,
+): { holder: HTMLElement; dialog: HTMLDialogElement } {
+  const holder = document.createElement("div");
+  const root = holder.attachShadow({ mode: "open" });
+  // Use a link: the page's CSP forbids inline styles, and old Safari cannot construct sheets.
+  const { href } = new URL("code.css", import.meta.url);
+  const dialog = made("dialog", {});
+  dialog.setAttribute("aria-label", title.textContent ?? "");
+  dialog.append(form);
+  root.append(made("link", { rel: "stylesheet", href }), dialog);
+  document.body.append(holder);
+  if ("showModal" in dialog) dialog.showModal();
+  return { holder, dialog };
 }
 
 interface Answer {

@@ -280,7 +280,7 @@ function origins(): string[] {
   try {
     const listed: unknown = JSON.parse(tabStorage.getItem("ftweb.bridges") ?? "[]");
     for (const { urls } of listed as { urls: readonly string[] }[]) {
-      for (const url of urls) found.add(new URL(url).origin);
+      for (const url of urls) if (url.startsWith(location.protocol)) found.add(new URL(url).origin);
     }
   } catch {
     // The stored list is malformed; the page's own bridge is enough.

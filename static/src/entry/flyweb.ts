@@ -147,7 +147,7 @@ async function publishServer(
 
 function open(name: string, uiUrl: string | null, state: Json): Promise<FlyWebPublishedServer> {
   const url = new URL("/ftweb/publish", location.href);
-  url.protocol = "ws:";
+  url.protocol = url.protocol.replace("http", "ws");
   const stores = [tabStorage, browserStorage];
   const place = { fragment: location.hash, path: location.pathname, stores };
   const { join, presenter } = findTokens(place, {});

@@ -17,16 +17,13 @@ import {
   stateInWords,
   type OwnWords,
 } from "../kit/words";
-import { loadModule } from "../module";
+import { loadPart } from "../kit/later";
 import type * as Awake from "./awake";
 
 export { byId, h, setAttribute, setChildren, setText } from "../kit/dom";
 export { createJoin } from "../kit/join";
 export { onPress } from "../kit/press";
 export { errorInWords } from "../kit/words";
-
-/** Defined by the build, as in client.ts. */
-declare const FTWEB_BUILD: string;
 
 /**
  * Show the status in the elements with the classes `status` (the connection), `advice` (what to do
@@ -71,10 +68,7 @@ let offer: Promise<StayAwake> | undefined;
 
 async function offerToStayAwake(place: Element, ready: boolean, own: OwnWords): Promise<void> {
   if (ready) {
-    const folder = new URL(`/ftweb/runtime/${FTWEB_BUILD}/`, import.meta.url);
-    offer ??= loadModule<typeof Awake>("awake.js", folder).then((awake) =>
-      awake.createStayAwake(own),
-    );
+    offer ??= loadPart<typeof Awake>("awake.js").then((awake) => awake.createStayAwake(own));
   }
   const loaded = await offer?.catch(() => {
     offer = undefined; // retry on the next status

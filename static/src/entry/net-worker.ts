@@ -4,6 +4,7 @@ import type { PageToNet } from "../protocol/workers";
 import { realClock } from "../clock";
 import { loadModule } from "../module";
 import { Runtime, type RuntimeDependencies } from "../runtime";
+import { IPAD } from "../tab/apple";
 import { RETRY_CAP_MS } from "../timing";
 import type * as Later from "./standby";
 
@@ -27,7 +28,11 @@ self.onmessage = (event: MessageEvent<PageToNet>) => {
     {
       clock: realClock,
       openSocket: (url) => new WebSocket(url),
-      spawnNode: (url) => new Worker(url, { type: "module", name: "ftweb-node" }),
+      spawnNode: (url) =>
+        new Worker(message.ipad === true ? url + IPAD : url, {
+          type: "module",
+          name: "ftweb-node",
+        }),
       toPage: (news) => self.postMessage(news),
       loadStandby,
     },

@@ -8,7 +8,8 @@ import type { PyodideAPI } from "pyodide";
 import type { PyBuffer, PyCallable } from "pyodide/ffi";
 
 import type { NetToNode, NodeToNet } from "../protocol/workers";
-import { loadPython, prefetch } from "../tab/python";
+import { IPAD } from "../tab/apple";
+import { isUnsupported, loadPython, prefetch } from "../tab/python";
 import { PING, PONG } from "../tab/watchdog";
 
 type Start = Extract<NetToNode, { kind: "start" }>;
@@ -23,6 +24,9 @@ interface Boot {
     sendBytes: (socket: WebSocket, bytes: PyBuffer) => void,
   ): Promise<PyCallable | undefined>;
 }
+
+// Pyodide avoids a crash on iOS, and knows an iPad from a Mac by this. Workers do not have it.
+if (location.hash === IPAD) Object.defineProperty(navigator, "maxTouchPoints", { value: 5 });
 
 function tell(message: NodeToNet): void {
   self.postMessage(JSON.stringify(message));
@@ -48,7 +52,11 @@ async function boot(options: Start): Promise<Receive | undefined> {
   try {
     python = await loadPython(`${options.runtime}pyodide/`);
   } catch (error) {
-    tell({ kind: "failed", stage: "pyodide", message: String(error) });
+    tell({
+      kind: "failed",
+      stage: isUnsupported(error) ? "browser" : "pyodide",
+      message: String(error),
+    });
     return undefined;
   }
   performance.mark("ftweb:python");

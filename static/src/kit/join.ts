@@ -8,10 +8,15 @@
 // oxlint-disable-next-line import/no-absolute-path
 import { connect, qrSvg, type AnyConnection, type Connection } from "/ftweb/client.js";
 
+import type * as Help from "../entry/join-help";
+import type { Advice } from "./advice";
 import { h, setAttribute, setChildren, setText } from "./dom";
+import { loadPart } from "./later";
 import type { OwnWords } from "./words";
 
 const HOW = "Join this Wi-Fi, then scan the QR code. Or open this address and type the join code:";
+const ANYWHERE = "Scan the QR code. Or open this address and type the join code:";
+const ANDROID = "On Android, turn off mobile data if the page does not open.";
 const CLOSED = "Nobody new can join at the moment.";
 
 export interface Join {
@@ -35,7 +40,11 @@ export function createJoin(title: string, own: OwnWords = {}): Join {
   );
   const words = h("div", { class: "join-words" }, h("h2", {}, title), how);
   const panel = h("section", { class: "join", "aria-label": title });
-  panel.append(code, words, address, typed, other);
+  const android = h("p", { class: "soft android" }, own.joinAndroid ?? ANDROID);
+  const second = h("figcaption", {}, `2. ${own.wifiThen ?? "Then scan this"}`);
+  const codes = h("div", { class: "join-codes" }, h("figure", {}, code, second));
+  const buttons = h("div", { class: "join-buttons" }, other);
+  panel.append(codes, words, address, typed, android, buttons);
   const element = h("div", {}, panel);
   const close = h("button", { type: "button", class: "plain" }, own.close ?? "Close");
   const dialog = h("dialog", { class: "join-dialog", "aria-label": title }, close);
@@ -45,6 +54,22 @@ export function createJoin(title: string, own: OwnWords = {}): Join {
     dialog.remove();
   });
   let drawn = "";
+  let helping = false;
+  let advice: Advice | undefined;
+  let addresses = "";
+
+  async function addHelp(): Promise<void> {
+    helping = true;
+    try {
+      const help = await loadPart<typeof Help>("join-help.js");
+      const wifi = help.createWifi(own);
+      codes.prepend(wifi.code);
+      buttons.append(wifi.button);
+      advice = help.createAdvice(panel, own);
+    } catch {
+      helping = false; // retry on the next status
+    }
+  }
 
   async function draw(joinUrl: string): Promise<void> {
     try {
@@ -64,11 +89,21 @@ export function createJoin(title: string, own: OwnWords = {}): Join {
       other.onclick = () => connection.nextJoinUrl();
       setAttribute(other, "hidden", !open || connection.joinUrls.length < 2);
       setAttribute(panel, "hidden", joinUrl === "");
+      setAttribute(codes, "hidden", !open);
       setAttribute(code, "hidden", !open);
+      setAttribute(buttons, "hidden", !open);
+      setAttribute(android, "hidden", !open || joinUrl.startsWith("https:"));
+      if (joinUrl !== "" && !helping) void addHelp();
+      const networks = connection.status().addresses.join();
+      if (networks !== "" && networks !== addresses) advice?.restart();
+      addresses = networks || addresses;
       setAttribute(address, "hidden", !open);
       setAttribute(typed, "hidden", !open);
       setText(typed, connection.joinCode);
-      setText(how, open ? (own.joinHow ?? HOW) : (own.joinClosed ?? CLOSED));
+      const invitation = joinUrl.startsWith("https:")
+        ? (own.joinAnywhere ?? ANYWHERE)
+        : (own.joinHow ?? HOW);
+      setText(how, open ? invitation : (own.joinClosed ?? CLOSED));
       if (joinUrl === drawn || joinUrl === "") return;
       drawn = joinUrl;
       setText(address, joinUrl.replace(/#.*$/, ""));

@@ -17,7 +17,8 @@ export type OwnWords = Partial<
     | `laptop${"Covered" | "Needed"}`
     | `awake${"" | "Why" | "Refused"}`
     | `host${"None" | "Other" | "Alone" | "Safe"}`
-    | `join${"How" | "Closed" | "Other" | "Picture"}`
+    | `join${"How" | "Anywhere" | "Closed" | "Other" | "Picture" | "Android" | "Nobody"}`
+    | `wifi${"Title" | "Name" | "Password" | "How" | "Save" | "First" | "Then"}`
     | "close",
     string
   >

@@ -39,6 +39,8 @@ export type PageToNet =
       readonly positions?: string;
       /** The browser has RTCPeerConnection. */
       readonly rtc: boolean;
+      /** Only the page can tell. */
+      readonly ipad?: boolean;
     }
   | FromRtc
   /** The first paint is over: now a replica may boot, unless this device has crashed too often. */

@@ -8,6 +8,8 @@
  * - After two crashes within CRASHES_KEPT_MS, or if a replica keeps failing within one page, this
  *   device's pages run without one: they vote, but do not host. After that time they try again,
  *   since another program may have used the memory.
+ * - On iOS one crash is enough. WebKit reloads a crashed page only once in 30 s, so a second crash
+ *   would leave the student with an error page.
  * - A duplicated tab has a copy of the mark. So the page first asks the tab that set it. If that
  *   one answers, nothing has crashed.
  * - Without storage crashes are not remembered, and each page tries.
@@ -24,6 +26,7 @@ export const CRASHES_KEPT_MS = 3_600_000;
 export interface CrashDependencies {
   readonly session: Store;
   readonly local: Store;
+  readonly ios?: boolean;
   /** Milliseconds since 1970. */
   now(): number;
   /** Whether the page with this id is alive in another tab. */
@@ -48,7 +51,7 @@ export class CrashTracker {
       session.removeItem(MARK); // first, so that nobody else counts it as well
       if (!(await this.deps.isAlive(mark))) this.record(1);
     }
-    return this.recent().length <= CRASHES_ALLOWED;
+    return this.recent().length <= (this.deps.ios === true ? 0 : CRASHES_ALLOWED);
   }
 
   setVisible(visible: boolean): void {

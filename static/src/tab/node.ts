@@ -85,6 +85,9 @@ export interface NodeEvents {
 /** How browsers and Python say that there is not enough memory. */
 const NO_MEMORY = /out of memory|MemoryError|RangeError|could not allocate|allocation failed/i;
 
+const UNSUPPORTED =
+  "This browser is too old or too locked down to host. It takes part without hosting.";
+
 const HOME_BRIDGE_GONE =
   "The bridge that served this page is gone, so no replica can be loaded. This tab takes part " +
   "without one.";
@@ -120,6 +123,8 @@ export class NodeSupervisor {
   private startedAt = 0;
   private crashes: number[] = [];
   private blameDevice = true;
+  /** This browser can never run Python. */
+  private unsupported = false;
   private cancelTimer: Cancel = nothing;
   /** The end of the node's log. We learn it before any other node does. */
   private position: FinalPosition | undefined;
@@ -310,7 +315,7 @@ export class NodeSupervisor {
   private boot(): void {
     const { welcome } = this;
     if (!this.allowed || !this.connected || !this.viaBridge || welcome === undefined) return;
-    if (this.worker !== undefined || this.crashes.length >= CRASHES) return;
+    if (this.worker !== undefined || this.crashes.length >= CRASHES || this.unsupported) return;
     this.cancelTimer();
     // Workers must come from the page's own origin, or from the cache if that is gone. Another
     // bridge's runtime path may not exist there.
@@ -321,9 +326,8 @@ export class NodeSupervisor {
     try {
       worker = this.spawn(new URL("node-worker.js", runtime).href);
     } catch (error) {
-      // Older Safari has no nested workers: this tab votes, but never hosts.
-      this.crashes = Array<number>(CRASHES).fill(this.clock.now());
-      this.events.failed({ code: "node_failed", message: String(error) });
+      // Older Safari has no nested workers.
+      this.giveUpForGood(String(error));
       return;
     }
     this.worker = worker;
@@ -407,7 +411,8 @@ export class NodeSupervisor {
         this.announceIfChanged();
         break;
       case "failed":
-        this.workerFailed(`${message.stage}: ${message.message}`, message.stage === "app");
+        if (message.stage === "browser") this.giveUpForGood(message.message);
+        else this.workerFailed(`${message.stage}: ${message.message}`, message.stage === "app");
         break;
     }
   }
@@ -427,6 +432,12 @@ export class NodeSupervisor {
 
   private storePositions(): void {
     this.events.store(this.finalPositions.toStore(this.positions));
+  }
+
+  private giveUpForGood(reason: string): void {
+    this.unsupported = true;
+    this.terminate();
+    this.events.failed({ code: "node_failed", message: `${UNSUPPORTED} (${reason})` });
   }
 
   /** The worker threw, or could not boot. */

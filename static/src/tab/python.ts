@@ -36,7 +36,32 @@ export async function loadPyodide(folder: string, config: object): Promise<Pyodi
     loadPyodide(config: object): Promise<PyodideAPI>;
   };
   const lockFileURL = `${folder}ftweb-lock.json`;
-  return loader.loadPyodide({ indexURL: folder, lockFileURL, ...ENVIRONMENT, ...config });
+  return failingWithWasm(() =>
+    loader.loadPyodide({ indexURL: folder, lockFileURL, ...ENVIRONMENT, ...config }),
+  );
+}
+
+/** Pyodide only logs that its WebAssembly has failed, and then never settles (its issue 6288). */
+async function failingWithWasm<T>(load: () => Promise<T>): Promise<T> {
+  const { instantiateStreaming } = WebAssembly;
+  const failed = new Promise<never>((_, reject) => {
+    WebAssembly.instantiateStreaming = (...given) => {
+      const instance = instantiateStreaming(...given);
+      instance.catch(reject);
+      return instance;
+    };
+  });
+  try {
+    return await Promise.race([load(), failed]);
+  } finally {
+    WebAssembly.instantiateStreaming = instantiateStreaming;
+  }
+}
+
+/** Whether Python has failed for a reason that no further try can change. */
+export function isUnsupported(error: unknown): boolean {
+  if (typeof WebAssembly !== "object") return true;
+  return error instanceof WebAssembly.CompileError || error instanceof SyntaxError;
 }
 
 export async function createModule(folder: string, settings: object): Promise<Emscripten> {
@@ -71,7 +96,9 @@ async function fromSnapshot(folder: string): Promise<PyodideAPI> {
 }
 
 export async function loadPython(folder: string): Promise<PyodideAPI> {
+  if (typeof WebAssembly !== "object") throw new Error("WebAssembly is turned off.");
   const instead = (stdlib: string) => (error: unknown) => {
+    if (isUnsupported(error)) throw error;
     console.warn(`ftweb: Python does not start (${String(error)}); trying with ${stdlib}.`);
     return loadPyodide(folder, { stdLibURL: folder + stdlib, packages: ["ftweb"] });
   };

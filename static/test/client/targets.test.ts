@@ -175,3 +175,17 @@ test("tabs are tried after all bridges, unless a tab was just lost", () => {
   assert.equal(names("lost", way)[0], "tab n7");
   assert.equal(names("move", way).at(-1), "tab n7");
 });
+
+test("a page keeps to its own scheme", () => {
+  const both = { node_id: "d", urls: ["http://192.0.2.4:8765", "https://d.example"], clients: 0 };
+  for (const [home, others] of [
+    ["https://a.example", ["https://d.example"]],
+    [HOME, ["http://192.0.2.4:8765", "http://192.0.2.2:8765"]],
+  ] as const) {
+    const bridges = new BridgeTargets(home, () => assert.fail(), new ManualClock(), [both, B]);
+    for (let round = 0; round < 2; round++) {
+      const names = bridges.round("move", undefined).map(({ name }) => name);
+      assert.deepEqual(names, [...others, home]);
+    }
+  }
+});

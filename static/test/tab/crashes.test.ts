@@ -12,6 +12,7 @@ class Tab {
   session: Memory = new Memory();
   readonly living = new Set<string>();
   time = 1_800_000_000_000;
+  ios = false;
   private loads = 0;
 
   constructor(readonly local: Store) {}
@@ -22,6 +23,7 @@ class Tab {
       {
         session: this.session,
         local: this.local,
+        ios: this.ios,
         now: () => this.time,
         isAlive: (id) => Promise.resolve(this.living.has(id)),
       },
@@ -122,4 +124,11 @@ test("a clock that was set back does not bar for ever", async () => {
   assert.equal(await tab.load().mayRunReplica(), false);
   tab.time -= 10 * CRASHES_KEPT_MS;
   assert.equal(await tab.load().mayRunReplica(), true);
+});
+
+test("on iOS one crash is enough: a second would leave an error page", async () => {
+  const tab = new Tab(new Memory());
+  tab.ios = true;
+  assert.equal(await tab.crash(), true);
+  assert.equal(await tab.crash(), false);
 });

@@ -669,3 +669,16 @@ test("the next load of the tab resigns for the node, once, if the bridge misses 
   assert.deepEqual(next.forMissingVoters(), []);
   assert.deepEqual(new FinalPositions("damaged").forMissingVoters(), []);
 });
+
+test("a browser that can never run Python is not asked again", () => {
+  const { supervisor, last, workers, clock, failures } = supervised();
+  supervisor.connect(WELCOME);
+  supervisor.allow();
+  last().say({ kind: "failed", stage: "browser", message: "CompileError" });
+  clock.pass(10 * REBOOT_CAP_MS);
+  supervisor.leave();
+  supervisor.connect(WELCOME);
+  assert.equal(workers.length, 1);
+  assert.equal(last().terminated, true);
+  assert.match(failures.map(({ message }) => message).join(), /^This browser is too old.*Error\)$/);
+});

@@ -1,0 +1,9 @@
+/** Loaded by kit.js for a presenter's join panel, so that phones need not load it. */
+
+import { h } from "../kit/dom";
+
+export { createAdvice } from "../kit/advice";
+export { createWifi } from "../kit/wifi";
+
+const { href } = new URL("join-help.css", import.meta.url);
+document.head.append(h("link", { rel: "stylesheet", href }));

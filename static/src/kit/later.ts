@@ -1,0 +1,10 @@
+/** Loads the parts of the kit that few pages need. */
+
+import { loadModule } from "../module";
+
+/** Defined by the build, as in client.ts. */
+declare const FTWEB_BUILD: string;
+
+export function loadPart<T>(script: string): Promise<T> {
+  return loadModule<T>(script, new URL(`/ftweb/runtime/${FTWEB_BUILD}/`, import.meta.url));
+}
