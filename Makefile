@@ -23,7 +23,7 @@ test: ## Set up, and check all that the README promises (ARGS="…": these tests
 	@sh scripts/test $(or $(ARGS),readme)
 
 test-more: ## All other tests: commands, attacks, further browsers, rare faults, installing, schedules
-	@sh scripts/setup test
+	@sh scripts/setup more
 	@sh scripts/test more
 
 lint: ## Only ruff, import-linter, mypy, tsc, oxlint, prettier
