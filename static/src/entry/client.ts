@@ -64,6 +64,12 @@ export interface ConnectOptions {
  */
 const LEAVING_MS = 30;
 
+/**
+ * The same for a voter's page that is closed. A busy device may not run the worker at once, and a
+ * page that has ended can never resign later.
+ */
+const CLOSING_MS = 150;
+
 /** A socket that is not open after this long is probably blocked. A slow one takes a few seconds. */
 const BLOCKED_MS = 10_000;
 
@@ -354,9 +360,11 @@ function followPage(
   const leave = (frozen: boolean): void => {
     if (gone) return;
     gone = true;
+    const votes = status.role !== "observer" && status.role !== "learner";
     crashes.setVisible(false);
     post({ kind: "leave" });
     if (frozen) busyWait(LEAVING_MS);
+    else if (votes) busyWait(CLOSING_MS);
   };
   const back = (): void => {
     if (gone) post({ kind: "return", visible: isVisible(), unanswered: storedUnanswered() });

@@ -167,6 +167,7 @@ export class Standby {
 
   /** The page goes away, perhaps only for a while. */
   leave(): void {
+    this.supervisor.resign(); // first: closing data channels can take longer than the page has left
     this.peers.closeAll();
     this.supervisor.leave();
     this.invitation.leave();
