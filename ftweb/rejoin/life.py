@@ -143,7 +143,7 @@ class Relaying(Protocol):
         """Send this bridge's updated state to the others."""
 
     def replace_nodes(self) -> None:
-        """Make tabs start new nodes, unless theirs are already in this epoch."""
+        """Make tabs in later epochs start new nodes. The others follow, and keep their logs."""
 
     def flush_held(self, messages: Sequence[Sent] = ()) -> None:
         """Forward the requests that were held back, and send these messages."""

@@ -271,7 +271,7 @@ class BridgeRelay(Relay, LinkListener):
 
     def replace_nodes(self) -> None:
         for connection in self._registry.nodes():
-            if connection.node is not None and connection.node.epoch != self._replica.epoch:
+            if connection.node is not None and connection.node.epoch > self._replica.epoch:
                 self._nodes.replace(connection, connection.node)
         self.announce()
 
@@ -297,9 +297,9 @@ class BridgeRelay(Relay, LinkListener):
 
     def _recall_from(self, connection: Connection) -> None:
         """What the present epoch lacks is known only once the bridge has left it too."""
-        node = connection.node
-        if node is not None and node.left and node.left[-1].epoch != self._replica.epoch:
-            self.life.recovery.ask(connection, node.left[-1])
+        logs = [left for left in connection.node.left if left.index] if connection.node else []
+        if logs and logs[-1].epoch != self._replica.epoch:
+            self.life.recovery.ask(connection, logs[-1])
 
     def _send_epoch(self, connection: Connection) -> None:
         if self._replica.epoch:

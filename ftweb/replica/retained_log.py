@@ -2,7 +2,7 @@
 
 A bridge that begins an epoch may lack entries that tabs committed without it, and asks for them
 when the tabs follow (:mod:`ftweb.rejoin.recall`). So a node keeps these entries of its present and
-its last epoch, up to about REMEMBERED_CHARS.
+the last epoch in which it had a log, up to about REMEMBERED_CHARS.
 
 That is enough if the node's epoch is an ancestor of the bridge's. Otherwise a whole branch is
 missing: the journal, and entries that are not applied yet (:func:`branch`). A node that goes to a
@@ -59,6 +59,8 @@ class RetainedLog:
         if position.epoch:
             self.positions = [*self.positions, position][-LEFT_EPOCHS:]
         own = branch(lineage, node.entries_after(node.applied_index))
+        # A node that wakes may pass through an epoch before anybody has asked it about the last.
+        retain = retain and (position.index > 0 or not self._past[0])
         self.left(position.epoch if retain else 0, node.entries_after(0), own)
 
     def compacted(self, entries: Iterable[Entry]) -> None:

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 
+import pytest
+
+from ftweb.relay.bridge_relay import BridgeRelay
+from ftweb.replica.retained_log import NO_BRANCH, RetainedLog
 from ftweb.simulation.schedule.run import run
 from ftweb.simulation.schedule.runner import run_many
 from ftweb.simulation.schedule.sleep import LOCK_MS, LOCKS, draw_sleep
@@ -17,6 +21,36 @@ def test_lessons_lose_nothing_and_cover_the_expected_events() -> None:
     for kind in (*expected, *(f"lock: {how}" for how in LOCKS)):
         assert counted[kind] >= 10, kind
     assert any(draw_sleep(seed).lock_after == LOCK_MS for seed in range(300))
+
+
+def replace_every_node(patch):
+    def replace_nodes(self):
+        for connection in self._registry.nodes():
+            if connection.node.epoch != self._replica.epoch:
+                self._nodes.replace(connection, connection.node)
+        self.announce()
+
+    patch.setattr(BridgeRelay, "replace_nodes", replace_nodes)
+
+
+def retain_an_empty_log(patch):
+    leave = RetainedLog.leave
+
+    def forget_first(self, *given, retain):
+        self._past = (0, (), NO_BRANCH)
+        leave(self, *given, retain=retain)
+
+    patch.setattr(RetainedLog, "leave", forget_first)
+
+
+@pytest.mark.parametrize(
+    "seed, fault",
+    [(303490, replace_every_node), (320609, replace_every_node), (311155, retain_an_empty_log)],
+)
+def test_tabs_keep_their_log_until_it_is_recalled(seed, fault, monkeypatch):
+    assert run(draw_sleep(seed)).violation is None
+    fault(monkeypatch)
+    assert run(draw_sleep(seed)).violation.invariant == "exactly once"
 
 
 def test_a_seed_always_gives_the_same_trace() -> None:
