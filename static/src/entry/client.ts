@@ -167,7 +167,7 @@ class PageClient {
       rtc: typeof RTCPeerConnection === "function",
       ipad: isDisguisedIpad(navigator),
     });
-    setTimeout(() => this.helpIfBlocked(), BLOCKED_MS);
+    this.helpIfBlocked();
     followPage((message) => this.post(message), this.crashes, this.lifetime.signal);
   }
 
@@ -194,11 +194,13 @@ class PageClient {
 
   private helpIfBlocked(): void {
     const { signal } = this.joining;
-    if (signal.aborted) return;
-    loadModule<typeof Code>("code.js", RUNTIME).then(
-      ({ explainIfBlocked }) => explainIfBlocked(signal, this.options.words),
-      () => setTimeout(() => this.helpIfBlocked(), BLOCKED_MS),
-    );
+    const help = (): void =>
+      void loadModule<typeof Code>("code.js", RUNTIME).then(
+        ({ explainIfBlocked }) => explainIfBlocked(signal, this.options.words),
+        () => signal.aborted || this.helpIfBlocked(),
+      );
+    const timer = setTimeout(help, BLOCKED_MS);
+    signal.addEventListener("abort", () => clearTimeout(timer));
   }
 
   private sealer(): Promise<Sealing.Sealer> {

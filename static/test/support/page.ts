@@ -82,6 +82,7 @@ export function page<From extends { kind: string }, To>(): Page<From, To> {
     workers,
   };
   const globals = {
+    navigator: { platform: "Linux", maxTouchPoints: 0 },
     ...made,
     FTWEB_BUILD: "0",
     location: { hash: "", pathname: "/", search: "" },
