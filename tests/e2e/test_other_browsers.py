@@ -106,7 +106,9 @@ async def test_reloading_a_page_keeps_the_device_and_its_votes(classroom: Classr
         await tab.handle.reload()
         await tab.until("s.ready && s.hostId && s.nodeId !== x", argument=before["nodeId"])
         after = await tab.status()
-        assert (after["deviceId"], after["epoch"]) == (before["deviceId"], before["epoch"])
+        # A goodbye from one of three voters begins a new epoch, which has to be firm.
+        assert after["deviceId"] == before["deviceId"]
+        await reloaded.until("!s.provisional")
         assert after["clientId"] != before["clientId"]
         counted = await tab.evaluate("connection.state.counted")
         assert counted[before["deviceId"]] == {"1": 1}
@@ -156,7 +158,9 @@ async def test_a_hosting_phone_is_hidden_and_reloaded(classroom: Classroom, engi
         await _some_more_votes([voter])
         await reloaded.until("s.ready && s.hostId && s.nodeId !== x", argument=before["nodeId"])
         after = await reloaded.status()
-        assert (after["deviceId"], after["epoch"]) == (before["deviceId"], before["epoch"])
+        # A goodbye from one of three voters begins a new epoch, which has to be firm.
+        assert after["deviceId"] == before["deviceId"]
+        await reloaded.until("!s.provisional")
         vote = {"type": "vote", "n": 1, "voter": f"{engine} after its reload"}
         assert await reloaded.send(vote) == {"accepted": True}
     outcome.assert_exactly_once()
