@@ -142,8 +142,8 @@ class Relaying(Protocol):
     def announce_history(self) -> None:
         """Send this bridge's updated state to the others."""
 
-    def replace_nodes(self) -> None:
-        """Make tabs in later epochs start new nodes. The others follow, and keep their logs."""
+    def replace_nodes(self, *, only_later: bool = False) -> None:
+        """Make tabs in other epochs start new nodes, or only those that cannot follow."""
 
     def flush_held(self, messages: Sequence[Sent] = ()) -> None:
         """Forward the requests that were held back, and send these messages."""
@@ -522,7 +522,8 @@ class EpochLife:
         self._misled |= phase.claimed
         self._replay.reload()  # the restored machine has the requests of its own journal
         following = self._begin_epoch()
-        self._relay.replace_nodes()
+        # Tabs that went on by themselves have the only logs, and keep them if they follow.
+        self._relay.replace_nodes(only_later=phase.claimed)
         self._relay.announce_history()
         return following
 

@@ -269,10 +269,12 @@ class BridgeRelay(Relay, LinkListener):
         self.announce(News.NODES | News.URGENT)
         self._recall_from_all()
 
-    def replace_nodes(self) -> None:
+    def replace_nodes(self, *, only_later: bool = False) -> None:
+        epoch = self._replica.epoch
         for connection in self._registry.nodes():
-            if connection.node is not None and connection.node.epoch > self._replica.epoch:
-                self._nodes.replace(connection, connection.node)
+            node = connection.node
+            if node is not None and (node.epoch > epoch if only_later else node.epoch != epoch):
+                self._nodes.replace(connection, node)
         self.announce()
 
     def flush_held(self, messages: Sequence[Sent] = ()) -> None:

@@ -24,13 +24,8 @@ def test_lessons_lose_nothing_and_cover_the_expected_events() -> None:
 
 
 def replace_every_node(patch):
-    def replace_nodes(self):
-        for connection in self._registry.nodes():
-            if connection.node.epoch != self._replica.epoch:
-                self._nodes.replace(connection, connection.node)
-        self.announce()
-
-    patch.setattr(BridgeRelay, "replace_nodes", replace_nodes)
+    replace_nodes = BridgeRelay.replace_nodes
+    patch.setattr(BridgeRelay, "replace_nodes", lambda self, **_: replace_nodes(self))
 
 
 def retain_an_empty_log(patch):
