@@ -35,6 +35,7 @@ import {
 import { browserStorage, tabStorage } from "../client/storage";
 import { loadModule } from "../module";
 import { isDisguisedIpad, isIos } from "../tab/apple";
+import type * as Awake from "./awake";
 import type * as Code from "./code";
 import type * as Digest from "./digest";
 import type * as Qr from "./qr";
@@ -181,7 +182,13 @@ class PageClient {
 
   private handleWelcome({ presenter, join_url: joinUrl }: Welcome): void {
     performance.mark("ftweb:welcome");
-    if (presenter && !this.joining.signal.aborted) keepScreenOn(this.lifetime.signal);
+    // Only secure pages have Wake Lock, such as those at localhost.
+    if (presenter && !this.joining.signal.aborted && "wakeLock" in navigator) {
+      loadModule<typeof Awake>("awake.js", RUNTIME).then(
+        ({ keepScreenOn }) => keepScreenOn(this.lifetime.signal),
+        () => undefined,
+      );
+    }
     this.joining.abort();
     const { join } = this.tokens;
     if (presenter && join !== undefined && (this.tokens.presenter ?? join) === join) {
@@ -289,18 +296,6 @@ class PageClient {
     if (this.workerLoaded) remember(UNANSWERED, ""); // their promises have been rejected
     setTimeout(() => this.worker.terminate(), LAST_WORDS_MS);
   }
-}
-
-/** A presenter's page is on the projector. Browsers drop the lock whenever the page is hidden. */
-function keepScreenOn(signal: AbortSignal): void {
-  if (!("wakeLock" in navigator)) return; // only secure pages have it, such as localhost
-  const ask = (): void =>
-    void navigator.wakeLock.request("screen").then(
-      (lock) => signal.addEventListener("abort", () => void lock.release()),
-      () => undefined, // hidden, or saving its battery
-    );
-  document.addEventListener("visibilitychange", ask, { signal });
-  ask();
 }
 
 /** Take a token out of the address bar, which is often on a projector. */
