@@ -106,9 +106,7 @@ async def test_reloading_a_page_keeps_the_device_and_its_votes(classroom: Classr
         await tab.handle.reload()
         await tab.until("s.ready && s.hostId && s.nodeId !== x", argument=before["nodeId"])
         after = await tab.status()
-        # A goodbye from one of three voters begins a new epoch, which has to be firm.
-        assert after["deviceId"] == before["deviceId"]
-        await reloaded.until("!s.provisional")
+        assert (after["deviceId"], after["epoch"]) == (before["deviceId"], before["epoch"])
         assert after["clientId"] != before["clientId"]
         counted = await tab.evaluate("connection.state.counted")
         assert counted[before["deviceId"]] == {"1": 1}
