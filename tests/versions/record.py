@@ -74,7 +74,10 @@ async def play(first: Bridge) -> dict[str, Any]:
     await client.wait(frames.Change)
     wire: dict[str, Any] = {"port": first.port}
     if frames.PROTOCOL_VERSION > 1:
-        from ftweb.bridge.group.tls import TlsContexts
+        try:
+            from ftweb.bridge.group.tls import TlsContexts
+        except ImportError:  # a checkout of 1.0
+            from ftweb.bridge.group.sealed import Seal as TlsContexts
 
         wire["certificate"] = TlsContexts(first.config.identity.presenter_token).certificate
         wire["next_request"] = codec.encode(client.signed(2, {"add": 1}))
