@@ -22,8 +22,9 @@ from ftweb.mdns.addresses import EVERYWHERE
 
 _log = logging.getLogger(__name__)
 
-_PEER_GONE: Final = frozenset((59, 64, 121, 1236, 10053, 10054))
-"""Windows' codes for a connection that the other side has reset or given up."""
+_PEER_GONE: Final = frozenset((59, 64, 121, 1236, 10052, 10053, 10054, 10057))
+"""Windows' codes for a connection that the other side has reset or given up. The last one, "not
+connected", comes from asking for the peer's address if the reset came just after the accept."""
 
 _TLS_HANDSHAKE: Final = b"\x16"
 """The first byte from a TLS client. No HTTP method begins with it."""

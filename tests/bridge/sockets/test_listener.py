@@ -19,7 +19,12 @@ def on_windows(code: int) -> OSError:
 
 @pytest.mark.parametrize(
     "error, warnings",
-    [(on_windows(64), 0), (ConnectionAbortedError(), 0), (OSError(errno.EMFILE, "Too many"), 1)],
+    [
+        (on_windows(64), 0),
+        (on_windows(10057), 0),
+        (ConnectionAbortedError(), 0),
+        (OSError(errno.EMFILE, "Too many"), 1),
+    ],
 )
 async def test_a_failed_accept_does_not_end_accepting(monkeypatch, caplog, error, warnings):
     loop = asyncio.get_running_loop()
@@ -43,7 +48,7 @@ async def test_a_failed_accept_does_not_end_accepting(monkeypatch, caplog, error
 
 async def test_only_resets_go_unreported(caplog):
     loop = asyncio.get_running_loop()
-    for error in (ConnectionResetError(), on_windows(64), on_windows(10054)):
+    for error in (ConnectionResetError(), on_windows(64), on_windows(10054), on_windows(10057)):
         report_unless_reset(loop, {"message": "reset", "exception": error})
     assert caplog.text == ""
     report_unless_reset(loop, {"message": "a fault", "exception": ValueError()})
