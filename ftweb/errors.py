@@ -63,6 +63,7 @@ CODES: Final[dict[str, str]] = {
     "bad_reply": "The handler returned or sent something that is not JSON or is too large.",
     "bad_change": "The handler's change does not apply to the state.",
     "state_too_large": "The change would make the app's state larger than allowed.",
+    "too_many_jobs": "The app has scheduled as many jobs as it may; nothing was changed.",
     "no_handler": "The app has no handler for such a message.",
     "bad_message": "The message is not what the app's handler takes; the text says what is wrong.",
     "presenters_only": "Only a presenter may ask for that.",
@@ -85,6 +86,8 @@ CODES: Final[dict[str, str]] = {
     # starting
     "app_missing": "There is no app at that path.",
     "app_broken": "The app failed to import; file and line are given.",
+    "upgrade_failed": "The saved data could not be upgraded to the app's version; it is unchanged.",
+    "data_too_new": "The data was saved by a later version of the app; it is unchanged.",
     "packages_failed": "The packages in the app's requirements.txt cannot be installed for tabs.",
     "port_in_use": "Another program listens on that port.",
     "cannot_listen": "The address or port given to listen on cannot be used on this machine.",

@@ -111,6 +111,42 @@ VOTERS: Final = 16
 TERM_LEAP: Final = 2**20
 """Terms that a node may have missed: an election a second for twelve days."""
 
+# --- jobs and presence --------------------------------------------------------------------
+
+JOBS: Final = 5_000
+"""Jobs that may be scheduled at once: ten for each phone of a lecture hall."""
+
+JOBS_CHARS: Final = 1024 * 1024
+"""Their size together, as JSON, with about 80 characters each besides the arguments. They are in
+every snapshot."""
+
+TIMERS: Final = 32
+"""Functions under ``@server.every``. Each counts as a job."""
+
+EVERY_SECONDS_LEAST: Final = 0.02
+"""Shortest period of a timer. Each tick is a log entry, and pages see 20 changes a second."""
+
+WAIT_SECONDS: Final = 366 * 24 * 3600.0
+"""Longest wait for a job. A larger number is a point in time, given by mistake."""
+
+JOB_PAUSE_SECONDS: Final = 60.0
+"""How long a timer pauses after a run that timed out. Such a run may have cost the host."""
+
+RUNS_GIVEN_UP: Final = 64
+"""Runs that hosts are told to give up. Each is forgotten as soon as one has logged that."""
+
+LEAVE_AFTER_SECONDS: Final = 30.0
+"""How long a device may be away unless the app says otherwise."""
+
+PRESENT: Final = 10_000
+"""Devices that can be present at once: 1 MB of a snapshot. Further ones wait for a place."""
+
+PRESENCE_SECONDS: Final = 0.125
+"""The least time between two batches of arrivals: 80 entries for a hall that joins in 10 s."""
+
+PRESENCE_REPORT: Final = 500
+"""Arrivals, and departures, in one report to the host: 70 kB together."""
+
 # --- epochs -------------------------------------------------------------------------------
 
 LINEAGE: Final = 256

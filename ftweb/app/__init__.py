@@ -16,6 +16,7 @@ module                        concept
 ============================  ==============================================================
 :mod:`~ftweb.app.server`      ``init_server``, ``Server``: the app author's view
 :mod:`~ftweb.app.messages`    who sends a message, and the function that answers its type
+:mod:`~ftweb.app.hooks`       the functions that no client calls: jobs, presence, upgrades
 :mod:`~ftweb.app.draft`       the state as a dict or list that records its changes
 :mod:`~ftweb.app.recorder`    those changes as JSON Patch, and how to undo them
 :mod:`~ftweb.app.patch`       hand-written patches, and patches from the log
@@ -24,13 +25,17 @@ module                        concept
 :mod:`~ftweb.app.transaction` one request in progress
 :mod:`~ftweb.app.commands`    log entries of the app layer
 :mod:`~ftweb.app.sessions`    exactly once
-:mod:`~ftweb.app.provenance`       verifying the senders of logged requests
+:mod:`~ftweb.app.agenda`      what is scheduled, and who is present
+:mod:`~ftweb.app.provenance`  verifying the senders of logged requests
 :mod:`~ftweb.app.trust`       which devices may host
 :mod:`~ftweb.app.lineage`     a history's ancestors, and its journal
 :mod:`~ftweb.app.effects`     what an applied entry releases
 :mod:`~ftweb.app.machine`     the replicated state machine
-:mod:`~ftweb.app.host`        running handlers on the leader
+:mod:`~ftweb.app.calls`       calling an app's function, and what can go wrong
+:mod:`~ftweb.app.arrivals`    who has come and gone, until it is logged
+:mod:`~ftweb.app.host`        running handlers and jobs on the leader
 :mod:`~ftweb.app.rerun`       running them again, to check a log
+:mod:`~ftweb.app.upgrade`     bringing a saved state to the app's version
 :mod:`~ftweb.app.loader`      importing an app's directory
 ============================  ==============================================================
 """
@@ -38,7 +43,7 @@ module                        concept
 from __future__ import annotations
 
 from ftweb.app import commands
-from ftweb.app.effects import Changed, ChangedReply, Effect, Replied, Sent, SessionOpened
+from ftweb.app.effects import Changed, ChangedReply, Effect, Ran, Replied, Sent, SessionOpened
 from ftweb.app.host import Host
 from ftweb.app.loader import load_app
 from ftweb.app.machine import Machine
@@ -51,6 +56,7 @@ __all__ = [
     "Effect",
     "Host",
     "Machine",
+    "Ran",
     "Replied",
     "Sent",
     "Server",

@@ -6,6 +6,8 @@ kind                  when
 ``genesis``           first in every history: which app this is, and its initial state
 ``open``              a client asks for a session; the entry's index becomes its number
 ``request``           a request was handled, or is answered with an error
+``runs``              jobs have run, or devices have come or gone
+``setup``             the host's app has other timers, or another ``leave_after``, than the log
 ``bridges``           a bridge joins the history, or a missing one returns
 ``clock``             a restarted bridge has shown that the shared clock is far ahead
 ====================  ======================================================================
@@ -18,18 +20,23 @@ since all replicas of a group run the same version.
 
 from __future__ import annotations
 
-from typing import Annotated, Any, Final
+from collections.abc import Sequence
+from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
 from ftweb.app import patch, payload
 from ftweb.errors import FrameError, LimitError
-from ftweb.limits import COMMAND_BYTES, ID_CHARS, JSON_DEPTH
+from ftweb.limits import COMMAND_BYTES, ID_CHARS, JSON_DEPTH, TIMERS
 from ftweb.protocol.frames import Count, Failure, FinalPosition, Id
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Json
 
 BriefId = Annotated[str, msgspec.Meta(max_length=ID_CHARS)]
+Positive = Annotated[int, msgspec.Meta(ge=1, le=payload.SAFE_INTEGER)]
+
+RUN_PREFIXES: Final = ("job-", "join-", "leave-")
+"""Where a run stands in for a client, its id begins with one of these. No client's does."""
 
 
 class _Command(
@@ -50,6 +57,8 @@ class Genesis(_Command, frozen=True, kw_only=True, tag="genesis"):
     state: Any
     bridges: list[Id] = []
     """The bridge that begins the history."""
+    version: Positive = 1
+    """The app's own number for the shape of its state."""
 
 
 class Open(_Command, frozen=True, kw_only=True, tag="open"):
@@ -61,6 +70,20 @@ class Outgoing(msgspec.Struct, frozen=True, kw_only=True, forbid_unknown_fields=
     payload: Any
 
 
+class Job(
+    msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True
+):
+    """A call that is scheduled."""
+
+    id: Id
+    name: Id
+    """The function's."""
+    due: Count
+    arguments: dict[str, Any] = {}
+    every: Count = 0
+    """The period of a timer, in milliseconds."""
+
+
 class Request(_Command, frozen=True, kw_only=True, tag="request"):
     client_id: Id
     session: Count
@@ -70,6 +93,8 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     """The request's payload, kept for verification and replay."""
     change: list[dict[str, Any]] = []
     outbox: list[Outgoing] = []
+    scheduled: list[Job] = []
+    cancelled: list[Id] = []
     reply: Any = None
     error: Failure | None = None
     seed: Count | None = None
@@ -89,6 +114,42 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     """Its reply need not wait for the commit (:mod:`ftweb.relay.early`)."""
 
 
+class Run(
+    msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unknown_fields=True
+):
+    """A call that no client asked for, with its result as in a request
+    (:mod:`ftweb.app.agenda`)."""
+
+    kind: Literal["job", "join", "leave"]
+    key: Id
+    """The id of the job, or of the device."""
+    client_id: BriefId = ""
+    presenter: bool = False
+    """The page with which a device joins, like ``client_id``."""
+    change: list[dict[str, Any]] = []
+    outbox: list[Outgoing] = []
+    scheduled: list[Job] = []
+    cancelled: list[Id] = []
+    error: Failure | None = None
+    seed: Count | None = None
+
+    @property
+    def id(self) -> str:
+        """Its name for the watchdog, and for those who give it up."""
+        return f"{self.kind}-{self.key}"[:ID_CHARS]
+
+
+class Runs(_Command, frozen=True, kw_only=True, tag="runs"):
+    runs: list[Run]
+
+
+class Setup(_Command, frozen=True, kw_only=True, tag="setup"):
+    timers: Annotated[dict[Id, Positive], msgspec.Meta(max_length=TIMERS)] = {}
+    """The period of each function under ``every``, in milliseconds."""
+    leave_after: Count = 0
+    """In milliseconds; 0 for an app without presence."""
+
+
 class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
     joined: list[Id] = []
     """Bridges that join this history and may now become members."""
@@ -102,16 +163,17 @@ class SetClock(_Command, frozen=True, kw_only=True, tag="clock"):
     """Puts the shared clock back to ``at``."""
 
 
-type Command = Genesis | Open | Request | Bridges | SetClock
+type Command = Genesis | Open | Request | Runs | Setup | Bridges | SetClock
 
 _KINDS: Final[dict[object, type[Command]]] = {
-    cls.__struct_config__.tag: cls for cls in (Genesis, Open, Request, Bridges, SetClock)
+    cls.__struct_config__.tag: cls
+    for cls in (Genesis, Open, Request, Runs, Setup, Bridges, SetClock)
 }
 _TYPES: Final = frozenset(_KINDS.values())
 
 
 def genesis(
-    *, guid: str, name: str, bundle: str, state: Json, at: float, bridge: str = ""
+    *, guid: str, name: str, bundle: str, state: Json, at: float, bridge: str = "", version: int = 1
 ) -> dict[str, Any]:
     """The first command of a history.
 
@@ -122,6 +184,7 @@ def genesis(
         state: the app's initial state.
         at: wall clock, milliseconds since 1970.
         bridge: the persistent id of the founding bridge.
+        version: the app's version.
 
     Raises:
         LimitError: the initial state is too large for one log entry.
@@ -135,6 +198,7 @@ def genesis(
         state=plain,
         at=int(at),
         bridges=[bridge] if bridge else [],
+        version=version,
     )
     return to_json(check_size(command))
 
@@ -153,25 +217,34 @@ def parse(data: Command | Json) -> Command:
         command: Command = msgspec.convert(data, type=_KINDS.get(str(kind), Open))
     except msgspec.ValidationError as error:
         raise FrameError(f"A log entry holds no command: {error}.") from None
-    if isinstance(command, Request):
-        for operation in command.change:
-            op = operation.get("op")
-            if type(op) is not str or op not in patch.RECORDED:
-                raise FrameError(
-                    f"A log entry holds an operation {op!r}; only "
-                    f"{', '.join(sorted(patch.RECORDED))} are allowed."
-                )
-            path = operation.get("path")
-            if type(path) is not str or path.count("/") > JSON_DEPTH:
-                raise FrameError(
-                    "A log entry holds an operation without a path, or with a long one."
-                )
-        if command.serial < 1:
-            raise FrameError("A log entry holds a request without a serial.")
+    for result in results(command):
+        _check_change(result.change)
+    if type(command) is Request and command.serial < 1:
+        raise FrameError("A log entry holds a request without a serial.")
     return command
 
 
-def check_size[C: Command](command: C) -> C:
+def results(command: Command) -> Sequence[Request | Run]:
+    """The parts of a command that may change the state and send messages."""
+    if type(command) is Request:
+        return (command,)
+    return command.runs if type(command) is Runs else ()
+
+
+def _check_change(change: list[dict[str, Any]]) -> None:
+    for operation in change:
+        op = operation.get("op")
+        if type(op) is not str or op not in patch.RECORDED:
+            raise FrameError(
+                f"A log entry holds an operation {op!r}; only "
+                f"{', '.join(sorted(patch.RECORDED))} are allowed."
+            )
+        path = operation.get("path")
+        if type(path) is not str or path.count("/") > JSON_DEPTH:
+            raise FrameError("A log entry holds an operation without a path, or with a long one.")
+
+
+def check_size[C: Command | Run](command: C) -> C:
     """Refuse a command that does not fit in a log entry.
 
     Raises:

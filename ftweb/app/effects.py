@@ -56,4 +56,13 @@ class ChangedReply(Record, frozen=True, kw_only=True):
     error: Failure | None = None
 
 
-type Effect = SessionOpened | Changed | Sent | Replied | ChangedReply
+class Ran(Record, frozen=True, kw_only=True):
+    """A job, ``on_join`` or ``on_leave`` has run. With an ``error`` it has changed nothing."""
+
+    run_id: str
+    name: str
+    """The job's name, ``on_join`` or ``on_leave``."""
+    error: Failure | None = None
+
+
+type Effect = SessionOpened | Changed | Sent | Replied | ChangedReply | Ran

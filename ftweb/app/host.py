@@ -1,8 +1,8 @@
 """The host: runs the app's handlers while this node leads.
 
 A host begins when a new leader has applied its whole log, and ends when it stops leading. It keeps
-a *head*: the state and the sessions as they will be once all the commands it has returned are
-applied.
+a *head*: the state, the sessions and the agenda as they will be once all the commands it has
+returned are applied.
 
 - Requests run one at a time, in the order of the calls to :meth:`Host.handle`. A client's requests
   run in serial order: one that arrives early waits (:meth:`Host.next`). Replayed requests keep
@@ -16,54 +16,48 @@ applied.
 - Every answer goes through the log, errors included. For a request whose reply is already in the
   log :meth:`Host.handle` returns None: applying that entry releases the reply, and a replica that
   has applied it can look it up (:meth:`ftweb.app.machine.Machine.reply_for`).
+- Jobs and presence run between requests (:meth:`Host.run_due`), on the same head.
 - Once all commands are applied, the head equals the committed state (:meth:`Host.assert_in_step`).
 """
 
 from __future__ import annotations
 
 import asyncio
-import inspect
-import logging
+import operator
 import random
-import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from functools import partial
 from typing import Any, Final
 
 import msgspec
 
 from ftweb.app import commands, payload, trust
-from ftweb.app.commands import Command
+from ftweb.app.agenda import GIVEN_UP, Agenda
+from ftweb.app.arrivals import Arrivals
+from ftweb.app.calls import ERROR_CHARS, FOR_PRESENTERS, CallError, call, encodable
+from ftweb.app.commands import Command, Job, Run
+from ftweb.app.hooks import name_of
 from ftweb.app.machine import Machine
 from ftweb.app.messages import TYPE, Source
-from ftweb.app.recorder import Recorded
-from ftweb.app.server import HTTP_CLIENT, NOT_ASYNC, Server, handler_name
+from ftweb.app.server import HTTP_CLIENT, Server
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
-from ftweb.app.transaction import CURRENT, SEEDS, Transaction
-from ftweb.errors import CODES, FtwebError, LimitError, Refusal
-from ftweb.limits import EARLY_REQUESTS, HANDLER_SECONDS, ID_CHARS, STATE_BYTES
+from ftweb.app.transaction import SEEDS, Transaction
+from ftweb.errors import CODES, AppLoadError, FtwebError, LimitError
+from ftweb.limits import (
+    BATCH_BYTES,
+    EARLY_REQUESTS,
+    HANDLER_SECONDS,
+    ID_CHARS,
+    STATE_BYTES,
+)
+from ftweb.protocol import frames
 from ftweb.protocol.frames import Failure, Forward
 from ftweb.raft.types import Index, Json
 
-_log = logging.getLogger(__name__)
-
-ERROR_CHARS: Final = 300
-"""Longest text of an exception that is sent to a presenter; the whole traceback is in the log."""
-
-_PLAIN: Final = frozenset({dict, list, str, int, bool, type(None)})
-"""Common return types. They skip ``inspect.isawaitable``, which is slow when it returns False."""
-
-_OWN_CODES: Final = frozenset({"bad_reply", "bad_change"})
-"""Error codes that are preserved when a handler does not catch the error."""
-
-FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
-"""Codes whose message may quote hidden state. Everybody but presenters gets a generic message."""
-
-
-class _Failed(Exception):  # noqa: N818 - carries a failure through this module
-    def __init__(self, code: str, message: str, *, refusal: bool = False) -> None:
-        super().__init__(message)
-        self.failure = Failure(code=code, message=message, refusal=refusal)
+RUNS_AT_ONCE: Final = 256
+RUNS_MILLISECONDS: Final = 50
+"""Runs give way to consensus after so many, or after this long."""
 
 
 class Host:
@@ -77,6 +71,10 @@ class Host:
         on_begin, on_end: called around each handler run, so that a watchdog can end it.
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
         state_bytes: the largest state; tests pass a small one.
+        ahead: how many milliseconds the shared clock is known to be ahead of ``clock``.
+
+    Raises:
+        AppLoadError: the state is of another version than the app.
     """
 
     def __init__(
@@ -90,7 +88,14 @@ class Host:
         on_end: Callable[[], None] | None = None,
         seconds: float = HANDLER_SECONDS,
         state_bytes: int = STATE_BYTES,
+        ahead: int = 0,
     ) -> None:
+        if machine.version != server.version:
+            raise AppLoadError(
+                f"This tab has version {server.version} of the app, and the data has version "
+                f"{machine.version}. Start every bridge again, with the newer app.",
+                code="data_too_new" if machine.version > server.version else "upgrade_failed",
+            )
         self._machine = machine
         self._clock = clock
         self._chance = chance
@@ -102,6 +107,8 @@ class Host:
         self._bytes = payload.size(self._state)
         """Upper bound on the head state's size; measured again when it reaches the limit."""
         self._sessions = machine.sessions.copy()
+        self._agenda = machine.agenda.copy()
+        self._arrivals = Arrivals(self._agenda)
         self._pending: deque[Command] = deque()
         """Commands that were handed out and are not yet applied."""
         self._placeholder: Index = 0
@@ -111,14 +118,15 @@ class Host:
         self._early: dict[tuple[str, int], Forward] = {}
         """Early requests, keyed by the client id and serial that they wait for."""
         self._lock = asyncio.Lock()
-        self._ahead = max(0, machine.clock - int(clock()))
-        """How far an earlier host's clock was ahead of ours. Added to every time stamp."""
+        self._ahead = max(ahead, machine.clock - int(clock()))
+        """How far the shared clock is ahead of ours. Added to every time stamp."""
         self.reload_app(server)
 
     def reload_app(self, server: Server) -> None:
         """Run this version of the app from the next request on."""
         self._server = server
-        server.follow(lambda: self._machine.state, self._stamp)
+        self._is_set_up = self._agenda.is_set_up(server.hooks.setup(0))
+        server.follow(self._machine, self.now)
 
     @property
     def pending(self) -> int:
@@ -137,6 +145,9 @@ class Host:
     async def run(self, forward: Forward) -> Command | None:
         """The same as :meth:`handle`, without turning the command into JSON."""
         async with self._lock:
+            if forward.presence is not None:
+                self._arrivals.report(forward.presence)
+                return None
             if forward.serial == 0:
                 return self._open(forward.source.client_id)
             return await self._request(forward)
@@ -146,12 +157,13 @@ class Host:
 
         For :mod:`ftweb.app.rerun`. A host that does this has no head, and must not handle requests.
         """
-        state = self._machine.state
-        transaction = Transaction(state, forward.payload, at=at, chance=lambda: seed / SEEDS)
+        transaction = _transaction(forward, self._machine.state, self._machine.agenda, at, seed)
         try:
             return await self._run(forward, at, transaction)
-        except _Failed as failed:
-            return _refuse(forward, at, self._shown(failed.failure, forward))
+        except CallError as failed:
+            return _refuse(
+                forward, at, self._shown(failed.failure, presenter=forward.source.presenter)
+            )
         finally:
             transaction.recorder.rollback()
             transaction.close()
@@ -194,20 +206,24 @@ class Host:
         committed = payload.encode(self._machine.state)
         assert payload.encode(self._state) == committed, "head state differs"
         assert self._sessions.to_json() == self._machine.sessions.to_json(), "sessions differ"
+        assert self._agenda.to_json() == self._machine.agenda.to_json(), "agendas differ"
         assert self._bytes >= len(committed), "the bound of the state's size is too low"
 
     def stamp(self, command: commands.Bridges) -> commands.Bridges:
         """Give a ``bridges`` command its time. The result must be proposed at once."""
-        command = msgspec.structs.replace(command, at=self._stamp())
+        command = msgspec.structs.replace(command, at=self.now())
         self._sessions.advance(command.at)
         self._pending.append(command)
         return command
 
     def correct_clock(self, at: int) -> commands.SetClock | None:
         """Build a ``clock`` command to propose at once, if the shared clock is far ahead."""
+        before = self._sessions.clock
         if not self._sessions.correct_clock(at):
             return None
-        self._ahead = max(0, at - int(self._clock()))
+        self._agenda.put_back(before - self._sessions.clock)
+        self._arrivals.clock_was_put_back()
+        self._ahead = at - int(self._clock())
         self._pending.append(command := commands.SetClock(at=at))
         return command
 
@@ -216,7 +232,7 @@ class Host:
     def _open(self, client_id: str) -> commands.Open | None:
         if client_id in self._sessions:
             return None
-        command = commands.Open(client_id=client_id, at=self._stamp())
+        command = commands.Open(client_id=client_id, at=self.now())
         self._placeholder -= 1
         self._sessions.advance(command.at)
         self._sessions.open(client_id, self._placeholder)
@@ -224,7 +240,8 @@ class Host:
         self._pending.append(command)
         return command
 
-    def _stamp(self) -> int:
+    def now(self) -> int:
+        """The shared clock, in milliseconds since 1970."""
         now = max(int(self._clock()) + self._ahead, self._sessions.clock)
         return min(now, payload.SAFE_INTEGER)  # a host that lied may have gone right up to it
 
@@ -242,7 +259,7 @@ class Host:
         looked = self._sessions.classify(client_id, session, serial, adopt=adopt, replay=replay)
         if looked is RequestStatus.REPLIED and not (adopt or self._reply_has_changed(forward)):
             return None
-        at = self._stamp()
+        at = self.now()
         status = self._sessions.classify(
             client_id, session, serial, at=at, adopt=adopt, replay=replay
         )
@@ -257,22 +274,34 @@ class Host:
             if len(self._early) > EARLY_REQUESTS:
                 del self._early[next(iter(self._early))]  # its client will retry
             return None
-        transaction = Transaction(self._state, forward.payload, at=at, chance=self._chance)
+        if self._agenda.leave_after and self._waits_for_join(forward):
+            return None
+        transaction = _transaction(forward, self._state, self._agenda, at, self._chance)
         try:
             command = await self._run(forward, at, transaction)
-        except _Failed as failed:
+        except CallError as failed:
             transaction.abandon()
             self._state = transaction.recorder.root
-            command = _refuse(forward, at, self._shown(failed.failure, forward), transaction.seed)
+            command = _refuse(
+                forward,
+                at,
+                self._shown(failed.failure, presenter=forward.source.presenter),
+                transaction.seed,
+            )
         except BaseException:
             transaction.abandon()
             self._state = transaction.recorder.root
             raise
+        self._agenda.schedule(command.scheduled, command.cancelled)
         return self._record_pending(forward, command, adopt=adopt, status=status)
 
-    def _shown(self, failure: Failure, forward: Forward) -> Failure:
+    def _waits_for_join(self, forward: Forward) -> bool:
+        is_device = not forward.source.client_id.startswith(HTTP_CLIENT)
+        return is_device and self._arrivals.holds(forward)
+
+    def _shown(self, failure: Failure, *, presenter: bool) -> Failure:
         """The failure, without the details that its sender may not see."""
-        details = forward.source.presenter or self._server.shows_errors
+        details = presenter or self._server.shows_errors
         # Other replicas could not confirm the details: they vary with the version of Python.
         generic = not details or self._server.replication == "active"
         if generic and failure.ftweb_code in FOR_PRESENTERS:
@@ -324,131 +353,237 @@ class Host:
         """Run the handler and build a command from its result.
 
         Raises:
-            _Failed: the request is answered with an error; the caller undoes the rest.
+            CallError: the request is answered with an error; the caller undoes the rest.
         """
         if (given := forward.refuse) is not None:
-            text = _unicode(given.message[:ERROR_CHARS])
-            raise _Failed(given.code[:ID_CHARS], text, refusal=given.refusal)
+            raise _error_of(given)
         asked = trust.read(forward.payload)
         if asked is not None:
             refusal = trust.refusal(asked, self._machine.helpers, forward.source)
             if refusal is not None:
-                raise _Failed(refusal, CODES[refusal])
+                raise CallError(refusal, CODES[refusal])
             transaction.close()
             return _command(forward, at=at, request=transaction.request)
         handler = self._server.handler_for(forward.source.client_id, forward.payload)
         if handler is None:
-            raise _Failed("no_handler", _nobody_answers(forward.payload))
+            raise CallError("no_handler", _nobody_answers(forward.payload))
         try:
             message = payload.check(forward.payload, what="The request")
         except LimitError as error:
-            raise _Failed(error.code, error.message) from None
+            raise CallError(error.code, error.message) from None
         except (TypeError, ValueError) as error:
-            raise _Failed("bad_frame", str(error)) from None
-        name = handler_name(handler)
-        result = await self._call(forward, message, transaction, name)
-        try:
-            reply = payload.check(result, what=f"The reply of handler {name}")
-        except (TypeError, ValueError, LimitError) as error:
-            raise _Failed("bad_reply", str(error)) from None
-        try:
-            recorded = transaction.finish()
-            command = _command(
-                forward,
-                at=at,
-                request=transaction.request,
-                change=recorded.operations,
-                outbox=transaction.outbox,
-                reply=reply,
-                seed=transaction.seed,
-                early=self._server.ack == "leader" and forward.replay is None,
-            )
-        except FtwebError as error:
-            raise _Failed(error.code, f"Handler {name}: {error.message}") from None
-        self._check_growth(transaction, recorded, name)
-        transaction.close()
-        self._state = transaction.recorder.root
-        return command
-
-    async def _call(
-        self, forward: Forward, message: Json, transaction: Transaction, name: str
-    ) -> Any:
+            raise CallError("bad_frame", str(error)) from None
+        name, sender = f"Handler {name_of(handler)}", forward.source
         source = Source(
-            client_id=forward.source.client_id,
-            device_id=forward.source.device_id,
-            presenter=forward.source.presenter,
+            client_id=sender.client_id,
+            device_id=sender.device_id,
+            presenter=sender.presenter,
             replayed=forward.replay is not None,
         )
-        token = CURRENT.set((self._server, transaction))
-        started = time.monotonic()
-        if self._on_begin is not None:
-            self._on_begin(forward)
+        function = partial(self._server.call, message, source, forward.serial)
+        result = await self._call(forward, transaction, name, function)
         try:
-            result = self._server.call(message, source, forward.serial)
-            if type(result) not in _PLAIN and inspect.isawaitable(result):
-                if self._server.replication == "active":
-                    raise TypeError(NOT_ASYNC)
-                limit = asyncio.timeout(self._seconds)
-                try:
-                    async with limit:
-                        result = await result
-                except TimeoutError:
-                    if not limit.expired():
-                        raise
-                    raise _Failed(
-                        "handler_timeout",
-                        f"Handler {name} took longer than {self._seconds:g} s. Nothing was "
-                        "changed.",
-                    ) from None
-            return result
-        except Refusal as refusal:
-            raise self._refused(refusal, name) from None
-        except (Exception, SystemExit, asyncio.CancelledError) as error:
-            if isinstance(error, _Failed) or _is_cancelled(error):
-                raise
-            _log.exception("Handler %s failed on a request of %s.", name, source.client_id)
-            code = "handler_failed"
-            if isinstance(error, FtwebError) and error.code in _OWN_CODES:
-                code = error.code
-            raise _Failed(
-                code,
-                f"Handler {name} raised {_describe(error)}. Nothing was changed.",
-            ) from None
+            reply = payload.check(result, what=f"The reply of handler {name_of(handler)}")
+        except (TypeError, ValueError, LimitError) as error:
+            raise CallError("bad_reply", str(error)) from None
+        early = self._server.ack == "leader" and forward.replay is None
+        build = partial(_command, forward, at=at, request=transaction.request)
+        return self._keep(transaction, name, partial(build, reply=reply, early=early))
+
+    async def _call(
+        self, watched: Forward, transaction: Transaction, name: str, function: Callable[[], Any]
+    ) -> Any:
+        if self._on_begin is not None:
+            self._on_begin(watched)
+        try:
+            return await call(self._server, transaction, name, function, self._seconds)
         finally:
-            CURRENT.reset(token)
             if self._on_end is not None:
                 self._on_end()
-            took = time.monotonic() - started
-            if took > self._seconds:
-                _log.warning("Handler %s took %.1f s; others wait meanwhile.", name, took)
 
-    def _refused(self, refusal: Refusal, name: str) -> _Failed:
-        code: object = refusal.code
-        if not isinstance(code, str) or not 0 < len(code) <= ID_CHARS or not code.isprintable():
-            return _Failed(
-                "handler_failed",
-                f"Handler {name} raised a Refusal whose code is not a short string. Nothing was "
-                "changed.",
+    def _keep[R](self, transaction: Transaction, name: str, build: Callable[..., R]) -> R:
+        """Close a transaction, and return its result as ``build`` makes it from its parts.
+
+        Raises:
+            CallError: the result, or the state, would be too large.
+        """
+        try:
+            recorded = transaction.finish()
+            result = build(
+                change=recorded.operations,
+                outbox=transaction.outbox,
+                seed=transaction.seed,
+                **transaction.jobs,
             )
-        return _Failed(_unicode(code), _text(refusal), refusal=True)
-
-    def _check_growth(self, transaction: Transaction, recorded: Recorded, name: str) -> None:
-        """Enforce the state's size limit. The state is measured only when it may be too large."""
+        except FtwebError as error:
+            raise CallError(error.code, f"{name}: {error.message}") from None
         bound = self._bytes + recorded.size
-        if bound > self._state_bytes:
+        if bound > self._state_bytes:  # the state is measured only when it may be too large
             bound = payload.size(transaction.recorder.root)
             if bound > self._state_bytes:
-                raise _Failed(
+                raise CallError(
                     "state_too_large",
-                    f"Handler {name} would make the state {bound} bytes large; at most "
+                    f"{name} would make the state {bound} bytes large; at most "
                     f"{self._state_bytes} are allowed. Nothing was changed.",
                 )
         self._bytes = bound
+        transaction.close()
+        self._state = transaction.recorder.root
+        return result
+
+    # --- jobs and presence ----------------------------------------------------------------------
+
+    @property
+    def due(self) -> int | None:
+        """When :meth:`run_due` has something to do, by the shared clock; None for never."""
+        if not self._is_set_up:
+            return 0
+        job, batch = self._agenda.first, self._arrivals.due
+        if job is None or batch is None:
+            return batch if job is None else job.due
+        return min(job.due, batch)
+
+    async def run_due(self, until: int, give_up: Mapping[str, Failure]) -> list[Command]:
+        """Run the first of the jobs, arrivals and departures that were due by this time.
+
+        Args:
+            give_up: by the run's id, the errors to log instead of calling the function.
+
+        Returns:
+            The commands to propose, at once and in order.
+        """
+        async with self._lock:
+            at = self.now()
+            made: list[Command] = []
+            if not self._is_set_up:
+                self._agenda.set_up(setup := self._server.hooks.setup(at))
+                self._is_set_up = True
+                made.append(setup)
+            runs: list[Run] = []
+            while len(runs) < RUNS_AT_ONCE and self.now() - at < RUNS_MILLISECONDS:
+                if (run := self._next_run(until, at)) is None:
+                    break
+                transaction = _transaction(run, self._state, self._agenda, at, self._chance)
+                runs.append(await self._perform(run, transaction, give_up.get(run.id)))
+            made += _entries(runs, at)
+            if made:
+                self._sessions.advance(at)
+                self._pending += made
+            return made
+
+    def released(self) -> list[Forward]:
+        """Remove and return the requests that were waiting for their device's ``on_join``."""
+        return self._arrivals.release()
+
+    async def dry_runs(self, logged: commands.Runs) -> list[Run]:
+        """As :meth:`dry_run`, for runs. The result ends before the first that is not due."""
+        state, agenda, at = self._machine.state, self._machine.agenda.copy(), logged.at
+        runs: list[Run] = []
+        transactions: list[Transaction] = []
+        try:
+            for run in logged.runs:
+                if not agenda.allows(run, at):
+                    break
+                asked = Run(
+                    kind=run.kind, key=run.key, client_id=run.client_id, presenter=run.presenter
+                )
+                transactions.append(_transaction(asked, state, agenda, at, run.seed or 0))
+                runs.append(await self._perform(asked, transactions[-1], None))
+                state = transactions[-1].recorder.root
+        finally:
+            for transaction in reversed(transactions):
+                transaction.recorder.rollback()
+                transaction.close()
+        return runs
+
+    def _next_run(self, until: int, at: int) -> Run | None:
+        job, batch = self._agenda.first, self._arrivals.due
+        if job is not None and job.due <= min(until, at):
+            return Run(kind="job", key=job.id)
+        return self._arrivals.take(at) if batch is not None and batch <= until else None
+
+    async def _perform(self, run: Run, transaction: Transaction, give_up: Failure | None) -> Run:
+        """Call a run's function, and apply the result to the transaction's state and agenda."""
+        agenda, at = transaction.agenda, transaction.at
+        subject = agenda.begin(run, at)
+        try:
+            if give_up is not None:
+                raise _error_of(give_up)
+            name, function = self._function_for(run, subject)
+            if function is not None:
+                source = frames.Source(client_id=run.id, device_id=run.key)
+                await self._call(
+                    Forward(epoch=0, term=0, source=source), transaction, name, function
+                )
+            result = self._keep(transaction, name, partial(_with_result, run))
+        except BaseException as error:
+            transaction.abandon()
+            self._state = transaction.recorder.root
+            if not isinstance(error, CallError):
+                raise
+            failure = self._shown(error.failure, presenter=True)
+            result = _with_result(run, error=failure, seed=transaction.seed)
+        agenda.end(result, at)
+        return result
+
+    def _function_for(
+        self, run: Run, subject: Job | frames.Source
+    ) -> tuple[str, Callable[[], Any] | None]:
+        hooks = self._server.hooks
+        if isinstance(subject, Job):
+            if (job := hooks.jobs.get(subject.name)) is None:
+                raise CallError("no_handler", f"The app has no job named {subject.name} any more.")
+            arguments: Any = payload.clone(subject.arguments)
+            return f"Job {subject.name}", partial(job, **arguments)
+        if (handler := hooks.presence.get(run.kind)) is None:
+            return "", None
+        source = Source(
+            client_id=subject.client_id, device_id=subject.device_id, presenter=subject.presenter
+        )
+        return f"Handler {name_of(handler)}", partial(handler, source)
+
+
+def _transaction(
+    cause: Forward | Run, state: Json, agenda: Agenda, at: int, chance: Callable[[], float] | int
+) -> Transaction:
+    """``chance`` may be the seed that was logged."""
+    draw = partial(operator.truediv, chance, SEEDS) if isinstance(chance, int) else chance
+    origin: tuple[object, ...]
+    if isinstance(cause, Forward):
+        request, origin = cause.payload, (cause.source.client_id, cause.session, cause.serial)
+    else:  # timers, arrivals and departures recur, so they need their time
+        once = cause.kind == "job" and agenda.is_scheduled(cause.key)
+        request, origin = None, (cause.id, 0 if once else at)
+    return Transaction(state, request, at=at, chance=draw, agenda=agenda, origin=origin)
+
+
+def _with_result(run: Run, **result: Any) -> Run:
+    return commands.check_size(msgspec.structs.replace(run, **result))
+
+
+def _entries(runs: list[Run], at: int) -> list[commands.Runs]:
+    """Pack runs into commands. One that was given up is alone, since it cannot be checked."""
+    packed: list[list[Run]] = []
+    room = 0
+    for run in runs:
+        size = payload.size(run)
+        if run.error is not None and run.error.ftweb_code in GIVEN_UP:
+            size = BATCH_BYTES + 1
+        if size > room:
+            packed.append([])
+            room = BATCH_BYTES
+        packed[-1].append(run)
+        room -= size
+    return [commands.Runs(at=at, runs=some) for some in packed]
+
+
+def _error_of(given: Failure) -> CallError:
+    return CallError(given.code[:ID_CHARS], given.message[:ERROR_CHARS], refusal=given.refusal)
 
 
 def _nobody_answers(message: Json) -> str:
     if isinstance(message, dict) and isinstance(message.get(TYPE), str):
-        return _unicode(
+        return encodable(
             f"The app has no handler for messages of type {message[TYPE]!r:.{ID_CHARS}}."
         )
     return (
@@ -493,29 +628,3 @@ def _refuse(
     request is omitted: it has no proof and may contain a password."""
     request = None if forward.source.client_id.startswith(HTTP_CLIENT) else forward.payload
     return _command(forward, at=at, request=request, error=failure, seed=seed)
-
-
-def _is_cancelled(error: BaseException) -> bool:
-    """Whether our own task is being cancelled, rather than one that the handler awaited."""
-    if not isinstance(error, asyncio.CancelledError):
-        return False  # checked first, since the simulator has no running event loop
-    task = asyncio.current_task()
-    return bool(task and task.cancelling())
-
-
-def _text(error: BaseException) -> str:
-    """An exception's message, truncated and safe to encode."""
-    try:
-        text = str(error)
-    except Exception:
-        text = ""
-    return _unicode(text[:ERROR_CHARS])
-
-
-def _describe(error: BaseException) -> str:
-    text = _text(error).rstrip(".")
-    return f"{type(error).__name__}: {text}" if text else type(error).__name__
-
-
-def _unicode(text: str) -> str:
-    return text.encode(errors="replace").decode()

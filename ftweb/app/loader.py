@@ -63,7 +63,9 @@ def load_app(directory: Path | str) -> Server:
         names = ", ".join(repr(name) for name in servers)
         raise AppLoadError(f"{path}: an app has one server, this one has several: {names}.")
     server = next(iter(servers.values()))
-    if not server.handler_names and server.web is None:
+    if server.web is None and not (
+        server.handler_names or server.hooks.jobs or server.hooks.presence
+    ):
         raise AppLoadError(
             f'{path}: server {server.name!r} has no handler. Put @server.on("vote") on the '
             'function that answers messages of type "vote".',

@@ -1,4 +1,4 @@
-"""The replicated state machine: the app's state, and the client sessions.
+"""The replicated state machine: the app's state, the client sessions and the agenda.
 
 Every replica applies the same commands in the same order and reaches the same state, so nothing
 here depends on time, chance, hash order or the machine.
@@ -18,7 +18,8 @@ from typing import Any, Final
 import msgspec
 
 from ftweb.app import commands, patch, payload, trust
-from ftweb.app.effects import Changed, ChangedReply, Effect, Replied, Sent, SessionOpened
+from ftweb.app.agenda import Agenda
+from ftweb.app.effects import Changed, ChangedReply, Effect, Ran, Replied, Sent, SessionOpened
 from ftweb.app.lineage import Lineage
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
 from ftweb.errors import CODES, FrameError, StorageError
@@ -29,10 +30,10 @@ _log = logging.getLogger(__name__)
 
 _MISFIT: Final = Failure(code="bad_change", message=CODES["bad_change"])
 
-_VERSION = 3
-_READ = (1, 2, 3)
+_READ = (1, 2, 3, 4)
 """Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request
-in the journal had a proof, so those are not replayed."""
+in the journal had a proof, so those are not replayed. Version 4 adds the agenda and the app's
+version, and is written only if there are any: ftweb 1.0 then refuses what it would lose."""
 
 
 class Machine:
@@ -47,6 +48,8 @@ class Machine:
         guid, name, bundle: identify the app; empty before the first command.
         applied_index: the index of the last command applied.
         sessions: the client sessions.
+        version: the version of the app whose shape the state has.
+        agenda: the jobs, and who is present.
         lineage: this history's ancestors and journal.
         helpers: who may host, and who offers to (:mod:`ftweb.app.trust`).
     """
@@ -56,6 +59,8 @@ class Machine:
         self.guid = ""
         self.name = ""
         self.bundle = ""
+        self.version = 1
+        self.agenda = Agenda()
         self.applied_index: Index = 0
         self.sessions = Sessions() if sessions is None else sessions
         self.lineage = Lineage() if lineage is None else lineage
@@ -99,19 +104,31 @@ class Machine:
                 self.sessions.advance(command.at)
                 number = self.sessions.open(command.client_id, index)
                 effects = [SessionOpened(client_id=command.client_id, session=number)]
+            case commands.Runs():
+                effects = self._runs(index, command)
+            case commands.Setup():
+                self.sessions.advance(command.at)
+                self.agenda.set_up(command)
+                effects = []
             case commands.Bridges():
                 self.sessions.advance(command.at)
                 self.lineage.heard(command.joined, command.heard, command.left)
                 effects = []
             case commands.SetClock():
-                self.sessions.correct_clock(command.at)
+                self.correct_clock(command.at)
                 effects = []
         self.applied_index = index
         return effects
 
+    def correct_clock(self, at: int) -> None:
+        """Put the clock back if it is too far ahead of this time, and the jobs with it."""
+        before = self.clock
+        if self.sessions.correct_clock(at):
+            self.agenda.put_back(before - self.clock)
+
     def _begin(self, index: Index, command: commands.Genesis) -> list[Effect]:
         self.guid, self.name, self.bundle = command.guid, command.name, command.bundle
-        self.state = payload.clone(command.state)
+        self.state, self.version = payload.clone(command.state), command.version
         self.sessions.advance(command.at)
         self.lineage.heard(command.bridges, [])
         whole = {"op": "replace", "path": "", "value": command.state}
@@ -121,18 +138,13 @@ class Machine:
         effects: list[Effect] = []
         status = self.status_of(command)
         if status is RequestStatus.NEW:
-            try:
-                self.state = patch.apply(self.state, command.change)
-            except FrameError as error:
-                _log.error("A faulty host appended entry %d: %s", index, error)
-                command = msgspec.structs.replace(
-                    command, change=[], outbox=[], reply=None, error=_MISFIT
-                )
+            command = self._change_state(index, command)
             if command.change:
                 effects.append(Changed(index=index, patch=command.change))
-            for position, message in enumerate(command.outbox):
-                to = None if message.to is None else tuple(message.to)
-                effects.append(Sent(index=index, position=position, to=to, payload=message.payload))
+            if command.outbox:
+                effects += sent(index, command)
+            if command.scheduled or command.cancelled:
+                self.agenda.schedule(command.scheduled, command.cancelled)
         answer = self.sessions.answer(
             client_id=command.client_id,
             session=command.session,
@@ -158,6 +170,36 @@ class Machine:
             )
         effects.append(_replied(command.client_id, command.session, command.serial, answer))
         return effects
+
+    def _runs(self, index: Index, command: commands.Runs) -> list[Effect]:
+        self.sessions.advance(command.at)
+        change: list[dict[str, Json]] = []
+        messages: list[Sent] = []
+        ran: list[Ran] = []
+        for logged in command.runs:
+            if not self.agenda.allows(logged, command.at):
+                _log.error("A faulty host appended entry %d: it has a run that is not due.", index)
+                continue
+            subject = self.agenda.begin(logged, command.at)
+            run = self._change_state(index, logged)
+            self.agenda.end(run, command.at)
+            change += run.change
+            messages += sent(index, run, len(messages))
+            name = subject.name if isinstance(subject, commands.Job) else f"on_{run.kind}"
+            ran.append(Ran(run_id=run.id, name=name, error=run.error))
+        return [*([Changed(index=index, patch=change)] if change else []), *messages, *ran]
+
+    def _change_state[R: (commands.Request, commands.Run)](self, index: Index, result: R) -> R:
+        """Apply a result's change. If it does not fit, return a result that has no effect."""
+        try:
+            self.state = patch.apply(self.state, result.change)
+        except FrameError as error:
+            _log.error("A faulty host appended entry %d: %s", index, error)
+            nothing: dict[str, Any] = {"change": [], "outbox": [], "scheduled": [], "cancelled": []}
+            if isinstance(result, commands.Request):
+                nothing["reply"] = None
+            return msgspec.structs.replace(result, **nothing, error=_MISFIT)
+        return result
 
     # --- reading ------------------------------------------------------------------------------
 
@@ -213,8 +255,10 @@ class Machine:
 
     def snapshot(self) -> str:
         """Serialize the machine for :meth:`restore`."""
-        content = {"version": _VERSION, "applied_index": self.applied_index, **self._content()}
-        return payload.encode(content).decode()
+        content = self._content()
+        version = 4 if "agenda" in content else 3
+        saved = {"version": version, "applied_index": self.applied_index, **content}
+        return payload.encode(saved).decode()
 
     def restore(self, text: str) -> None:
         """Replace the machine's content with a snapshot, atomically.
@@ -225,12 +269,16 @@ class Machine:
         try:
             content: Any = payload.decode(text)
             if content["version"] not in _READ:
-                raise ValueError(f"version {content['version']!r}, expected {_VERSION}")
+                raise ValueError(f"version {content['version']!r}, expected {_READ[-1]}")
             sessions = self.sessions.empty()
             sessions.load(content["sessions"])
             lineage = self.lineage.empty()
             if content["version"] > 1:
                 lineage.load(content["lineage"])
+            agenda, version = Agenda(), 1
+            if content["version"] > 3:
+                agenda.load(content["agenda"])
+                version = msgspec.convert(content["app_version"], commands.Positive)
             helpers = msgspec.convert(content.get("helpers", []), list[Helper])
             state: Json = content["state"]
             index = int(content["applied_index"])
@@ -244,7 +292,7 @@ class Machine:
             ) from error
         self.guid, self.name, self.bundle = guid, name, bundle
         self.state, self.sessions, self.applied_index = state, sessions, index
-        self.lineage = lineage
+        self.lineage, self.agenda, self.version = lineage, agenda, version
         self.helpers = {one.device_id: one for one in helpers}
 
     def empty(self) -> Machine:
@@ -262,7 +310,7 @@ class Machine:
         return payload.digest(self._content())
 
     def _content(self) -> dict[str, Json]:
-        return {
+        content: dict[str, Json] = {
             "guid": self.guid,
             "name": self.name,
             "bundle": self.bundle,
@@ -271,6 +319,22 @@ class Machine:
             "lineage": self.lineage.to_json(),
             "helpers": msgspec.to_builtins(list(self.helpers.values())),
         }
+        if self.agenda or self.version > 1:
+            content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
+        return content
+
+
+def sent(index: Index, result: commands.Request | commands.Run, first: int = 0) -> list[Sent]:
+    """A result's messages. ``first`` is the position of the first within its entry."""
+    return [
+        Sent(
+            index=index,
+            position=position,
+            to=None if message.to is None else tuple(message.to),
+            payload=message.payload,
+        )
+        for position, message in enumerate(result.outbox, first)
+    ]
 
 
 def _replied(client_id: str, session: Index, serial: int, kept: CachedReply) -> Replied:

@@ -6,6 +6,8 @@
 - The entry is then applied as it was logged. So one wrong entry does not invalidate later ones.
 - Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
   replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
+- Jobs, ``on_join`` and ``on_leave`` are checked in the same way, and a job must have been the next
+  one due. Who has come or gone is the host's word.
 - A host may log a request whose handler never returns. So a run is ended after RERUN_SECONDS.
 """
 
@@ -13,11 +15,14 @@ from __future__ import annotations
 
 import sys
 import time
+from itertools import zip_longest
 from types import FrameType
 from typing import Any, Final
 
 from ftweb.app import commands, payload, trust
-from ftweb.app.host import FOR_PRESENTERS, Host
+from ftweb.app.agenda import GIVEN_UP
+from ftweb.app.calls import FOR_PRESENTERS
+from ftweb.app.host import Host
 from ftweb.app.machine import Machine
 from ftweb.app.provenance import ProofVerifier, verified_sender
 from ftweb.app.server import HTTP_CLIENT, Server
@@ -28,23 +33,28 @@ from ftweb.limits import RERUN_SECONDS
 from ftweb.protocol.frames import EarlierReply, Failure, Forward, Source
 from ftweb.raft.types import Index, Json, Record
 
-GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable"})
-"""Errors that a host logs in place of the handler's result."""
+_EFFECTS: Final = ("change", "outbox", "scheduled", "cancelled")
+
+_TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
 
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
 
 
 class Finding(Record, frozen=True, kw_only=True):
-    """A logged request whose result was not confirmed."""
+    """A logged request or run whose result was not confirmed."""
 
     index: Index
-    command: commands.Request
+    command: commands.Request | commands.Run | None
+    """None if the entry as a whole is wrong."""
     wrong: bool
     """False: it could not be checked."""
     reason: str
     """Never quotes the state, which may be hidden."""
 
     def __str__(self) -> str:
+        if not isinstance(self.command, commands.Request):
+            run = "" if self.command is None else f" ({self.command.kind})"
+            return f"entry {self.index}{run}: {self.reason}"
         request = self.command.request
         kind = request.get("type") if isinstance(request, dict) else None
         named = f" (type {kind!a:.40})" if isinstance(kind, str) else ""
@@ -78,9 +88,18 @@ class Rerun:
         finding = None
         if type(command) is commands.Request and (found := await self._check(command)):
             finding = Finding(index=index, command=command, wrong=found[0], reason=found[1])
+        elif type(command) is commands.Runs:
+            finding = await self._check_runs(index, command)
+        elif type(command) is commands.Setup and not self._is_apps(command):
+            reason = "its timers or its leave_after are not the app's"
+            finding = Finding(index=index, command=None, wrong=True, reason=reason)
+        if finding is not None:
             self._host = None  # its estimate of the state's size is now stale
         self._machine.apply(index, command)
         return finding
+
+    def _is_apps(self, setup: commands.Setup) -> bool:
+        return setup == self._server.hooks.setup(max(setup.at, self._machine.clock))
 
     async def _check(self, command: commands.Request) -> tuple[bool, str] | None:
         """Return ``(wrong, reason)`` for a finding, or None if the result is confirmed."""
@@ -94,7 +113,7 @@ class Rerun:
             return True, "it reopens a session"
         if machine.status_of(command) is not RequestStatus.NEW:
             return None  # replicas ignore its result
-        if error is not None and (command.change or command.outbox or command.reply is not None):
+        if error is not None and (_has_effect(command) or command.reply is not None):
             return True, "it failed, and yet has an effect"
         if error is not None and error.ftweb_code in GIVEN_UP:
             return False, f"the host gave it up ({error.code})"
@@ -107,8 +126,28 @@ class Rerun:
             return False, "it was refused in another epoch"
         return None if reason is None else (True, reason)
 
-    async def _compare(self, logged: commands.Request, source: Source) -> str | None:
-        """What differs, if anything."""
+    async def _check_runs(self, index: Index, logged: commands.Runs) -> Finding | None:
+        def found(run: commands.Run | None, reason: str, *, wrong: bool = True) -> Finding:
+            return Finding(index=index, command=run, wrong=wrong, reason=reason)
+
+        if logged.at < self._machine.clock:
+            return found(None, "its time goes back")
+        for run in logged.runs:
+            if run.error is not None and run.error.ftweb_code in GIVEN_UP:
+                due = self._machine.agenda.allows(run, logged.at)
+                if len(logged.runs) > 1 or _has_effect(run) or not due:
+                    return found(run, "it was given up, and yet its entry has an effect")
+                return found(run, f"the host gave it up ({run.error.code})", wrong=False)
+        try:
+            own = await self._dry_host().dry_runs(logged)
+        except _TooLong:
+            return found(logged.runs[0], _TOO_LONG)
+        for mine, run in zip_longest(own, logged.runs):
+            if reason := "it was not due" if mine is None else self._differs(mine, run):
+                return found(run, reason)
+        return None
+
+    def _dry_host(self) -> Host:
         if self._host is None:
             machine, limit = self._machine, _TimeLimit()
             self._host = Host(
@@ -118,6 +157,9 @@ class Rerun:
                 on_begin=limit.begin,
                 on_end=limit.end,
             )
+        return self._host
+
+    async def _compare(self, logged: commands.Request, source: Source) -> str | None:
         forward = Forward(
             epoch=0,
             term=0,
@@ -130,14 +172,20 @@ class Rerun:
             replay=EarlierReply() if logged.replay else None,
         )
         try:
-            own = await self._host.dry_run(forward, at=logged.at, seed=logged.seed or 0)
+            own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)
         except _TooLong:
-            return f"its handler does not return within {RERUN_SECONDS:g} s"
+            return _TOO_LONG
+        return self._differs(own, logged)
+
+    def _differs[R: (commands.Request, commands.Run)](self, own: R, logged: R) -> str | None:
+        """What differs, if anything."""
         if self._error(None if own.error == _FULL else own.error) != self._error(logged.error):
             return "its error is not what the app's code gives"
-        for part in ("change", "outbox", "reply"):
-            if payload.encode(getattr(own, part)) != payload.encode(getattr(logged, part)):
-                return f"its {part} is not what the app's code gives"
+        for part in (*_EFFECTS, "reply"):
+            mine, theirs = getattr(own, part, None), getattr(logged, part, None)
+            if payload.encode(mine) != payload.encode(theirs):
+                what = f"{part} jobs are" if part in _EFFECTS[2:] else f"{part} is"
+                return f"its {what} not what the app's code gives"
         return None
 
     def _error(self, error: Failure | None) -> tuple[str, ...]:
@@ -147,6 +195,10 @@ class Rerun:
         # Python's messages vary between versions, but active hosts log only generic ones.
         varies = error.ftweb_code in FOR_PRESENTERS and self._server.replication != "active"
         return (error.code,) if varies else (error.code, error.message)
+
+
+def _has_effect(result: commands.Request | commands.Run) -> bool:
+    return any(getattr(result, part) for part in _EFFECTS)
 
 
 class _TooLong(BaseException):

@@ -26,9 +26,11 @@ import unicodedata
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
 from random import Random
-from typing import Any, Final, Literal
+from typing import Any, Final, Literal, NamedTuple, Protocol
 
 from ftweb.app import payload
+from ftweb.app.agenda import Agenda
+from ftweb.app.hooks import Handler, Hooks, every_milliseconds, milliseconds, name_of
 from ftweb.app.messages import TYPE, MessageHandler, Source
 from ftweb.app.transaction import CURRENT, Transaction
 from ftweb.app.view import view
@@ -45,7 +47,19 @@ digits, so they never match."""
 
 NOT_ASYNC: Final = 'With replication="active" a handler cannot be async: consensus waits for it.'
 
-type Handler = Callable[..., Any]
+
+class Committed(Protocol):
+    """What an app reads outside its handlers: a :class:`ftweb.app.Machine`."""
+
+    @property
+    def state(self) -> Json: ...
+    @property
+    def agenda(self) -> Agenda: ...
+
+
+class _Initial(NamedTuple):
+    state: Json
+    agenda: Agenda
 
 
 class Server:
@@ -53,7 +67,9 @@ class Server:
 
     Attributes:
         name: the server's name on the network.
-        on_quorum_loss, hosting, standbys, replication, ack: as given to :func:`init_server`.
+        on_quorum_loss, hosting, standbys, replication, ack, version: as given to
+            :func:`init_server`.
+        hooks: the jobs, and the functions for presence and upgrades.
         handler: the function that :meth:`on_receive` decorates, if any.
         web: the ASGI application that answers HTTP; None until :meth:`mount` is used.
         replicates_http: whether requests to it go through the log when they may change something.
@@ -71,6 +87,8 @@ class Server:
         standbys: int = STANDBYS,
         replication: Literal["passive", "active"] = "passive",
         ack: Literal["quorum", "leader"] = "quorum",
+        version: int = 1,
+        leave_after: float | None = None,
     ) -> None:
         self.name = check_name(name)
         self.on_quorum_loss = _choice("on_quorum_loss", on_quorum_loss, ("wait", "continue"))
@@ -84,6 +102,8 @@ class Server:
             raise ValueError(
                 'replication="active" needs ack="quorum": nobody has checked an early reply.'
             )
+        self.hooks = Hooks(version=version, leave_after=leave_after)
+        self.version = version
         self.handler: Handler | None = None
         self.web: Any = None
         self.replicates_http = True
@@ -94,7 +114,7 @@ class Server:
         self._initial = payload.check(
             {} if state is None else state, what="The initial state", limit=CHANGE_BYTES
         )
-        self._committed: Callable[[], Json] = lambda: self._initial
+        self._committed: Committed = _Initial(self._initial, Agenda())
         self._clock: Callable[[], float] = lambda: time.time() * 1000
         self._news: asyncio.Event | None = None
 
@@ -120,7 +140,7 @@ class Server:
         if not isinstance(message_type, str):
             raise TypeError('on() needs the type of the messages: write @server.on("vote").')
         if message_type in self._handlers:
-            other = handler_name(self._handlers[message_type])
+            other = name_of(self._handlers[message_type])
             raise ValueError(f"Messages of type {message_type!r} are answered by {other} already.")
 
         def decorate(function: F) -> F:
@@ -144,13 +164,129 @@ class Server:
         """
         if self.handler is not None:
             raise ValueError(
-                f"Server {self.name!r} has a handler already, {handler_name(self.handler)}. To "
+                f"Server {self.name!r} has a handler already, {name_of(self.handler)}. To "
                 'have a function for each type of message, use @server.on("vote").'
             )
         self._check_async(handler)
         self._takes_source = _takes_source(handler)
         self.handler = handler
         return handler
+
+    def job[F: Handler](self, function: F) -> F:
+        """Decorator: :meth:`after` can schedule this function.
+
+        It runs like a handler, but has no sender and no reply. If it raises, it changes nothing and
+        is not tried again, and the terminal says so. Jobs are saved by the function's name.
+
+        Raises:
+            ValueError: another job has that name.
+        """
+        self._check_async(function)
+        self.hooks.add_job(function)
+        return function
+
+    def after(self, seconds: float, job: Handler, /, **arguments: Any) -> str:
+        """Call ``job(**arguments)`` once, this long from now, if the running request commits.
+
+        Jobs run in order of time, on whichever tab hosts then. If none does, they run as soon as
+        one is back, before any request.
+
+        Args:
+            seconds: up to a year. With 0 or less it runs next.
+            job: a function under :meth:`job`.
+            arguments: JSON values; they are copied.
+
+        Returns:
+            An id for :meth:`cancel`, which can be kept in the state.
+
+        Raises:
+            TypeError, ValueError: that is no job, or it cannot be called in this way.
+            FtwebError: ``too_many_jobs``. Or no handler is running.
+        """
+        transaction = self._transaction("after()")
+        wait = milliseconds(seconds, "The time for after()")
+        return transaction.schedule(self.hooks.job_name(job, arguments), wait, arguments)
+
+    def cancel(self, job: str | None) -> bool:
+        """Cancel a job by the id from :meth:`after`, if the running request commits.
+
+        Returns:
+            False if it has run or was cancelled before, or if ``job`` is None.
+
+        Raises:
+            FtwebError: no handler is running.
+        """
+        given: object = job
+        if not isinstance(given, str | None):
+            raise TypeError(f"cancel() needs the id that after() has returned, not {job!r}.")
+        return self._transaction("cancel()").cancel(job or "")
+
+    def every[F: Handler](self, seconds: float) -> Callable[[F], F]:
+        """Decorator: run this function as a job every so many seconds, without arguments.
+
+        The first run comes that long after the app was first hosted. Runs that were missed while
+        nobody hosted are made up for once.
+        """
+        period = every_milliseconds(seconds)
+
+        def decorate(function: F) -> F:
+            self._check_async(function)
+            self.hooks.add_timer(function, period)
+            return function
+
+        return decorate
+
+    def on_join[F: Handler](self, function: F) -> F:
+        """Decorator: call this function with the :class:`Source` of each device that arrives.
+
+        It runs like a job, once for a device however many pages it has, and before any of its
+        requests. It runs again only after the device has left.
+        """
+        self._check_async(function)
+        self.hooks.add_presence("join", function)
+        return function
+
+    def on_leave[F: Handler](self, function: F) -> F:
+        """Decorator: the same for a device that has been away for ``leave_after`` seconds.
+
+        It gets the source that the device had when it joined.
+        """
+        self._check_async(function)
+        self.hooks.add_presence("leave", function)
+        return function
+
+    def present(self) -> list[str]:
+        """The ids of the devices that have joined and not left, in order of arrival.
+
+        A device is listed in its ``on_join``, and not in its ``on_leave``.
+
+        Raises:
+            FtwebError: the app has none of ``on_join``, ``on_leave`` and ``leave_after``.
+        """
+        if not self.hooks.leave_after:
+            raise FtwebError(
+                "present() needs presence, which this app has not asked for. Write "
+                "init_server(…, leave_after=30), or put @server.on_join on a function.",
+                code="handler_failed",
+            )
+        return list((self._current() or self._committed).agenda.present)
+
+    def upgrade[F: Handler](self, version: int) -> Callable[[F], F]:
+        """Decorator: this function brings a saved state from the version before to this one.
+
+        It gets the state as plain JSON values, and changes it or returns a new one. It runs on the
+        laptop when the app starts, and is no handler: it cannot send or schedule anything.
+
+        Raises:
+            ValueError: the app's ``version`` is lower, or another function has this step.
+        """
+        self.hooks.check_step(version)
+
+        def decorate(function: F) -> F:
+            self.hooks.add_upgrade(version, function)
+            return function
+
+        return decorate
 
     def mount(self, app: Any) -> None:
         """Serve HTTP and WebSockets with an ASGI application, such as a Starlette app.
@@ -210,16 +346,15 @@ class Server:
         this returns the state last committed here, or the initial state.
         """
         transaction = self._current()
-        root = self._committed() if transaction is None else transaction.recorder.root
+        root = self._committed.state if transaction is None else transaction.recorder.root
         return payload.clone(root)
 
     def time(self) -> float:
         """Seconds since 1970, like :func:`time.time`, on a clock that all hosts share.
 
-        The time is fixed while a handler runs. A new host whose clock is behind continues from the
-        last committed time. If its clock is ahead, the time jumps forward. It goes back only to
-        correct that: when it is more than five minutes ahead of the laptop's clock, and the bridge
-        restarts or goes on after losing its quorum.
+        It follows the laptop's clock, whichever device hosts, and is fixed while a handler runs. It
+        goes back only to correct a wrong clock: when it is more than five minutes ahead of the
+        laptop's, and the bridge restarts or goes on after losing its quorum.
         """
         transaction = self._current()
         return (self._clock() if transaction is None else transaction.at) / 1000
@@ -284,10 +419,10 @@ class Server:
     @property
     def handler_names(self) -> list[str]:
         """The handled message types, followed by the name of the fallback handler."""
-        others = [] if self.handler is None else [f"{handler_name(self.handler)}()"]
+        others = [] if self.handler is None else [f"{name_of(self.handler)}()"]
         return [*self._handlers, *others]
 
-    def follow(self, committed: Callable[[], Json], clock: Callable[[], float]) -> None:
+    def follow(self, committed: Committed, clock: Callable[[], float]) -> None:
         """Set the state and the clock (in milliseconds) that are used outside handlers."""
         self._committed = committed
         self._clock = clock
@@ -334,7 +469,7 @@ class Server:
             raise FtwebError(
                 f"{what} works only while the handler of server {self.name!r} is running: a "
                 "request's changes and messages take effect together. Tasks that a handler "
-                "leaves behind cannot write.",
+                "leaves behind cannot write: use server.after().",
                 code="handler_failed",
             )
         return transaction
@@ -349,6 +484,8 @@ def init_server(
     standbys: int = STANDBYS,
     replication: Literal["passive", "active"] = "passive",
     ack: Literal["quorum", "leader"] = "quorum",
+    version: int = 1,
+    leave_after: float | None = None,
 ) -> Server:
     """Create an app's server.
 
@@ -364,6 +501,8 @@ def init_server(
             the bridge and every voter run each handler too, and accept only the same result.
         ack: ``"quorum"``: a request is acknowledged when a majority has it. ``"leader"``: as soon
             as the host has run it; it may be lost with the host (``docs/strategies.md``).
+        version: raise it when the state gets another shape, and add a :meth:`Server.upgrade`.
+        leave_after: how many seconds a device may be away before it has left; 30 if left out.
 
     Raises:
         ValueError: a name that cannot be published, or an option that is not supported.
@@ -378,6 +517,8 @@ def init_server(
         standbys=standbys,
         replication=replication,
         ack=ack,
+        version=version,
+        leave_after=leave_after,
     )
 
 
@@ -404,12 +545,6 @@ def check_name(name: object) -> str:
     return name
 
 
-def handler_name(handler: Handler) -> str:
-    """A handler's name, for error messages."""
-    name = getattr(handler, "__qualname__", None) or type(handler).__qualname__
-    return str(name)
-
-
 def _choice[T: str](option: str, value: T, supported: tuple[str, ...]) -> T:
     if value not in supported:
         choices = " or ".join(repr(choice) for choice in supported)
@@ -431,5 +566,5 @@ def _takes_source(handler: Handler) -> bool:
             continue
         return count == 2
     raise TypeError(
-        f"The handler {handler_name(handler)}{signature} must take (message) or (message, source)."
+        f"The handler {name_of(handler)}{signature} must take (message) or (message, source)."
     )

@@ -1,12 +1,12 @@
-"""The changes and messages of one request while its handler runs.
+"""The changes, messages and jobs of one request or run, while its function runs.
 
 They take effect together, in one log entry, or not at all. Changes are made in the host's head
 state at once, so later ``change()`` blocks of the same handler see them. They are undone if the
 request fails.
 
 A ``change()`` block that raises is rolled back on its own, so a handler may catch the error and
-continue. Messages sent inside it are kept, since ``send`` and ``broadcast`` are not part of the
-block.
+continue. Messages that were sent and jobs that were scheduled inside it are kept, since they are
+not part of the block.
 """
 
 from __future__ import annotations
@@ -19,11 +19,12 @@ from functools import cached_property
 from typing import Any, Final
 
 from ftweb.app import patch, payload
-from ftweb.app.commands import Outgoing
+from ftweb.app.agenda import Agenda, job_id, weight
+from ftweb.app.commands import Job, Outgoing
 from ftweb.app.draft import Scope
 from ftweb.app.recorder import Recorded, Recorder
 from ftweb.errors import FtwebError, LimitError
-from ftweb.limits import CHANGE_BYTES, COMMAND_BYTES, ID_CHARS, OUTBOX_MESSAGES
+from ftweb.limits import CHANGE_BYTES, COMMAND_BYTES, ID_CHARS, JOBS, JOBS_CHARS, OUTBOX_MESSAGES
 from ftweb.raft.types import Json
 
 SEEDS: Final = 2**53
@@ -38,6 +39,8 @@ class Transaction:
         request: what the log keeps of the request, to run it again when two epochs meet.
         at: its time stamp in the log, milliseconds since 1970.
         chance: returns a number in [0, 1) for the seed; called only if the handler needs one.
+        agenda: the head's; not changed.
+        origin: names the request or run, alike in every epoch. Its jobs' ids are made from it.
     """
 
     def __init__(
@@ -47,7 +50,14 @@ class Transaction:
         *,
         at: int = 0,
         chance: Callable[[], float] = random.random,
+        agenda: Agenda | None = None,
+        origin: tuple[object, ...] = (),
     ) -> None:
+        self.agenda = Agenda() if agenda is None else agenda
+        self._origin = origin
+        self._scheduled: dict[str, Job] = {}
+        self._cancelled: dict[str, None] = {}
+        self._jobs_made = self._jobs_chars = 0
         self.recorder = Recorder(root)
         self.request = request
         self.at = at
@@ -136,6 +146,47 @@ class Transaction:
                 code="bad_reply",
             )
         self.outbox.append(Outgoing(to=clients, payload=copied))
+
+    def schedule(self, name: str, milliseconds: int, arguments: dict[str, Any]) -> str:
+        """Schedule a job, and return its id.
+
+        Raises:
+            TypeError, ValueError, LimitError: the arguments are not JSON, or too large.
+            FtwebError: ``too_many_jobs``.
+        """
+        copied = payload.check(arguments, what=f"The arguments of job {name}")
+        assert isinstance(copied, dict)
+        key = ""
+        while not key or self.agenda.is_scheduled(key):
+            self._jobs_made += 1
+            key = job_id((*self._origin, self._jobs_made))
+        job = Job(id=key, name=name, due=self.at + milliseconds, arguments=copied)
+        count, chars = len(self._scheduled) - len(self._cancelled), self._jobs_chars + weight(job)
+        if not self.agenda.has_room(count + 1, chars):
+            raise FtwebError(
+                f"At most {JOBS} jobs may be scheduled, with {JOBS_CHARS} characters in all. "
+                "Cancel those that are not needed, and keep large values in the state.",
+                code="too_many_jobs",
+            )
+        self._scheduled[key], self._jobs_chars = job, chars
+        return key
+
+    def cancel(self, key: str) -> bool:
+        """Cancel a job. False if none with this id is scheduled."""
+        if (job := self._scheduled.pop(key, None)) is not None:
+            self._jobs_chars -= weight(job)
+            return True
+        if key in self._cancelled or not self.agenda.is_scheduled(key):
+            return False
+        self._cancelled[key] = None
+        return True
+
+    @property
+    def jobs(self) -> dict[str, Any]:
+        """The members of the command that tell of jobs."""
+        if not (self._scheduled or self._cancelled):
+            return {}
+        return {"scheduled": list(self._scheduled.values()), "cancelled": list(self._cancelled)}
 
     def finish(self) -> Recorded:
         """Return the handler's changes. Call :meth:`close` or :meth:`abandon` next.

@@ -7,15 +7,15 @@ import logging
 import random
 import time
 from collections.abc import Callable, Sequence
+from typing import Final
 
-from ftweb.app import Effect
+from ftweb.app import Effect, Ran
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.replica.bootstrap import RecordFiles, tell_of_saved
+from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of, tell_of_saved
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.protocol.proof import Verifier
-from ftweb.rejoin.genesis import AppIdentity
 from ftweb.rejoin.restart import prepare
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry
@@ -27,6 +27,11 @@ from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
 
 _log = logging.getLogger(__name__)
+
+REPORT_SECONDS: Final = 1.0
+"""A function that fails for a whole class is reported once in this time."""
+
+REPORT_CHARS: Final = 600
 
 
 class Member(Listener):
@@ -48,14 +53,10 @@ class Member(Listener):
         on_news: Callable[[News], None],
     ) -> None:
         loop = asyncio.get_running_loop()
-        genesis = AppIdentity(
-            guid=config.guid,
-            name=config.name,
-            bundle=here.bundle,
-            initial_state=config.initial_state,
-            bridge=config.bridge_id,
-        )
-        records = RecordFiles(storage, genesis, config.data_dir)
+        records = RecordFiles(storage, identity_of(config, here.bundle), config.data_dir)
+        self._version = None if config.app_dir is None else config.version
+        self._reported: dict[str, float] = {}
+        """Until when each function's failures go unreported."""
         start = prepare(storage, records, has_app=config.app_dir is not None)
         self.replica = Replica(
             node_id=start.node_id,
@@ -96,15 +97,34 @@ class Member(Listener):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.relay.applied(index, effects)
+        for effect in effects:
+            if type(effect) is Ran and effect.error is not None:
+                self._report(effect.name, effect.error)
 
     def restored(self) -> None:
         self.relay.restored()
+        machine = self.replica.machine
+        if machine.guid and self._version not in (None, machine.version):
+            _log.error(
+                "Other bridges have gone on with version %d of the app, so no tab here can host. "
+                "Stop them, and start this one again with the newer app.",
+                machine.version,
+            )
 
     def status(self, status: NodeStatus) -> None:
         self.relay.status(status)
 
     def refused(self, sender: str, error: FrameError) -> None:
         self.relay.refused(sender, error)
+
+    def _report(self, name: str, error: frames.Failure) -> None:
+        """Nobody waits for a job's reply, so its failure goes to the terminal."""
+        now = time.monotonic()
+        if now >= self._reported.get(name, 0.0):
+            self._reported = {key: at for key, at in self._reported.items() if at > now}
+            self._reported[name] = now + REPORT_SECONDS
+            said = f"{name} failed ({error.code}): {error.message}"[:REPORT_CHARS]
+            _log.warning("%s", "".join(one if one.isprintable() else " " for one in said))
 
 
 def _clock_of(loop: asyncio.AbstractEventLoop) -> Clock:

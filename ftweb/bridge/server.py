@@ -27,6 +27,7 @@ from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.base.started import Started, describe
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
+from ftweb.bridge.data.upgrade import upgrade_saved
 from ftweb.bridge.group.group import Group
 from ftweb.bridge.health import Health
 from ftweb.bridge.member import Member
@@ -70,7 +71,8 @@ async def serve(
         stop: set it to stop the bridge. SIGINT and SIGTERM set it too.
 
     Raises:
-        AppLoadError: the app's files or the runtime are missing or not usable.
+        AppLoadError: the app's files or the runtime are missing or not usable, or the saved
+            data cannot be brought to the app's version.
         StorageError: the data directory or the replica in it is not usable.
         FtwebError: ``port_in_use``, ``cannot_listen`` or ``bad_certificate``.
     """
@@ -82,6 +84,7 @@ async def serve(
         open_storage = ArchivingStorage if config.audit else SqliteStorage
         storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
         listener = stack.enter_context(listen(config.host, config.port))
+        upgrade_saved(storage, config, bundle.sha256)
         port: int = listener.getsockname()[1]
         started = describe(config, port, shown_addresses(config.host), home=_home(bundle))
         bridge = _Bridge(

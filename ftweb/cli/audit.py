@@ -92,17 +92,23 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
                     f"the state at entry {part.snapshot.last_index}: the entries that led to it "
                     "are not here"
                 )
-        rerun = Rerun(server, machine, verifier)
+        rerun, skipped = Rerun(server, machine, verifier), 0
         for entry in part.entries:
             if entry.kind is not EntryKind.COMMAND:
+                continue
+            if entry.index > 1 and machine.version != server.version:
+                machine.apply(entry.index, entry.data)
+                skipped += 1
                 continue
             finding = await rerun.apply(entry.index, entry.data)
             if finding is not None:
                 (report.wrong if finding.wrong else report.not_covered).append(str(finding))
-            elif type(commands.parse(entry.data)) is commands.Request:
-                report.confirmed += 1
-            elif entry.index == 1 and not payload.same(machine.state, server.initial_state):
+            elif entry.index > 1 or machine.version != server.version:
+                report.confirmed += len(commands.results(commands.parse(entry.data)))
+            elif not payload.same(machine.state, server.initial_state):
                 report.wrong.append("entry 1: its initial state is not the app's")
+        if skipped:
+            report.not_covered.append(f"{skipped} entries of the app's version {machine.version}")
         report.other_version |= machine.bundle not in ("", bundle)
     return report
 
@@ -110,7 +116,7 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
 def _content(machine: Machine) -> bytes:
     """Encode the parts of the machine that a new epoch does not change."""
     sessions = {**machine.sessions.to_json(), "clock": 0}
-    return payload.encode([machine.state, sessions, machine.helpers])
+    return payload.encode([machine.state, sessions, machine.helpers, machine.agenda.to_json()])
 
 
 def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:

@@ -37,6 +37,7 @@ class AppFacts:
     name: str
     state: Any
     """The initial state."""
+    version: int
     options: dict[str, str]
     """``on_quorum_loss``, ``hosting``, ``replication``, ``ack``."""
     standbys: int
@@ -116,6 +117,7 @@ def print_facts(app_dir: str, runtime: str | None = None) -> int:
         facts: dict[str, Any] = {
             "name": server.name,
             "state": server.initial_state,
+            "version": server.version,
             "standbys": server.standbys,
             "options": {
                 "on_quorum_loss": server.on_quorum_loss,

@@ -60,6 +60,9 @@ class StartMode:
     """Replaces the app's initial state on a fresh start."""
 
 
+_VERSION_ERRORS = ("upgrade_failed", "data_too_new")
+
+
 def develop(options: DevOptions) -> None:
     """Run an app in development mode until SIGINT or SIGTERM.
 
@@ -102,6 +105,7 @@ class _Run:
             app_dir=self._app_dir,
             data_dir=data_dir,
             initial_state=facts.state if start.state is None else start.state,
+            version=facts.version,
             on_quorum_loss=facts.options["on_quorum_loss"],
             standbys=facts.standbys,
             ack=facts.options["ack"],
@@ -123,6 +127,12 @@ class _Run:
         watching = asyncio.create_task(self._watch(facts, bundle))
         try:
             await serve(config, on_ready=ready, playground=self._playground, stop=self._stop)
+        except AppLoadError as error:
+            if error.code not in _VERSION_ERRORS or (self._options.as_json and start.first):
+                raise
+            _say(f"{error.message} The app starts once you fix that.")
+            await anext(awatch(self._app_dir, watch_filter=_SOURCE))
+            return start
         finally:
             watching.cancel()
             await asyncio.wait([watching])
@@ -202,7 +212,15 @@ def _fixed(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
     """The settings that need a restart. Active replication adds the code, since all replicas must
     run the same version."""
     code = server_part(bundle) if facts.options["replication"] == "active" else None
-    return code, facts.name, facts.options, facts.standbys, facts.serves_http, facts.packages
+    return (
+        code,
+        facts.name,
+        facts.version,
+        facts.options,
+        facts.standbys,
+        facts.serves_http,
+        facts.packages,
+    )
 
 
 def _say(text: str) -> None:

@@ -92,6 +92,7 @@ def _run(options: RunOptions) -> None:
         app_dir=app_dir,
         data_dir=data_dir,
         initial_state=facts.state,
+        version=facts.version,
         built_in=label.built_in,
         standbys=facts.standbys,
         ack=facts.options["ack"],

@@ -133,6 +133,8 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     """A code to type instead of the token in ``join_url``. Presenters only."""
     sealing_key: str = ""
     """The presenters' public key for sealed values, in hex digits. Only bridges know it."""
+    time: Count = 0
+    """The shared clock, in milliseconds since 1970."""
 
 
 class Error(_Frame, frozen=True, tag="error"):
@@ -151,6 +153,8 @@ class Ping(_Frame, frozen=True, tag="ping"):
 
 class Pong(_Frame, frozen=True, tag="pong"):
     n: Count
+    time: Count = 0
+    """To a client: as in ``welcome``."""
 
 
 class Bye(_Frame, frozen=True, tag="bye"):
@@ -383,6 +387,9 @@ class Enter(_Frame, frozen=True, tag="enter"):
     that (``left``). The leader contacts the node later, if it needs it."""
 
     epoch: Count
+    give_up: dict[Id, Failure] = {}
+    """Runs of jobs, ``on_join`` and ``on_leave`` that have cost a host. Whoever hosts next logs
+    this error in their place. The frame is sent again when one is added."""
 
 
 class Resign(_Frame, frozen=True, tag="resign"):
@@ -434,8 +441,17 @@ class EarlierReply(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     error: Failure | None = None
 
 
+class Presence(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """How the devices at a relay differ from those that the log has as present."""
+
+    arrived: list[Source] = []
+    gone: list[Id] = []
+    """Devices that have been away for longer than the app allows."""
+
+
 class Forward(_Frame, frozen=True, tag="forward"):
-    """A request on its way to the host, or (``serial`` 0) the opening of a session."""
+    """A request on its way to the host. With ``serial`` 0 it opens a session, or is a relay's own
+    report of ``presence``."""
 
     epoch: Count
     term: Count
@@ -452,6 +468,7 @@ class Forward(_Frame, frozen=True, tag="forward"):
     """Set for a request replayed from another epoch: the answer that it got there."""
     after: RequestId | None = None
     """The replayed request before this one, which the host must run first."""
+    presence: Presence | None = None
 
 
 class Forwards(_Frame, frozen=True, tag="forwards"):

@@ -30,6 +30,7 @@ import msgspec
 
 from ftweb.app import Machine, Sent, commands
 from ftweb.app.lineage import OpenEpoch, Replayable
+from ftweb.app.machine import sent
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
 from ftweb.limits import OPEN_EPOCH_SECONDS
@@ -54,6 +55,8 @@ class AppIdentity:
     initial_state: Any
     bridge: str = ""
     """The persistent id of the bridge that begins; empty if a tab does."""
+    version: int = 1
+    """The app's version, which the initial state has."""
 
 
 def build_epoch(
@@ -103,7 +106,7 @@ def build_epoch(
             old = None
         elif before := last_configurations(saved):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
-        machine.sessions.correct_clock(int(at))
+        machine.correct_clock(int(at))
         machine.lineage.fork(
             Fork(epoch=saved.epoch, term=term, index=index, base=base), genesis.bridge, old
         )
@@ -131,6 +134,7 @@ def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tup
         state=genesis.initial_state,
         at=at,
         bridge=genesis.bridge,
+        version=genesis.version,
     )
     return (
         Entry(index=1, term=_FIRST_TERM, kind=EntryKind.COMMAND, data=command),
@@ -166,19 +170,13 @@ def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ())
 def unsent_messages(replica: Replica) -> list[Sent]:
     """The messages in entries that are not applied yet. A new epoch counts those entries as
     committed, but applies them in silence."""
-    entries = replica.node.entries_after(replica.node.applied_index)
-    return [
-        Sent(
-            index=entry.index,
-            position=position,
-            to=None if one.to is None else tuple(one.to),
-            payload=one.payload,
-        )
-        for entry in entries
-        if entry.kind is EntryKind.COMMAND
-        and isinstance(command := commands.parse(entry.data), commands.Request)
-        for position, one in enumerate(command.outbox)
-    ]
+    unsent: list[Sent] = []
+    for entry in replica.node.entries_after(replica.node.applied_index):
+        if entry.kind is EntryKind.COMMAND:
+            before = len(unsent)
+            for result in commands.results(commands.parse(entry.data)):
+                unsent += sent(entry.index, result, len(unsent) - before)
+    return unsent
 
 
 def last_configurations(saved: Saved) -> list[Configuration]:

@@ -219,6 +219,9 @@ class BridgeRelay(Relay, LinkListener):
         news = super().announce(news)
         if News.NODES in news or (News.TRUST in news and self.trust.helpers is not None):
             self._invitations.changed()
+        if News.GIVEN_UP in news:
+            for connection in self._registry.nodes():
+                self._send_epoch(connection)
         if news & (News.NODES | News.CLIENTS):
             self.links.tell(at_once=News.URGENT in news)
         if news & (News.STATUS | News.CLAIMS):
@@ -305,7 +308,8 @@ class BridgeRelay(Relay, LinkListener):
 
     def _send_epoch(self, connection: Connection) -> None:
         if self._replica.epoch:
-            connection.send(frames.Enter(epoch=self._replica.epoch))
+            give_up = self._replica.runner.given_up
+            connection.send(frames.Enter(epoch=self._replica.epoch, give_up=give_up))
 
     # --- links --------------------------------------------------------------------------------
 

@@ -7,8 +7,8 @@ itself. So its log is the truth, whatever the tabs say: one phone can pose as a 
    deposes the host, and undoes any configuration or snapshot that it gave to others. Requests that
    only tabs have are run again (:mod:`ftweb.rejoin.recall`).
 2. The device that disagreed cannot be a member for BENCH_SECONDS, unless there is no other tab.
-3. A request that is disputed twice is answered ``not_repeatable``. Its handler probably returns a
-   different result each time, and would depose one host after another.
+3. A request or job that is disputed twice ends with ``not_repeatable``. Its handler probably
+   returns a different result each time, and would depose one host after another.
 4. The relay does nothing on a tab's word alone. It answers nothing early, never adopts the tabs'
    epoch, and reruns even the requests that tabs say were refused.
 """
@@ -68,7 +68,9 @@ class Disputes(Arbiter):
         """Stop the timer."""
         self._alarm.cancel()
 
-    def ordered(self, command: commands.Request) -> bool:
+    def ordered(self, command: commands.Request | commands.Run) -> bool:
+        if isinstance(command, commands.Run):
+            return command.error == self._replica.runner.given_up.get(command.id)
         return command.error == self._inflight.refusal(_key(command))
 
     def dispute(self, node_id: str, error: DisputeError) -> None:
@@ -93,13 +95,17 @@ class Disputes(Arbiter):
         if connection is not None:
             self._directory.ban(connection.device_id, BENCH_SECONDS)
         if error.command is not None:
-            key = _key(error.command)
+            command = error.command
+            key = (command.id, 0, 0) if isinstance(command, commands.Run) else _key(command)
             if key in self._disputed:
                 _log.error(
                     "That request is refused: its handler seems not to be repeatable. Use "
                     "server.time() and server.random, and sort sets (docs/strategies.md)."
                 )
-                self._inflight.poison(key, NOT_REPEATABLE)
+                if isinstance(command, commands.Run):
+                    self._replica.runner.give_up({command.id: NOT_REPEATABLE})
+                else:
+                    self._inflight.poison(key, NOT_REPEATABLE)
             self._disputed.append(key)
         self._life.overrule()
 

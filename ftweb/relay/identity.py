@@ -78,7 +78,7 @@ class Hosting(Record, frozen=True, kw_only=True):
     quorum: bool
 
 
-def welcome(info: RelayInfo, connection: Connection, *, node_id: str) -> frames.Welcome:
+def welcome(info: RelayInfo, connection: Connection, *, node_id: str, time: int) -> frames.Welcome:
     """The answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
         version=frames.PROTOCOL_VERSION,
@@ -95,6 +95,7 @@ def welcome(info: RelayInfo, connection: Connection, *, node_id: str) -> frames.
         sealing_key=info.sealing_key,
         local=connection.local,
         limits=LIMITS,
+        time=time,
     )
 
 

@@ -23,5 +23,7 @@ class News(Flag):
     """Who may run a node, or who is a member."""
     BRIDGES = auto()
     """Anything about the other bridges."""
+    GIVEN_UP = auto()
+    """A job has cost a host, so the next must not run it."""
     HOST = auto()
     """The host, its term or the quorum. This follows from a new status."""

@@ -15,8 +15,9 @@ from __future__ import annotations
 import asyncio
 from typing import Final
 
+from ftweb.app.commands import RUN_PREFIXES
 from ftweb.errors import CODES, FrameError
-from ftweb.limits import SILENT_VOTER_SECONDS
+from ftweb.limits import HANDLER_SECONDS, SILENT_VOTER_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.departures import Departures
 from ftweb.relay.connection import SILENT, Connection, LocalNode, Registry
@@ -42,6 +43,11 @@ _EARLY_SECONDS: Final = 0.02
 """A timer may run out this much too early."""
 
 _CAME_OR_WENT: Final = News.NODES | News.URGENT
+
+_STUCK: Final = frames.Failure(
+    code="handler_timeout",
+    message=f"It did not finish within {HANDLER_SECONDS:g} s. Nothing was changed.",
+)
 
 
 class Nodes:
@@ -162,10 +168,15 @@ class Nodes:
         return True
 
     def note_end(self, frame: frames.NodeDown) -> None:
-        """Record where a node's log ended, and the request in which it was stuck, if any."""
+        """Record where a node's log ended, and the request or run in which it was stuck, if any."""
         self.departures.note(frame.node_id, frame.left)
-        if (stuck := frame.request) is not None:
+        if (stuck := frame.request) is None:
+            return
+        if not stuck.client_id.startswith(RUN_PREFIXES):
             self._inflight.stuck((stuck.client_id, stuck.session, stuck.serial), frame.node_id)
+        elif frame.node_id == self._replica.status.leader_id:
+            self._replica.runner.give_up({stuck.client_id: _STUCK})
+            self.news |= News.GIVEN_UP
 
     def gone(self, node_id: str, *, died: bool) -> None:
         """Report that a node is lost."""

@@ -8,6 +8,7 @@ This is what a bridge (:mod:`ftweb.relay.bridge_relay`) shares with a tab that s
   (:mod:`ftweb.raft.membership`).
 - **Requests** go to the host, wherever it is (:mod:`ftweb.relay.requests`).
 - **Signals** go from client to client (:mod:`ftweb.relay.signaling`).
+- The host is told who **comes and goes**, if the app asks (:mod:`ftweb.relay.presence`).
 - Clients are told what the replica has applied (:mod:`ftweb.relay.stream`) and which host it knows.
   A host that cannot be reached does not count.
 """
@@ -20,7 +21,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from ftweb.alarm import Alarm
-from ftweb.app import Effect, Replied
+from ftweb.app import Effect, Replied, SessionOpened
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
@@ -32,6 +33,7 @@ from ftweb.relay.identity import Hosting, RelayInfo, participants, welcome
 from ftweb.relay.links import Links
 from ftweb.relay.news import News
 from ftweb.relay.nodes import Nodes
+from ftweb.relay.presence import PresenceWatch
 from ftweb.relay.reach import Reach
 from ftweb.relay.requests import Requests
 from ftweb.relay.stream import Stream
@@ -82,6 +84,13 @@ class Relay(Listener):
             inflight=self.inflight,
         )
         self.departures, self.trust = self._nodes.departures, self._nodes.trust
+        self._presence = PresenceWatch(
+            replica=replica,
+            registry=registry,
+            reach=self.reach,
+            loop=loop,
+            is_bridge=bool(info.bridge),
+        )
         self._directory_alarm = Alarm(loop, self._send_directory)
         self._deadline_alarm = Alarm(loop, lambda: self.announce(News.TRUST))
         self._leader: tuple[int, int, str | None] = (0, 0, None)
@@ -96,6 +105,7 @@ class Relay(Listener):
         self._directory_alarm.cancel()
         self._deadline_alarm.cancel()
         self._stream.close()
+        self._presence.close()
         self._nodes.losses.close()
 
     # --- clients ------------------------------------------------------------------------------
@@ -105,8 +115,12 @@ class Relay(Listener):
         older = self._registry.add(connection)
         if older is not None:
             older.wire.close(REPLACED, "replaced by a newer connection")
-        connection.send(welcome(self.info, connection, node_id=self._replica.node_id))
+        replica = self._replica
+        connection.send(
+            welcome(self.info, connection, node_id=replica.node_id, time=replica.time())
+        )
         self._stream.join(connection, hello)
+        self._presence.review_soon()
         self._came_or_went(connection)
 
     def leave(self, connection: Connection) -> None:
@@ -116,6 +130,7 @@ class Relay(Listener):
         if connection.node is not None:
             died = not (connection.leaving or connection.gave_up)
             self._nodes.gone(connection.node.node_id, died=died)
+        self._presence.review_soon()
         self._came_or_went(connection)
 
     def _came_or_went(self, connection: Connection) -> None:
@@ -147,7 +162,7 @@ class Relay(Listener):
                 self._requests.open_session(connection)
             case frames.Ping():
                 connection.rtt = frame.rtt
-                connection.send(frames.Pong(n=frame.n))
+                connection.send(frames.Pong(n=frame.n, time=self._replica.time()))
             case frames.Resync():
                 self._stream.resync(connection)
             case frames.NodeUp() | frames.NodeUpdate():
@@ -212,6 +227,9 @@ class Relay(Listener):
         for effect in effects:
             if type(effect) is Replied:
                 self._requests.answered(effect)
+            elif type(effect) is SessionOpened:
+                self._presence.review_soon()
+        self._presence.keep_running()
         machine = self._replica.machine
         if machine.helpers is not self._helpers:
             self.announce(News.TRUST | News.STATUS)
@@ -226,6 +244,7 @@ class Relay(Listener):
                 self._requests.answered(replied)
         for left in self._replica.retained.positions:
             self.departures.note(left.node, [left])
+        self._presence.keep_running()
         # A new epoch may have come with a new node.
         self.announce(News.TRUST | News.STATUS | News.NODES | News.URGENT)
 

@@ -30,6 +30,9 @@ from ftweb.raft.types import Index, Json
 _COMMAND_LEVELS = 3
 """Containers around an app's value in a command: the command, a list, its item."""
 
+_RUN_LEVELS = 2
+"""A run adds its list and itself."""
+
 _SNAPSHOT_LEVELS = 6 + JSON_DEPTH
 """The same for a reply in a snapshot. The state may be as deep as a path and a value together."""
 
@@ -44,7 +47,8 @@ def read_entries(entries: Iterable[Entry]) -> tuple[Entry, ...]:
 
 
 def _read(entry: Entry) -> Entry:
-    _check_json(entry.data, levels=_COMMAND_LEVELS)
+    has_runs = isinstance(entry.data, dict) and "runs" in entry.data
+    _check_json(entry.data, levels=_COMMAND_LEVELS + _RUN_LEVELS * has_runs)
     if payload.size(entry.data) > COMMAND_BYTES + ENVELOPE_BYTES:  # hosts add a few flags
         raise FrameError(f"Entry {entry.index} is too large to be passed on.")
     if entry.kind is EntryKind.COMMAND:

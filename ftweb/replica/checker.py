@@ -19,8 +19,9 @@ from typing import Final, Protocol
 import msgspec
 
 from ftweb.app import Machine, Server, commands
+from ftweb.app.agenda import GIVEN_UP
 from ftweb.app.provenance import ProofVerifier
-from ftweb.app.rerun import GIVEN_UP, Finding, Rerun
+from ftweb.app.rerun import Finding, Rerun
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.raft import Entry, EntryKind, Node
@@ -33,9 +34,11 @@ OBJECTION: Final = "objection"
 
 class DisputeError(FrameError):
     """A leader sent something that this replica cannot confirm. ``command`` is the disputed
-    request, if any."""
+    request or run, if any."""
 
-    def __init__(self, message: str, command: commands.Request | None = None) -> None:
+    def __init__(
+        self, message: str, command: commands.Request | commands.Run | None = None
+    ) -> None:
         super().__init__(message)
         self.command = command
 
@@ -43,8 +46,8 @@ class DisputeError(FrameError):
 class Arbiter(Protocol):
     """A :class:`ftweb.relay.disputes.Disputes`."""
 
-    def ordered(self, command: commands.Request) -> bool:
-        """Whether the host was told to answer this request with this error."""
+    def ordered(self, command: commands.Request | commands.Run) -> bool:
+        """Whether the host was told to end this request or run with this error."""
 
     def dispute(self, node_id: str, error: DisputeError) -> None:
         """Report that the bridge's replica disagrees with this node."""
@@ -123,10 +126,11 @@ class Checker:
 
     def _is_excused(self, finding: Finding) -> bool:
         """Whether the host gave the request up, and may be believed."""
-        error = finding.command.error
-        if finding.wrong or error is None or error.ftweb_code not in GIVEN_UP:
+        command = finding.command
+        if finding.wrong or command is None or command.error is None:
             return False
-        return self.arbiter is None or self.arbiter.ordered(finding.command)
+        given_up = command.error.ftweb_code in GIVEN_UP
+        return given_up and (self.arbiter is None or self.arbiter.ordered(command))
 
 
 def objection(refused: frames.Raft, own: str) -> frames.Raft:

@@ -23,7 +23,7 @@ from collections.abc import Iterator, Sequence
 
 import msgspec
 
-from ftweb.app import Machine, Server
+from ftweb.app import Machine, Server, payload
 from ftweb.app.lineage import Replayable
 from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
@@ -117,6 +117,15 @@ class Replica:
         if saved.snapshot:
             self.machine.restore(saved.snapshot.data)
             self._compacted = saved.snapshot.last_index
+        self._note_clock()
+
+    def time(self) -> int:
+        """The shared clock, as far as this replica can tell, in milliseconds since 1970."""
+        now = int(self.clock.wall()) + max(self.runner.ahead, self._log_ahead)
+        return min(max(0, now), payload.SAFE_INTEGER)
+
+    def _note_clock(self) -> None:
+        self._log_ahead = self.machine.clock - int(self.clock.wall())
 
     # --- input ----------------------------------------------------------------------------
 
@@ -190,7 +199,9 @@ class Replica:
 
     def next_deadline(self) -> float:
         """When the next turn is due if no frame arrives, in monotonic milliseconds."""
-        return math.inf if self._failed else min(self.node.next_deadline(), self.runner.round_due)
+        return (
+            math.inf if self._failed else min(self.node.next_deadline(), self.runner.next_deadline)
+        )
 
     # --- consensus ------------------------------------------------------------------------
 
@@ -228,6 +239,7 @@ class Replica:
                 self._neighbours.directory(frame, epoch=self.epoch)
                 self._tell_peers()
             case frames.Enter():
+                self.runner.give_up(frame.give_up)
                 if 0 < self.epoch < frame.epoch:
                     self._enter_epoch(frame.epoch)
             case frames.Recall():
@@ -344,6 +356,8 @@ class Replica:
                 self.listener.restored()
             for entry in ready.committed:
                 self._apply(entry)
+            if ready.committed or snapshot is not None:
+                self._note_clock()
             self.runner.review(self.node, self.machine, self.epoch)
         self._consider_compacting()
 

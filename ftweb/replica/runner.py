@@ -2,18 +2,22 @@
 
 Hosting begins once the leader's whole log is applied. Requests run one at a time, and wait during
 a hand-over. With many bridges they run in rounds, so that they share their messages.
+
+Jobs and presence run between requests. A request waits for all that was due when its turn came, and
+for nothing later, so a job that schedules itself cannot keep it waiting.
 """
 
 from __future__ import annotations
 
 import math
 from collections import deque
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from typing import Final
 
 from ftweb.app import Host, Machine, Server, commands
 from ftweb.errors import NotLeaderError
-from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE
+from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIVEN_UP
 from ftweb.protocol import frames
 from ftweb.raft import Entry, Node, Role
 from ftweb.replica.interface import Clock, Listener, Wakeups
@@ -21,6 +25,9 @@ from ftweb.replica.interface import Clock, Listener, Wakeups
 WAITING_REQUESTS: Final = 4 * CONNECTIONS
 """Length of the request queue, or one per session if that is more. Further requests are dropped,
 and their clients retry."""
+
+RECHECK_MS: Final = 1000
+"""A job's time is on the wall clock, which goes on while a sleeping device's timers stand still."""
 
 
 @dataclass(slots=True)
@@ -30,15 +37,18 @@ class _Term:
     host: Host
     node: Node
     epoch: int
-    computed: commands.Command | None = None
-    """The result of a handler that has run, while a hand-over holds it up."""
+    computed: list[commands.Command] = field(default_factory=list)
+    """The results of handlers that have run, while a hand-over holds them up."""
+    cutoff: int | None = None
+    """When the next request's turn came, by the shared clock."""
 
 
 class RequestRunner:
     """``server`` is the app; None on a bridge, which never hosts.
 
     Attributes:
-        round_due: when the next round begins, in monotonic milliseconds.
+        ahead: how far the shared clock is ahead of this device's, as its page has measured it.
+        given_up: by a run's id, the error that hosts log in its place, since it has cost a host.
     """
 
     def __init__(
@@ -51,7 +61,14 @@ class RequestRunner:
         self._term: _Term | None = None
         self._requests: deque[frames.Forward] = deque()
         self._round_at = -math.inf
-        self.round_due = math.inf
+        self._round_due = self._runs_due = math.inf
+        self.ahead = 0
+        self.given_up: dict[str, frames.Failure] = {}
+
+    @property
+    def next_deadline(self) -> float:
+        """When :meth:`tick` has something to do, in monotonic milliseconds."""
+        return min(self._round_due, self._runs_due)
 
     @property
     def hosting(self) -> bool:
@@ -61,13 +78,18 @@ class RequestRunner:
     def idle_host(self) -> Host | None:
         """The host, if a command from it could be proposed at once."""
         term = self._term
-        return term.host if term and term.computed is None and not term.node.transferring else None
+        return term.host if term and not (term.computed or term.node.transferring) else None
 
     def reload_app(self, server: Server) -> None:
         """Run another version of the app from the next request on."""
         self.server = server
         if self._term is not None:
             self._term.host.reload_app(server)
+            self._wakeups.need_serving()
+
+    def give_up(self, runs: Mapping[str, frames.Failure]) -> None:
+        """Add to :attr:`given_up`."""
+        self.given_up = dict([*self.given_up.items(), *runs.items()][-RUNS_GIVEN_UP:])
 
     def review(self, node: Node, machine: Machine, epoch: int) -> None:
         """Begin or stop hosting, as the node's role requires."""
@@ -83,6 +105,7 @@ class RequestRunner:
                 chance=self._clock.jitter,
                 on_begin=self._listener.handler_begins,
                 on_end=self._listener.handler_ended,
+                ahead=self.ahead,
             )
             self._term = _Term(host, node, epoch)
             self._wakeups.need_serving()
@@ -97,6 +120,9 @@ class RequestRunner:
         """The state machine has applied a command."""
         if self._term is not None:
             self._term.host.applied(entry.index, entry.data)
+        if self.given_up and type(command := commands.parse(entry.data)) is commands.Runs:
+            for run in command.runs:
+                self.given_up.pop(run.id, None)
 
     def add(self, forward: frames.Forward, *, sessions: int, bridges: int) -> None:
         """Queue a request, in a group with so many sessions and bridges."""
@@ -104,18 +130,21 @@ class RequestRunner:
             return
         self._requests.append(forward)
         if bridges > FEW_BRIDGES:
-            self.round_due = self._round_at + bridges * ROUND_MS_PER_BRIDGE
+            self._round_due = self._round_at + bridges * ROUND_MS_PER_BRIDGE
         else:
             self._wakeups.need_serving()
 
     def tick(self, now: float) -> None:
-        """Begin a round if one is due."""
-        if now >= self.round_due:
-            self._round_at, self.round_due = now, math.inf
+        """Begin a round, or look for jobs, if it is time."""
+        if now >= self._round_due:
+            self._round_at, self._round_due = now, math.inf
+            self._wakeups.need_serving()
+        if now >= self._runs_due:
+            self._runs_due = math.inf
             self._wakeups.need_serving()
 
     async def serve_one(self) -> bool:
-        """Handle the next queued request. Calls must not overlap.
+        """Run what is due, or else handle the next queued request. Calls must not overlap.
 
         Suspends only where an asynchronous handler does.
 
@@ -123,26 +152,64 @@ class RequestRunner:
             False if there is nothing to serve until the next wake-up.
         """
         term = self._term
-        if term is None or term.node.transferring or (term.computed is None and not self._requests):
+        if term is None or term.node.transferring:
             return False
-        if term.computed is None:
-            forward = self._requests.popleft()
-            if (forward.epoch, forward.term) != (term.epoch, term.node.term):
-                return True  # meant for another host; its client will retry
-            term.computed = await term.host.run(forward)
-            if self._term is not term:
-                return True  # no longer the host, so discard the result
-            if (waited := term.host.next(forward)) is not None:
-                self._requests.appendleft(waited)
-            if term.computed is None or term.node.transferring:
-                return True
-        command, term.computed = term.computed, None
+        more = True
+        if not term.computed:
+            if (until := self._due_until(term)) is not None:
+                await self._run_due(term, until)
+                more = False  # consensus first: runs may go on for long
+            elif self._requests:
+                await self._run_request(term)
+            else:
+                return False
+        if self._term is term and term.computed and not term.node.transferring:
+            self._propose(term)
+        return more
+
+    def _due_until(self, term: _Term) -> int | None:
+        """The time up to which runs go first, if any is due by then."""
+        if (due := term.host.due) is None:
+            return None
+        now = term.host.now()
+        if self._requests and term.cutoff is None:
+            term.cutoff = now
+        until = now if term.cutoff is None else term.cutoff
+        if due <= until:
+            return until
+        if not self._requests:
+            self._look_again(min(due - now, RECHECK_MS))
+        return None
+
+    def _look_again(self, milliseconds: float) -> None:
+        due = self._clock.monotonic() + milliseconds
+        if due < self._runs_due:
+            self._runs_due = due
+            self._wakeups.need_turn()
+
+    async def _run_due(self, term: _Term, until: int) -> None:
+        term.computed = await term.host.run_due(until, self.given_up)
+        if self._term is term:
+            self._requests.extendleft(reversed(term.host.released()))
+            self._look_again(0)
+
+    async def _run_request(self, term: _Term) -> None:
+        forward, term.cutoff = self._requests.popleft(), None
+        if (forward.epoch, forward.term) != (term.epoch, term.node.term):
+            return  # meant for another host; its client will retry
+        command = await term.host.run(forward)
+        term.computed = [] if command is None else [command]
+        if self._term is term and (waited := term.host.next(forward)) is not None:
+            self._requests.appendleft(waited)
+
+    def _propose(self, term: _Term) -> None:
+        computed, term.computed = term.computed, []
         try:
-            term.node.propose(command, self._clock.monotonic())
+            for command in computed:
+                term.node.propose(command, self._clock.monotonic())
         except NotLeaderError:
             self.stop()
         self._wakeups.need_turn()
-        return True
 
 
 def has_applied_own_term(node: Node) -> bool:

@@ -61,6 +61,12 @@ class Linked(_WorkerMessage, frozen=True, tag="linked"):
     bridge: bool
 
 
+class ClockOffset(_WorkerMessage, frozen=True, tag="clock"):
+    """How many milliseconds the shared clock is ahead of this device's."""
+
+    ahead: int
+
+
 class WireOpen(_WorkerMessage, frozen=True, tag="wire_open"):
     """A tab wants to join here, over its data channel (:mod:`ftweb.tab.relay`)."""
 
@@ -97,6 +103,7 @@ type Incoming = (
     | BridgeOpened
     | Access
     | Linked
+    | ClockOffset
     | WireOpen
     | WireIn
     | WireClosed

@@ -151,6 +151,8 @@ class TabNode(Listener):
                     self._epochs.linked(bridge)
                 if not bridge:
                     self._directory.of_bridge(NOBODY)
+            case messages.ClockOffset(ahead=ahead):
+                self._replica.runner.ahead = ahead
             case messages.WireOpen() as opened:
                 self._relay_for_guests().opened(opened)
             case messages.WireIn(link=link, text=text):

@@ -231,6 +231,7 @@ class TabRelay(Relay):
     def found_bridges(self, found: list[frames.BridgeAddress]) -> None:
         """Send the clients to the bridges that the net worker has found."""
         self._found = found
+        self._presence.sees_all = not found
         self.announce(News.STATUS)
 
     def _join(self, opened: messages.WireOpen, frame: frames.Frame) -> None:

@@ -23,19 +23,22 @@ if TYPE_CHECKING:
 __all__ = ["play"]
 
 
-def play(app: Path | str | Server, *, state: Any = None) -> AbstractContextManager[Room]:
+def play(
+    app: Path | str | Server, *, state: Any = None, version: int = 1
+) -> AbstractContextManager[Room]:
     """Run an app's handlers without a browser and without a network.
 
     Use it in a ``with`` statement, which yields the :class:`~ftweb.testing.room.Room`.
 
     Args:
         app: the directory that holds ``app.py``, or a server.
-        state: the state to start from, such as one saved by an earlier version; by default the
-            app's initial state.
+        state: a saved state to start from; by default the app's initial state.
+        version: the version of the app that has saved ``state``. The later upgrades run first.
 
     Raises:
-        AppLoadError: the app cannot be imported; the message has file and line.
+        AppLoadError: the app cannot be imported; the message has file and line. Or ``state`` cannot
+            be upgraded.
     """
     from ftweb.testing.room import opened
 
-    return opened(app, state)
+    return opened(app, state, version)

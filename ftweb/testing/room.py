@@ -8,19 +8,23 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+import math
 import time
-from collections.abc import Iterator
+from collections.abc import Coroutine, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from ftweb.app import Effect, Host, Machine, Replied, Sent, Server, SessionOpened, commands
+from ftweb.app import Effect, Host, Machine, Ran, Replied, Sent, Server, SessionOpened, commands
 from ftweb.app.loader import load_app
-from ftweb.app.payload import clone
+from ftweb.app.payload import SAFE_INTEGER, check, clone
+from ftweb.app.upgrade import upgraded
 from ftweb.app.view import view
-from ftweb.protocol.frames import EarlierReply, Forward, Source
+from ftweb.errors import RequestError
+from ftweb.limits import STATE_BYTES
+from ftweb.protocol.frames import EarlierReply, Forward, Presence, Source
 
 
 class Page:
@@ -54,6 +58,8 @@ class Page:
             RequestError: it was refused, or the handler failed; ``code`` says why. Nothing has
                 changed then. The traceback of a handler that failed is in the log.
         """
+        if self not in self._room.pages:
+            raise RequestError("This page has left. Join again for a new one.", code="closed")
         self._serial += 1
         reply = self._room.commit(
             Forward(
@@ -72,6 +78,11 @@ class Page:
             raise reply.error.as_error()
         return clone(reply.payload)
 
+    def leave(self) -> None:
+        """Close the page. With its last page the device is away, and has left once
+        :meth:`Room.wait` has let ``leave_after`` seconds pass."""
+        self._room.close(self)
+
     @property
     def state(self) -> Any:
         """The state as this page sees it: without what is hidden from it."""
@@ -83,34 +94,48 @@ class Room:
 
     Attributes:
         time: what ``time.time()`` returns in handlers. Only :meth:`wait` advances it.
+        pages: those that are open.
+        failures: the errors of jobs, ``on_join`` and ``on_leave`` so far, which nobody else gets.
     """
 
     def __init__(
-        self, app: Path | str | Server, state: Any, loop: asyncio.AbstractEventLoop
+        self, app: Path | str | Server, state: Any, version: int, loop: asyncio.AbstractEventLoop
     ) -> None:
-        self.time = time.time()
+        self.time = round(time.time(), 3)
+        self.pages: list[Page] = []
+        self.failures: list[RequestError] = []
         self._app = app
         self._loop = loop
-        self._pages: list[Page] = []
+        self._opened = 0
+        self._leaves_at: dict[str, int] = {}
+        """When each device that is away has left."""
         self._machine = Machine()
         server = self._import()
         genesis = commands.genesis(
             guid="play",
             name=server.name,
             bundle="play",
-            state=server.initial_state if state is None else state,
-            at=int(self.time * 1000),
+            state=server.initial_state,
+            at=self._now(),
+            version=server.version,
         )
         self._machine.apply(1, genesis)
-        self._host = self._begin(server)
+        if state is not None:
+            saved = check(state, what="The saved state", limit=STATE_BYTES)
+            self._machine.state = upgraded(server, saved, version)
+        self._begin(server)
+
+    def _now(self) -> int:
+        return round(self.time * 1000)
 
     def _import(self) -> Server:
         server = self._app if isinstance(self._app, Server) else load_app(self._app)
         server.shows_errors = True
         return server
 
-    def _begin(self, server: Server) -> Host:
-        return Host(server, self._machine, clock=lambda: self.time * 1000)
+    def _begin(self, server: Server) -> None:
+        self._host = Host(server, self._machine, clock=self._now)
+        self._run_due()
 
     @property
     def state(self) -> Any:
@@ -126,11 +151,22 @@ class Room:
             presenter: whether it has the presenter's link.
         """
         source = Source(
-            client_id=_id(f"page {len(self._pages)}"), device_id=_id(name), presenter=presenter
+            client_id=_id(f"page {self._opened}"), device_id=_id(name), presenter=presenter
         )
         page = Page(self, source)
-        self._pages.append(page)
+        self.pages.append(page)
+        self._opened += 1
+        self._leaves_at.pop(source.device_id, None)
+        self._report(Presence(arrived=[source]))
         return page
+
+    def close(self, page: Page) -> None:
+        """Used by :class:`Page`."""
+        if page in self.pages:
+            self.pages.remove(page)
+            leave_after = self._machine.agenda.leave_after
+            if leave_after and all(other.device_id != page.device_id for other in self.pages):
+                self._leaves_at[page.device_id] = self._now() + leave_after
 
     def change_host(self) -> None:
         """Let another tab take over: it has the committed state, and imports ``app.py`` again.
@@ -140,34 +176,66 @@ class Room:
         snapshot = self._machine.snapshot()
         self._machine = Machine()
         self._machine.restore(snapshot)
-        self._host = self._begin(self._import())
+        self._begin(self._import())
 
     def wait(self, seconds: float) -> None:
-        """Advance the handlers' clock, without actually waiting."""
-        self.time += seconds
+        """Advance the handlers' clock, without actually waiting.
+
+        Jobs and ``on_leave`` run on the way, each at its own time.
+        """
+        end = self.time + seconds
+        last = max(round(end * 1000), self._now() + 1)  # "at once" takes a job one millisecond
+        while (due := min([self._host.due or math.inf, *self._leaves_at.values()])) <= last:
+            self.time = max(self.time, due / 1000)
+            end = max(end, self.time)
+            gone = [device for device, at in self._leaves_at.items() if at <= due]
+            for device in gone:
+                del self._leaves_at[device]
+            self._report(Presence(gone=gone))
+        self.time = end
 
     def commit(self, request: Forward) -> Effect:
         """Run a request, commit its effects and return its answer. Used by :class:`Page`."""
-        with mock.patch("time.time", return_value=self.time):
-            handled = asyncio.run_coroutine_threadsafe(self._host.run(request), self._loop)
-            command = handled.result()
+        self._run_due()
+        command = self._await(self._host.run(request))
         assert command is not None, "a new request always has a command"
+        return self._apply(command)[-1]
+
+    def _report(self, presence: Presence) -> None:
+        room = Source(client_id="room", device_id="room")
+        self._await(self._host.run(Forward(epoch=1, term=1, source=room, presence=presence)))
+        self._run_due()
+
+    def _run_due(self) -> None:
+        while self._host.due is not None:
+            if not (made := self._await(self._host.run_due(SAFE_INTEGER, {}))):
+                return
+            for command in made:
+                self._apply(command)
+
+    def _await[T](self, work: Coroutine[Any, Any, T]) -> T:
+        with mock.patch("time.time", return_value=self.time):
+            return asyncio.run_coroutine_threadsafe(work, self._loop).result()
+
+    def _apply(self, command: commands.Command) -> list[Effect]:
         index = self._machine.applied_index + 1
-        *effects, answer = self._machine.apply(index, command)
+        effects = self._machine.apply(index, command)
         self._host.applied(index, command)
         for effect in effects:
             if isinstance(effect, Sent):
-                for page in self._pages:
+                for page in self.pages:
                     if effect.to is None or page.client_id in effect.to:
                         page.messages.append(clone(effect.payload))
-        return answer
+            elif isinstance(effect, Ran) and effect.error is not None:
+                self.failures.append(effect.error.as_error())
+        return effects
 
 
 @contextmanager
-def opened(app: Path | str | Server, state: Any) -> Iterator[Room]:
+def opened(app: Path | str | Server, state: Any, version: int) -> Iterator[Room]:
     """See :func:`ftweb.testing.play`."""
     with _loop() as loop:
-        yield Room(app, state, loop)
+        yield Room(app, state, version, loop)
 
 
 @contextmanager

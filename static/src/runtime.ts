@@ -83,6 +83,10 @@ export class Runtime {
       hello: (target, challenge) => this.hello(target, challenge),
       welcomed: (welcome, target) => this.handleWelcome(welcome, target),
       received: (frame) => this.handleFrame(frame),
+      clockChanged: () => {
+        deps.toPage({ kind: "clock", ahead: this.socket.ahead });
+        this.standby?.clockChanged();
+      },
       forNode: (text) => this.standby?.forNode(text),
       lost: () => this.handleDisconnect(),
       refused: (error, final) => this.handleError(error, final),

@@ -261,3 +261,6 @@ export const FRAME_CHARS = 256 * 1024;
 
 /** If more bytes than this wait in a data channel, its reader is too slow, as at a bridge. */
 export const CHANNEL_BACKLOG_BYTES = 8 * 1024 * 1024;
+
+/** A device's clock is taken to be right if it is this close to the server's. */
+export const CLOCK_SLACK_MS = 20;

@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ftweb.app import Changed, Replied, Sent, Server, init_server
-from ftweb.app.host import ERROR_CHARS
+from ftweb.app.calls import ERROR_CHARS
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, Sessions
 from ftweb.errors import CODES, FtwebError, Refusal
 from ftweb.limits import CHANGE_BYTES, COMMAND_BYTES, PAYLOAD_BYTES

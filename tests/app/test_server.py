@@ -8,7 +8,8 @@ from typing import Any
 import pytest
 
 from ftweb.app import Server, Source, init_server
-from ftweb.app.server import check_name, handler_name
+from ftweb.app.hooks import name_of
+from ftweb.app.server import check_name
 from ftweb.app.transaction import CURRENT, Transaction
 from ftweb.errors import FtwebError, LimitError
 from ftweb.limits import CHANGE_BYTES
@@ -115,8 +116,8 @@ def test_handlers_take_the_message_and_optionally_the_source() -> None:
         server = init_server("a")
         assert server.on_receive(handler) is handler
         assert server.call(1, ADA) == result
-    assert handler_name(both).endswith("both")
-    assert handler_name(Callable()).endswith("Callable")
+    assert name_of(both).endswith("both")
+    assert name_of(Callable()).endswith("Callable")
 
 
 def test_handlers_that_cannot_be_called_are_refused_at_once() -> None:

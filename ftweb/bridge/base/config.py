@@ -65,6 +65,8 @@ class BridgeConfig:
     data_dir: Path
     initial_state: Any
     """The app's state before anything happened; used only when a history begins."""
+    version: int = 1
+    """The app's own number for the shape of its state."""
     built_in: bool = False
     """The app is one of ftweb's own, which read the states of all their earlier versions."""
     bundle: Bundle | None = None

@@ -76,6 +76,18 @@ class RecordFiles(Records):
         self._storage.keep_aside()
 
 
+def identity_of(config: BridgeConfig, bundle: str) -> AppIdentity:
+    """What this bridge begins a history with. ``bundle`` is the hash of the app's bundle."""
+    return AppIdentity(
+        guid=config.guid,
+        name=config.name,
+        bundle=bundle,
+        initial_state=config.initial_state,
+        bridge=config.bridge_id,
+        version=config.version,
+    )
+
+
 def own_nodes(data_dir: Path) -> list[str]:
     """This bridge's most recent node ids."""
     return _read(data_dir, NODES_FILE).split()
@@ -92,7 +104,7 @@ def tell_of_saved(state: Any, config: BridgeConfig) -> None:
     if missing:
         _log.warning(
             "That state lacks %s from the initial state. It was saved by an earlier app.py or by "
-            "another app. Unless app.py adds what is missing, its handlers may fail.",
+            "another app. Its handlers may fail unless an @server.upgrade adds what is missing.",
             ", ".join(missing),
         )
 

@@ -108,6 +108,7 @@ class SharedConnection {
     readonly port: WorkerPort,
     public welcome: Welcome,
     public status: FtwebStatus,
+    public ahead: number,
   ) {}
 
   get joinUrl(): string {
@@ -146,6 +147,9 @@ class SharedConnection {
       case "status":
         this.status = message.status;
         this.statusWatchers.notify(message.status);
+        break;
+      case "clock":
+        this.ahead = message.ahead;
         break;
       case "stream": {
         const outcome = this.state.apply(message.frame);
@@ -248,6 +252,11 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
   /** The latest state, frozen; undefined until the first one arrives. */
   get state(): State | undefined {
     return this.shared.state.value as State | undefined;
+  }
+
+  /** Seconds since 1970 on the server's clock, like `server.time()`, whatever this device's says. */
+  time(): number {
+    return (Date.now() + this.shared.ahead) / 1000;
   }
 
   status(): FtwebStatus {
@@ -392,6 +401,7 @@ export interface Connector {
 export function createConnector(port: WorkerPort, initial: FtwebStatus): Connector {
   let shared: SharedConnection | undefined;
   let status = initial;
+  let ahead = 0;
   let asking: { resolve(connection: Connection): void; reject(error: ConnectError): void }[] = [];
   return {
     connect: () =>
@@ -404,8 +414,10 @@ export function createConnector(port: WorkerPort, initial: FtwebStatus): Connect
         shared.handleWorkerMessage(message);
       } else if (message.kind === "status") {
         status = message.status;
+      } else if (message.kind === "clock") {
+        ahead = message.ahead;
       } else if (message.kind === "welcome") {
-        shared = new SharedConnection(port, message.welcome, status);
+        shared = new SharedConnection(port, message.welcome, status, ahead);
         for (const one of asking) one.resolve(shared.connect());
         asking = [];
       } else if (message.kind === "refused") {

@@ -14,6 +14,7 @@
  * - `probe` pings at once, after the page was hidden or the clock leapt. The socket may be dead
  *   then, so a new one is opened after SUSPECT_MS even if there is no other bridge: a page must be
  *   up to date within two seconds of being shown.
+ * - The welcome and each pong tell the server's time. Half the round trip is added to it.
  * - A socket that was given up is dropped at once, since its close handshake may never end.
  * - Retries have full jitter, since everybody notices the end of a bridge at the same moment. If
  *   there is another bridge, the first retry does not wait.
@@ -37,6 +38,7 @@ import {
 import { isTab, type DialReason, type Socket, type Target, type Targets } from "./targets";
 import {
   BUSY_MS,
+  CLOCK_SLACK_MS,
   LATE_MS,
   LOADING_MS,
   PONG_MS,
@@ -64,6 +66,8 @@ export interface ReconnectingEvents {
   hello(target: Target, challenge?: Challenge): Hello;
   welcomed(welcome: Welcome, target: Target): void;
   received(frame: AppFrame): void;
+  /** `ahead` has changed. */
+  clockChanged?(): void;
   /** A frame for the node in this tab. */
   forNode(text: string): void;
   /** A welcomed socket was lost. `code` is the bridge's close code, if any. */
@@ -76,6 +80,8 @@ const FINAL: ReadonlySet<string> = new Set(["bad_token", "version_mismatch"]);
 const BUSY: ReadonlySet<string> = new Set(["rate_limited", "too_many_connections", "slow_reader"]);
 
 export class ReconnectingSocket {
+  /** How many milliseconds the server's clock is ahead of this device's. */
+  ahead = 0;
   private socket: Socket | undefined;
   private target: Target | undefined;
   private welcome: Welcome | undefined;
@@ -236,6 +242,7 @@ export class ReconnectingSocket {
       case "pong":
         if (frame.n === this.pings && this.pingedAt !== undefined) {
           this.rtt = this.heardAt - this.pingedAt;
+          this.setTime(frame.time, this.rtt / 2);
           this.pingLater();
         }
         break;
@@ -257,6 +264,7 @@ export class ReconnectingSocket {
   private welcomed(welcome: Welcome): void {
     if (this.connected) return;
     this.welcome = welcome;
+    if (this.pings === 0) this.setTime(welcome.time, 0);
     this.openedAt = this.clock.now();
     this.busy = false;
     this.loading = { since: this.openedAt, until: "status" };
@@ -265,6 +273,15 @@ export class ReconnectingSocket {
     this.events.welcomed(welcome, this.target);
     // The first ping comes at once: consensus timing and ranking want a round trip early.
     this.ping();
+  }
+
+  /** Correct `ahead`, if it is further from the server's `time` than the frame's way explains. */
+  private setTime(time: number | undefined, way: number): void {
+    if (time === undefined) return;
+    const ahead = Math.round(time + way - this.clock.wall());
+    if (Math.abs(ahead - this.ahead) <= way + CLOCK_SLACK_MS) return;
+    this.ahead = ahead;
+    this.events.clockChanged?.();
   }
 
   private refused(error: ErrorFrame): void {

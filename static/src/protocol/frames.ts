@@ -57,6 +57,7 @@ const Welcome = v.object({
   sealing_key: v.optional(v.string(), ""),
   local: v.boolean(),
   limits: Limits,
+  time: v.optional(v.number()),
 });
 
 const ErrorFrame = v.object({
@@ -72,7 +73,11 @@ const Ping = v.object({
   rtt: v.optional(v.number(), 0),
 });
 
-const Pong = v.object({ type: v.literal("pong"), n: v.pipe(v.number(), v.safeInteger()) });
+const Pong = v.object({
+  type: v.literal("pong"),
+  n: v.pipe(v.number(), v.safeInteger()),
+  time: v.optional(v.number()),
+});
 
 const Session = v.object({ type: v.literal("session"), session: count });
 

@@ -104,6 +104,12 @@ export interface ChangedReply {
   readonly before: { readonly reply: Json; readonly error: Failure | null };
 }
 
+/** How many milliseconds the server's clock is ahead of this device's. */
+export interface ClockOffset {
+  readonly kind: "clock";
+  readonly ahead: number;
+}
+
 export type NetToPage =
   | ToRtc
   | { readonly kind: "welcome"; readonly welcome: Welcome; readonly another: boolean }
@@ -111,6 +117,7 @@ export type NetToPage =
   | { readonly kind: "status"; readonly status: FtwebStatus }
   | { readonly kind: "stream"; readonly frame: State | Change }
   | { readonly kind: "message"; readonly payload: Json }
+  | ClockOffset
   | { readonly kind: "turned"; readonly turned: ChangedReply }
   /** To store for the next load of this tab. */
   | { readonly kind: "bridges"; readonly bridges: string }
@@ -159,6 +166,7 @@ export type NetToNode =
   | { readonly kind: "resigned"; readonly nodeId: string }
   /** Whether there is a link to a bridge now. */
   | { readonly kind: "linked"; readonly bridge: boolean }
+  | ClockOffset
   /** Tabs that join here (peers/relay-channels.ts). */
   | {
       readonly kind: "wire_open";

@@ -104,6 +104,7 @@ export class NodeSupervisor {
   /** The connection is to a bridge, so a worker's files can be loaded. */
   private viaBridge = false;
   private visible = true;
+  private ahead = 0;
   private readonly finalPositions: FinalPositions;
   /** The node has resigned, and is not up again yet. */
   private resigned = false;
@@ -252,6 +253,12 @@ export class NodeSupervisor {
     if (this.connected) this.announce("node_update");
   }
 
+  /** Set how far the server's clock is ahead of this device's. */
+  setClock(ahead: number): void {
+    this.ahead = ahead;
+    this.postIfUp({ kind: "clock", ahead });
+  }
+
   /** Pass a frame to the node, if it is up. */
   deliverFrame(text: string): void {
     this.postIfUp({ kind: "frame", text });
@@ -394,6 +401,7 @@ export class NodeSupervisor {
           this.events.booted(Math.round(this.upSince - this.startedAt));
         }
         this.resigned = false;
+        if (this.ahead !== 0) this.setClock(this.ahead);
         this.liveness.alive();
         this.events.changed({ nodeId: this.nodeId, node: undefined });
         if (this.connected) this.announce("node_up");

@@ -1,0 +1,200 @@
+"""The replicated tables behind jobs and presence: what is scheduled, and who is here.
+
+They are part of every snapshot, and all replicas change them alike, in log order. A *run* is a call
+that no client asked for: of a job, of ``on_join`` or of ``on_leave``. It takes effect only if these
+tables allow it, so it needs no signature, and cannot happen twice.
+
+Runs are not replayed when two epochs meet. The surviving epoch has its own tables, and a replayed
+request schedules its jobs again, under the same ids.
+"""
+
+from __future__ import annotations
+
+import bisect
+import hashlib
+from collections.abc import Iterable
+from operator import attrgetter
+from typing import Any, Final
+
+import msgspec
+
+from ftweb.app import payload
+from ftweb.app.commands import Job, Run, Setup
+from ftweb.limits import JOB_PAUSE_SECONDS, JOBS, JOBS_CHARS, PRESENT
+from ftweb.protocol.frames import Count, Source
+from ftweb.raft.types import Json
+
+GIVEN_UP: Final = frozenset({"handler_timeout", "not_repeatable"})
+"""Errors that a host logs in place of the handler's result."""
+
+_TIMER: Final = "every-"
+_DUE: Final = attrgetter("due")
+
+
+def job_id(origin: object) -> str:
+    """An id that depends only on what has scheduled the job."""
+    return hashlib.sha256(repr(origin).encode()).hexdigest()[:20]
+
+
+def weight(job: Job) -> int:
+    """A job's length as JSON."""
+    return payload.weight(msgspec.to_builtins(job))
+
+
+class _Saved(msgspec.Struct, kw_only=True):
+    jobs: list[Job]
+    present: list[Source]
+    leave_after: Count
+
+
+class Agenda:
+    """Methods that change it must be called in log order.
+
+    Attributes:
+        present: by device id, in order of arrival, each with the page that came first.
+        leave_after: how many milliseconds a device may be away; 0 if the app has no presence.
+    """
+
+    def __init__(self) -> None:
+        self._jobs: dict[str, Job] = {}
+        self._order: list[Job] = []
+        """By time; jobs of the same time in the order in which they were scheduled."""
+        self._chars = 0
+        self.present: dict[str, Source] = {}
+        self.leave_after = 0
+
+    def __bool__(self) -> bool:
+        return bool(self._jobs or self.leave_after)
+
+    # --- reading ------------------------------------------------------------------------------
+
+    @property
+    def first(self) -> Job | None:
+        """The job that runs next."""
+        return self._order[0] if self._order else None
+
+    def is_scheduled(self, key: str) -> bool:
+        """Whether ``server.after`` gave this id to a job that has yet to run."""
+        return key in self._jobs and not self._jobs[key].every
+
+    def has_room(self, count: int, chars: int) -> bool:
+        """Whether so many more jobs fit, of this total weight."""
+        return len(self._jobs) + count <= JOBS and self._chars + chars <= JOBS_CHARS
+
+    def admits(self, device_id: str) -> bool:
+        """Whether this device has yet to join, and can."""
+        return bool(self.leave_after) and (
+            device_id not in self.present and len(self.present) < PRESENT
+        )
+
+    def allows(self, run: Run, at: int) -> bool:
+        """Whether a run may happen now."""
+        if run.kind == "job":
+            return self.first is not None and self.first.id == run.key and self.first.due <= at
+        if run.kind == "join":
+            return self.admits(run.key) and bool(run.client_id)
+        return run.key in self.present
+
+    def is_set_up(self, setup: Setup) -> bool:
+        timers = {job.name: job.every for job in self._order if job.every}
+        return (timers, self.leave_after) == (setup.timers, setup.leave_after)
+
+    # --- in log order -------------------------------------------------------------------------
+
+    def set_up(self, setup: Setup) -> None:
+        """Take an app's timers and its presence. A timer that has not changed keeps its time."""
+        for job in list(self._order):
+            if job.every and job.every != setup.timers.get(job.name):
+                self._remove(job)
+        for name, every in setup.timers.items():
+            self._add(Job(id=_TIMER + job_id(name), name=name, due=setup.at + every, every=every))
+        self.leave_after = setup.leave_after
+        if not setup.leave_after:
+            self.present = {}
+
+    def schedule(self, scheduled: Iterable[Job], cancelled: Iterable[str]) -> None:
+        """Apply what one request or run has asked for. What does not fit is left out."""
+        for key in cancelled:
+            if self.is_scheduled(key):
+                self._remove(self._jobs[key])
+        for job in scheduled:
+            if not job.every and not job.id.startswith(_TIMER) and self.has_room(1, weight(job)):
+                self._add(job)
+
+    def begin(self, run: Run, at: int) -> Job | Source:
+        """Make the change that a run stands for, which its function sees.
+
+        Returns:
+            The job, or who comes or goes.
+        """
+        if run.kind == "leave":
+            return self.present.pop(run.key)
+        if run.kind == "join":
+            source = Source(client_id=run.client_id, device_id=run.key, presenter=run.presenter)
+            return self.present.setdefault(run.key, source)
+        job = self._jobs[run.key]
+        self._remove(job)
+        if job.every:
+            missed = job.due + job.every <= at
+            self._add(msgspec.structs.replace(job, due=(at if missed else job.due) + job.every))
+        return job
+
+    def end(self, run: Run, at: int) -> None:
+        """Apply a run's result. A timer that was given up pauses, or it would end host on host."""
+        self.schedule(run.scheduled, run.cancelled)
+        timer = self._jobs.get(run.key)
+        if timer is not None and run.error is not None and run.error.ftweb_code in GIVEN_UP:
+            self._remove(timer)
+            due = max(timer.due, at + int(1000 * JOB_PAUSE_SECONDS))
+            self._add(msgspec.structs.replace(timer, due=due))
+
+    def put_back(self, milliseconds: int) -> None:
+        """The clock was put back: let each job keep the time that it had left."""
+        self._fill(
+            [
+                msgspec.structs.replace(job, due=max(0, job.due - milliseconds))
+                for job in self._order
+            ]
+        )
+
+    def _add(self, job: Job) -> None:
+        if job.id not in self._jobs and job.due <= payload.SAFE_INTEGER:
+            self._jobs[job.id] = job
+            bisect.insort(self._order, job, key=_DUE)
+            self._chars += weight(job)
+
+    def _remove(self, job: Job) -> None:
+        del self._jobs[job.id]
+        start = bisect.bisect_left(self._order, job.due, key=_DUE)
+        del self._order[self._order.index(job, start)]
+        self._chars -= weight(job)
+
+    def _fill(self, jobs: list[Job]) -> None:
+        self._jobs, self._order, self._chars = {}, [], 0
+        for job in jobs:
+            self._add(job)
+
+    # --- snapshots ----------------------------------------------------------------------------
+
+    def copy(self) -> Agenda:
+        other = Agenda()
+        other._jobs, other._order, other._chars = dict(self._jobs), list(self._order), self._chars
+        other.present, other.leave_after = dict(self.present), self.leave_after
+        return other
+
+    def to_json(self) -> Json:
+        present = list(self.present.values())
+        return msgspec.to_builtins(
+            _Saved(jobs=self._order, present=present, leave_after=self.leave_after)
+        )
+
+    def load(self, data: Any) -> None:
+        """Load the output of :meth:`to_json`.
+
+        Raises:
+            msgspec.ValidationError: it is malformed.
+        """
+        saved = msgspec.convert(data, _Saved)
+        self._fill(saved.jobs)
+        self.present = {source.device_id: source for source in saved.present}
+        self.leave_after = saved.leave_after

@@ -1,0 +1,62 @@
+"""Brings a saved state to the app's version.
+
+The laptop does this before its bridge starts (:mod:`ftweb.bridge.data.upgrade`), and not a tab
+in a log entry. There a large state needs no pieces and no time limit, a copy can be kept first, and
+a failure reaches the terminal before anybody has joined.
+"""
+
+from __future__ import annotations
+
+import traceback
+
+from ftweb.app import payload
+from ftweb.app.hooks import name_of
+from ftweb.app.server import Server
+from ftweb.errors import AppLoadError, LimitError
+from ftweb.limits import STATE_BYTES
+from ftweb.raft.types import Json
+
+
+def upgraded(server: Server, state: Json, version: int) -> Json:
+    """Run the steps after ``version`` on a copy of the state.
+
+    Raises:
+        AppLoadError: ``data_too_new``, or ``upgrade_failed`` with the step and its cause.
+    """
+    check_not_newer(version, server.version)
+    state = payload.clone(state)
+    for step in range(version + 1, server.version + 1):
+        function = server.hooks.upgrades.get(step)
+        if function is None:
+            raise _failed(
+                f"The data has version {version} and the app {server.version}, but no function is "
+                f"under @server.upgrade({step}). Add one, even if it does nothing"
+            )
+        which = f"The upgrade to version {step}, {name_of(function)},"
+        try:
+            result = function(state)
+        except (Exception, SystemExit) as error:
+            place = traceback.extract_tb(error.__traceback__)[1:2]
+            where = "".join(f" at {frame.filename}:{frame.lineno}" for frame in place)
+            raise _failed(f"{which} raised {type(error).__name__}: {error}{where}") from error
+        try:
+            state = payload.plain(state if result is None else result, what="The state")
+        except (TypeError, ValueError, LimitError) as error:
+            raise _failed(f"{which} failed. {str(error).rstrip('.')}") from None
+    if (size := payload.size(state)) > STATE_BYTES:
+        raise _failed(f"The upgraded state would have {size} bytes; {STATE_BYTES} are allowed")
+    return state
+
+
+def check_not_newer(data: int, app: int) -> None:
+    """Refuse data that a later version of the app has saved."""
+    if data > app:
+        raise AppLoadError(
+            f"The data was saved by version {data} of the app, and this is version {app}. Nothing "
+            "was changed. Run the newer app, or restore the copy from before its upgrade.",
+            code="data_too_new",
+        )
+
+
+def _failed(cause: str) -> AppLoadError:
+    return AppLoadError(f"{cause}. Nothing was changed.", code="upgrade_failed")

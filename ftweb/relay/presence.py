@@ -1,0 +1,128 @@
+"""Tells the host who has come and who has been away for too long, if the app asks for that.
+
+- A report is the difference between this relay's sockets and the replicated table
+  (:mod:`ftweb.app.agenda`). It is repeated until the table agrees, so none can be lost.
+- A device is here if one of its pages has a session and answers. Sessions are rationed, so one
+  phone cannot invent devices without end.
+- Only the host's relay reports who has gone, since only one that reaches the host knows enough of
+  the others. Every relay counts the time, so a takeover does not start it again.
+- Time does not count while there is no host, or while this process is stalled.
+- A bridge that starts long after the last entry does not wait for the last lesson's devices.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from typing import Final
+
+from ftweb.alarm import Alarm
+from ftweb.limits import LINK_DEVICES, OPEN_EPOCH_SECONDS, PING_SECONDS, PRESENCE_REPORT
+from ftweb.protocol import codec, frames
+from ftweb.relay.connection import Registry
+from ftweb.relay.identity import DEVICE_CHARS
+from ftweb.relay.reach import Reach
+from ftweb.replica.replica import Replica
+
+SOON_SECONDS: Final = 0.05
+"""A class that joins at once causes one review in this time."""
+
+REPEAT_SECONDS: Final = 0.25
+REVIEW_SECONDS: Final = 1.0
+
+UNHEARD_SECONDS: Final = 2 * PING_SECONDS
+"""A locked phone keeps its socket open, and stops its pings."""
+
+_RELAY: Final = frames.Source(client_id="relay", device_id="relay")
+
+
+class PresenceWatch:
+    """Does nothing while the table says that the app has no presence.
+
+    Attributes:
+        sees_all: whether a device that is missing here is missing everywhere.
+    """
+
+    def __init__(
+        self,
+        *,
+        replica: Replica,
+        registry: Registry,
+        reach: Reach,
+        loop: asyncio.AbstractEventLoop,
+        is_bridge: bool,
+    ) -> None:
+        self._replica = replica
+        self._registry = registry
+        self._reach = reach
+        self._loop = loop
+        self._alarm = Alarm(loop, self._review)
+        self._reviewed_at = loop.time()
+        self._away: dict[str, float] = {}
+        """For how many seconds each missing device has been away."""
+        self.sees_all = True
+        machine = replica.machine
+        idle = (replica.clock.wall() - machine.clock - machine.agenda.leave_after) / 1000
+        if is_bridge and idle > OPEN_EPOCH_SECONDS:
+            self._away = dict.fromkeys(machine.agenda.present, idle)
+
+    def close(self) -> None:
+        self._alarm.cancel()
+
+    def review_soon(self) -> None:
+        """A client or the table may have changed."""
+        if self._replica.machine.agenda.leave_after:
+            self._alarm.set_by(self._loop.time() + SOON_SECONDS)
+
+    def keep_running(self) -> None:
+        """The app may have just asked for presence."""
+        if not self._alarm.is_set:
+            self.review_soon()
+
+    def _review(self) -> None:
+        agenda, host, now = self._replica.machine.agenda, self._reach.host(), self._loop.time()
+        if not agenda.leave_after:
+            return
+        passed = min(now - self._reviewed_at, 2 * REVIEW_SECONDS) if host is not None else 0.0
+        here, is_elsewhere = self._here(now), self._elsewhere()
+        self._reviewed_at, self._away = (
+            now,
+            {
+                device: self._away[device] + passed if device in self._away else 0.0
+                for device in agenda.present
+                if device not in here and not is_elsewhere(device)
+            },
+        )
+        left = {device: agenda.leave_after / 1000 - away for device, away in self._away.items()}
+        decides = self.sees_all and self._registry.with_node(host) is not None
+        gone = [device for device, seconds in left.items() if seconds <= 0 and decides]
+        arrived = [source for device, source in here.items() if agenda.admits(device)]
+        if host is not None and (arrived or gone):
+            self._report(host, arrived[:PRESENCE_REPORT], gone[:PRESENCE_REPORT])
+        waits = [seconds if seconds > 0 else REPEAT_SECONDS for seconds in left.values()]
+        wait = min([REPEAT_SECONDS if arrived else REVIEW_SECONDS, *waits])
+        self._alarm.set(max(SOON_SECONDS, wait))
+
+    def _here(self, now: float) -> dict[str, frames.Source]:
+        sessions, here = self._replica.machine.sessions, dict[str, frames.Source]()
+        present = self._replica.machine.agenda.present
+        for page in self._registry:
+            known = page.client_id in sessions or page.device_id in present
+            answers = known and now - page.last_heard < UNHEARD_SECONDS
+            if answers and (page.presenter or page.device_id not in here):
+                here[page.device_id] = page.source
+        return here
+
+    def _elsewhere(self) -> Callable[[str], bool]:
+        """Whether a device may be at another bridge. A full list says nothing beyond its end."""
+        lists = [state.devices for state in self._reach.routes.bridges]
+        named = {device for devices in lists for device in devices}
+        end = min((devices[-1] for devices in lists if len(devices) == LINK_DEVICES), default=None)
+        return lambda device: device[:DEVICE_CHARS] in named or (end is not None and device > end)
+
+    def _report(self, host: str, arrived: list[frames.Source], gone: list[str]) -> None:
+        status, report = self._replica.status, frames.Presence(arrived=arrived, gone=gone)
+        forward = frames.Forward(
+            epoch=status.epoch, term=status.term, source=_RELAY, presence=report
+        )
+        self._reach.send(host, codec.encode(forward))
