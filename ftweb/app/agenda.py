@@ -73,6 +73,11 @@ class Agenda:
         """The job that runs next."""
         return self._order[0] if self._order else None
 
+    @property
+    def scheduled(self) -> list[Job]:
+        """The jobs of ``server.after``, in order."""
+        return [job for job in self._order if not job.every]
+
     def is_scheduled(self, key: str) -> bool:
         """Whether ``server.after`` gave this id to a job that has yet to run."""
         return key in self._jobs and not self._jobs[key].every

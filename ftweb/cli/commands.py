@@ -436,6 +436,11 @@ def browse(timeout: float, as_json: bool) -> None:
     help="Only lessons in which phones lock, wake for a question and leave in groups.",
 )
 @click.option(
+    "--timed",
+    is_flag=True,
+    help="The default app also has jobs, a timer and presence.",
+)
+@click.option(
     "--replay",
     metavar="SEED",
     help="Run this one schedule and print its transcript. Also accepts a schedule file.",
@@ -453,6 +458,7 @@ def simulate(
     jobs: int | None,
     app_dir: Path | None,
     sleeping: bool,
+    timed: bool,
     replay: str | None,
     campus: tuple[int, int] | None,
     as_json: bool,
@@ -489,6 +495,7 @@ def simulate(
             app_dir=None if app_dir is None else find_app(app_dir),
             replay=replay,
             sleeping=sleeping,
+            timed=timed,
             as_json=as_json,
         )
     )

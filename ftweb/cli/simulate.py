@@ -45,6 +45,10 @@ class SimulateOptions:
     replay: str | None
     as_json: bool
     sleeping: bool = False
+    timed: bool = False
+
+    def plan_for(self, seed: int, app: App) -> Plan:
+        return plan_for(seed, app, sleeping=self.sleeping, timed=self.timed)
 
 
 def simulate(options: SimulateOptions) -> int:
@@ -53,13 +57,11 @@ def simulate(options: SimulateOptions) -> int:
         prepare(options.app_dir)
     app = load_app(options.app_dir)  # early, so that errors show before the run
     if options.replay is not None:
-        return _replay(_find_plan(options.replay, app, options.sleeping), app, options)
+        return _replay(_find_plan(options.replay, app, options), app, options)
     seeds = range(options.seed, options.seed + options.schedules)
     started = time.monotonic()
     summary = _run_with_progress(seeds, options.jobs or os.cpu_count() or 1, options)
-    smallest = (
-        _smallest(summary.violations[0], app, options.sleeping) if summary.violations else None
-    )
+    smallest = _smallest(summary.violations[0], app, options) if summary.violations else None
     if options.as_json:
         report: dict[str, Any] = summary.to_json()
         report["seed"] = options.seed
@@ -121,15 +123,14 @@ def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Tot
             jobs=min(jobs, max(1, len(seeds) // 10)),
             app_dir=options.app_dir,
             sleeping=options.sleeping,
+            timed=options.timed,
             on_result=advance,
         )
 
 
-def _smallest(result: Result, app: App, sleeping: bool) -> Plan:
+def _smallest(result: Result, app: App, options: SimulateOptions) -> Plan:
     assert result.violation is not None
-    return shrink.shrink(
-        plan_for(result.seed, app, sleeping=sleeping), result.violation.invariant, app=app
-    )
+    return shrink.shrink(options.plan_for(result.seed, app), result.violation.invariant, app=app)
 
 
 def _print_summary(
@@ -164,16 +165,17 @@ def _print_summary(
     if smallest is not None:
         app = f" --app {quoted(options.app_dir)}" if options.app_dir else ""
         app += " --sleeping" if options.sleeping else ""
+        app += " --timed" if options.timed else ""
         click.echo(
             f"Smallest schedule that shows it; as a file, for --replay:\n{shrink.to_json(smallest)}"
         )
         click.echo(f"All of it: ftweb simulate{app} --replay {summary.violations[0].seed}")
 
 
-def _find_plan(replay: str, app: App, sleeping: bool) -> Plan:
+def _find_plan(replay: str, app: App, options: SimulateOptions) -> Plan:
     """Get the plan for ``--replay``, which is a seed or the path of a saved plan."""
     if replay.lstrip("-").isdigit():
-        return plan_for(int(replay), app, sleeping=sleeping)
+        return options.plan_for(int(replay), app)
     try:
         return shrink.from_json(Path(replay).read_text(encoding="utf-8"))
     except OSError as error:

@@ -236,6 +236,12 @@ class ClientSession:
                         self._send(serial, pending, now)
         return True
 
+    def round_trip(self, pong: frames.Pong, now: float) -> float | None:
+        """The milliseconds since the last ping, if this pong answers it."""
+        if self._pinged is None or self._pinged[0] != pong.n:
+            return None
+        return (now - self._pinged[1]) * 1000.0
+
     def receive(self, frame: frames.Frame, now: float) -> None:
         """Take a frame from the bridge. Frames that are not for clients are ignored."""
         self._heard_at = now
@@ -260,8 +266,8 @@ class ClientSession:
             case frames.Session():
                 self._on_session(frame.session, now)
             case frames.Pong():
-                if self._pinged is not None and self._pinged[0] == frame.n:
-                    self._rtt = (now - self._pinged[1]) * 1000.0
+                if (rtt := self.round_trip(frame, now)) is not None:
+                    self._rtt = rtt
             case frames.Ping():
                 self._out.append(frames.Pong(n=frame.n))
             case frames.Welcome():

@@ -16,7 +16,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Any, Final, Protocol, cast
 
-from ftweb.app import Changed, Effect
+from ftweb.app import Changed, Effect, Ran
 from ftweb.epochs import generation_of, next_epoch
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
@@ -144,6 +144,7 @@ class Bridge(Listener, Place, Records):
             bundle="bundle",
             initial_state=setting.app.initial_state(),
             bridge=self.device,
+            version=setting.app.server().version,
         )
         self._number = number
         self._epoch = self._ids = 0
@@ -322,6 +323,10 @@ class Bridge(Listener, Place, Records):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.relay.applied(index, effects)
+        for effect in effects:
+            if type(effect) is Ran and not self._number:
+                failed = "" if effect.error is None else f", and failed ({effect.error.code})"
+                self.world.counts[f"{effect.name} has run{failed}"] += 1
         if Changed in map(type, effects):
             self._setting.app.watch(self.state())
 

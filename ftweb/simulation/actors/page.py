@@ -49,6 +49,8 @@ LOOK: Final = 0.5
 
 ENDED_KEPT: Final = 4
 
+CLOCK_SLACK_MS: Final = 20.0
+
 HOLD: Final = 6.0
 MEET: Final = 3.0
 """EPOCH_HOLD_MS and EPOCH_MERGE_MS of ``static/src/timing.ts``, in seconds. HOLD only has to
@@ -404,6 +406,8 @@ class SimulatedPage(Client):
                 self._renew()  # the node would never learn the bridge's history
         elif type(frame) is frames.Invite:
             self._accept()
+        elif type(frame) is frames.Pong and frame.n:
+            self._set_clock(frame)
         elif type(frame) is frames.Error and frame.code == "epoch_over":
             self._renew()
         super().hear(frame)
@@ -411,6 +415,14 @@ class SimulatedPage(Client):
             self._reconcile_epoch()
             if self.place is not self.bridge and frame.bridges and self.near:
                 self._rejoin()  # the host has found a bridge
+
+    def _set_clock(self, pong: frames.Pong) -> None:
+        """Tell the node if this device's clock is clearly wrong (client/reconnecting-socket.ts)."""
+        rtt = self.session.round_trip(pong, self._now())
+        if rtt is not None and self.node is not None:
+            ahead = round(pong.time + rtt / 2 - self.process.wall())
+            if abs(ahead - self.node.replica.runner.ahead) > rtt / 2 + CLOCK_SLACK_MS:
+                self.tab.take(messages.ClockOffset(ahead=ahead))
 
     # --- with no bridge left (peers/failover.ts) ----------------------------------------------
 

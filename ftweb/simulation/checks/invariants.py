@@ -22,6 +22,10 @@ storage trust           damaged data is never loaded; a save torn by a power cut
                         was there before
 final reply             a reply that was not marked provisional is never revised
 current state           a bridge gives no client a state older than one that it has sent before
+job once                a job that was scheduled and not cancelled takes effect exactly once
+job in time             jobs run in order of time, never early, and once they are overdue
+presence                a device joins before it asks, and leaves only after it has been away; in
+                        the end those with a page are present
 answered in time        see :mod:`ftweb.simulation.schedule.sleep`
 honest words count      no replica refuses a message as one that no honest node could send
 convergence             once everything is healed, all requests are answered and all replicas
@@ -120,6 +124,8 @@ class Checks:
         self.committed: dict[int, dict[int, tuple[Entry, int]]] = {}
         """By epoch and index: the entry, and the term by which it was committed."""
         self.leaders: dict[tuple[int, int], str] = {}
+        self.left: set[str] = set()
+        """The devices whose ``on_leave`` has run."""
         self._logs: dict[tuple[str, int], _Log] = {}
         """By node and epoch. A log still counts in its epoch after the node has moved on."""
         self._entries: dict[tuple[int, int, int], tuple[Entry, int]] = {}
@@ -230,6 +236,8 @@ class Checks:
             elif type(effect) is Sent:
                 places = self._sent.setdefault(msgspec.json.encode(effect.payload), {})
                 places[index, effect.position] = effect.to
+        if type(command) is commands.Runs:
+            self.left.update(run.key for run in command.runs if run.kind == "leave")
         if node is not None and index % self.digest_every == 0:
             self.digest(node, machine)
 

@@ -149,6 +149,7 @@ class Plan:
         standbys: devices that a bridge invites; 0: every tab starts a node without asking.
         lesson: the sort of sleeping class, if it is one (:mod:`ftweb.simulation.schedule.sleep`).
         lock_after: milliseconds from a phone's last tap to its lock, in such a class.
+        timed: the built-in app has jobs and presence (:mod:`ftweb.simulation.checks.timed`).
     """
 
     seed: int
@@ -182,6 +183,7 @@ class Plan:
     standbys: int = 0
     lesson: str = ""
     lock_after: float = 0.0
+    timed: bool = False
     faults: tuple[Fault, ...] = ()
 
     @property

@@ -7,7 +7,7 @@ A schedule has three parts:
    does not run. If the voters of the newest configuration are gone for good, the teacher follows
    the manual and restarts the bridge.
 3. *Convergence*: every page sends another request. Within ten election timeouts all requests must
-   be answered and all replicas equal.
+   be answered and all replicas equal. Jobs that are left then run (:mod:`.settle`).
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ from itertools import combinations
 from ftweb.app.view import view
 from ftweb.limits import BATCH_BYTES, LISTEN_SECONDS, QUORUM_LOSS_SECONDS
 from ftweb.raft import NodeId, Role, Settings, quorum
+from ftweb.raft.types import Json
 from ftweb.simulation.actors.bridge import LAPTOP, Bridge, Place
 from ftweb.simulation.actors.cable import Cable
 from ftweb.simulation.actors.liar import Liar
@@ -28,6 +29,7 @@ from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.schedule.plan import Fault, Plan
+from ftweb.simulation.schedule.settle import judge_leaving, settle
 from ftweb.simulation.world.disk import Disk, MemoryDisk
 from ftweb.simulation.world.network import Direction, Network, NetworkPath, Weather
 from ftweb.simulation.world.world import World
@@ -102,6 +104,8 @@ class SimulatedRoom:
         self._pages_made = 0
         self._asked = 0
         self.healed = False
+        hooks = app.server().hooks
+        self._has_agenda = bool(hooks.jobs or hooks.leave_after)
         if plan.liar:
             Liar(self.setting, self._open_to_all)
 
@@ -344,7 +348,9 @@ class SimulatedRoom:
         Raises:
             Violation: ``convergence``.
         """
-        pages = self.pages
+        pages, timed = self.pages, self._has_agenda
+        if timed:
+            self.world.steps_from = self.world.now
         missing = 0 if self.plan.lesson else ENOUGH + SPARE - self._votes()
         for number in range(max(len(pages), missing)):
             page = pages[number % len(pages)]
@@ -361,6 +367,9 @@ class SimulatedRoom:
             self._teacher_restarts()
         if self.plan.apart:
             self.world.run(self.world.now + 50.0)  # what a node has handed in may be on its way
+        if timed:
+            settle(self.world, self.bridges, self.pages, self._is_well, self._patience)
+            judge_leaving(self.plan, self.checks.left, self.pages)
         self._wait(self._everybody_sees_it)
         self._compare()
 
@@ -374,14 +383,18 @@ class SimulatedRoom:
     def _everybody_sees_it(self) -> bool:
         """Whether every page has the final state. A slow link may still be delivering a change."""
         state = self.bridge.state()
-        return self._is_well() and all(page.session.state.value == state for page in self.pages)
+        return self._is_well() and all(_sees(page, state) for page in self.pages)
 
     def _wait(self, well: Callable[[], bool]) -> bool:
+        return self.world.run(self.world.now + self._patience, enough=well)
+
+    @property
+    def _patience(self) -> float:
         timeouts = [node.replica.node.election_timeout for node in self.nodes()]
         patience = ELECTION_TIMEOUTS * max(timeouts)
         if self.plan.apart:  # a lost quorum may still come back
             patience += 1_000 * (QUORUM_LOSS_SECONDS + LISTEN_SECONDS)
-        return self.world.run(self.world.now + patience, enough=well)
+        return patience
 
     def _teacher_restarts(self) -> None:
         self.world.counts["quorum lost"] += 1
@@ -471,7 +484,12 @@ class SimulatedRoom:
                 self.checks.digest(node, node.replica.machine)
         state = self.bridge.state()
         for page in self.pages:
-            if page.session.state.value != view(state, page.device, presenter=page.presenter):
+            if not _sees(page, state):
                 raise Violation(
                     "convergence", f"{page.client_id} does not see the state that was committed"
                 )
+
+
+def _sees(page: SimulatedPage, state: Json) -> bool:
+    seen = page.session.state.value
+    return bool(seen == view(state, page.device, presenter=page.presenter))

@@ -7,6 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ftweb.simulation.checks.invariants import Violation
+from ftweb.simulation.checks.timed import Timed
 from ftweb.simulation.checks.workload import App, Votes, Workload
 from ftweb.simulation.schedule import faults, sleep
 from ftweb.simulation.schedule.plan import Plan
@@ -58,7 +59,7 @@ def run(
     An exception from the code under simulation is a violation too: nothing there may raise.
     """
     if app is None or type(app) is Workload:
-        app = Votes() if plan.apart else Workload()
+        app = Timed() if plan.timed else Votes() if plan.apart else Workload()
     room = SimulatedRoom(plan, app, narrate=narrate)
     violation: Violation | None = None
     try:

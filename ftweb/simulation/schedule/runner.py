@@ -146,18 +146,22 @@ def load_app(directory: Path | None) -> App:
     return Workload() if directory is None else AuthorsApp(directory)
 
 
-def plan_for(seed: int, app: App, *, sleeping: bool = False) -> Plan:
+def plan_for(seed: int, app: App, *, sleeping: bool = False, timed: bool = False) -> Plan:
     """The plan of a seed.
 
     An author's app always has a presenter. It has no liar or forger, whose requests could change
     the state without appearing in the history. One schedule in ten is a sleeping class. If the app
-    continues without a quorum, two more in ten split the class and merge it again.
+    continues without a quorum, two more in ten split the class and merge it again. The
+    built-in app has the same mix if it is ``timed``.
     """
-    if isinstance(app, Workload):
+    built_in = isinstance(app, Workload)
+    if built_in and not timed:
         return draw_sleep(seed) if sleeping else draw_plan(seed)
-    continues = app.server().on_quorum_loss == "continue"
+    continues = built_in or app.server().on_quorum_loss == "continue"
     draws = {2: draw_apart, 6: draw_cut_off} if continues else {}
     plan = draw_sleep(seed) if sleeping or seed % 10 == 4 else draws.get(seed % 10, draw_plan)(seed)
+    if built_in:
+        return replace(plan, timed=True)
     return replace(
         plan,
         local=max(1, plan.local),
@@ -169,7 +173,7 @@ def plan_for(seed: int, app: App, *, sleeping: bool = False) -> Plan:
 
 
 def run_seeds(
-    seeds: Sequence[int], app_dir: Path | None = None, sleeping: bool = False
+    seeds: Sequence[int], app_dir: Path | None = None, sleeping: bool = False, timed: bool = False
 ) -> list[tuple[Result, float]]:
     """Run schedules in this process. Return each result with its CPU seconds."""
     # Simulated crashes and full disks would flood the log.
@@ -185,7 +189,7 @@ def run_seeds(
         results = []
         for seed in seeds:
             started = time.process_time()
-            result = run(plan_for(seed, app, sleeping=sleeping), app=app)
+            result = run(plan_for(seed, app, sleeping=sleeping, timed=timed), app=app)
             gc.collect()  # now, so that the next schedule reuses the memory
             results.append((result, time.process_time() - started))
         return results
@@ -202,6 +206,7 @@ def run_many(
     jobs: int = 1,
     app_dir: Path | None = None,
     sleeping: bool = False,
+    timed: bool = False,
     on_result: Callable[[Result], None] = lambda result: None,
 ) -> Totals:
     """Run many schedules.
@@ -211,10 +216,11 @@ def run_many(
         jobs: processes; with one, it all happens in this process.
         app_dir: an author's app.
         sleeping: every schedule is a sleeping class.
+        timed: the built-in app has jobs and presence.
         on_result: called with each result, in no particular order.
     """
     summary = Totals()
-    for results in _results(seeds, jobs, app_dir, sleeping):
+    for results in _results(seeds, jobs, app_dir, sleeping, timed):
         for result, seconds in results:
             summary.add(result, seconds)
             on_result(result)
@@ -222,24 +228,24 @@ def run_many(
 
 
 def _results(
-    seeds: range, jobs: int, app_dir: Path | None, sleeping: bool
+    seeds: range, jobs: int, app_dir: Path | None, sleeping: bool, timed: bool
 ) -> Iterator[list[tuple[Result, float]]]:
     chunks = (seeds[start : start + CHUNK] for start in range(0, len(seeds), CHUNK))
     if jobs == 1:
         for chunk in chunks:
-            yield run_seeds(chunk, app_dir, sleeping)
+            yield run_seeds(chunk, app_dir, sleeping, timed)
         return
     # Spawned, not forked: the caller may have threads, as a progress bar does.
     spawn = multiprocessing.get_context("spawn")
     with ProcessPoolExecutor(max_workers=jobs, mp_context=spawn) as pool:
         # Only a few chunks ahead: a hundred thousand futures would be a lot to hold.
         running: set[Future[list[tuple[Result, float]]]] = {
-            pool.submit(run_seeds, chunk, app_dir, sleeping)
+            pool.submit(run_seeds, chunk, app_dir, sleeping, timed)
             for chunk in itertools.islice(chunks, 2 * jobs)
         }
         while running:
             done, running = wait(running, return_when=FIRST_COMPLETED)
             for future in done:
                 for chunk in itertools.islice(chunks, 1):
-                    running.add(pool.submit(run_seeds, chunk, app_dir, sleeping))
+                    running.add(pool.submit(run_seeds, chunk, app_dir, sleeping, timed))
                 yield future.result()

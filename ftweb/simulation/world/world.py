@@ -78,6 +78,8 @@ class World:
         self.narrate = narrate
         self.events = 0
         self.most_events = MOST_EVENTS
+        self.steps_from = math.inf
+        """From then on wall clocks move in whole seconds, so that timers leave quiet moments."""
         self.mute: Callable[[Any], bool] | None = None
         """Decides whether to drop a node's outgoing frame. Leader faults set it."""
         self.counts: Counter[str] = Counter()
@@ -167,7 +169,10 @@ class Process:
 
     def wall(self) -> float:
         """Milliseconds since 1970. This clock may jump."""
-        return EPOCH_MS + self.world.now + self.wall_offset
+        now, steps_from = self.world.now, self.world.steps_from
+        if now > steps_from:
+            now -= (now - steps_from) % 1_000.0
+        return EPOCH_MS + now + self.wall_offset
 
     def time(self) -> float:
         """Monotonic seconds. This and the next two methods stand in for asyncio's loop."""
