@@ -13,6 +13,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Callable
 from typing import Final
 
@@ -61,13 +62,20 @@ class PresenceWatch:
         self._away: dict[str, float] = {}
         """For how many seconds each missing device has been away."""
         self.sees_all = True
-        machine = replica.machine
-        idle = (replica.clock.wall() - machine.clock - machine.agenda.leave_after) / 1000
-        if is_bridge and idle > OPEN_EPOCH_SECONDS:
-            self._away = dict.fromkeys(machine.agenda.present, idle)
+        self._starting = is_bridge
+        self.restored()
 
     def close(self) -> None:
         self._alarm.cancel()
+
+    def restored(self) -> None:
+        """The table was replaced as a whole."""
+        replica, machine = self._replica, self._replica.machine
+        if self._starting and replica.node.last_index <= machine.applied_index:
+            idle = (replica.clock.wall() - machine.clock - machine.agenda.leave_after) / 1000
+            over = idle > OPEN_EPOCH_SECONDS
+            self._away = dict.fromkeys(machine.agenda.present if over else (), math.inf)
+        self.review_soon()
 
     def review_soon(self) -> None:
         """A client or the table may have changed."""
@@ -83,16 +91,15 @@ class PresenceWatch:
         agenda, host, now = self._replica.machine.agenda, self._reach.host(), self._loop.time()
         if not agenda.leave_after:
             return
+        self._starting &= host is None
         passed = min(now - self._reviewed_at, 2 * REVIEW_SECONDS) if host is not None else 0.0
         here, is_elsewhere = self._here(now), self._elsewhere()
-        self._reviewed_at, self._away = (
-            now,
-            {
-                device: self._away[device] + passed if device in self._away else 0.0
-                for device in agenda.present
-                if device not in here and not is_elsewhere(device)
-            },
-        )
+        self._reviewed_at = now
+        self._away = {
+            device: self._away[device] + passed if device in self._away else 0.0
+            for device in agenda.present
+            if device not in here and not is_elsewhere(device)
+        }
         left = {device: agenda.leave_after / 1000 - away for device, away in self._away.items()}
         decides = self.sees_all and self._registry.with_node(host) is not None
         gone = [device for device, seconds in left.items() if seconds <= 0 and decides]

@@ -244,7 +244,7 @@ class Relay(Listener):
                 self._requests.answered(replied)
         for left in self._replica.retained.positions:
             self.departures.note(left.node, [left])
-        self._presence.keep_running()
+        self._presence.restored()
         # A new epoch may have come with a new node.
         self.announce(News.TRUST | News.STATUS | News.NODES | News.URGENT)
 

@@ -202,7 +202,9 @@ class TabRelay(Relay):
             frame = codec.decode(text)
             if connection is None:
                 self._join(opened, frame)
-            elif not self._of_own_node(connection, frame):
+                return
+            connection.last_heard = self._loop.time()
+            if not self._of_own_node(connection, frame):
                 self.received(connection, frame, text)
         except FrameError as error:
             _log.warning("Closed the channel of client %s: %s", opened.client_id, error)

@@ -188,3 +188,32 @@ def test_a_broken_example_is_found(line: str, broken: str, invariant: str, tmp_p
     summary = run_many(range(1, 21), app_dir=tmp_path)
     found = {result.violation.invariant for result in summary.violations if result.violation}
     assert invariant in found
+
+
+TIMED = """
+    import ftweb
+    server = ftweb.init_server("polls", state={"ballots": {}, "ticks": 0}, version=2)
+    server.upgrade(2)(lambda state: None)
+
+    @server.job
+    def expire(device):
+        with server.change() as state:
+            state["ballots"].pop(device, None)
+
+    @server.every(0.05)
+    def tick():
+        with server.change() as state:
+            state["ticks"] += 1
+
+    @server.on_receive
+    def receive(message, source):
+        server.after(600, expire, device=source.device_id)
+        with server.change() as state:
+            state["ballots"][source.device_id] = message["choice"]
+"""
+
+
+def test_an_apps_distant_jobs_run_before_the_end_and_a_fast_timer_does_no_harm(make_app):
+    summary = run_many(range(3), app_dir=make_app(TIMED))
+    assert [result.violation.invariant for result in summary.violations] == ["no_vote_is_lost"] * 3
+    assert summary.counts["expire has run"] > 100

@@ -1,6 +1,6 @@
 """Every planted bug, by name. A module enters its bugs when it is imported, so all are, here."""
 
-from tests.simulation.planted import apart, leaders, liars, sleeping
+from tests.simulation.planted import apart, leaders, liars, sleeping, timed
 from tests.simulation.planted.bugs import BUGS
 
-__all__ = ["BUGS", "apart", "leaders", "liars", "sleeping"]
+__all__ = ["BUGS", "apart", "leaders", "liars", "sleeping", "timed"]
