@@ -120,6 +120,7 @@ class Host:
         self._lock = asyncio.Lock()
         self._ahead = max(ahead, machine.clock - int(clock()))
         """How far the shared clock is ahead of ours. Added to every time stamp."""
+        self._latest = machine.clock
         self.reload_app(server)
 
     def reload_app(self, server: Server) -> None:
@@ -223,7 +224,7 @@ class Host:
             return None
         self._agenda.put_back(before - self._sessions.clock)
         self._arrivals.clock_was_put_back()
-        self._ahead = at - int(self._clock())
+        self._ahead, self._latest = at - int(self._clock()), self._sessions.clock
         self._pending.append(command := commands.SetClock(at=at))
         return command
 
@@ -242,7 +243,10 @@ class Host:
 
     def now(self) -> int:
         """The shared clock, in milliseconds since 1970."""
-        now = max(int(self._clock()) + self._ahead, self._sessions.clock)
+        now = int(self._clock()) + self._ahead
+        if now < self._latest:  # our clock was put back; waiting for it would hold up all jobs
+            self._ahead, now = self._ahead + self._latest - now, self._latest
+        self._latest = now
         return min(now, payload.SAFE_INTEGER)  # a host that lied may have gone right up to it
 
     # --- requests -----------------------------------------------------------------------------

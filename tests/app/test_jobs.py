@@ -308,6 +308,14 @@ async def test_jobs_keep_their_time_left_when_a_wrong_clock_is_put_back():
     rig.host.assert_in_step()
 
 
+async def test_a_host_whose_own_clock_is_put_back_does_not_hold_up_its_jobs():
+    rig = await rig_with(job(30, "a"))
+    rig.time -= 3_600_000
+    assert rig.host.now() == START
+    rig.time += 30_000
+    assert rig.host.now() == rig.host.due
+
+
 async def test_runs_are_split_into_entries_that_replicas_admit():
     deep = [None]
     for _ in range(26):

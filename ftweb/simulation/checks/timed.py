@@ -5,6 +5,7 @@ Its functions write down what has happened to them, so the checks need nothing o
 
 from __future__ import annotations
 
+import math
 import random
 from typing import Any, Final
 
@@ -20,16 +21,19 @@ LEAVE_SECONDS: Final = 2.0
 
 ROUNDING: Final = 0.002
 
-CORRECTION_SECONDS: Final = 60.0
-"""Times that differ by more were taken before and after a wrong clock was put back."""
-
 
 class Timed(Workload):
-    """Each vote schedules a job. Some are refused, some jobs fail, and some schedule another."""
+    """Each vote schedules a job. Some are refused, some jobs fail, and some schedule another.
+
+    With ``leaps``, a clock may be wrong and be put back, so times cannot be compared.
+    """
+
+    def __init__(self, *, leaps: bool = False) -> None:
+        self._slack = math.inf if leaps else ROUNDING
 
     def server(self) -> Server:
         server = init_server("simulated", state=self.initial_state(), leave_after=LEAVE_SECONDS)
-        _add_jobs(server)
+        _add_jobs(server, self._slack)
 
         @server.on_join
         def join(source: Source) -> None:
@@ -69,8 +73,9 @@ class Timed(Workload):
         wanted = {}
         for request in history.requests:
             vote, choice = request.payload["id"], request.payload["choice"]
-            if request.acknowledged and request.reply != state["jobs"][vote]:
-                raise Violation("job once", f"the job of {vote} has another id than was told")
+            other, job = request.payload.get("cancel", (None, None))
+            if state["jobs"].get(other, job) != job:
+                raise Violation("job once", f"the job of {other} has another id than a page saw")
             if vote in state["votes"] and vote not in state["cancelled"] and choice != "fails":
                 wanted |= {vote: 1, f"{vote} again": 1} if choice == "again" else {vote: 1}
         for name in sorted({*wanted, *state["ran"]}):
@@ -81,9 +86,9 @@ class Timed(Workload):
                 raise Violation("presence", f"{device} came and went like this: {turns}")
 
 
-def _add_jobs(server: Server) -> None:
+def _add_jobs(server: Server, slack: float) -> None:
     def check(state: Any, time: float, least: float, *wrong: str) -> None:
-        if ROUNDING < least - time < CORRECTION_SECONDS:
+        if least - time > slack:
             state["wrong"].append(wrong)
 
     @server.job

@@ -59,7 +59,9 @@ def run(
     An exception from the code under simulation is a violation too: nothing there may raise.
     """
     if app is None or type(app) is Workload:
-        app = Timed() if plan.timed else Votes() if plan.apart else Workload()
+        app = Votes() if plan.apart else Workload()
+        if plan.timed:
+            app = Timed(leaps=any(fault.kind == "clock leap" for fault in plan.faults))
     room = SimulatedRoom(plan, app, narrate=narrate)
     violation: Violation | None = None
     try:

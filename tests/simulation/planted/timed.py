@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 from dataclasses import replace
+from types import SimpleNamespace
 
 from ftweb.app import agenda, transaction
 from ftweb.app.agenda import Agenda
@@ -41,7 +42,10 @@ def cancelling_forgotten(patch: Patch) -> None:
 
 @bug("job in time", within=5, aim=timed)
 def jobs_run_in_the_order_of_scheduling(patch: Patch) -> None:
-    patch.setattr(agenda, "_DUE", lambda job: 0)
+    unsorted = SimpleNamespace(
+        insort=lambda jobs, job, key: jobs.append(job), bisect_left=lambda *_, key: 0
+    )
+    patch.setattr(agenda, "bisect", unsorted)
 
 
 @bug("job once", within=10, aim=timed_apart)

@@ -6,6 +6,11 @@ from ftweb.simulation.schedule.runner import run_many
 def test_jobs_run_once_and_presence_agrees_through_all_kinds_of_faults():
     summary = run_many(range(100), timed=True)
     assert [(result.seed, str(result.violation)) for result in summary.violations] == []
-    expected = ("ring has run", "ring has run, and failed (fails)", "tick has run", "on_leave has run")
+    expected = (
+        "ring has run",
+        "ring has run, and failed (fails)",
+        "tick has run",
+        "on_leave has run",
+    )
     faults = ("bridges apart", "bridge cut off", "clock leap", "crash at handler has run")
     assert all(summary.counts[what] for what in (*expected, *faults)), summary.counts
