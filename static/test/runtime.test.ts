@@ -556,3 +556,23 @@ test("a previous page that is still alive keeps its requests", async (t) => {
   await own.expect("open_session");
   assert.equal(bridge.accepted, 2, "it does not fight for its place");
 });
+
+test("the server's clock reaches the page before the welcome, and a node that starts later", async (t) => {
+  const heard: string[] = [];
+  const spawnNode = (): NodeWorker => {
+    const worker = spawnThread();
+    const post = worker.postMessage.bind(worker);
+    worker.postMessage = (text) => {
+      heard.push(text);
+      post(text);
+    };
+    return worker;
+  };
+  const clock = { ...fastClock(4), wall: () => 1_000_000 };
+  const { page, runtime, peer } = await joined(t, { clock, spawnNode }, { time: 1_060_000 });
+  const first = page.told.find(({ kind }) => kind === "clock" || kind === "welcome");
+  assert.deepEqual(first, { kind: "clock", ahead: 60_000 });
+  runtime.handlePageMessage({ kind: "painted" });
+  await peer.expect("node_up");
+  assert.ok(heard.includes('{"kind":"clock","ahead":60000}'));
+});

@@ -262,3 +262,18 @@ test("a page seals to the presenters' key, or to a device", async () => {
   assert.deepEqual(await connection.open(await sealing), ["one"], "as it was when it was given");
   await assert.rejects(connection.seal("x".repeat(70_000)), { code: "too_large" });
 });
+
+test("time() follows the server's clock, from before the welcome on", async (t) => {
+  t.mock.method(Date, "now", () => 1_000_000);
+  assert.equal((await joined()).connection.time(), 1000);
+  const { connect, handleWorkerMessage: hear } = createConnector(
+    port(() => undefined),
+    STATUS,
+  );
+  hear({ kind: "clock", ahead: 2500 });
+  hear({ kind: "welcome", welcome: WELCOME, another: false });
+  const connection = await connect();
+  assert.equal(connection.time(), 1002.5);
+  hear({ kind: "clock", ahead: -60_000 });
+  assert.equal(connection.time(), 940);
+});

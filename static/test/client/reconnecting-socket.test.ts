@@ -8,6 +8,7 @@ import type { ErrorFrame, Hello } from "../../src/protocol/frames";
 import type { DialReason, Socket, Targets } from "../../src/client/targets";
 import {
   BUSY_MS,
+  CLOCK_SLACK_MS,
   DIAL_MS,
   DIAL_NEXT_MS,
   LATE_MS,
@@ -614,4 +615,53 @@ test("bridges that close at once do not cause a tight retry loop", () => {
     for (const socket of at.values()) if (!socket.closed) socket.welcome();
   }
   assert.ok(sockets.length - before < 10, String(sockets.length));
+});
+
+/** A socket whose server's clock is `ahead`, and whose frames take `way` in each direction. */
+function timed(ahead: number, way: number) {
+  const clock = new ManualClock();
+  const socket = new FakeSocket();
+  const told: number[] = [];
+  const events = Object.assign(new Log(), { clockChanged: () => told.push(reconnecting.ahead) });
+  const reconnecting: ReconnectingSocket = new ReconnectingSocket(
+    only(() => socket),
+    clock,
+    events,
+  );
+  reconnecting.start();
+  socket.open();
+  socket.say({ ...WELCOME, time: clock.wall() - way + ahead });
+  const pong = (offset: number, there = way, back = way): void => {
+    clock.pass(there);
+    const time = clock.wall() + offset;
+    clock.pass(back);
+    socket.say({ type: "pong", n: socket.pings, time });
+    clock.pass(PING_MS);
+  };
+  return { told, pong, socket };
+}
+
+test("the welcome sets the clock, and a pong corrects what its way cannot explain", () => {
+  const { told, pong } = timed(3_600_000, 10);
+  assert.deepEqual(told, [3_599_990]);
+  pong(3_600_000);
+  assert.deepEqual(told, [3_599_990]);
+  pong(-5000); // the device's clock has been set
+  assert.deepEqual(told, [3_599_990, -5000]);
+});
+
+test("a right clock is left alone, also after a pong that was held up", () => {
+  const { told, pong } = timed(CLOCK_SLACK_MS, 0);
+  pong(0, 1, 400);
+  pong(0, 400, 1);
+  assert.deepEqual(told, []);
+  pong(CLOCK_SLACK_MS + 1);
+  assert.deepEqual(told, [CLOCK_SLACK_MS + 1]);
+});
+
+test("a pong without a time, or for another ping, leaves the clock alone", () => {
+  const { told, socket } = timed(5000, 0);
+  socket.say({ type: "pong", n: socket.pings + 1, time: 0 });
+  socket.pong();
+  assert.deepEqual(told, [5000]);
 });

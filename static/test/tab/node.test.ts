@@ -682,3 +682,18 @@ test("a browser that can never run Python is not asked again", () => {
   assert.equal(last().terminated, true);
   assert.match(failures.map(({ message }) => message).join(), /^This browser is too old.*Error\)$/);
 });
+
+test("a node is told the server's clock when it is up, and each change", () => {
+  const { supervisor, last } = supervised();
+  const told = (): unknown[] => last().heard.filter(({ kind }) => kind === "clock");
+  supervisor.connect(WELCOME);
+  supervisor.allow();
+  supervisor.setClock(5000);
+  assert.deepEqual(told(), []);
+  last().say({ kind: "up", nodeId: "n1" });
+  supervisor.setClock(0);
+  assert.deepEqual(told(), [
+    { kind: "clock", ahead: 5000 },
+    { kind: "clock", ahead: 0 },
+  ]);
+});
