@@ -27,8 +27,8 @@ export const nothing: Cancel = () => undefined;
 
 /** A timer that may be set several times and fires once, at the earliest deadline. */
 export class Alarm {
-  private due = Infinity;
-  private cancel = nothing;
+  #due = Infinity;
+  #cancel = nothing;
 
   constructor(
     private readonly clock: Clock,
@@ -38,17 +38,17 @@ export class Alarm {
 
   within(milliseconds: number): void {
     const due = this.clock.now() + milliseconds;
-    if (due >= this.due) return;
-    this.cancel();
-    this.due = due;
-    this.cancel = this.clock.after(milliseconds, () => {
-      this.due = Infinity;
+    if (due >= this.#due) return;
+    this.#cancel();
+    this.#due = due;
+    this.#cancel = this.clock.after(milliseconds, () => {
+      this.#due = Infinity;
       this.run(this.clock.now() - due);
     });
   }
 
   end(): void {
-    this.cancel();
-    this.due = Infinity;
+    this.#cancel();
+    this.#due = Infinity;
   }
 }

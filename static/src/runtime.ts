@@ -48,406 +48,406 @@ export interface RuntimeDependencies {
 type Start = Extract<PageToNet, { kind: "start" }>;
 
 export class Runtime {
-  private readonly bridges: BridgeTargets;
-  private readonly socket: ReconnectingSocket;
-  private readonly session = new Session();
-  private readonly status: StatusTracker;
+  readonly #bridges: BridgeTargets;
+  readonly #socket: ReconnectingSocket;
+  readonly #session = new Session();
+  readonly #status: StatusTracker;
   /** Undefined until it has been loaded. */
-  private standby: Standby | undefined;
-  private visible: boolean;
-  private stream: Position = NO_POSITION;
-  private resyncing = false;
+  #standby: Standby | undefined;
+  #visible: boolean;
+  #stream: Position = NO_POSITION;
+  #resyncing = false;
   /** The epoch that the bridge last reported. */
-  private epoch = 0;
-  private readonly messages = new MessageDeduplicator();
-  private readonly ticker: Alarm;
+  #epoch = 0;
+  readonly #messages = new MessageDeduplicator();
+  readonly #ticker: Alarm;
   /** The wall clock minus the monotonic one. It changes when the device sleeps. */
-  private clockOffset: number;
-  private readonly unanswered: UnansweredRequests;
-  private prover: Prover;
+  #clockOffset: number;
+  readonly #unanswered: UnansweredRequests;
+  #prover: Prover;
   /** The token that may be sent: empty until a bridge has shown that it is the join token. */
-  private joinToken = "";
+  #joinToken = "";
 
   constructor(
     private readonly deps: RuntimeDependencies,
     private readonly start: Start,
   ) {
     const { clock } = deps;
-    this.status = new StatusTracker(clock, (status) => deps.toPage({ kind: "status", status }));
+    this.#status = new StatusTracker(clock, (status) => deps.toPage({ kind: "status", status }));
     const home = new URL(start.socketUrl.replace(/^ws/, "http")).origin;
     const remembered = readStored(BridgeAddress, start.bridges);
     const targets = (): BridgeTargets =>
       new BridgeTargets(home, (url) => deps.openSocket(url), clock, remembered);
-    this.bridges = targets();
-    this.socket = new ReconnectingSocket(this.bridges, clock, {
-      hello: (target, challenge) => this.hello(target, challenge),
-      welcomed: (welcome, target) => this.handleWelcome(welcome, target),
-      received: (frame) => this.handleFrame(frame),
+    this.#bridges = targets();
+    this.#socket = new ReconnectingSocket(this.#bridges, clock, {
+      hello: (target, challenge) => this.#hello(target, challenge),
+      welcomed: (welcome, target) => this.#handleWelcome(welcome, target),
+      received: (frame) => this.#handleFrame(frame),
       clockChanged: () => {
-        deps.toPage({ kind: "clock", ahead: this.socket.ahead });
-        this.standby?.clockChanged();
+        deps.toPage({ kind: "clock", ahead: this.#socket.ahead });
+        this.#standby?.clockChanged();
       },
-      forNode: (text) => this.standby?.forNode(text),
-      lost: () => this.handleDisconnect(),
-      refused: (error, final) => this.handleError(error, final),
+      forNode: (text) => this.#standby?.forNode(text),
+      lost: () => this.#handleDisconnect(),
+      refused: (error, final) => this.#handleError(error, final),
     });
     const events: UnansweredEvents = {
-      hello: (target, challenge, before) => this.hello(target, challenge, before),
-      sign: (before, guid, frame) => this.prover.sign(before, guid, frame),
-      currentRequests: () => this.requestsToStore,
+      hello: (target, challenge, before) => this.#hello(target, challenge, before),
+      sign: (before, guid, frame) => this.#prover.sign(before, guid, frame),
+      currentRequests: () => this.#requestsToStore,
       store: (unanswered) => deps.toPage({ kind: "unanswered", unanswered }),
-      unblocked: () => this.followHost(),
+      unblocked: () => this.#followHost(),
     };
-    this.unanswered = new UnansweredRequests(
+    this.#unanswered = new UnansweredRequests(
       start.unanswered,
       clock,
       targets(),
       events,
       start.page,
     );
-    this.visible = start.visible;
-    this.clockOffset = clock.wall() - clock.now();
-    this.ticker = new Alarm(clock, (late) => this.tick(late));
-    this.socket.start();
-    this.prover = new Prover(start.secrets); // slow on a phone, so do it while the socket opens
+    this.#visible = start.visible;
+    this.#clockOffset = clock.wall() - clock.now();
+    this.#ticker = new Alarm(clock, (late) => this.#tick(late));
+    this.#socket.start();
+    this.#prover = new Prover(start.secrets); // slow on a phone, so do it while the socket opens
   }
 
   /** Handle a message from the page. */
   handlePageMessage(message: Exclude<PageToNet, Start>): void {
     switch (message.kind) {
       case "painted":
-        this.deps.loadStandby((make) => this.startStandby(make, message.barred));
+        this.deps.loadStandby((make) => this.#startStandby(make, message.barred));
         break;
       case "channel":
       case "described":
       case "undone":
-        this.standby?.handleRtcReport(message);
+        this.#standby?.handleRtcReport(message);
         break;
       case "request": {
-        const limit = this.status.facts.welcome?.limits.pending_requests ?? 0;
-        this.session.request(message.id, message.payload, limit, this.now());
+        const limit = this.#status.facts.welcome?.limits.pending_requests ?? 0;
+        this.#session.request(message.id, message.payload, limit, this.#now());
         break;
       }
       case "abort":
-        this.session.abort(message.id);
-        this.unanswered.save(); // before the page is told, so that a reload cannot send it
+        this.#session.abort(message.id);
+        this.#unanswered.save(); // before the page is told, so that a reload cannot send it
         break;
       case "visible":
-        this.setVisible(message.visible);
-        if (message.visible) this.probe();
+        this.#setVisible(message.visible);
+        if (message.visible) this.#probe();
         break;
       case "probe":
-        this.probe();
+        this.#probe();
         break;
       case "resync":
-        this.resync();
+        this.#resync();
         break;
       case "continue":
-        this.socket.send({ type: "continue" });
+        this.#socket.send({ type: "continue" });
         break;
       case "leave":
-        this.leave();
+        this.#leave();
         break;
       case "return":
-        this.setVisible(message.visible);
-        this.socket.start();
-        this.unanswered.resume(message.unanswered);
+        this.#setVisible(message.visible);
+        this.#socket.start();
+        this.#unanswered.resume(message.unanswered);
         break;
       case "close":
-        this.status.update({ ended: true });
-        this.session.close();
-        this.leave();
+        this.#status.update({ ended: true });
+        this.#session.close();
+        this.#leave();
         break;
     }
-    this.flush();
+    this.#flush();
   }
 
-  private startStandby(make: new (deps: StandbyDependencies) => Standby, barred = false): void {
-    const { deps, start, bridges, socket, status, visible } = this;
-    this.standby = new make({
+  #startStandby(make: new (deps: StandbyDependencies) => Standby, barred = false): void {
+    const { deps, start } = this;
+    this.#standby = new make({
       clock: deps.clock,
-      bridges,
-      socket,
-      status,
+      bridges: this.#bridges,
+      socket: this.#socket,
+      status: this.#status,
       runtime: start.runtime,
       rtc: start.rtc,
       positions: start.positions ?? "",
-      visible,
+      visible: this.#visible,
       barred,
       spawnNode: (url) => deps.spawnNode(url),
       toPage: (message) => deps.toPage(message),
-      credentials: (origin, nonce) => this.credentials("http", origin, nonce),
-      handleFrame: (frame) => this.handleFrame(frame),
-      resync: () => this.resync(),
-      nodeChanged: () => this.scheduleTick(),
+      credentials: (origin, nonce) => this.#credentials("http", origin, nonce),
+      handleFrame: (frame) => this.#handleFrame(frame),
+      resync: () => this.#resync(),
+      nodeChanged: () => this.#scheduleTick(),
     });
   }
 
-  private setVisible(visible: boolean): void {
-    this.visible = visible;
-    this.standby?.setVisible(visible);
+  #setVisible(visible: boolean): void {
+    this.#visible = visible;
+    this.#standby?.setVisible(visible);
   }
 
-  private probe(): void {
-    this.socket.probe();
-    this.unanswered.probe();
+  #probe(): void {
+    this.#socket.probe();
+    this.#unanswered.probe();
   }
 
-  private leave(): void {
-    this.unanswered.stop();
-    this.standby?.leave();
-    this.socket.stop();
+  #leave(): void {
+    this.#unanswered.stop();
+    this.#standby?.leave();
+    this.#socket.stop();
   }
 
-  private now(): number {
+  #now(): number {
     return this.deps.clock.now();
   }
 
   /** The credentials that answer a bridge's challenge. */
-  private credentials(
+  #credentials(
     endpoint: "socket" | "http",
     origin: string,
     nonce: string,
     page = this.start.page,
   ): HttpAccess {
-    return { proof: this.prover.hello(page, endpoint, origin, nonce), token: this.joinToken };
+    return { proof: this.#prover.hello(page, endpoint, origin, nonce), token: this.#joinToken };
   }
 
   /** The page may have been given the presenter token in place of the join token. */
-  private recogniseToken({ nonce, join, presenter }: Challenge): void {
+  #recogniseToken({ nonce, join, presenter }: Challenge): void {
     const { token, secrets } = this.start;
     const mine = fingerprint(token, nonce);
-    if (mine === join) this.joinToken = token;
+    if (mine === join) this.#joinToken = token;
     if (mine === presenter && secrets.presenterToken === "") {
-      this.prover = new Prover({ ...secrets, presenterToken: token });
+      this.#prover = new Prover({ ...secrets, presenterToken: token });
     }
   }
 
-  private hello({ name }: Target, challenge?: Challenge, page?: string): Hello {
-    if (challenge !== undefined) this.recogniseToken(challenge);
-    const message_index = this.messages.replayAfter;
+  #hello({ name }: Target, challenge?: Challenge, page?: string): Hello {
+    if (challenge !== undefined) this.#recogniseToken(challenge);
+    const message_index = this.#messages.replayAfter;
     return {
       type: "hello",
       version: PROTOCOL_VERSION,
       ...(challenge === undefined || isTab(name)
         ? {}
-        : this.credentials("socket", name, challenge.nonce, page)),
-      ...(this.stream.epoch > 0 ? { epoch: this.stream.epoch } : {}),
-      ...(this.stream.index > 0 ? { state_index: this.stream.index } : {}),
+        : this.#credentials("socket", name, challenge.nonce, page)),
+      ...(this.#stream.epoch > 0 ? { epoch: this.#stream.epoch } : {}),
+      ...(this.#stream.index > 0 ? { state_index: this.#stream.index } : {}),
       ...(message_index > 0 ? { message_index } : {}),
     };
   }
 
-  private handleWelcome(welcome: Welcome, target: Target): void {
-    const before = this.status.facts.welcome;
+  #handleWelcome(welcome: Welcome, target: Target): void {
+    const before = this.#status.facts.welcome;
     const another = before !== undefined && before.guid !== welcome.guid;
-    this.resyncing = false;
-    this.standby?.beforeWelcome(target);
+    this.#resyncing = false;
+    this.#standby?.beforeWelcome(target);
     if (isTab(target.name) && before !== undefined) {
       // Keep the fields that only a bridge can supply.
       const { join_url, join_code, runtime, local } = before;
       welcome = { ...welcome, join_url, join_code, runtime, local };
     }
-    welcome = { ...welcome, sealing_key: this.sealingKey(welcome, target) };
-    this.status.update({
+    welcome = { ...welcome, sealing_key: this.#sealingKey(welcome, target) };
+    this.#status.update({
       welcome,
       connected: true,
       via: target.name,
-      bridges: this.bridges.publicAddresses,
+      bridges: this.#bridges.publicAddresses,
       statusFresh: false,
       error: undefined,
     });
     this.deps.toPage({ kind: "welcome", welcome, another });
     if (another) {
-      this.session.reset();
-      this.epoch = 0;
-      this.messages.reset();
-      this.resync();
+      this.#session.reset();
+      this.#epoch = 0;
+      this.#messages.reset();
+      this.#resync();
     }
-    this.standby?.handleWelcome(welcome, target.name);
-    this.flush();
+    this.#standby?.handleWelcome(welcome, target.name);
+    this.#flush();
   }
 
   /**
    * The presenters' sealing key is pinned to the first welcome. Only a new server at the page's own
    * origin may replace it, since the page's scripts come from there too.
    */
-  private sealingKey({ guid, sealing_key }: Welcome, target: Target): string {
-    const before = this.status.facts.welcome;
+  #sealingKey({ guid, sealing_key }: Welcome, target: Target): string {
+    const before = this.#status.facts.welcome;
     if (before === undefined) return sealing_key;
     const home = new URL(this.start.runtime).origin;
     return before.guid !== guid && target.name === home ? sealing_key : before.sealing_key;
   }
 
-  private handleFrame(frame: AppFrame): void {
-    const { statusFresh } = this.status.facts;
-    if (this.standby?.isFromOtherHistory(frame) === true) return;
+  #handleFrame(frame: AppFrame): void {
+    const { statusFresh } = this.#status.facts;
+    if (this.#standby?.isFromOtherHistory(frame) === true) return;
     switch (frame.type) {
       case "session":
-        this.session.handleSession(frame.session, this.now());
+        this.#session.handleSession(frame.session, this.#now());
         break;
       case "reply":
-        this.session.handleReply(frame, this.now());
+        this.#session.handleReply(frame, this.#now());
         break;
       case "outcome":
-        this.session.handleOutcome(frame, this.now());
+        this.#session.handleOutcome(frame, this.#now());
         break;
       case "message":
-        this.deliverMessage(frame);
+        this.#deliverMessage(frame);
         break;
       case "status":
-        this.handleStatus(frame, !statusFresh);
+        this.#handleStatus(frame, !statusFresh);
         break;
       case "invite":
-        this.standby?.handleInvite();
+        this.#standby?.handleInvite();
         break;
       case "resign":
-        this.standby?.handleResign(frame);
+        this.#standby?.handleResign(frame);
         break;
       case "signal":
-        this.standby?.handleSignal(frame);
+        this.#standby?.handleSignal(frame);
         break;
       case "state":
       case "change":
-        this.enterEpoch(frame.epoch);
-        switch (classifyFrame(this.stream, frame)) {
+        this.#enterEpoch(frame.epoch);
+        switch (classifyFrame(this.#stream, frame)) {
           case "apply":
-            this.stream = { epoch: frame.epoch, index: frame.index };
-            if (frame.type === "state") this.resyncing = false;
+            this.#stream = { epoch: frame.epoch, index: frame.index };
+            if (frame.type === "state") this.#resyncing = false;
             this.deps.toPage({ kind: "stream", frame });
             break;
           case "gap":
-            this.resync();
+            this.#resync();
             break;
           case "seen":
             break;
         }
     }
-    this.flush();
+    this.#flush();
   }
 
   /** A status says who hosts, and in which epoch. `first` means the first on this connection. */
-  private handleStatus(status: Status, first: boolean): void {
+  #handleStatus(status: Status, first: boolean): void {
     const { epoch, host, bridges } = status;
-    this.enterEpoch(epoch);
-    if (!isTab(this.status.facts.via) || bridges.length > 0) this.updateBridgeList(bridges);
-    this.updateJoinUrl(status);
-    this.status.update({ status, statusFresh: true });
-    this.unanswered.setHostKnown(host !== null);
-    this.followHost();
-    this.standby?.handleStatus(status, first);
+    this.#enterEpoch(epoch);
+    if (!isTab(this.#status.facts.via) || bridges.length > 0) this.#updateBridgeList(bridges);
+    this.#updateJoinUrl(status);
+    this.#status.update({ status, statusFresh: true });
+    this.#unanswered.setHostKnown(host !== null);
+    this.#followHost();
+    this.#standby?.handleStatus(status, first);
   }
 
   /** Enter an epoch. Log indexes from different epochs cannot be compared. */
-  private enterEpoch(epoch: number): void {
+  #enterEpoch(epoch: number): void {
     // 0 means that the bridge has just started and does not know the epoch yet.
-    if (epoch === this.epoch || epoch === 0) return;
-    if (this.epoch > 0) this.messages.reset();
-    this.epoch = epoch;
-    this.session.enterEpoch(epoch);
+    if (epoch === this.#epoch || epoch === 0) return;
+    if (this.#epoch > 0) this.#messages.reset();
+    this.#epoch = epoch;
+    this.#session.enterEpoch(epoch);
   }
 
-  private updateBridgeList(bridges: Status["bridges"]): void {
+  #updateBridgeList(bridges: Status["bridges"]): void {
     const text = JSON.stringify(bridges);
-    if (text === JSON.stringify(this.bridges.list)) return;
-    this.bridges.setList(bridges, this.status.facts.via);
-    this.unanswered.setBridges(bridges);
+    if (text === JSON.stringify(this.#bridges.list)) return;
+    this.#bridges.setList(bridges, this.#status.facts.via);
+    this.#unanswered.setBridges(bridges);
     this.deps.toPage({ kind: "bridges", bridges: text });
   }
 
   /** Update the join URL if the laptop's address has changed. A bridge lists itself first. */
-  private updateJoinUrl({ bridges: [own] }: Status): void {
-    const { welcome, via } = this.status.facts;
+  #updateJoinUrl({ bridges: [own] }: Status): void {
+    const { welcome, via } = this.#status.facts;
     if (!welcome?.join_url || isTab(via) || own === undefined) return;
     const { origin } = new URL(welcome.join_url);
     const [best] = own.urls;
     if (best === undefined || own.urls.includes(origin)) return;
     const moved = { ...welcome, join_url: best + welcome.join_url.slice(origin.length) };
-    this.status.update({ welcome: moved });
+    this.#status.update({ welcome: moved });
     this.deps.toPage({ kind: "welcome", welcome: moved, another: false });
   }
 
-  private deliverMessage(frame: Message): void {
-    if (this.messages.accept(frame)) this.deps.toPage({ kind: "message", payload: frame.payload });
+  #deliverMessage(frame: Message): void {
+    if (this.#messages.accept(frame)) this.deps.toPage({ kind: "message", payload: frame.payload });
   }
 
-  private handleError(error: ErrorFrame, final: boolean): void {
+  #handleError(error: ErrorFrame, final: boolean): void {
     const { code, message } = error;
-    this.standby?.handleError(code);
+    this.#standby?.handleError(code);
     if (error.fatal) {
-      this.status.update({ error: { code, message }, ended: final });
-      this.session.handleRefusal({ code, message });
+      this.#status.update({ error: { code, message }, ended: final });
+      this.#session.handleRefusal({ code, message });
     } else if (code !== "epoch_over") {
       console.warn(`ftweb: ${message}`);
     }
     if (final) {
-      this.leave();
-      this.session.close({ code, message });
+      this.#leave();
+      this.#session.close({ code, message });
       this.deps.toPage({ kind: "refused", code, message });
     }
-    this.flush();
+    this.#flush();
   }
 
-  private handleDisconnect(): void {
-    this.unanswered.setHostKnown(false);
-    this.session.disconnected();
-    this.status.update({ connected: false, statusFresh: false });
-    this.standby?.handleDisconnect();
+  #handleDisconnect(): void {
+    this.#unanswered.setHostKnown(false);
+    this.#session.disconnected();
+    this.#status.update({ connected: false, statusFresh: false });
+    this.#standby?.handleDisconnect();
   }
 
   /** Ask for the whole state, unless we are already waiting for it. */
-  private resync(): void {
-    this.stream = NO_POSITION;
-    if (this.resyncing) return;
-    this.resyncing = this.socket.connected;
-    this.socket.resync();
+  #resync(): void {
+    this.#stream = NO_POSITION;
+    if (this.#resyncing) return;
+    this.#resyncing = this.#socket.connected;
+    this.#socket.resync();
   }
 
   /** Tell the socket whether to expect frames, and schedule the next tick. */
-  private scheduleTick(): void {
-    this.socket.setExpecting(this.session.size > 0 || this.standby?.member === true);
-    if (this.session.size > 0 || this.standby?.needsTicks === true) this.ticker.within(TICK_MS);
-    else if (this.visible || this.unanswered.blocksNewRequests) this.ticker.within(IDLE_TICK_MS);
+  #scheduleTick(): void {
+    this.#socket.setExpecting(this.#session.size > 0 || this.#standby?.member === true);
+    if (this.#session.size > 0 || this.#standby?.needsTicks === true) this.#ticker.within(TICK_MS);
+    else if (this.#visible || this.#unanswered.blocksNewRequests) this.#ticker.within(IDLE_TICK_MS);
   }
 
   /** Send the session's frames, and pass its results to the page. */
-  private flush(): void {
-    const { frames, results, changedReplies } = this.session.drain();
+  #flush(): void {
+    const { frames, results, changedReplies } = this.#session.drain();
     const { page } = this.start;
-    const guid = this.status.facts.welcome?.guid ?? "";
-    for (const frame of frames) this.socket.send(this.prover.sign(page, guid, frame));
-    this.scheduleTick();
+    const guid = this.#status.facts.welcome?.guid ?? "";
+    for (const frame of frames) this.#socket.send(this.#prover.sign(page, guid, frame));
+    this.#scheduleTick();
     // This runs for every frame, so rebuild the status only if the count has changed.
-    const pending = this.session.size;
-    if (pending !== this.status.facts.pending) this.status.update({ pending });
-    this.unanswered.saveSoon(pending);
+    const pending = this.#session.size;
+    if (pending !== this.#status.facts.pending) this.#status.update({ pending });
+    this.#unanswered.saveSoon(pending);
     for (const result of results) this.deps.toPage({ kind: "result", ...result });
     for (const turned of changedReplies) this.deps.toPage({ kind: "turned", turned });
   }
 
   /** What the next load of this tab has to repeat. */
-  private get requestsToStore(): StoredRequests | undefined {
-    const { nodeId, welcome } = this.status.facts;
-    if (welcome === undefined || this.session.size === 0) return undefined;
+  get #requestsToStore(): StoredRequests | undefined {
+    const { nodeId, welcome } = this.#status.facts;
+    if (welcome === undefined || this.#session.size === 0) return undefined;
     const { page } = this.start;
-    return { page, guid: welcome.guid, nodeId, ...this.session.unanswered };
+    return { page, guid: welcome.guid, nodeId, ...this.#session.unanswered };
   }
 
   /** Send requests to the host of the last status, unless an earlier page load's come first. */
-  private followHost(): void {
-    const { statusFresh, status } = this.status.facts;
-    if (this.unanswered.blocksNewRequests || !statusFresh || status === undefined) return;
-    this.session.followHost(status, this.now());
-    this.flush();
+  #followHost(): void {
+    const { statusFresh, status } = this.#status.facts;
+    if (this.#unanswered.blocksNewRequests || !statusFresh || status === undefined) return;
+    this.#session.followHost(status, this.#now());
+    this.#flush();
   }
 
-  private tick(late: number): void {
-    const offset = this.deps.clock.wall() - this.now();
-    if (Math.abs(offset - this.clockOffset + late) > CLOCK_JUMP_MS) this.probe();
-    this.clockOffset = offset;
-    this.session.tick(this.now());
-    this.unanswered.tick();
-    this.standby?.tick();
-    this.flush();
+  #tick(late: number): void {
+    const offset = this.deps.clock.wall() - this.#now();
+    if (Math.abs(offset - this.#clockOffset + late) > CLOCK_JUMP_MS) this.#probe();
+    this.#clockOffset = offset;
+    this.#session.tick(this.#now());
+    this.#unanswered.tick();
+    this.#standby?.tick();
+    this.#flush();
   }
 }

@@ -51,17 +51,17 @@ export interface WorkerPort {
 }
 
 class Subscribers<T> {
-  private readonly all = new Set<(value: T) => void>();
+  readonly #all = new Set<(value: T) => void>();
 
   add(call: (value: T) => void): Unsubscribe {
     // Wrapped, so that subscribing the same function twice makes two subscriptions.
     const subscription = (value: T): void => call(value);
-    this.all.add(subscription);
-    return () => void this.all.delete(subscription);
+    this.#all.add(subscription);
+    return () => void this.#all.delete(subscription);
   }
 
   notify(value: T): void {
-    for (const subscriber of this.all) callSafely(subscriber, value);
+    for (const subscriber of this.#all) callSafely(subscriber, value);
   }
 }
 
@@ -102,7 +102,7 @@ class SharedConnection {
   readonly statusWatchers = new Subscribers<FtwebStatus>();
   readonly outcomeWatchers = new Subscribers<Outcome>();
   lastId = 0;
-  private chosenJoinUrl: string | undefined;
+  #chosenJoinUrl: string | undefined;
 
   constructor(
     readonly port: WorkerPort,
@@ -112,7 +112,7 @@ class SharedConnection {
   ) {}
 
   get joinUrl(): string {
-    return this.joinUrls.find((url) => url === this.chosenJoinUrl) ?? this.welcome.join_url;
+    return this.joinUrls.find((url) => url === this.#chosenJoinUrl) ?? this.welcome.join_url;
   }
 
   get joinUrls(): readonly string[] {
@@ -124,7 +124,7 @@ class SharedConnection {
 
   nextJoinUrl(): void {
     const urls = this.joinUrls;
-    this.chosenJoinUrl = urls[(urls.indexOf(this.joinUrl) + 1) % urls.length];
+    this.#chosenJoinUrl = urls[(urls.indexOf(this.joinUrl) + 1) % urls.length];
     this.statusWatchers.notify(this.status);
   }
 
@@ -194,7 +194,7 @@ class SharedConnection {
 
 /** A connection to the published server. The app supplies the types of its state and messages. */
 export class Connection<State = Json, Requests = unknown, Message = Json> {
-  private readonly subscriptions = new Set<Unsubscribe>();
+  readonly #subscriptions = new Set<Unsubscribe>();
 
   /** @internal */
   constructor(private readonly shared: SharedConnection) {}
@@ -318,19 +318,22 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
 
   /** Call `receiver` with each message that the server sends. */
   onReceive(receiver: (message: Message) => void): Unsubscribe {
-    return this.subscribe(this.shared.receivers, receiver as (message: Json) => void);
+    return this.#subscribe(this.shared.receivers, receiver as (message: Json) => void);
   }
 
   /** Call `watcher` with the state, now if there is one, and after each change. */
   onState(watcher: (state: State) => void): Unsubscribe {
-    const unsubscribe = this.subscribe(this.shared.stateWatchers, watcher as (state: Json) => void);
+    const unsubscribe = this.#subscribe(
+      this.shared.stateWatchers,
+      watcher as (state: Json) => void,
+    );
     if (this.state !== undefined) callSafely(watcher, this.state);
     return unsubscribe;
   }
 
   /** Call `watcher` with the status, now and after each change. */
   onStatus(watcher: (status: FtwebStatus) => void): Unsubscribe {
-    const unsubscribe = this.subscribe(this.shared.statusWatchers, watcher);
+    const unsubscribe = this.#subscribe(this.shared.statusWatchers, watcher);
     callSafely(watcher, this.shared.status);
     return unsubscribe;
   }
@@ -340,7 +343,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    * merges again.
    */
   onOutcome(listener: (outcome: Outcome) => void): Unsubscribe {
-    return this.subscribe(this.shared.outcomeWatchers, listener);
+    return this.#subscribe(this.shared.outcomeWatchers, listener);
   }
 
   /**
@@ -349,7 +352,7 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
    */
   close(): void {
     const { connections, waiting, port } = this.shared;
-    for (const unsubscribe of this.subscriptions) unsubscribe();
+    for (const unsubscribe of this.#subscriptions) unsubscribe();
     if (!connections.delete(this)) return;
     for (const [id, one] of waiting) {
       if (one.owner !== this) continue;
@@ -359,13 +362,13 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     if (connections.size === 0) port.postMessage({ kind: "close" });
   }
 
-  private subscribe<T>(to: Subscribers<T>, call: (value: T) => void): Unsubscribe {
+  #subscribe<T>(to: Subscribers<T>, call: (value: T) => void): Unsubscribe {
     const end = to.add(call);
     const unsubscribe = (): void => {
       end();
-      this.subscriptions.delete(unsubscribe);
+      this.#subscriptions.delete(unsubscribe);
     };
-    this.subscriptions.add(unsubscribe);
+    this.#subscriptions.add(unsubscribe);
     return unsubscribe;
   }
 }

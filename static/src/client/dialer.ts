@@ -33,14 +33,14 @@ interface Attempt {
 }
 
 export class Dialer {
-  private waiting: Target[] = [];
+  #waiting: Target[] = [];
   /** By target name, including attempts from earlier rounds. */
-  private readonly attempts = new Map<string, Attempt>();
+  readonly #attempts = new Map<string, Attempt>();
   /** This round's targets that may still open; undefined between rounds. */
-  private round: Set<string> | undefined;
-  private begun = 0;
-  private spreadUntil = 0;
-  private cancel: Cancel = nothing;
+  #round: Set<string> | undefined;
+  #begun = 0;
+  #spreadUntil = 0;
+  #cancel: Cancel = nothing;
 
   constructor(
     private readonly clock: Clock,
@@ -48,104 +48,104 @@ export class Dialer {
   ) {}
 
   get dialing(): boolean {
-    return this.round !== undefined;
+    return this.#round !== undefined;
   }
 
   /** Start a round, replacing the current one. */
   dial(targets: readonly Target[]): void {
-    this.waiting = [...targets];
-    this.round = new Set();
-    this.begun = 0;
-    this.spreadUntil = this.clock.now() + this.clock.random() * SPREAD_MS;
-    this.dialNext();
+    this.#waiting = [...targets];
+    this.#round = new Set();
+    this.#begun = 0;
+    this.#spreadUntil = this.clock.now() + this.clock.random() * SPREAD_MS;
+    this.#dialNext();
   }
 
   /** Drop all but the most recent attempts. */
   dropStaleAttempts(): void {
     const now = this.clock.now();
-    for (const [name, { begun }] of this.attempts) {
-      if (now - begun > SUSPECT_MS) this.closeAttempt(name);
+    for (const [name, { begun }] of this.#attempts) {
+      if (now - begun > SUSPECT_MS) this.#closeAttempt(name);
     }
   }
 
   /** Give up all attempts. */
   stop(): void {
-    this.endRound();
-    for (const name of this.attempts.keys()) this.closeAttempt(name);
+    this.#endRound();
+    for (const name of this.#attempts.keys()) this.#closeAttempt(name);
   }
 
-  private endRound(): void {
-    this.cancel();
-    this.cancel = nothing;
-    this.waiting = [];
-    this.round = undefined;
+  #endRound(): void {
+    this.#cancel();
+    this.#cancel = nothing;
+    this.#waiting = [];
+    this.#round = undefined;
   }
 
-  private dialNext(): void {
-    this.cancel();
-    const target = this.waiting.shift();
+  #dialNext(): void {
+    this.#cancel();
+    const target = this.#waiting.shift();
     if (target === undefined) {
-      this.fail();
+      this.#fail();
       return;
     }
-    this.begun += 1;
-    const wait = this.waiting.length > 0 ? Math.max(DIAL_NEXT_MS, this.jitterLeft()) : DIAL_MS;
-    this.cancel = this.clock.after(wait, () => this.dialNext());
-    this.round?.add(target.name);
-    if (this.attempts.has(target.name)) return;
+    this.#begun += 1;
+    const wait = this.#waiting.length > 0 ? Math.max(DIAL_NEXT_MS, this.#jitterLeft()) : DIAL_MS;
+    this.#cancel = this.clock.after(wait, () => this.#dialNext());
+    this.#round?.add(target.name);
+    if (this.#attempts.has(target.name)) return;
     let socket: Socket;
     try {
       socket = target.open();
     } catch {
-      this.attemptFailed(target.name);
+      this.#attemptFailed(target.name);
       return;
     }
-    this.attempts.set(target.name, {
+    this.#attempts.set(target.name, {
       socket,
       begun: this.clock.now(),
       cancel: this.clock.after(CONNECTING_MS, () => {
-        this.closeAttempt(target.name);
-        this.attemptFailed(target.name);
+        this.#closeAttempt(target.name);
+        this.#attemptFailed(target.name);
       }),
     });
     socket.onopen = () => {
-      this.attempts.get(target.name)?.cancel();
-      this.attempts.delete(target.name);
+      this.#attempts.get(target.name)?.cancel();
+      this.#attempts.delete(target.name);
       socket.onopen = socket.onclose = null;
       this.stop();
       this.events.opened(socket, target);
     };
     socket.onclose = () => {
-      this.closeAttempt(target.name);
-      this.attemptFailed(target.name);
+      this.#closeAttempt(target.name);
+      this.#attemptFailed(target.name);
     };
   }
 
   /** An attempt has failed. */
-  private attemptFailed(name: string): void {
-    if (this.round?.delete(name) !== true) return;
-    if (this.waiting.length > 0) {
-      this.cancel();
-      this.cancel = this.clock.after(this.jitterLeft(), () => this.dialNext());
-    } else if (this.round.size === 0) {
-      this.fail();
+  #attemptFailed(name: string): void {
+    if (this.#round?.delete(name) !== true) return;
+    if (this.#waiting.length > 0) {
+      this.#cancel();
+      this.#cancel = this.clock.after(this.#jitterLeft(), () => this.#dialNext());
+    } else if (this.#round.size === 0) {
+      this.#fail();
     }
   }
 
   /** The remaining jitter delay. */
-  private jitterLeft(): number {
-    return this.begun > 1 ? 0 : Math.max(0, this.spreadUntil - this.clock.now());
+  #jitterLeft(): number {
+    return this.#begun > 1 ? 0 : Math.max(0, this.#spreadUntil - this.clock.now());
   }
 
-  private fail(): void {
-    this.endRound();
+  #fail(): void {
+    this.#endRound();
     this.events.failed();
   }
 
-  private closeAttempt(name: string): void {
-    const attempt = this.attempts.get(name);
+  #closeAttempt(name: string): void {
+    const attempt = this.#attempts.get(name);
     if (attempt === undefined) return;
-    this.attempts.delete(name);
+    this.#attempts.delete(name);
     attempt.cancel();
     const { socket } = attempt;
     socket.onopen = socket.onmessage = socket.onclose = null;

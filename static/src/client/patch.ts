@@ -41,28 +41,28 @@ export function freeze(value: Json): Json {
 /** Applies one patch, copying on write. */
 class CopyOnWrite {
   /** Containers that this patch created and that are not shared, so they may be mutated. */
-  private made = new WeakSet();
+  #made = new WeakSet();
 
   apply(document: Json, operation: Operation): Json {
     const path = parsePointer(operation["path"]);
     switch (operation["op"]) {
       case "add":
-        return this.edit(document, path, "add", valueOf(operation));
+        return this.#edit(document, path, "add", valueOf(operation));
       case "replace":
-        return this.edit(document, path, "replace", valueOf(operation));
+        return this.#edit(document, path, "replace", valueOf(operation));
       case "remove":
-        return this.edit(document, path, "remove", null);
+        return this.#edit(document, path, "remove", null);
       case "copy":
         // From now on the copied value is shared by two places.
-        this.made = new WeakSet();
-        return this.edit(document, path, "add", get(document, parsePointer(operation["from"])));
+        this.#made = new WeakSet();
+        return this.#edit(document, path, "add", get(document, parsePointer(operation["from"])));
       case "move": {
         const from = parsePointer(operation["from"]);
         if (path.length > from.length && from.every((part, position) => part === path[position])) {
           throw new PatchError("A value cannot be moved into itself.");
         }
         const value = get(document, from);
-        return this.edit(this.edit(document, from, "remove", null), path, "add", value);
+        return this.#edit(this.#edit(document, from, "remove", null), path, "add", value);
       }
       case "test":
         if (!same(get(document, path), valueOf(operation))) {
@@ -75,7 +75,7 @@ class CopyOnWrite {
   }
 
   /** `document` with one place changed; `at` is how far along `path` we are. */
-  private edit(document: Json, path: readonly string[], how: Edit, value: Json, at = 0): Json {
+  #edit(document: Json, path: readonly string[], how: Edit, value: Json, at = 0): Json {
     const key = path[at];
     if (key === undefined) return value;
     const last = at === path.length - 1;
@@ -84,8 +84,8 @@ class CopyOnWrite {
     }
     if (isArray(document)) {
       const index = parseIndex(key, document.length, last && how === "add");
-      const changed = last ? null : this.edit(member(document, key), path, how, value, at + 1);
-      const copy = this.own(document, () => document.slice());
+      const changed = last ? null : this.#edit(member(document, key), path, how, value, at + 1);
+      const copy = this.#own(document, () => document.slice());
       if (changed !== null) copy[index] = changed;
       else if (how === "add") copy.splice(index, 0, value);
       else if (how === "remove") copy.splice(index, 1);
@@ -95,18 +95,18 @@ class CopyOnWrite {
     if (!(last && how === "add") && !has(document, key)) {
       throw new PatchError(`There is no member ${key}.`);
     }
-    const changed = last ? value : this.edit(member(document, key), path, how, value, at + 1);
-    const copy = this.own(document, () => ({ ...document }));
+    const changed = last ? value : this.#edit(member(document, key), path, how, value, at + 1);
+    const copy = this.#own(document, () => ({ ...document }));
     if (last && how === "remove") Reflect.deleteProperty(copy, key);
     else set(copy, key, changed);
     return copy;
   }
 
   /** The container itself if this patch created it, otherwise a mutable copy. */
-  private own<T extends object>(container: object, copy: () => T): T {
-    if (this.made.has(container)) return container as T;
+  #own<T extends object>(container: object, copy: () => T): T {
+    if (this.#made.has(container)) return container as T;
     const made = copy();
-    this.made.add(made);
+    this.#made.add(made);
     return made;
   }
 }

@@ -82,86 +82,86 @@ const BUSY: ReadonlySet<string> = new Set(["rate_limited", "too_many_connections
 export class ReconnectingSocket {
   /** How many milliseconds the server's clock is ahead of this device's. */
   ahead = 0;
-  private socket: Socket | undefined;
-  private target: Target | undefined;
-  private welcome: Welcome | undefined;
-  private running = false;
-  private attempts = 0;
-  private busy = false;
-  private openedAt = 0;
-  private heardAt = 0;
-  private expecting = false;
-  private pings = 0;
-  private pingedAt: number | undefined;
-  private nextPing = 0;
-  private rtt = 0;
+  #socket: Socket | undefined;
+  #target: Target | undefined;
+  #welcome: Welcome | undefined;
+  #running = false;
+  #attempts = 0;
+  #busy = false;
+  #openedAt = 0;
+  #heardAt = 0;
+  #expecting = false;
+  #pings = 0;
+  #pingedAt: number | undefined;
+  #nextPing = 0;
+  #rtt = 0;
   /** Set while a full state may be in transit: since when, and which frame ends the wait. */
-  private loading: { readonly since: number; readonly until: "status" | "state" } | undefined;
+  #loading: { readonly since: number; readonly until: "status" | "state" } | undefined;
   /** Cancels the single timer: for the welcome, a retry, the next ping or its pong. */
-  private cancel: Cancel = nothing;
-  private readonly dialer: Dialer;
+  #cancel: Cancel = nothing;
+  readonly #dialer: Dialer;
 
   constructor(
     private readonly targets: Targets,
     private readonly clock: Clock,
     private readonly events: ReconnectingEvents,
   ) {
-    this.dialer = new Dialer(clock, {
-      opened: (socket, target) => this.opened(socket, target),
+    this.#dialer = new Dialer(clock, {
+      opened: (socket, target) => this.#opened(socket, target),
       failed: () => {
         // No target answered. A silent socket may still recover.
-        if (this.socket === undefined) this.retry();
+        if (this.#socket === undefined) this.#retry();
       },
     });
   }
 
   get connected(): boolean {
-    return this.welcome !== undefined;
+    return this.#welcome !== undefined;
   }
 
   /** Set whether a frame is expected soon. */
   setExpecting(expected: boolean): void {
-    if (expected === this.expecting) return;
-    this.expecting = expected;
-    if (this.connected && this.pingedAt === undefined) this.pingLater();
+    if (expected === this.#expecting) return;
+    this.#expecting = expected;
+    if (this.connected && this.#pingedAt === undefined) this.#pingLater();
   }
 
   /** Bytes that the socket has not sent yet. */
   get backlog(): number {
-    return this.socket?.bufferedAmount ?? 0;
+    return this.#socket?.bufferedAmount ?? 0;
   }
 
   /** Milliseconds since the last frame. */
   get silentFor(): number {
-    return this.clock.now() - this.heardAt;
+    return this.clock.now() - this.#heardAt;
   }
 
   start(): void {
-    if (this.running) return;
-    this.running = true;
-    this.attempts = 0;
-    this.dial("start");
+    if (this.#running) return;
+    this.#running = true;
+    this.#attempts = 0;
+    this.#dial("start");
   }
 
   /** Dial again because there is a new target. The current socket stays until another opens. */
   redial(): void {
-    if (this.running) this.dial("lost");
+    if (this.#running) this.#dial("lost");
   }
 
   /** Switch to a socket that is already open. */
   adopt(socket: Socket, target: Target): void {
-    this.dialer.stop();
-    if (this.running) this.opened(socket, target);
+    this.#dialer.stop();
+    if (this.#running) this.#opened(socket, target);
     else socket.close(1000);
   }
 
   /** Say goodbye, if connected, and close. `start` may be called again. */
   stop(): void {
-    if (!this.running) return;
-    this.running = false;
+    if (!this.#running) return;
+    this.#running = false;
     if (this.connected) this.send({ type: "bye" });
-    this.dialer.stop();
-    this.drop();
+    this.#dialer.stop();
+    this.#drop();
   }
 
   /** Send a frame. It is dropped unless the socket has been welcomed. */
@@ -170,48 +170,48 @@ export class ReconnectingSocket {
   }
 
   sendText(text: string): void {
-    if (this.welcome !== undefined) this.socket?.send(text);
+    if (this.#welcome !== undefined) this.#socket?.send(text);
   }
 
   /** Ask for the whole state. */
   resync(): void {
-    this.loading = { since: this.clock.now(), until: "state" };
+    this.#loading = { since: this.clock.now(), until: "state" };
     this.send({ type: "resync" });
   }
 
   /** Check now whether the socket still works. */
   probe(): void {
-    if (!this.running) return;
-    if (this.connected) this.ping(true);
-    else if (this.socket === undefined) {
-      this.dialer.dropStaleAttempts();
-      this.dial("lost");
+    if (!this.#running) return;
+    if (this.connected) this.#ping(true);
+    else if (this.#socket === undefined) {
+      this.#dialer.dropStaleAttempts();
+      this.#dial("lost");
     }
   }
 
-  private dial(reason: DialReason): void {
-    if (this.socket === undefined) this.cancel();
-    this.dialer.dial(this.targets.round(reason, this.target));
+  #dial(reason: DialReason): void {
+    if (this.#socket === undefined) this.#cancel();
+    this.#dialer.dial(this.targets.round(reason, this.#target));
   }
 
-  private opened(socket: Socket, target: Target): void {
+  #opened(socket: Socket, target: Target): void {
     // If the silent bridge gets this after all, it will not assume that our node has died.
-    if (target.name !== this.target?.name) this.send({ type: "bye" });
-    this.drop();
-    this.socket = socket;
-    this.target = target;
-    this.cancel = this.clock.after(WELCOME_MS, () => this.giveUp());
-    socket.onclose = (event: { code?: number } | undefined) => this.giveUp(event?.code);
+    if (target.name !== this.#target?.name) this.send({ type: "bye" });
+    this.#drop();
+    this.#socket = socket;
+    this.#target = target;
+    this.#cancel = this.clock.after(WELCOME_MS, () => this.#giveUp());
+    socket.onclose = (event: { code?: number } | undefined) => this.#giveUp(event?.code);
     socket.onmessage = (event: { data: unknown }) => {
-      if (typeof event.data === "string") this.receive(event.data);
+      if (typeof event.data === "string") this.#receive(event.data);
     };
     // A bridge sends a challenge first; a tab does not.
     if (isTab(target.name)) socket.send(encode(this.events.hello(target)));
   }
 
-  private receive(text: string): void {
-    this.heardAt = this.clock.now();
-    if (this.connected) this.dialer.stop();
+  #receive(text: string): void {
+    this.#heardAt = this.clock.now();
+    if (this.connected) this.#dialer.stop();
     let frame;
     try {
       frame = decode(text);
@@ -226,24 +226,24 @@ export class ReconnectingSocket {
         this.events.forNode(frame.text);
         break;
       case "challenge":
-        if (this.target !== undefined) {
-          this.socket?.send(encode(this.events.hello(this.target, frame)));
+        if (this.#target !== undefined) {
+          this.#socket?.send(encode(this.events.hello(this.#target, frame)));
         }
         break;
       case "welcome":
-        this.welcomed(frame);
+        this.#welcomed(frame);
         break;
       case "error":
-        this.refused(frame);
+        this.#refused(frame);
         break;
       case "ping":
         this.send({ type: "pong", n: frame.n });
         break;
       case "pong":
-        if (frame.n === this.pings && this.pingedAt !== undefined) {
-          this.rtt = this.heardAt - this.pingedAt;
-          this.setTime(frame.time, this.rtt / 2);
-          this.pingLater();
+        if (frame.n === this.#pings && this.#pingedAt !== undefined) {
+          this.#rtt = this.#heardAt - this.#pingedAt;
+          this.#setTime(frame.time, this.#rtt / 2);
+          this.#pingLater();
         }
         break;
       case "session":
@@ -256,27 +256,27 @@ export class ReconnectingSocket {
       case "invite":
       case "resign":
       case "signal":
-        if (frame.type === this.loading?.until) this.loading = undefined;
+        if (frame.type === this.#loading?.until) this.#loading = undefined;
         this.events.received(frame);
     }
   }
 
-  private welcomed(welcome: Welcome): void {
+  #welcomed(welcome: Welcome): void {
     if (this.connected) return;
-    this.welcome = welcome;
-    if (this.pings === 0) this.setTime(welcome.time, 0);
-    this.openedAt = this.clock.now();
-    this.busy = false;
-    this.loading = { since: this.openedAt, until: "status" };
-    if (this.target === undefined) return;
-    this.targets.welcomedAt(this.target, welcome.bridge);
-    this.events.welcomed(welcome, this.target);
+    this.#welcome = welcome;
+    if (this.#pings === 0) this.#setTime(welcome.time, 0);
+    this.#openedAt = this.clock.now();
+    this.#busy = false;
+    this.#loading = { since: this.#openedAt, until: "status" };
+    if (this.#target === undefined) return;
+    this.targets.welcomedAt(this.#target, welcome.bridge);
+    this.events.welcomed(welcome, this.#target);
     // The first ping comes at once: consensus timing and ranking want a round trip early.
-    this.ping();
+    this.#ping();
   }
 
   /** Correct `ahead`, if it is further from the server's `time` than the frame's way explains. */
-  private setTime(time: number | undefined, way: number): void {
+  #setTime(time: number | undefined, way: number): void {
     if (time === undefined) return;
     const ahead = Math.round(time + way - this.clock.wall());
     if (Math.abs(ahead - this.ahead) <= way + CLOCK_SLACK_MS) return;
@@ -284,111 +284,112 @@ export class ReconnectingSocket {
     this.events.clockChanged?.();
   }
 
-  private refused(error: ErrorFrame): void {
+  #refused(error: ErrorFrame): void {
     const final = FINAL.has(error.code);
-    this.busy = BUSY.has(error.code);
+    this.#busy = BUSY.has(error.code);
     if (final) {
-      this.running = false;
-      this.dialer.stop();
-      this.drop();
+      this.#running = false;
+      this.#dialer.stop();
+      this.#drop();
     }
     this.events.refused(error, final);
   }
 
-  private ping(probing = false): void {
-    this.cancel();
-    this.pings += 1;
-    const now = (this.pingedAt = this.clock.now());
-    const rtt = Math.round(this.rtt * 100) / 100;
-    this.send({ type: "ping", n: this.pings, ...(rtt > 0 ? { rtt } : {}) });
+  #ping(probing = false): void {
+    this.#cancel();
+    this.#pings += 1;
+    const now = (this.#pingedAt = this.clock.now());
+    const rtt = Math.round(this.#rtt * 100) / 100;
+    this.send({ type: "ping", n: this.#pings, ...(rtt > 0 ? { rtt } : {}) });
     const { several, severalBridges } = this.targets;
     const patience = severalBridges || probing ? SUSPECT_MS : several ? ROAM_MS : PONG_MS;
-    this.cancel = this.clock.after(patience, () => this.pongOverdue(now + patience));
+    this.#cancel = this.clock.after(patience, () => this.#pongOverdue(now + patience));
   }
 
   /** The last ping has not been answered. */
-  private pongOverdue(expected: number): void {
+  #pongOverdue(expected: number): void {
     const now = this.clock.now();
-    const pingedAt = this.pingedAt ?? now;
+    const pingedAt = this.#pingedAt ?? now;
     const roams = now - pingedAt < ROAM_MS;
-    if (now - expected > LATE_MS) this.ping(expected < pingedAt + ROAM_MS);
-    else if (this.heardAt > pingedAt) this.pingLater();
+    if (now - expected > LATE_MS) this.#ping(expected < pingedAt + ROAM_MS);
+    else if (this.#heardAt > pingedAt) this.#pingLater();
     else if (now - pingedAt >= PONG_MS) {
-      if (this.isLoadingState(now)) this.ping();
-      else this.giveUp();
+      if (this.#isLoadingState(now)) this.#ping();
+      else this.#giveUp();
     } else {
-      if (!this.isLoadingState(now) && !(roams && this.dialer.dialing)) {
-        this.dial(roams ? "silent" : "gone");
+      if (!this.#isLoadingState(now) && !(roams && this.#dialer.dialing)) {
+        this.#dial(roams ? "silent" : "gone");
       }
       const due = pingedAt + (roams ? ROAM_MS : PONG_MS);
-      this.cancel = this.clock.after(due - now, () => this.pongOverdue(due));
+      this.#cancel = this.clock.after(due - now, () => this.#pongOverdue(due));
     }
   }
 
-  private get pingEvery(): number {
-    return (this.welcome?.limits.ping_seconds ?? 0) * 1000;
+  get #pingEvery(): number {
+    return (this.#welcome?.limits.ping_seconds ?? 0) * 1000;
   }
 
-  private isLoadingState(now: number): boolean {
-    return this.loading !== undefined && now - this.loading.since < LOADING_MS;
+  #isLoadingState(now: number): boolean {
+    return this.#loading !== undefined && now - this.#loading.since < LOADING_MS;
   }
 
   /** Schedule the next ping: the periodic one, or an earlier one if a frame is overdue. */
-  private pingLater(): void {
+  #pingLater(): void {
     const now = this.clock.now();
-    if (this.pingedAt !== undefined) this.nextPing = now + this.pingEvery;
-    this.pingedAt = undefined;
-    this.cancel();
-    const quiet = this.expecting ? this.heardAt + QUIET_MS : Infinity;
-    const due = Math.min(this.nextPing, quiet);
-    this.cancel = this.clock.after(Math.max(0, due - now), () => {
-      if (this.heardAt + QUIET_MS > this.clock.now() && this.clock.now() < this.nextPing) {
-        this.pingLater();
-      } else this.ping();
+    if (this.#pingedAt !== undefined) this.#nextPing = now + this.#pingEvery;
+    this.#pingedAt = undefined;
+    this.#cancel();
+    const quiet = this.#expecting ? this.#heardAt + QUIET_MS : Infinity;
+    const due = Math.min(this.#nextPing, quiet);
+    this.#cancel = this.clock.after(Math.max(0, due - now), () => {
+      if (this.#heardAt + QUIET_MS > this.clock.now() && this.clock.now() < this.#nextPing) {
+        this.#pingLater();
+      } else this.#ping();
     });
   }
 
-  private giveUp(code?: number): void {
+  #giveUp(code?: number): void {
     const welcomed = this.connected;
-    this.drop(code);
+    this.#drop(code);
     // Let a round continue that started while the socket was silent.
-    if (this.dialer.dialing) return;
+    if (this.#dialer.dialing) return;
     const reason = code === MOVE ? "move" : "lost";
-    if (welcomed && this.targets.several && !this.busy && this.attempts === 0) {
-      this.attempts = 1;
-      this.dial(reason);
-    } else this.retry(reason);
+    if (welcomed && this.targets.several && !this.#busy && this.#attempts === 0) {
+      this.#attempts = 1;
+      this.#dial(reason);
+    } else this.#retry(reason);
   }
 
-  private drop(code?: number): void {
-    this.cancel();
-    this.cancel = nothing;
-    const { socket, welcome } = this;
-    this.socket = undefined;
-    this.welcome = undefined;
-    this.pingedAt = undefined;
-    this.loading = undefined;
+  #drop(code?: number): void {
+    this.#cancel();
+    this.#cancel = nothing;
+    const socket = this.#socket;
+    const welcome = this.#welcome;
+    this.#socket = undefined;
+    this.#welcome = undefined;
+    this.#pingedAt = undefined;
+    this.#loading = undefined;
     if (socket !== undefined) {
       socket.onopen = socket.onmessage = socket.onclose = null;
       socket.close(1000);
     }
     if (welcome !== undefined) {
-      if (this.clock.now() - this.openedAt >= STABLE_MS) this.attempts = 0;
+      if (this.clock.now() - this.#openedAt >= STABLE_MS) this.#attempts = 0;
       this.events.lost(code);
     }
   }
 
-  private retry(reason: DialReason = "again"): void {
-    if (!this.running) return;
-    this.cancel();
-    this.cancel = this.clock.after(this.delay(), () => this.dial(reason));
+  #retry(reason: DialReason = "again"): void {
+    if (!this.#running) return;
+    this.#cancel();
+    this.#cancel = this.clock.after(this.#delay(), () => this.#dial(reason));
   }
 
-  private delay(): number {
+  #delay(): number {
     const [least, most] = RETRY_FIRST_MS;
-    const attempt = this.attempts++;
+    const attempt = this.#attempts++;
     const chance = this.clock.random();
-    if (this.busy) return BUSY_MS + chance * (RETRY_CAP_MS - BUSY_MS);
+    if (this.#busy) return BUSY_MS + chance * (RETRY_CAP_MS - BUSY_MS);
     if (attempt === 0) return least + chance * (most - least);
     const ceiling = Math.min(RETRY_CAP_MS, RETRY_BASE_MS * 2 ** (attempt - 1));
     return least + chance * (ceiling - least);

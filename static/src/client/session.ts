@@ -59,42 +59,42 @@ const REFUSALS = 2;
 const CLOSED = { code: "closed", message: "The connection was closed before the reply came." };
 
 export class Session {
-  private readonly pending = new Map<number, Pending>();
-  private lastSerial = 0;
-  private session: number | undefined;
-  private expired = 0;
-  private askedAt: number | undefined;
-  private epoch = 0;
-  private lastOutcomeIndex = 0;
-  private readonly provisional = new Map<number, { request: Json; reply: Reply }>();
+  readonly #pending = new Map<number, Pending>();
+  #lastSerial = 0;
+  #session: number | undefined;
+  #expired = 0;
+  #askedAt: number | undefined;
+  #epoch = 0;
+  #lastOutcomeIndex = 0;
+  readonly #provisional = new Map<number, { request: Json; reply: Reply }>();
   /** "epoch term host" that requests go to; undefined while there is no host. */
-  private route: string | undefined;
-  private refusals = 0;
-  private closed = false;
-  private out: Sent[] = [];
-  private results: Result[] = [];
-  private changedReplies: ChangedReply[] = [];
+  #route: string | undefined;
+  #refusals = 0;
+  #closed = false;
+  #out: Sent[] = [];
+  #results: Result[] = [];
+  #changedReplies: ChangedReply[] = [];
 
   /** @param earlier - the requests of an earlier page load, to repeat (unanswered.ts). */
   constructor(earlier?: PendingRequests) {
-    this.session = earlier?.session ?? undefined;
+    this.#session = earlier?.session ?? undefined;
     for (const [serial, payload] of earlier?.requests ?? []) {
-      this.pending.set(serial, { id: serial, payload, sentAt: undefined });
-      this.lastSerial = serial;
+      this.#pending.set(serial, { id: serial, payload, sentAt: undefined });
+      this.#lastSerial = serial;
     }
   }
 
   /** Requests without a result. */
   get size(): number {
-    return this.pending.size;
+    return this.#pending.size;
   }
 
   get unanswered(): PendingRequests {
     const requests = Array.from(
-      this.pending,
+      this.#pending,
       ([serial, { payload }]) => [serial, payload] as const,
     );
-    return { session: this.session ?? null, requests };
+    return { session: this.#session ?? null, requests };
   }
 
   /** Return and clear the output: frames to send in order, results and changed outcomes. */
@@ -104,54 +104,54 @@ export class Session {
     changedReplies: readonly ChangedReply[];
   } {
     const drained = {
-      frames: this.out,
-      results: this.results,
-      changedReplies: this.changedReplies,
+      frames: this.#out,
+      results: this.#results,
+      changedReplies: this.#changedReplies,
     };
-    this.out = [];
-    this.results = [];
-    this.changedReplies = [];
+    this.#out = [];
+    this.#results = [];
+    this.#changedReplies = [];
     return drained;
   }
 
   /** The socket is gone. Requests are kept. */
   disconnected(): void {
-    this.route = undefined;
-    this.out = [];
+    this.#route = undefined;
+    this.#out = [];
   }
 
   /** Queue a request whose payload has been checked. */
   request(id: number, payload: Json, limit: number, now: number): void {
-    if (this.closed) {
-      this.fail(id, CLOSED);
+    if (this.#closed) {
+      this.#fail(id, CLOSED);
       return;
     }
     // The limit is a window of serials, not a count: replicas forget older replies.
-    if (this.lastSerial + 1 - this.lowestSerial() >= limit) {
-      this.fail(id, {
+    if (this.#lastSerial + 1 - this.#lowestSerial() >= limit) {
+      this.#fail(id, {
         code: "too_many_pending",
         message: `${limit} requests are unanswered, the most that are kept. Wait for replies first.`,
       });
       return;
     }
-    const serial = ++this.lastSerial;
+    const serial = ++this.#lastSerial;
     const pending: Pending = { id, payload, sentAt: undefined };
-    this.pending.set(serial, pending);
-    if (this.route === undefined) return;
-    if (this.session === undefined) this.requestSession(now);
-    else this.send(serial, pending, now);
+    this.#pending.set(serial, pending);
+    if (this.#route === undefined) return;
+    if (this.#session === undefined) this.#requestSession(now);
+    else this.#send(serial, pending, now);
   }
 
   /** Stop waiting for a request, and withdraw it if it has not been sent. */
   abort(id: number): void {
-    const unsent = Array.from(this.pending).filter(([, { sentAt }]) => sentAt === undefined);
+    const unsent = Array.from(this.#pending).filter(([, { sentAt }]) => sentAt === undefined);
     const known = unsent.some(([, pending]) => pending.id === id);
-    this.fail(id, { code: known ? "withdrawn" : "aborted", message: "The page stopped waiting." });
+    this.#fail(id, { code: known ? "withdrawn" : "aborted", message: "The page stopped waiting." });
     if (!known) return;
-    this.lastSerial -= unsent.length;
-    for (const [serial] of unsent) this.pending.delete(serial);
+    this.#lastSerial -= unsent.length;
+    for (const [serial] of unsent) this.#pending.delete(serial);
     for (const [, pending] of unsent) {
-      if (pending.id !== id) this.pending.set(++this.lastSerial, pending);
+      if (pending.id !== id) this.#pending.set(++this.#lastSerial, pending);
     }
   }
 
@@ -160,184 +160,184 @@ export class Session {
     if (status.epoch > 0) this.enterEpoch(status.epoch);
     const route =
       status.host === null ? undefined : `${status.epoch} ${status.term} ${status.host}`;
-    if (route === this.route) return;
-    this.route = route;
+    if (route === this.#route) return;
+    this.#route = route;
     if (route === undefined) return;
     // Open the session early, so that the first request needs only one commit.
-    if (this.session === undefined) this.requestSession(now, true);
-    else this.sendAll(now);
+    if (this.#session === undefined) this.#requestSession(now, true);
+    else this.#sendAll(now);
   }
 
   /** Enter an epoch. Log indexes from different epochs cannot be compared. */
   enterEpoch(epoch: number): void {
-    if (epoch === this.epoch) return;
-    this.epoch = epoch;
-    this.expired = 0;
-    this.lastOutcomeIndex = 0;
+    if (epoch === this.#epoch) return;
+    this.#epoch = epoch;
+    this.#expired = 0;
+    this.#lastOutcomeIndex = 0;
   }
 
   handleSession(session: number, now: number): void {
     // A late answer may name the expired session. A lower number may still be newer, since another
     // part of a split group may have issued the expired one.
-    if (this.session !== undefined || session === this.expired) return;
-    this.session = session;
-    this.askedAt = undefined;
-    if (this.route !== undefined) this.sendAll(now);
+    if (this.#session !== undefined || session === this.#expired) return;
+    this.#session = session;
+    this.#askedAt = undefined;
+    if (this.#route !== undefined) this.#sendAll(now);
   }
 
   handleReply(reply: Reply, now: number): void {
-    this.refusals = 0;
-    const pending = this.pending.get(reply.serial);
+    this.#refusals = 0;
+    const pending = this.#pending.get(reply.serial);
     if (pending === undefined) return;
-    this.pending.delete(reply.serial);
-    this.results.push({ id: pending.id, payload: reply.payload, error: reply.error });
-    if (reply.provisional) this.keepProvisional(reply, pending.payload);
+    this.#pending.delete(reply.serial);
+    this.#results.push({ id: pending.id, payload: reply.payload, error: reply.error });
+    if (reply.provisional) this.#keepProvisional(reply, pending.payload);
     if (reply.error?.code === "session_expired" && reply.error.refusal !== true) {
-      this.expire(reply.error, now);
+      this.#expire(reply.error, now);
     }
   }
 
   /** A provisional reply has changed. Outcomes may be sent again, so duplicates are dropped. */
   handleOutcome(outcome: Outcome, now: number): void {
-    if (outcome.index <= this.lastOutcomeIndex) return;
-    this.lastOutcomeIndex = outcome.index;
+    if (outcome.index <= this.#lastOutcomeIndex) return;
+    this.#lastOutcomeIndex = outcome.index;
     const { serial, payload, error } = outcome;
-    if (this.pending.has(serial)) {
+    if (this.#pending.has(serial)) {
       // The provisional reply never arrived, so this is the reply.
       this.handleReply({ type: "reply", serial, payload, error, provisional: false }, now);
       return;
     }
-    const kept = this.provisional.get(serial);
+    const kept = this.#provisional.get(serial);
     if (kept === undefined) return;
-    this.provisional.delete(serial);
+    this.#provisional.delete(serial);
     const before = { reply: kept.reply.payload, error: kept.reply.error };
-    this.changedReplies.push({ request: kept.request, reply: payload, error, before });
+    this.#changedReplies.push({ request: kept.request, reply: payload, error, before });
   }
 
   /** The bridge closed the connection with this error. */
   handleRefusal(failure: Failure): void {
     if (!OUR_FAULT.has(failure.code)) return;
-    this.refusals += 1;
-    if (this.refusals < REFUSALS) return;
-    this.refusals = 0;
-    this.failSent(failure);
+    this.#refusals += 1;
+    if (this.#refusals < REFUSALS) return;
+    this.#refusals = 0;
+    this.#failSent(failure);
   }
 
   /** A different server now answers at this address, so the session is void. */
   reset(): void {
-    this.failSent({
+    this.#failSent({
       code: "session_expired",
       message: "Another server answers here now; whether this request was handled is unknown.",
     });
-    this.session = undefined;
+    this.#session = undefined;
     this.enterEpoch(0);
-    this.provisional.clear();
-    this.askedAt = undefined;
+    this.#provisional.clear();
+    this.#askedAt = undefined;
   }
 
   /** Fail all pending and future requests. */
   close(failure: Failure = CLOSED): void {
-    this.closed = true;
-    for (const pending of this.pending.values()) this.fail(pending.id, failure);
-    this.pending.clear();
+    this.#closed = true;
+    for (const pending of this.#pending.values()) this.#fail(pending.id, failure);
+    this.#pending.clear();
   }
 
   /** Call about once a second. */
   tick(now: number): void {
-    if (this.route === undefined) return;
-    if (this.session === undefined) {
-      if (this.askedAt !== undefined && now - this.askedAt >= REPEAT_MS) {
-        this.requestSession(now, true);
+    if (this.#route === undefined) return;
+    if (this.#session === undefined) {
+      if (this.#askedAt !== undefined && now - this.#askedAt >= REPEAT_MS) {
+        this.#requestSession(now, true);
       }
       return;
     }
-    for (const [serial, pending] of this.pending) {
+    for (const [serial, pending] of this.#pending) {
       if (pending.sentAt === undefined || now - pending.sentAt >= REPEAT_MS) {
-        this.send(serial, pending, now);
+        this.#send(serial, pending, now);
       }
     }
   }
 
-  private keepProvisional(reply: Reply, request: Json): void {
-    this.provisional.set(reply.serial, { request, reply });
-    for (const serial of this.provisional.keys()) {
-      if (this.provisional.size <= PROVISIONAL_KEPT) break;
-      this.provisional.delete(serial);
+  #keepProvisional(reply: Reply, request: Json): void {
+    this.#provisional.set(reply.serial, { request, reply });
+    for (const serial of this.#provisional.keys()) {
+      if (this.#provisional.size <= PROVISIONAL_KEPT) break;
+      this.#provisional.delete(serial);
     }
   }
 
-  private send(serial: number, pending: Pending, now: number): void {
-    if (this.session === undefined) return;
+  #send(serial: number, pending: Pending, now: number): void {
+    if (this.#session === undefined) return;
     pending.sentAt = now;
-    this.out.push({
+    this.#out.push({
       type: "request",
-      session: this.session,
+      session: this.#session,
       serial,
-      acknowledged: this.lowestSerial() - 1,
+      acknowledged: this.#lowestSerial() - 1,
       payload: pending.payload,
     });
   }
 
   /** The lowest pending serial. A Map iterates in insertion order. */
-  private lowestSerial(): number {
-    for (const serial of this.pending.keys()) return serial;
-    return this.lastSerial + 1;
+  #lowestSerial(): number {
+    for (const serial of this.#pending.keys()) return serial;
+    return this.#lastSerial + 1;
   }
 
-  private sendAll(now: number): void {
-    for (const [serial, pending] of this.pending) this.send(serial, pending, now);
+  #sendAll(now: number): void {
+    for (const [serial, pending] of this.#pending) this.#send(serial, pending, now);
   }
 
-  private requestSession(now: number, again = false): void {
-    if (this.askedAt !== undefined && !again) return;
-    this.askedAt = now;
-    this.out.push({ type: "open_session" });
+  #requestSession(now: number, again = false): void {
+    if (this.#askedAt !== undefined && !again) return;
+    this.#askedAt = now;
+    this.#out.push({ type: "open_session" });
   }
 
   /** Fail the requests that were sent in the expired session, and ask for a new one. */
-  private expire(failure: Failure, now: number): void {
-    this.expired = this.session ?? this.expired;
-    this.session = undefined;
-    this.failSent(failure);
-    if (this.route !== undefined) this.requestSession(now, true);
+  #expire(failure: Failure, now: number): void {
+    this.#expired = this.#session ?? this.#expired;
+    this.#session = undefined;
+    this.#failSent(failure);
+    if (this.#route !== undefined) this.#requestSession(now, true);
   }
 
-  private failSent(failure: Failure): void {
-    for (const [serial, pending] of this.pending) {
+  #failSent(failure: Failure): void {
+    for (const [serial, pending] of this.#pending) {
       if (pending.sentAt === undefined) continue;
-      this.pending.delete(serial);
-      this.fail(pending.id, failure);
+      this.#pending.delete(serial);
+      this.#fail(pending.id, failure);
     }
   }
 
-  private fail(id: number, error: Failure): void {
-    this.results.push({ id, payload: null, error });
+  #fail(id: number, error: Failure): void {
+    this.#results.push({ id, payload: null, error });
   }
 }
 
 /** Drops duplicate messages within an epoch. */
 export class MessageDeduplicator {
   /** The last message handled. */
-  private index = 0;
-  private position = -1;
+  #index = 0;
+  #position = -1;
 
   /** The index after which a bridge should replay messages; 0 for no replay. */
   get replayAfter(): number {
     // One index back: the socket may have closed between two messages of one index.
-    return Math.max(0, this.index - 1);
+    return Math.max(0, this.#index - 1);
   }
 
   /** Record a message. Returns false for a duplicate. */
   accept({ index, position }: Message): boolean {
-    if (index < this.index || (index === this.index && position <= this.position)) return false;
-    this.index = index;
-    this.position = position;
+    if (index < this.#index || (index === this.#index && position <= this.#position)) return false;
+    this.#index = index;
+    this.#position = position;
     return true;
   }
 
   /** Reset for a new epoch, whose indexes are unrelated. */
   reset(): void {
-    this.index = 0;
-    this.position = -1;
+    this.#index = 0;
+    this.#position = -1;
   }
 }

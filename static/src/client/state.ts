@@ -32,34 +32,34 @@ export function classifyFrame(at: Position, frame: State | Change): "apply" | "s
 }
 
 export class StateCopy {
-  private held: Json | undefined;
-  private at: Position = NO_POSITION;
+  #held: Json | undefined;
+  #at: Position = NO_POSITION;
 
   /** Frozen; undefined until the first state arrives. */
   get value(): Json | undefined {
-    return this.held;
+    return this.#held;
   }
 
   apply(frame: State | Change): "changed" | "seen" | "gap" {
-    const verdict = classifyFrame(this.at, frame);
+    const verdict = classifyFrame(this.#at, frame);
     if (verdict !== "apply") return verdict;
     if (frame.type === "state") {
-      this.held = freeze(frame.value);
+      this.#held = freeze(frame.value);
     } else {
-      if (this.held === undefined) return "gap";
+      if (this.#held === undefined) return "gap";
       try {
-        this.held = applyPatch(this.held, frame.patch);
+        this.#held = applyPatch(this.#held, frame.patch);
       } catch (error) {
         if (error instanceof PatchError) return "gap";
         throw error;
       }
     }
-    this.at = { epoch: frame.epoch, index: frame.index };
+    this.#at = { epoch: frame.epoch, index: frame.index };
     return "changed";
   }
 
   /** Forget the position, because a different server's state comes next. */
   reset(): void {
-    this.at = NO_POSITION;
+    this.#at = NO_POSITION;
   }
 }

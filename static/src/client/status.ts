@@ -163,73 +163,76 @@ function describe(facts: Facts, state: Condition): string {
 
 /** Derives the status from the facts, and reports each change. */
 export class StatusTracker {
-  private current = NOTHING_KNOWN;
-  private state: Condition = "offline";
-  private since: Record<Trouble, number | undefined> = {
+  #current = NOTHING_KNOWN;
+  #state: Condition = "offline";
+  #since: Record<Trouble, number | undefined> = {
     offline: -Infinity,
     "no-quorum": undefined,
     "taking-over": undefined,
     "no-bridge": undefined,
   };
-  private lastReported = "";
-  private readonly alarm: Alarm;
+  #lastReported = "";
+  readonly #alarm: Alarm;
 
   constructor(
     private readonly clock: Clock,
     private readonly report: (status: FtwebStatus) => void,
   ) {
-    this.alarm = new Alarm(clock, () => this.refresh());
+    this.#alarm = new Alarm(clock, () => this.#refresh());
   }
 
   get facts(): Readonly<Facts> {
-    return this.current;
+    return this.#current;
   }
 
   update(news: Partial<Facts>): void {
-    const hostSeen = this.current.hostSeen || typeof news.status?.host === "string";
-    this.current = { ...this.current, ...news, hostSeen };
-    const { connected, statusFresh, status } = this.current;
+    const hostSeen = this.#current.hostSeen || typeof news.status?.host === "string";
+    this.#current = { ...this.#current, ...news, hostSeen };
+    const { connected, statusFresh, status } = this.#current;
     const now = this.clock.now();
     const up = connected && statusFresh;
     const lasts = (is: boolean, since: number | undefined): number | undefined =>
       is ? (since ?? now) : undefined;
-    this.since = {
-      offline: lasts(!up, this.since.offline),
-      "no-quorum": lasts(up && status?.quorum === false, this.since["no-quorum"]),
-      "taking-over": lasts(up && status?.host === null && status.quorum, this.since["taking-over"]),
-      "no-bridge": lasts(up && isTab(this.current.via), this.since["no-bridge"]),
+    this.#since = {
+      offline: lasts(!up, this.#since.offline),
+      "no-quorum": lasts(up && status?.quorum === false, this.#since["no-quorum"]),
+      "taking-over": lasts(
+        up && status?.host === null && status.quorum,
+        this.#since["taking-over"],
+      ),
+      "no-bridge": lasts(up && isTab(this.#current.via), this.#since["no-bridge"]),
     };
-    this.refresh();
+    this.#refresh();
   }
 
-  private refresh(): void {
-    this.alarm.end();
+  #refresh(): void {
+    this.#alarm.end();
     const now = this.clock.now();
     const troubles = SHOW_AFTER.flatMap(([state, time]) => {
-      const since = this.since[state];
+      const since = this.#since[state];
       return since === undefined ? [] : [{ state, due: since + time }];
     });
     const lasting = troubles.find(({ due }) => due <= now);
-    if (this.current.ended) this.state = "offline";
-    else if (storageError(this.current) !== undefined) this.state = "no-quorum";
-    else if (lasting?.state === "no-quorum" && isTab(this.current.via)) this.state = "offline";
-    else if (lasting !== undefined) this.state = lasting.state;
-    else if (!troubles.some(({ state }) => state === this.state)) {
+    if (this.#current.ended) this.#state = "offline";
+    else if (storageError(this.#current) !== undefined) this.#state = "no-quorum";
+    else if (lasting?.state === "no-quorum" && isTab(this.#current.via)) this.#state = "offline";
+    else if (lasting !== undefined) this.#state = lasting.state;
+    else if (!troubles.some(({ state }) => state === this.#state)) {
       // The problem shown is over. If there is still no host, say so without another delay.
-      const hostless = this.state === "offline" && this.current.status?.host === null;
-      const hosted = this.since["taking-over"] === undefined && !hostless;
-      if (!HEALTHY.has(this.state)) this.state = hosted ? "connected" : "taking-over";
+      const hostless = this.#state === "offline" && this.#current.status?.host === null;
+      const hosted = this.#since["taking-over"] === undefined && !hostless;
+      if (!HEALTHY.has(this.#state)) this.#state = hosted ? "connected" : "taking-over";
     }
-    if (HEALTHY.has(this.state)) {
-      this.state = this.current.status?.provisional === true ? "provisional" : "connected";
+    if (HEALTHY.has(this.#state)) {
+      this.#state = this.#current.status?.provisional === true ? "provisional" : "connected";
     }
     for (const { due } of troubles) {
-      if (due > now && !this.current.ended) this.alarm.within(Math.max(1, due - now));
+      if (due > now && !this.#current.ended) this.#alarm.within(Math.max(1, due - now));
     }
-    const status = toStatus(this.current, this.state, describe(this.current, this.state));
+    const status = toStatus(this.#current, this.#state, describe(this.#current, this.#state));
     const text = JSON.stringify(status);
-    if (text === this.lastReported) return;
-    this.lastReported = text;
+    if (text === this.#lastReported) return;
+    this.#lastReported = text;
     this.report(status);
   }
 }

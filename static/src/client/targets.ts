@@ -99,13 +99,13 @@ class Origin implements Target {
 }
 
 export class BridgeTargets implements Targets {
-  private listed: readonly BridgeAddress[];
-  private readonly fallbacks: (() => readonly Target[])[] = [];
-  private rounds = 0;
+  #listed: readonly BridgeAddress[];
+  readonly #fallbacks: (() => readonly Target[])[] = [];
+  #rounds = 0;
   /** The number of sockets opened to each origin since its last welcome. */
-  private readonly attempts = new Map<string, number>();
+  readonly #attempts = new Map<string, number>();
   /** Which bridge answered at which origin: a page may use a name that is in no list. */
-  private readonly bridgeAt = new Map<string, string>();
+  readonly #bridgeAt = new Map<string, string>();
 
   /**
    * @param home - the origin of the page.
@@ -118,12 +118,12 @@ export class BridgeTargets implements Targets {
     private readonly clock: Clock,
     remembered: readonly BridgeAddress[] = [],
   ) {
-    this.listed = remembered;
+    this.#listed = remembered;
   }
 
   /** The bridges that were last reported. */
   get list(): readonly BridgeAddress[] {
-    return this.listed;
+    return this.#listed;
   }
 
   /**
@@ -132,16 +132,16 @@ export class BridgeTargets implements Targets {
    * @param sender - that bridge's origin. Its id changes with the epoch.
    */
   setList(bridges: readonly BridgeAddress[], sender?: string): void {
-    this.listed = bridges;
+    this.#listed = bridges;
     const [own] = bridges;
-    if (own !== undefined && sender !== undefined && this.bridgeAt.has(sender)) {
-      this.bridgeAt.set(sender, own.node_id);
+    if (own !== undefined && sender !== undefined && this.#bridgeAt.has(sender)) {
+      this.#bridgeAt.set(sender, own.node_id);
     }
   }
 
   /** Add a source of extra targets, which is consulted in each round. */
   addFallback(fallback: () => readonly Target[]): void {
-    this.fallbacks.push(fallback);
+    this.#fallbacks.push(fallback);
   }
 
   /** One origin for each known bridge, home first. */
@@ -151,74 +151,74 @@ export class BridgeTargets implements Targets {
 
   /** The bridges' addresses to show to people: those that others can reach, not `localhost`. */
   get publicAddresses(): readonly string[] {
-    const listed = this.listed.flatMap((bridge) => this.usable(bridge)[0] ?? []);
+    const listed = this.#listed.flatMap((bridge) => this.#usable(bridge)[0] ?? []);
     return listed.length > 0 ? listed : [this.home];
   }
 
   get several(): boolean {
-    return this.severalBridges || this.fallbacks.some((fallback) => fallback().length > 0);
+    return this.severalBridges || this.#fallbacks.some((fallback) => fallback().length > 0);
   }
 
   get severalBridges(): boolean {
-    return this.listed.length > 1;
+    return this.#listed.length > 1;
   }
 
   welcomedAt(target: Target, bridge: string): void {
     if (!(target instanceof Origin)) return;
-    this.bridgeAt.set(target.name, bridge);
-    this.attempts.delete(target.name);
+    this.#bridgeAt.set(target.name, bridge);
+    this.#attempts.delete(target.name);
   }
 
   round(reason: DialReason, present: Target | undefined): readonly Target[] {
-    const fallbacks = reason === "silent" ? [] : this.fallbacks.flatMap((fallback) => fallback());
+    const fallbacks = reason === "silent" ? [] : this.#fallbacks.flatMap((fallback) => fallback());
     const elsewhere = present !== undefined && !(present instanceof Origin);
     const last = present === undefined || elsewhere ? this.home : present.name;
-    const others = this.others(last, reason);
+    const others = this.#others(last, reason);
     if (last !== this.home) others.push(this.home);
     const elsewhereFirst = ["move", "silent", "gone"].includes(reason);
     const origins = elsewhereFirst ? [...others, last] : [last, ...others];
     // After a failed round there is no reason to prefer the last bridge.
-    if (reason === "again") origins.push(...origins.splice(0, this.rounds % origins.length));
-    this.rounds += 1;
+    if (reason === "again") origins.push(...origins.splice(0, this.#rounds % origins.length));
+    this.#rounds += 1;
     const bridges = [...new Set(origins)].map(
-      (origin) => new Origin(origin, this.open, (name) => this.attempt(name)),
+      (origin) => new Origin(origin, this.open, (name) => this.#attempt(name)),
     );
     return elsewhere && (reason === "lost" || reason === "gone")
       ? [...fallbacks, ...bridges]
       : [...bridges, ...fallbacks];
   }
 
-  private attempt(origin: string): number {
-    const attempt = this.attempts.get(origin) ?? 0;
-    this.attempts.set(origin, attempt + 1);
+  #attempt(origin: string): number {
+    const attempt = this.#attempts.get(origin) ?? 0;
+    this.#attempts.set(origin, attempt + 1);
     return attempt;
   }
 
-  private usable({ urls }: BridgeAddress): string[] {
+  #usable({ urls }: BridgeAddress): string[] {
     const { protocol } = new URL(this.home);
     return urls.filter((url) => ORIGIN.test(url) && url.startsWith(protocol));
   }
 
   /** Which of its addresses to try in this round. */
-  private addresses(bridge: BridgeAddress): string[] {
-    const good = this.usable(bridge);
-    return good.length === 0 ? [] : [good[this.rounds % good.length] ?? ""];
+  #addresses(bridge: BridgeAddress): string[] {
+    const good = this.#usable(bridge);
+    return good.length === 0 ? [] : [good[this.#rounds % good.length] ?? ""];
   }
 
   /** The origins of all bridges except the one at `last`. The first is chosen by load. */
-  private others(last: string, reason: DialReason): string[] {
+  #others(last: string, reason: DialReason): string[] {
     const is = ({ node_id, urls }: BridgeAddress): boolean =>
-      node_id === this.bridgeAt.get(last) || urls.includes(last);
-    const left = this.listed.filter((bridge) => !is(bridge));
-    const lost = this.listed.find(is)?.clients ?? 1;
+      node_id === this.#bridgeAt.get(last) || urls.includes(last);
+    const left = this.#listed.filter((bridge) => !is(bridge));
+    const lost = this.#listed.find(is)?.clients ?? 1;
     left.sort((one, other) => one.clients - other.clients);
-    const first = reason === "move" ? 0 : this.pickByLoad(left, lost);
+    const first = reason === "move" ? 0 : this.#pickByLoad(left, lost);
     if (first > 0) left.unshift(...left.splice(first, 1));
-    return left.flatMap((bridge) => this.addresses(bridge));
+    return left.flatMap((bridge) => this.#addresses(bridge));
   }
 
   /** Pick an index at random, weighted by how far each bridge is below an even load. */
-  private pickByLoad(bridges: readonly BridgeAddress[], lost: number): number {
+  #pickByLoad(bridges: readonly BridgeAddress[], lost: number): number {
     const total = bridges.reduce((sum, { clients }) => sum + clients, lost);
     const shares = bridges.map(({ clients }) => Math.max(0, total / bridges.length - clients));
     let chance = this.clock.random() * shares.reduce((sum, share) => sum + share, 0);

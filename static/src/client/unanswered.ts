@@ -68,13 +68,13 @@ export interface UnansweredEvents {
 
 export class UnansweredRequests {
   /** The oldest first. */
-  private loads: readonly StoredRequests[];
-  private readonly socket: ReconnectingSocket;
-  private session = new Session();
+  #loads: readonly StoredRequests[];
+  readonly #socket: ReconnectingSocket;
+  #session = new Session();
   /** Ends the wait of the current page's requests. */
-  private readonly unblockAlarm: Alarm;
-  private blocking = true;
-  private readonly saveAlarm: Alarm;
+  readonly #unblockAlarm: Alarm;
+  #blocking = true;
+  readonly #saveAlarm: Alarm;
 
   constructor(
     private stored: string,
@@ -84,51 +84,51 @@ export class UnansweredRequests {
     /** The id of the current page load. */
     private readonly page: string,
   ) {
-    this.loads = readStored(StoredRequests, stored);
-    this.saveAlarm = new Alarm(clock, () => this.save());
-    this.unblockAlarm = new Alarm(clock, () => {
-      this.blocking = false;
+    this.#loads = readStored(StoredRequests, stored);
+    this.#saveAlarm = new Alarm(clock, () => this.save());
+    this.#unblockAlarm = new Alarm(clock, () => {
+      this.#blocking = false;
       events.unblocked();
     });
-    this.socket = new ReconnectingSocket(bridges, clock, {
-      hello: (target, challenge) => events.hello(target, challenge, this.loads[0]?.page ?? page),
+    this.#socket = new ReconnectingSocket(bridges, clock, {
+      hello: (target, challenge) => events.hello(target, challenge, this.#loads[0]?.page ?? page),
       welcomed: ({ guid }) => {
-        const node_id = this.loads[0]?.nodeId;
-        if (guid !== this.loads[0]?.guid) this.finishLoad();
+        const node_id = this.#loads[0]?.nodeId;
+        if (guid !== this.#loads[0]?.guid) this.#finishLoad();
         else if (node_id !== undefined) {
           // Otherwise the bridge would take this socket for a sign that the node is alive.
-          this.socket.send({ type: "node_down", node_id, reason: "crashed" });
+          this.#socket.send({ type: "node_down", node_id, reason: "crashed" });
         }
       },
-      received: (frame) => this.handleFrame(frame),
+      received: (frame) => this.#handleFrame(frame),
       forNode: () => undefined,
       lost: (code) => {
-        this.session.disconnected();
-        if (code === REPLACED) this.finishLoad(); // that page is alive, and repeats them itself
+        this.#session.disconnected();
+        if (code === REPLACED) this.#finishLoad(); // that page is alive, and repeats them itself
       },
       refused: (error, final) => {
-        if (error.fatal) this.session.handleRefusal(error);
-        if (final) this.finishLoad();
-        else this.flush();
+        if (error.fatal) this.#session.handleRefusal(error);
+        if (final) this.#finishLoad();
+        else this.#flush();
       },
     });
-    this.beginLoad();
+    this.#beginLoad();
   }
 
   /** The current page's requests have to wait. */
   get blocksNewRequests(): boolean {
-    return this.blocking && this.loads.length > 0;
+    return this.#blocking && this.#loads.length > 0;
   }
 
   /** Update the storage soon, given how many requests the current page has pending. */
   saveSoon(pending: number): void {
-    if (pending > 0 || this.stored !== "") this.saveAlarm.within(SAVE_REQUEST_MS);
+    if (pending > 0 || this.stored !== "") this.#saveAlarm.within(SAVE_REQUEST_MS);
   }
 
   /** Set whether the current page knows of a host. */
   setHostKnown(known: boolean): void {
-    if (!known) this.unblockAlarm.end();
-    else if (this.blocksNewRequests) this.unblockAlarm.within(EARLIER_REQUESTS_MS);
+    if (!known) this.#unblockAlarm.end();
+    else if (this.blocksNewRequests) this.#unblockAlarm.within(EARLIER_REQUESTS_MS);
   }
 
   setBridges(bridges: readonly BridgeAddress[]): void {
@@ -136,69 +136,69 @@ export class UnansweredRequests {
   }
 
   probe(): void {
-    this.socket.probe();
+    this.#socket.probe();
   }
 
   /** The page is back. Other pages in this tab may have left requests in the meantime. */
   resume(stored: string): void {
     if (stored === this.stored) {
-      this.start();
+      this.#start();
       return;
     }
     this.stored = stored;
-    this.loads = readStored(StoredRequests, stored).filter(({ page }) => page !== this.page);
-    this.blocking = true;
-    this.beginLoad();
+    this.#loads = readStored(StoredRequests, stored).filter(({ page }) => page !== this.page);
+    this.#blocking = true;
+    this.#beginLoad();
   }
 
   stop(): void {
-    this.socket.stop();
+    this.#socket.stop();
   }
 
   /** Call about once a second. */
   tick(): void {
-    this.session.tick(this.clock.now());
-    this.flush();
+    this.#session.tick(this.clock.now());
+    this.#flush();
   }
 
-  private beginLoad(): void {
-    this.session = new Session(this.loads[0]);
-    this.start();
+  #beginLoad(): void {
+    this.#session = new Session(this.#loads[0]);
+    this.#start();
   }
 
-  private start(): void {
-    if (this.loads.length > 0) this.socket.start();
+  #start(): void {
+    if (this.#loads.length > 0) this.#socket.start();
   }
 
-  private handleFrame(frame: AppFrame): void {
+  #handleFrame(frame: AppFrame): void {
     const now = this.clock.now();
-    if (frame.type === "session") this.session.handleSession(frame.session, now);
-    else if (frame.type === "status") this.session.followHost(frame, now);
-    else if (frame.type === "reply") this.session.handleReply(frame, now);
-    else if (frame.type === "outcome") this.session.handleOutcome(frame, now);
-    this.flush();
+    if (frame.type === "session") this.#session.handleSession(frame.session, now);
+    else if (frame.type === "status") this.#session.followHost(frame, now);
+    else if (frame.type === "reply") this.#session.handleReply(frame, now);
+    else if (frame.type === "outcome") this.#session.handleOutcome(frame, now);
+    this.#flush();
   }
 
-  private flush(): void {
-    const { frames, results } = this.session.drain();
-    const [load] = this.loads;
+  #flush(): void {
+    const { frames, results } = this.#session.drain();
+    const [load] = this.#loads;
     if (load !== undefined) {
       const { page, guid } = load;
-      for (const frame of frames) this.socket.send(this.events.sign(page, guid, frame));
+      for (const frame of frames) this.#socket.send(this.events.sign(page, guid, frame));
     }
-    this.socket.setExpecting(this.session.size > 0);
-    if (this.session.size === 0) this.finishLoad();
+    this.#socket.setExpecting(this.#session.size > 0);
+    if (this.#session.size === 0) this.#finishLoad();
     else if (results.length > 0) this.save();
   }
 
   /** Move on to the next load. Deferred, since this may run inside a callback of the socket. */
-  private finishLoad(): void {
-    const [first] = this.loads;
+  #finishLoad(): void {
+    const [first] = this.#loads;
     this.clock.after(0, () => {
-      if (first === undefined || first !== this.loads[0]) return;
-      this.loads = this.loads.slice(1);
-      this.socket.stop();
-      this.beginLoad();
+      if (first === undefined || first !== this.#loads[0]) return;
+      this.#loads = this.#loads.slice(1);
+      this.#socket.stop();
+      this.#beginLoad();
       this.save();
       if (!this.blocksNewRequests) this.events.unblocked();
     });
@@ -206,10 +206,10 @@ export class UnansweredRequests {
 
   /** Store all unanswered requests. */
   save(): void {
-    const [first, ...others] = this.loads;
+    const [first, ...others] = this.#loads;
     const own = this.events.currentRequests();
     const loads = [
-      ...(first === undefined ? [] : [{ ...first, ...this.session.unanswered }, ...others]),
+      ...(first === undefined ? [] : [{ ...first, ...this.#session.unanswered }, ...others]),
       ...(own === undefined ? [] : [own]),
     ];
     const text = loads.length === 0 ? "" : JSON.stringify(loads);

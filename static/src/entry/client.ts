@@ -113,53 +113,53 @@ export function connect<State = Json, Requests = unknown, Message = Json>(
  */
 class PageClient {
   /** Aborting it removes the listeners. */
-  private readonly lifetime = new AbortController();
-  private readonly place: TokenSources = {
+  readonly #lifetime = new AbortController();
+  readonly #place: TokenSources = {
     fragment: location.hash,
     path: location.pathname,
     stores: [tabStorage, browserStorage],
   };
-  private tokens: Tokens;
-  private readonly worker = new Worker(new URL("net-worker.js", RUNTIME), {
+  #tokens: Tokens;
+  readonly #worker = new Worker(new URL("net-worker.js", RUNTIME), {
     type: "module",
     name: "ftweb-net",
   });
-  private readonly crashes = watchCrashes(randomKey(), this.lifetime.signal);
-  private readonly rtc = peerConnections((message, transfer) =>
-    this.worker.postMessage(message, transfer),
+  readonly #crashes = watchCrashes(randomKey(), this.#lifetime.signal);
+  readonly #rtc = peerConnections((message, transfer) =>
+    this.#worker.postMessage(message, transfer),
   );
-  private readonly connector: Connector;
-  private sealing: Promise<Sealing.Sealer> | undefined;
+  readonly #connector: Connector;
+  #sealing: Promise<Sealing.Sealer> | undefined;
   /** The worker has sent a message, so its script has loaded. */
-  private workerLoaded = false;
+  #workerLoaded = false;
   /** Aborted by the first welcome, or by the end. */
-  private readonly joining = new AbortController();
+  readonly #joining = new AbortController();
 
   constructor(private readonly options: ConnectOptions) {
     const given = { join: options.token, presenter: options.presenterToken };
-    this.tokens = findTokens(this.place, given);
-    this.connector = createConnector(
+    this.#tokens = findTokens(this.#place, given);
+    this.#connector = createConnector(
       {
-        postMessage: (message) => this.post(message),
-        sealer: () => this.sealer(),
-        presenterPath: () => `${this.place.path}#presenter=${this.secrets.presenterToken}`,
+        postMessage: (message) => this.#post(message),
+        sealer: () => this.#sealer(),
+        presenterPath: () => `${this.#place.path}#presenter=${this.#secrets.presenterToken}`,
       },
       status,
     );
     hideFromAddress("presenter");
-    this.worker.onmessage = (event: MessageEvent<NetToPage>) => {
-      this.workerLoaded = true;
-      this.handleWorkerMessage(event.data);
+    this.#worker.onmessage = (event: MessageEvent<NetToPage>) => {
+      this.#workerLoaded = true;
+      this.#handleWorkerMessage(event.data);
     };
-    this.worker.onerror = () => this.workerFailed();
+    this.#worker.onerror = () => this.#workerFailed();
     const socketUrl = new URL("/ftweb/socket", RUNTIME);
     socketUrl.protocol = socketUrl.protocol.replace("http", "ws");
-    this.post({
+    this.#post({
       kind: "start",
       socketUrl: socketUrl.href,
       page: randomKey(),
-      secrets: this.secrets,
-      token: this.tokens.join ?? "",
+      secrets: this.#secrets,
+      token: this.#tokens.join ?? "",
       visible: isVisible(),
       runtime: RUNTIME.href,
       bridges: tabStorage.getItem(BRIDGES) ?? "",
@@ -168,94 +168,94 @@ class PageClient {
       rtc: typeof RTCPeerConnection === "function",
       ipad: isDisguisedIpad(navigator),
     });
-    this.helpIfBlocked();
-    followPage((message) => this.post(message), this.crashes, this.lifetime.signal);
+    this.#helpIfBlocked();
+    followPage((message) => this.#post(message), this.#crashes, this.#lifetime.signal);
   }
 
   connect(): Promise<Connection> {
-    return this.connector.connect();
+    return this.#connector.connect();
   }
 
-  private get secrets(): Secrets {
-    return { deviceKey: DEVICE_KEY, presenterToken: this.tokens.presenter ?? "" };
+  get #secrets(): Secrets {
+    return { deviceKey: DEVICE_KEY, presenterToken: this.#tokens.presenter ?? "" };
   }
 
-  private handleWelcome({ presenter, join_url: joinUrl }: Welcome): void {
+  #handleWelcome({ presenter, join_url: joinUrl }: Welcome): void {
     performance.mark("ftweb:welcome");
     // Only secure pages have Wake Lock, such as those at localhost.
-    if (presenter && !this.joining.signal.aborted && "wakeLock" in navigator) {
+    if (presenter && !this.#joining.signal.aborted && "wakeLock" in navigator) {
       loadModule<typeof Awake>("awake.js", RUNTIME).then(
-        ({ keepScreenOn }) => keepScreenOn(this.lifetime.signal),
+        ({ keepScreenOn }) => keepScreenOn(this.#lifetime.signal),
         () => undefined,
       );
     }
-    this.joining.abort();
-    const { join } = this.tokens;
-    if (presenter && join !== undefined && (this.tokens.presenter ?? join) === join) {
+    this.#joining.abort();
+    const { join } = this.#tokens;
+    if (presenter && join !== undefined && (this.#tokens.presenter ?? join) === join) {
       // It was given the presenter token in place of the join token.
-      this.tokens = { presenter: findTokens(this.place, { presenter: join }).presenter };
+      this.#tokens = { presenter: findTokens(this.#place, { presenter: join }).presenter };
       hideFromAddress("join");
     }
-    keepJoinToken(this.place, joinUrl);
+    keepJoinToken(this.#place, joinUrl);
   }
 
-  private helpIfBlocked(): void {
-    const { signal } = this.joining;
+  #helpIfBlocked(): void {
+    const { signal } = this.#joining;
     const help = (): void =>
       void loadModule<typeof Code>("code.js", RUNTIME).then(
         ({ explainIfBlocked }) => explainIfBlocked(signal, this.options.words),
-        () => signal.aborted || this.helpIfBlocked(),
+        () => signal.aborted || this.#helpIfBlocked(),
       );
     const timer = setTimeout(help, BLOCKED_MS);
     signal.addEventListener("abort", () => clearTimeout(timer));
   }
 
-  private sealer(): Promise<Sealing.Sealer> {
-    this.sealing ??= loadModule<typeof Sealing>("sealing.js", RUNTIME).then(
-      ({ Sealer }) => new Sealer(this.secrets, RequestError),
+  #sealer(): Promise<Sealing.Sealer> {
+    this.#sealing ??= loadModule<typeof Sealing>("sealing.js", RUNTIME).then(
+      ({ Sealer }) => new Sealer(this.#secrets, RequestError),
       () => {
-        this.sealing = undefined;
+        this.#sealing = undefined;
         const message = "The encryption script could not be loaded. Please try again.";
         throw new RequestError("connect_failed", message);
       },
     );
-    return this.sealing;
+    return this.#sealing;
   }
 
-  private post(message: PageToNet): void {
-    this.worker.postMessage(message);
-    if (message.kind === "leave") this.rtc.endAll();
-    if (message.kind === "close") this.end();
+  #post(message: PageToNet): void {
+    this.#worker.postMessage(message);
+    if (message.kind === "leave") this.#rtc.endAll();
+    if (message.kind === "close") this.#end();
   }
 
-  private handleWorkerMessage(message: NetToPage): void {
+  #handleWorkerMessage(message: NetToPage): void {
     switch (message.kind) {
       case "rtc":
-        this.rtc.execute(message);
+        this.#rtc.execute(message);
         return;
       case "welcome":
-        this.handleWelcome(message.welcome);
+        this.#handleWelcome(message.welcome);
         break;
       case "replica":
-        this.crashes.setRunning(message.running);
+        this.#crashes.setRunning(message.running);
         break;
       case "barred":
-        this.crashes.barDevice();
+        this.#crashes.barDevice();
         break;
       case "bridges":
         remember(BRIDGES, message.bridges);
         break;
       case "unanswered":
-        if (!this.lifetime.signal.aborted) remember(UNANSWERED, message.unanswered);
+        if (!this.#lifetime.signal.aborted) remember(UNANSWERED, message.unanswered);
         break;
       case "positions":
         remember(POSITIONS, message.positions);
         break;
       case "refused":
-        this.end();
+        this.#end();
         if (message.code === "bad_token") {
-          const { join, presenter } = this.tokens;
-          forgetToken(this.place, presenter ?? join ?? "");
+          const { join, presenter } = this.#tokens;
+          forgetToken(this.#place, presenter ?? join ?? "");
           // If the dialog cannot be loaded, the status says what to do.
           loadModule<typeof Code>("code.js", RUNTIME).then(
             ({ askForCode }) => askForCode(this.options.words),
@@ -272,29 +272,29 @@ class PageClient {
         break;
       default:
     }
-    this.connector.handleWorkerMessage(message);
+    this.#connector.handleWorkerMessage(message);
   }
 
-  private workerFailed(): void {
+  #workerFailed(): void {
     // An error in a running worker goes to the console and does not stop it.
-    if (this.workerLoaded) return;
+    if (this.#workerLoaded) return;
     const code = "connect_failed";
     const message = "The page's worker could not be loaded; reload the page.";
-    this.handleWorkerMessage({
+    this.#handleWorkerMessage({
       kind: "status",
       status: { ...status, text: message, error: { code, message } },
     });
-    this.handleWorkerMessage({ kind: "refused", code, message });
+    this.#handleWorkerMessage({ kind: "refused", code, message });
   }
 
-  private end(): void {
+  #end(): void {
     if (pageClient === this) pageClient = undefined;
-    this.lifetime.abort();
-    this.joining.abort();
-    this.crashes.setVisible(false);
-    this.rtc.endAll();
-    if (this.workerLoaded) remember(UNANSWERED, ""); // their promises have been rejected
-    setTimeout(() => this.worker.terminate(), LAST_WORDS_MS);
+    this.#lifetime.abort();
+    this.#joining.abort();
+    this.#crashes.setVisible(false);
+    this.#rtc.endAll();
+    if (this.#workerLoaded) remember(UNANSWERED, ""); // their promises have been rejected
+    setTimeout(() => this.#worker.terminate(), LAST_WORDS_MS);
   }
 }
 

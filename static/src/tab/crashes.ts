@@ -34,8 +34,8 @@ export interface CrashDependencies {
 }
 
 export class CrashTracker {
-  private visible = false;
-  private running = false;
+  #visible = false;
+  #running = false;
 
   /** @param id - a unique id for this page. */
   constructor(
@@ -49,40 +49,40 @@ export class CrashTracker {
     const mark = session.getItem(MARK);
     if (mark !== null) {
       session.removeItem(MARK); // first, so that nobody else counts it as well
-      if (!(await this.deps.isAlive(mark))) this.record(1);
+      if (!(await this.deps.isAlive(mark))) this.#record(1);
     }
-    return this.recent().length <= (this.deps.ios === true ? 0 : CRASHES_ALLOWED);
+    return this.#recent().length <= (this.deps.ios === true ? 0 : CRASHES_ALLOWED);
   }
 
   setVisible(visible: boolean): void {
-    this.visible = visible;
-    this.mark();
+    this.#visible = visible;
+    this.#mark();
   }
 
   /** A replica boots in this page, or has ended. */
   setRunning(running: boolean): void {
-    this.running = running;
-    this.mark();
+    this.#running = running;
+    this.#mark();
   }
 
   /** Mark the tab while a replica runs in a visible page. Another page's mark is left alone. */
-  private mark(): void {
+  #mark(): void {
     const { session } = this.deps;
-    if (this.visible && this.running) session.setItem(MARK, this.id);
+    if (this.#visible && this.#running) session.setItem(MARK, this.id);
     else if (session.getItem(MARK) === this.id) session.removeItem(MARK);
   }
 
   /** Bar this device, because its replica keeps failing. */
   barDevice(): void {
-    this.record(CRASHES_ALLOWED + 1);
+    this.#record(CRASHES_ALLOWED + 1);
   }
 
-  private record(times: number): void {
-    const crashes = [...this.recent(), ...Array<number>(times).fill(this.deps.now())];
+  #record(times: number): void {
+    const crashes = [...this.#recent(), ...Array<number>(times).fill(this.deps.now())];
     this.deps.local.setItem(TALLY, crashes.slice(-9).join(" "));
   }
 
-  private recent(): number[] {
+  #recent(): number[] {
     const now = this.deps.now();
     return (this.deps.local.getItem(TALLY) ?? "")
       .split(" ")
