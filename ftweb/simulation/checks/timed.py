@@ -70,7 +70,7 @@ class Timed(Workload):
     def judge(self, state: Any, history: History) -> None:
         super().judge(state, history)
         self.watch(state)
-        wanted = {}
+        wanted: dict[str, int] = {}
         for request in history.requests:
             vote, choice = request.payload["id"], request.payload["choice"]
             other, job = request.payload.get("cancel", (None, None))

@@ -56,7 +56,7 @@ def settle(
         if not (jobs := machine().agenda.scheduled):
             break
         leap = max(job.due for job in jobs) - machine().clock
-        for process in (one.process for one in (*bridges, *pages)):
+        for process in [*(one.process for one in bridges), *(one.process for one in pages)]:
             process.wall_offset += max(0, leap)
         if not wait(partial(have_run, jobs)):
             raise Violation("job in time", "jobs are overdue, and do not run")
