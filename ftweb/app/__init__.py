@@ -20,6 +20,8 @@ module                        concept
 :mod:`~ftweb.app.draft`       the state as a dict or list that records its changes
 :mod:`~ftweb.app.recorder`    those changes as JSON Patch, and how to undo them
 :mod:`~ftweb.app.patch`       hand-written patches, and patches from the log
+:mod:`~ftweb.app.diff`        a small patch between two values
+:mod:`~ftweb.app.cut`         the log's operation for removing many items
 :mod:`~ftweb.app.payload`     which values can be sent
 :mod:`~ftweb.app.view`        what each viewer sees of the state
 :mod:`~ftweb.app.transaction` one request in progress

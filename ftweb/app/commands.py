@@ -234,10 +234,10 @@ def results(command: Command) -> Sequence[Request | Run]:
 def _check_change(change: list[dict[str, Any]]) -> None:
     for operation in change:
         op = operation.get("op")
-        if type(op) is not str or op not in patch.RECORDED:
+        if type(op) is not str or op not in patch.LOGGED:
             raise FrameError(
                 f"A log entry holds an operation {op!r}; only "
-                f"{', '.join(sorted(patch.RECORDED))} are allowed."
+                f"{', '.join(sorted(patch.LOGGED))} are allowed."
             )
         path = operation.get("path")
         if type(path) is not str or path.count("/") > JSON_DEPTH:

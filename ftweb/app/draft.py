@@ -24,7 +24,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, MutableMapping, MutableSequence
 from typing import Any, SupportsIndex, cast, overload
 
-from ftweb.app import payload
+from ftweb.app import cut, payload
 from ftweb.app.recorder import Container, Recorder
 from ftweb.errors import FtwebError
 from ftweb.raft.types import Json
@@ -293,13 +293,7 @@ class DraftList(_Draft, MutableSequence[Any]):
 
     def __delitem__(self, index: SupportsIndex | slice) -> None:
         if isinstance(index, slice):
-            removed = set(range(*index.indices(len(self._read()))))
-            kept = [item for i, item in enumerate(self._data) if i not in removed]
-            if len(removed) >= max(4, len(kept)):
-                self._rewrite(kept)
-            else:
-                for position in sorted(removed, reverse=True):
-                    del self[position]
+            self._delete_slice(index)
             return
         path, _, fresh = self._place()
         data = self._data
@@ -418,6 +412,20 @@ class DraftList(_Draft, MutableSequence[Any]):
     def _wrap(self, position: int) -> Any:
         return wrap(self._data[position], self._scope, self, position)
 
+    def _delete_slice(self, index: slice) -> None:
+        data = self._read()
+        removed = sorted(range(*index.indices(len(data))))
+        if len(removed) >= max(4, len(data) - len(removed)):
+            kept = data.copy()
+            del kept[index]
+            self._rewrite(kept)
+        elif removed:
+            path, _, fresh = self._place()
+            recorder = self._scope.recorder
+            recorder.cut(data, cut.runs_of(removed))
+            if not fresh:
+                recorder.operations += cut.removal(path, removed)
+
     def _set_slice(self, index: slice, values: list[Any]) -> None:
         _, depth, _ = self._place()
         data = self._data
@@ -430,10 +438,15 @@ class DraftList(_Draft, MutableSequence[Any]):
             self._rewrite(content)
             return
         common = min(old, len(copied))
+        unchanged = [i for i in range(start, start + common) if payload.same(data[i], content[i])]
+        if common - len(unchanged) > cut.FEW:  # the items may only have shifted
+            for position in unchanged:
+                content[position] = data[position]  # its drafts stay attached
+            self._rewrite(content)
+            return
         for offset in range(common):
             self[start + offset] = copied[offset]
-        for position in range(start + old - 1, start + common - 1, -1):
-            del self[position]
+        del self[start + common : start + old]
         for offset in range(common, len(copied)):
             self.insert(start + offset, copied[offset])
 

@@ -10,14 +10,18 @@ There are two functions, for two kinds of trust:
   not apply, the host is defective or lies. This is a replica's hottest path: the ``jsonpatch``
   library makes several objects for each operation, and took half the time of applying an entry. The
   tests compare both functions with that library.
+
+Between the two, :func:`shorten` makes what was recorded smaller, before it goes into the log.
 """
 
 from __future__ import annotations
 
 import re
+from itertools import groupby
 from typing import Any, Final, cast
 
-from ftweb.app import payload
+from ftweb.app import cut, payload
+from ftweb.app.diff import diff
 from ftweb.app.draft import DraftDict, DraftList, Scope
 from ftweb.app.recorder import Recorder
 from ftweb.errors import FrameError, FtwebError, LimitError
@@ -27,7 +31,13 @@ from ftweb.raft.types import Json
 type Patch = list[dict[str, Json]]
 
 RECORDED: Final = frozenset({"add", "remove", "replace"})
-"""The operations that appear in the log and are sent to clients."""
+"""The operations that are sent to clients."""
+
+LOGGED: Final = RECORDED | {"cut"}
+"""The operations that appear in the log."""
+
+SMALL_BYTES: Final = 200
+"""A patch up to this size is not worth shortening."""
 
 _MEMBERS: Final = {
     "add": {"value"},
@@ -69,9 +79,77 @@ def apply(state: Json, operations: Patch) -> Json:
     return recorder.root
 
 
+def outcome(state: Json, operations: Patch) -> bytes | None:
+    """The encoded state after a patch from the log; None if it does not apply. Changes nothing."""
+    recorder = Recorder(state)
+    try:
+        for operation in operations:
+            _apply(recorder, operation)
+        return payload.encode(recorder.root)
+    except (KeyError, IndexError, TypeError, ValueError):
+        return None
+    finally:
+        recorder.rollback()
+
+
+def shorten(recorder: Recorder) -> None:
+    """Turn each replaced list or object into its difference, and rows of removals into cuts.
+
+    The changes are undone and made again, so each value is compared with just what a replica will
+    have in its place. The state ends up equal, and can still be rolled back. Drafts of it cannot be
+    used afterwards.
+    """
+    operations = recorder.operations
+    if len(operations) <= cut.FEW and not any(map(_replaces_container, operations)):
+        return
+    encoded = payload.encode(operations)
+    if len(encoded) <= SMALL_BYTES:
+        return
+    recorder.rollback()
+    shorter: Patch = []
+    for operation in _with_cuts(payload.decode(encoded)):
+        parts = [operation]
+        if _replaces_container(operation):
+            path = operation["path"]
+            parts = diff(_at(recorder.root, path), operation["value"], path)
+        for part in parts:
+            _apply(recorder, part)
+        shorter += parts
+    recorder.operations = shorter
+
+
+def _replaces_container(operation: dict[str, Json]) -> bool:
+    return operation["op"] == "replace" and type(operation["value"]) in (dict, list)
+
+
+def _with_cuts(operations: Patch) -> Patch:
+    """Join what ``pop(0)`` in a loop records. Only a list can lose the same place twice."""
+    joined: Patch = []
+    for (op, path), group in groupby(operations, lambda one: (one["op"], one["path"])):
+        row = list(group)
+        if op == "remove" and len(row) > cut.FEW:
+            parent, _, position = path.rpartition("/")
+            row = [{"op": "cut", "path": parent, "runs": [int(position), len(row)]}]
+        joined += row
+    return joined
+
+
+def _at(value: Json, path: str) -> Json:
+    first, *steps = path.split("/")
+    if first:
+        raise ValueError("a path starts with /")
+    for step in steps:
+        key = step.replace("~1", "/").replace("~0", "~")
+        value = value[key] if type(value) is dict else value[_place(value, key)]
+    return value
+
+
 def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
     """Raises KeyError, IndexError, TypeError or ValueError if the operation does not fit."""
     op, path = operation["op"], operation["path"]
+    if op == "cut":
+        recorder.cut(_at(recorder.root, path), operation["runs"])
+        return
     value = payload.clone(operation["value"]) if op != "remove" else None
     if path == "":
         if op == "remove":

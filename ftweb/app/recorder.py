@@ -2,12 +2,14 @@
 
 Drafts (:mod:`ftweb.app.draft`) change the state *in place*. For each change they tell the recorder
 the JSON Patch operation and how to undo it. The cost of a request therefore depends on what it
-changes, not on the size of the state: nothing is copied and no states are compared.
+changes, not on the size of the state: only what it replaces is compared, once it is done
+(:func:`ftweb.app.patch.shorten`).
 
 Rules:
 
-1. ``operations`` holds only ``add``, ``remove`` and ``replace``. Applied in order to a state equal
-   to the original they give one equal to the changed one, key order included.
+1. ``operations`` holds only ``add``, ``remove``, ``replace`` and :mod:`~ftweb.app.cut`. Applied in
+   order to a state equal to the original they give one equal to the changed one, key order
+   included.
 2. A container that an operation added is *fresh*: the operation's value is that same object. Later
    changes inside it appear in the operation automatically and are not recorded again. So
    :meth:`Recorder.finish`, which copies the operations, must be called before anything else changes
@@ -20,7 +22,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ftweb.app import payload
+from ftweb.app import cut, payload
 from ftweb.errors import FtwebError, LimitError
 from ftweb.limits import CHANGE_BYTES
 from ftweb.raft.types import Json, Record
@@ -114,6 +116,10 @@ class Recorder:
     def will_rewrite(self, container: Container) -> None:
         """Before the whole content is replaced."""
         self._undo.append((_undo_rewrite, container, container.copy()))
+
+    def cut(self, container: list[Json], runs: list[int]) -> None:
+        """Remove runs of items (:func:`ftweb.app.cut.take`)."""
+        self._undo.append((cut.put_back, container, runs, cut.take(container, runs)))
 
     def replace_root(self, value: Json) -> None:
         """Replace the whole state by a plain value that nobody else holds."""

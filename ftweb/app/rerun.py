@@ -2,7 +2,7 @@
 
 - A handler gets what it got on the host: the state before the entry, the request, its sender as the
   proof names it, and the entry's time and seed. It must produce the same change, messages, reply
-  and error.
+  and error. Another patch with the same effect is the same change: releases record differently.
 - The entry is then applied as it was logged. So one wrong entry does not invalidate later ones.
 - Some results cannot be checked, and are reported as such. A timeout depends on the machine. A
   replayed refusal was decided on another state. The log keeps only a part of an HTTP request.
@@ -19,7 +19,7 @@ from itertools import zip_longest
 from types import FrameType
 from typing import Any, Final
 
-from ftweb.app import commands, payload, trust
+from ftweb.app import commands, patch, payload, trust
 from ftweb.app.agenda import GIVEN_UP
 from ftweb.app.calls import FOR_PRESENTERS
 from ftweb.app.host import Host
@@ -28,6 +28,7 @@ from ftweb.app.provenance import ProofVerifier, verified_sender
 from ftweb.app.server import HTTP_CLIENT, Server
 from ftweb.app.sessions import RequestStatus
 from ftweb.app.transaction import CURRENT
+from ftweb.app.view import MINE, PARTS
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import RERUN_SECONDS
 from ftweb.protocol.frames import EarlierReply, Failure, Forward, Source
@@ -36,6 +37,8 @@ from ftweb.raft.types import Index, Json, Record
 _EFFECTS: Final = ("change", "outbox", "scheduled", "cancelled")
 
 _TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
+
+_TOO_LARGE: Final = (": The change has ", "LimitError: The new state has ")
 
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
 
@@ -124,6 +127,8 @@ class Rerun:
         reason = await self._compare(command, source)
         if reason is not None and command.replay and error is not None:
             return False, "it was refused in another epoch"
+        if reason is not None and error is not None and _was_too_large(error):
+            return False, "its change was too large for the ftweb that logged it"
         return None if reason is None else (True, reason)
 
     async def _check_runs(self, index: Index, logged: commands.Runs) -> Finding | None:
@@ -142,9 +147,11 @@ class Rerun:
             own = await self._dry_host().dry_runs(logged)
         except _TooLong:
             return found(logged.runs[0], _TOO_LONG)
+        earlier: patch.Patch = []
         for mine, run in zip_longest(own, logged.runs):
-            if reason := "it was not due" if mine is None else self._differs(mine, run):
+            if reason := "it was not due" if mine is None else self._differs(mine, run, earlier):
                 return found(run, reason)
+            earlier += run.change
         return None
 
     def _dry_host(self) -> Host:
@@ -175,18 +182,28 @@ class Rerun:
             own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)
         except _TooLong:
             return _TOO_LONG
-        return self._differs(own, logged)
+        return self._differs(own, logged, [])
 
-    def _differs[R: (commands.Request, commands.Run)](self, own: R, logged: R) -> str | None:
-        """What differs, if anything."""
+    def _differs[R: (commands.Request, commands.Run)](
+        self, own: R, logged: R, earlier: patch.Patch
+    ) -> str | None:
+        """What differs, if anything. ``earlier`` is what the same entry has changed before."""
         if self._error(None if own.error == _FULL else own.error) != self._error(logged.error):
             return "its error is not what the app's code gives"
         for part in (*_EFFECTS, "reply"):
             mine, theirs = getattr(own, part, None), getattr(logged, part, None)
             if payload.encode(mine) != payload.encode(theirs):
+                if part == "change" and self._same_effect(own.change, logged.change, earlier):
+                    continue
                 what = f"{part} jobs are" if part in _EFFECTS[2:] else f"{part} is"
                 return f"its {what} not what the app's code gives"
         return None
+
+    def _same_effect(self, own: patch.Patch, logged: patch.Patch, earlier: patch.Patch) -> bool:
+        if any(_may_mislead_pages(operation) and operation not in own for operation in logged):
+            return False
+        state = self._machine.state
+        return patch.outcome(state, earlier + own) == patch.outcome(state, earlier + logged)
 
     def _error(self, error: Failure | None) -> tuple[str, ...]:
         """The part of an error that must match. Logs of 1.0 do not mark refusals."""
@@ -195,6 +212,17 @@ class Rerun:
         # Python's messages vary between versions, but active hosts log only generic ones.
         varies = error.ftweb_code in FOR_PRESENTERS and self._server.replication != "active"
         return (error.code,) if varies else (error.code, error.message)
+
+
+def _was_too_large(error: Failure) -> bool:
+    """1.0 sent replaced values whole, so it refused changes that fit now."""
+    return not error.refusal and any(text in error.message for text in _TOO_LARGE)
+
+
+def _may_mislead_pages(operation: dict[str, Json]) -> bool:
+    """Whether it could leave the right state, but a wrong ``mine`` (:mod:`ftweb.app.view`)."""
+    steps = operation["path"].split("/")
+    return MINE in steps or (operation["op"] == "add" and steps[-1] == PARTS)
 
 
 def _has_effect(result: commands.Request | commands.Run) -> bool:

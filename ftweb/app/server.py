@@ -331,7 +331,7 @@ class Server:
         self._transaction("commit_change()").commit_change(patch)
 
     def commit_state(self, value: Any) -> None:
-        """Replace the whole state. Best for small states, since the whole value is sent.
+        """Replace the whole state. Only the difference is sent, but finding it takes time.
 
         Raises:
             TypeError, ValueError, LimitError: the value is not JSON, or too large.

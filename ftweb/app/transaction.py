@@ -21,10 +21,19 @@ from typing import Any, Final
 from ftweb.app import patch, payload
 from ftweb.app.agenda import Agenda, job_id, weight
 from ftweb.app.commands import Job, Outgoing
+from ftweb.app.diff import diff
 from ftweb.app.draft import Scope
 from ftweb.app.recorder import Recorded, Recorder
 from ftweb.errors import FtwebError, LimitError
-from ftweb.limits import CHANGE_BYTES, COMMAND_BYTES, ID_CHARS, JOBS, JOBS_CHARS, OUTBOX_MESSAGES
+from ftweb.limits import (
+    CHANGE_BYTES,
+    COMMAND_BYTES,
+    ID_CHARS,
+    JOBS,
+    JOBS_CHARS,
+    OUTBOX_MESSAGES,
+    STATE_BYTES,
+)
 from ftweb.raft.types import Json
 
 SEEDS: Final = 2**53
@@ -117,10 +126,16 @@ class Transaction:
         """Replace the whole state.
 
         Raises:
-            TypeError, ValueError, LimitError: the value is not JSON, or too large for one request.
+            TypeError, ValueError, LimitError: the value is not JSON, or differs too much.
         """
         self._scope("commit_state()")
-        copied = payload.check(value, what="The new state", limit=CHANGE_BYTES)
+        copied = payload.check(value, what="The new state", limit=STATE_BYTES)
+        if payload.size(copied) > CHANGE_BYTES:  # refuse it here, where the handler can catch that
+            length = payload.size(diff(self.recorder.root, copied, ""))
+            if length > CHANGE_BYTES:
+                raise LimitError(
+                    f"The new state differs by {length} bytes; at most {CHANGE_BYTES} may travel."
+                )
         self.recorder.replace_root(copied)
 
     def send(self, to: str | Iterable[str] | None, message: Any) -> None:
@@ -197,6 +212,7 @@ class Transaction:
         """
         if self._open:
             raise FtwebError("A change() block was left open.", code="handler_failed")
+        patch.shorten(self.recorder)
         return self.recorder.finish()
 
     def close(self) -> None:

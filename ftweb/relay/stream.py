@@ -39,7 +39,17 @@ from typing import Any, cast
 import msgspec
 
 from ftweb.alarm import Alarm
-from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened, view
+from ftweb.app import (
+    Changed,
+    ChangedReply,
+    Effect,
+    Machine,
+    Replied,
+    Sent,
+    SessionOpened,
+    cut,
+    view,
+)
 from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
@@ -313,6 +323,11 @@ class Stream:
 
     def _changed(self, effect: Changed) -> None:
         patch = effect.patch
+        removals = cut.expanded_bytes(patch)
+        if removals > CHANGES_KEPT_BYTES:  # too long to keep, so everybody gets the whole state
+            patch = [{"op": "replace", "path": "", "value": None}]
+        elif removals:
+            patch = cut.expanded(patch)
         encoded = _encode(patch)
         if not view.may_hide(encoded):
             entry = _Entry(

@@ -154,6 +154,8 @@ def test_a_draft_behaves_like_a_plain_value_and_its_patch_reproduces_it(
             recorder.rollback(mark)
             plain = before
             assert json.dumps(recorder.root) == json.dumps(plain)
+    patch.shorten(recorder)
+    assert json.dumps(recorder.root) == json.dumps(plain)
     recorded = recorder.finish()
     replayed = patch.apply(copy.deepcopy(original), recorded.operations)
     assert json.dumps(replayed) == json.dumps(plain)

@@ -149,3 +149,26 @@ async def test_under_active_replication_no_host_puts_the_clock_back() -> None:
     server = init_server("active", replication="active")
     with pytest.raises(FrameError, match="puts the clock back"):
         await Rerun(server, Machine(), Unverified()).apply(2, commands.SetClock(at=1))
+
+
+async def test_another_patch_with_the_same_effect_is_confirmed() -> None:
+    log = await log_of("draw", "draw")
+    drawn = [operation["value"] for index in (3, 4) for operation in log[index]["change"]]
+    log[4]["change"] = [{"op": "replace", "path": "/drawn", "value": drawn}]
+    assert await findings(log) == []
+    drawn.reverse()
+    assert [found.wrong for found in await findings(log)] == [True]
+
+
+async def test_a_patch_that_would_mislead_only_pages_is_reported() -> None:
+    log = await log_of("draw")
+    detour = [{"op": "add", "path": "/mine", "value": 1}, {"op": "remove", "path": "/mine"}]
+    log[3]["change"] += detour
+    assert [found.wrong for found in await findings(log)] == [True]
+
+
+async def test_a_change_that_was_too_large_for_1_0_is_not_called_wrong() -> None:
+    log = await log_of("draw")
+    error = {"code": "too_large", "message": "Handler draw: The change has 200000 bytes; …"}
+    log[3] |= {"change": [], "outbox": [], "reply": None, "error": error}
+    assert [found.wrong for found in await findings(log)] == [False]

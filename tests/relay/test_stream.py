@@ -230,3 +230,16 @@ def test_the_same_path_is_another_place_once_a_list_has_shifted() -> None:
         room.change({"op": op, "path": "/0", "value": value})
     room.flush()
     assert room.pages[0].held == [3, 1]
+
+
+@pytest.mark.parametrize("count,kind", [(100, frames.Change), (10_000, frames.State)])
+def test_a_cut_arrives_as_removals_or_as_the_whole_state(count: int, kind: type) -> None:
+    items = list(range(15_000))
+    room = Room({"xs": items, "_of": {"ada": items[:200]}, "_key": items[:200]})
+    runs = {"/xs": [5, count, 2, 1], "/_of/ada": [0, 50], "/_key": [0, 50]}
+    room.change(*({"op": "cut", "path": path, "runs": runs[path]} for path in runs))
+    room.flush()
+    for page in room.pages:
+        assert page.held == view.view(room.machine.state, page.device_id, presenter=page.presenter)
+        assert type(codec.decode(page.written[-1].text)) is kind
+        assert '"cut"' not in page.written[-1].text
