@@ -368,7 +368,9 @@ class SimulatedRoom:
         if self.plan.apart:
             self.world.run(self.world.now + 50.0)  # what a node has handed in may be on its way
         if timed:
-            settle(self.world, self.bridges, self.pages, self._everybody_sees_it, self._patience)
+            settle(
+                self.world, self.bridges, self._all_pages, self._everybody_sees_it, self._patience
+            )
             judge_leaving(self.plan, self.checks.left, self.pages)
         self._wait(self._everybody_sees_it)
         self._compare()

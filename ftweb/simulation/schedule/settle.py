@@ -19,7 +19,7 @@ from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.world.world import World
 
-LEAPS: Final = 3
+LEAPS: Final = 5
 """A job may schedule another without end."""
 
 LEAVE_MS_MOST: Final = 60_000
@@ -49,7 +49,9 @@ def settle(
         return world.run(world.now + patience + extra, enough=lambda: condition() and is_well())
 
     def have_run(jobs: list[Job]) -> bool:
-        return not any(machine().agenda.is_scheduled(job.id) for job in jobs)
+        """A replay schedules a job again, under the same id and for a later time."""
+        left = {(job.id, job.due) for job in machine().agenda.scheduled}
+        return left.isdisjoint((job.id, job.due) for job in jobs)
 
     for _ in range(LEAPS):
         wait(lambda: True)
@@ -61,16 +63,18 @@ def settle(
         if not wait(partial(have_run, jobs)):
             raise Violation("job in time", "jobs are overdue, and do not run")
     if leave_after := machine().agenda.leave_after:
-        here = {page.device for page in pages}
         leaves = leave_after <= LEAVE_MS_MOST
+
+        def here() -> set[str]:
+            return {page.device for page in pages if page.process.alive}
 
         def agrees() -> bool:
             present = machine().agenda.present.keys() - {LIAR}
-            return present == here if leaves else present >= here
+            return present == here() if leaves else present >= here()
 
         if not wait(agrees, leave_after if leaves else 0.0):
             listed = sorted(machine().agenda.present)
-            raise Violation("presence", f"{listed} are present, and {sorted(here)} are here")
+            raise Violation("presence", f"{listed} are present, and {sorted(here())} are here")
 
 
 def judge_leaving(plan: Plan, left: set[str], pages: Sequence[SimulatedPage]) -> None:
