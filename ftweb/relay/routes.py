@@ -5,7 +5,8 @@
 - A link is used only if both ends report it. A path costs the sum of its round trips plus HOP_COST
   for each link, so that among equal paths the one with fewer links wins.
 - A bridge without a path counts as gone, and so do its nodes. Its last report is kept, since its
-  pages may come to another bridge and are recognised by its addresses.
+  pages may come to another bridge and are recognised by its addresses. The history in it is
+  dropped: when the path returns, a bridge would join an epoch that may be long over.
 - If several bridges claim a node, it belongs to the one that claimed it last: a tab may reach its
   new bridge before the old one has noticed its loss.
 
@@ -68,7 +69,7 @@ class Routes:
         known = self._known.get(state.bridge)
         if known is not None:
             before = known.state
-            if (state.start, state.seq) <= (before.start, before.seq):
+            if _order(state) <= _order(before):
                 return False
             offset = known.offset if state.start == before.start else now - state.now
         else:
@@ -222,7 +223,7 @@ class Routes:
 
     def _shortest_paths(self) -> None:
         """Dijkstra's algorithm, starting at this bridge."""
-        self._next, self._cost = {}, {}
+        before, self._next, self._cost = self._cost, {}, {}
         queue: list[tuple[float, str, str]] = []
         for bridge, rtt in self._direct.items():
             # Our own links count at once, without waiting for the peer to report them.
@@ -243,3 +244,11 @@ class Routes:
                     continue
                 if bridge in self._known[further].neighbours:
                     heapq.heappush(queue, (cost + neighbours[further] + HOP_COST, further, first))
+        for bridge in before.keys() - self._cost.keys():
+            known = self._known[bridge]
+            known.state = msgspec.structs.replace(known.state, history=None)
+
+
+def _order(state: frames.LinkState) -> tuple[int, int, bool]:
+    """Of two copies of one report, the one that still has its history counts."""
+    return state.start, state.seq, state.history is not None

@@ -166,3 +166,20 @@ def test_the_largest_reported_round_trip_still_fits_in_a_directory() -> None:
     routes.update(msgspec.structs.replace(state("b", {"a": 1.0}), nodes=[said]), 0.0)
     directory = frames.Directory(nodes=routes.known_in(1), epoch=1)
     assert codec.decode(codec.encode(directory)) == directory
+
+
+def test_a_history_from_before_a_partition_is_not_taken_for_news() -> None:
+    def report(bridge: str, neighbours: Mapping[str, float]) -> frames.LinkState:
+        history = frames.Summary(bridge=bridge, epoch=1, quorum=True)
+        return msgspec.structs.replace(state(bridge, neighbours), history=history)
+
+    routes, near, far = Routes("a"), report("b", {"a": 1.0, "c": 1.0}), report("c", {"b": 1.0})
+    routes.links({"b": 1.0})
+    assert routes.update(near, 0.0)
+    assert routes.update(far, 0.0)
+    routes.links({})
+    routes.links({"b": 1.0})
+    assert [each.history for each in routes.bridges] == [None, None]
+    assert routes.update(far, 0.0), "b has never lost c, and passes its report on again"
+    assert not routes.update(far, 0.0)
+    assert [each.history for each in routes.bridges] == [None, far.history]
