@@ -390,20 +390,25 @@ class ClientSession:
             self._expire(reply.error, now)
 
     def _on_outcome(self, outcome: frames.Outcome, now: float) -> None:
-        """Report a request's final result. Outcomes may be resent, so drop duplicates."""
+        """Report a request's new result. Outcomes may be resent, so drop duplicates."""
         if outcome.index <= self._last_outcome:
             return
         self._last_outcome = outcome.index
+        reply = frames.Reply(
+            serial=outcome.serial,
+            payload=outcome.payload,
+            error=outcome.error,
+            provisional=outcome.provisional,
+        )
         if outcome.serial in self._pending:
-            # The provisional reply never arrived, so this is the first result.
-            reply = frames.Reply(
-                serial=outcome.serial, payload=outcome.payload, error=outcome.error
-            )
-            self._replied(reply, now)
+            self._replied(reply, now)  # the provisional reply never arrived
             return
-        kept = self._provisional.pop(outcome.serial, None)
-        if kept is not None:
-            payload, before = kept
+        if (kept := self._provisional.pop(outcome.serial, None)) is None:
+            return
+        payload, before = kept
+        if reply.provisional:
+            self._provisional[reply.serial] = payload, reply
+        if (reply.payload, reply.error) != (before.payload, before.error):
             self._events.append(
                 Outcome(
                     request=_plain(payload),

@@ -198,6 +198,8 @@ class Outcome(_Frame, frozen=True, tag="outcome"):
     serial: Count
     payload: Any = None
     error: Failure | None = None
+    provisional: bool = False
+    """As in ``reply``: it may change again."""
 
 
 class Message(_Frame, frozen=True, tag="message"):

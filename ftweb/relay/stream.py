@@ -253,15 +253,19 @@ class Stream:
         """Give a client its answer, if it is here; if not, it will ask again."""
         connection = self._registry.client(replied.client_id)
         if connection is not None:
-            provisional = self._machine is not None and self._machine.lineage.provisional
             connection.send(
                 frames.Reply(
                     serial=replied.serial,
                     payload=replied.payload,
                     error=replied.error,
-                    provisional=provisional or self._provisional,
+                    provisional=self._is_provisional,
                 )
             )
+
+    @property
+    def _is_provisional(self) -> bool:
+        machine = self._machine
+        return self._provisional or (machine is not None and machine.lineage.provisional)
 
     def session(self, client_id: str, session: int) -> None:
         """Tell a client its session."""
@@ -452,6 +456,7 @@ class Stream:
             serial=effect.serial,
             payload=effect.payload,
             error=effect.error,
+            provisional=self._is_provisional,
         )
         prepared = Prepared(codec.encode(outcome))
         self._keep_message(effect.index, (effect.client_id,), prepared, anyway=True)

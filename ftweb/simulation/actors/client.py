@@ -98,7 +98,7 @@ class Client(End):
 
     def hear(self, frame: frames.Frame) -> None:
         """Handle a received frame."""
-        if type(frame) is frames.Reply and frame.serial in self._requests:
+        if isinstance(frame, frames.Reply | frames.Outcome) and frame.serial in self._requests:
             self._requests[frame.serial].provisional = frame.provisional
         self.session.receive(frame, self._now())
         self._flush()

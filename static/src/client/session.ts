@@ -202,15 +202,17 @@ export class Session {
     if (outcome.index <= this.#lastOutcomeIndex) return;
     this.#lastOutcomeIndex = outcome.index;
     const { serial, payload, error } = outcome;
+    const reply: Reply = { ...outcome, type: "reply" };
     if (this.#pending.has(serial)) {
-      // The provisional reply never arrived, so this is the reply.
-      this.handleReply({ type: "reply", serial, payload, error, provisional: false }, now);
+      this.handleReply(reply, now); // the provisional reply never arrived
       return;
     }
     const kept = this.#provisional.get(serial);
     if (kept === undefined) return;
     this.#provisional.delete(serial);
+    if (reply.provisional) this.#keepProvisional(reply, kept.request);
     const before = { reply: kept.reply.payload, error: kept.reply.error };
+    if (JSON.stringify(before) === JSON.stringify({ reply: payload, error })) return;
     this.#changedReplies.push({ request: kept.request, reply: payload, error, before });
   }
 

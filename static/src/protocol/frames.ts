@@ -95,6 +95,7 @@ const Outcome = v.object({
   serial: count,
   payload: json,
   error: v.optional(v.nullable(Failure), null),
+  provisional: v.optional(v.boolean(), false),
 });
 
 const Message = v.object({

@@ -114,7 +114,7 @@ test("only the latest provisional replies are kept", () => {
   session.drain();
   for (const [index, serial] of [1, 2, last - 1, last].entries()) {
     session.handleOutcome(
-      { type: "outcome", index: 9 + index, serial, payload: "no", error: null },
+      { type: "outcome", index: 9 + index, serial, payload: "no", error: null, provisional: false },
       0,
     );
   }
