@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import math
+import re
+from pathlib import Path
 from typing import Any
 
 import msgspec
@@ -15,7 +17,7 @@ from ftweb.app.agenda import Agenda
 from ftweb.app.commands import Job, Run, Runs
 from ftweb.app.rerun import Rerun
 from ftweb.errors import FtwebError, RequestError
-from ftweb.limits import JOB_PAUSE_SECONDS, JOBS, JOBS_CHARS
+from ftweb.limits import JOB_PAUSE_SECONDS, JOBS, JOBS_CHARS, PRESENT, TIMERS
 from ftweb.protocol.frames import Failure
 from ftweb.raft import Entry, EntryKind
 from ftweb.replica.admission import read_entries
@@ -409,3 +411,34 @@ async def test_each_kind_of_lie_about_jobs_is_found(kind, lie, reason):
     wrong, said = (await reasons(log))[0]
     assert wrong
     assert reason in said
+
+
+def test_the_guides_apps_do_what_it_says():
+    guide = (Path(__file__).parents[2] / "docs" / "jobs.md").read_text(encoding="utf-8")
+    modules = [{} for _ in range(3)]
+    for code, module in zip(
+        re.findall(r"```python\n(.*?)```", guide, re.DOTALL), modules, strict=True
+    ):
+        exec(code, module)
+    auction, lobby, upgraded = (module["server"] for module in modules)
+    with play(auction) as room:
+        for _ in range(2):
+            room.join("ada").send({"type": "bid", "lot": "vase"})
+            room.wait(29)
+        room.wait(2)
+        assert (room.state["sold"], room.state["minutes"]) == (["vase"], 1)
+    with play(lobby) as room:
+        room.join("bob").leave()
+        ada = room.join("ada")
+        room.wait(30)
+        assert ada.state == {"online": 1, "mine": {"coins": 100}}
+    with play(upgraded, state={"items": ["tea"]}, version=1) as room:
+        assert room.state == {"items": [{"name": "tea", "price": 0}]}
+    text = " ".join(guide.split())
+    stated = [
+        f"{JOBS:,} jobs",
+        f"{JOBS_CHARS >> 20} MiB",
+        f"{TIMERS} functions",
+        f"{PRESENT:,} devices",
+    ]
+    assert all(limit in text for limit in stated)
