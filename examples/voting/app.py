@@ -3,20 +3,19 @@
 1. A *lesson* is an ordered list of *questions*. Only presenters see them (``_questions``).
 2. Asking a question makes a *poll* of it, under the same id: a public copy with a ballot box.
 3. One question is ``current``. The projector shows it, the phones follow, and no other is open.
-4. No input is trusted. A bad request is refused with a code and a sentence, and changes nothing.
+4. A question with a time limit is closed by a job, whoever hosts and whichever pages are open.
+5. No input is trusted. A bad request is refused with a code and a sentence, and changes nothing.
 
 README.md lists the messages.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Annotated, Any, Final
 
 import questions
 import scores
-from ballots import Choice, cast, check_choice, count, judge, recount
+from ballots import Choice, adopt, cast, check_choice, count, judge, recount
 from msgspec import Meta
 from questions import WRITTEN, Key, Kind, Picture, Seconds, clean
 
@@ -53,7 +52,7 @@ START: Final = {
 }
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue")
+server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=2)
 
 
 # --- students -------------------------------------------------------------------------------
@@ -62,10 +61,12 @@ server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="contin
 @server.on("vote")
 def vote(source: Source, poll_id: str, choice: Choice) -> Reply:
     """Record a device's ballot, in place of its earlier one."""
-    with change() as state:
+    with server.change() as state:
         poll = find(state, poll_id)
-        late = "ends" in poll and server.time() > poll["ends"] + GRACE_SECONDS
-        if poll["status"] != "open" or late:
+        # The other part of a split class took this vote in time. But a replay can be forged, so
+        # none counts once the right answer is known.
+        in_time = source.replayed and "_timed_out" in poll and "right" not in poll
+        if poll["status"] != "open" and not in_time:
             raise Refusal("poll_closed", "This poll is not open for votes.")
         cast(poll, source.device_id, check_choice(poll, choice))
         if "ends" in poll and "commitment" in poll:
@@ -80,7 +81,7 @@ def set_name(source: Source, name: str) -> None:
     wanted = clean(name, NAME_CHARS)
     if wanted is None:
         raise Refusal("bad_name", f"Write a name of up to {NAME_CHARS} characters.")
-    with change() as state:
+    with server.change() as state:
         lesson = state["lessons"][state["lesson"]]
         names = lesson["names"]["_of"]
         if source.device_id in names:
@@ -98,14 +99,14 @@ def set_name(source: Source, name: str) -> None:
 @server.on("tally")
 def tally(poll_id: str) -> Reply:
     """Count a poll. Options without votes are listed too."""
-    with change() as state:
+    with server.change() as state:
         poll = find(state, poll_id)
         return {"poll_id": poll_id, "counts": count(poll), "voters": poll["voters"]}
 
 
 @server.on("clock")
 def clock() -> float:
-    """Return the server's time, which timers use. A phone's own clock may be wrong."""
+    """Return the server's time, for scripts. Pages have ``connection.time()``."""
     return server.time()
 
 
@@ -116,35 +117,42 @@ def clock() -> float:
 @server.on("reopen_poll", presenter=True)
 def open_poll(poll_id: str) -> Reply:
     """Put a question on the screen and let people vote."""
-    with change() as state:
+    with server.change() as state:
         return ask(state, poll_id)
 
 
 @server.on("close_poll", presenter=True)
 def close_poll(poll_id: str) -> Reply:
     """Stop accepting votes."""
-    with change() as state:
+    with server.change() as state:
         return update(state, poll_id, status="closed")
+
+
+@server.job
+def time_out(poll_id: str) -> None:
+    """Close a poll whose time is up."""
+    with server.change() as state:
+        update(state, poll_id, status="closed", _timed_out=True)
 
 
 @server.on("show_results", presenter=True)
 def show_results(poll_id: str) -> Reply:
     """Show the results on the phones."""
-    with change() as state:
+    with server.change() as state:
         return update(state, poll_id, shown=True)
 
 
 @server.on("hide_results", presenter=True)
 def hide_results(poll_id: str) -> Reply:
     """Keep the results off the phones' screens."""
-    with change() as state:
+    with server.change() as state:
         return update(state, poll_id, shown=False)
 
 
 @server.on("reveal", presenter=True)
 def reveal(poll_id: str, key: str = "") -> Reply:
     """Close a poll and show its results. A quiz question needs its key, and awards points."""
-    with change() as state:
+    with server.change() as state:
         poll = find(state, poll_id)
         if "commitment" in poll:
             poll["right"] = scores.right_options(poll, key)
@@ -155,7 +163,7 @@ def reveal(poll_id: str, key: str = "") -> Reply:
 @server.on("select_poll", presenter=True)
 def select_poll(poll_id: str | None) -> Reply:
     """Put a question on the screen without opening it. None shows how to join."""
-    with change() as state:
+    with server.change() as state:
         present(state, poll_id)
         return standing(state, poll_id)
 
@@ -163,7 +171,7 @@ def select_poll(poll_id: str | None) -> Reply:
 @server.on("moderate", presenter=True)
 def moderate(poll_id: str, answer: Annotated[str, Meta(max_length=200)], show: bool) -> None:
     """Approve or hide a written answer."""
-    with change() as state:
+    with server.change() as state:
         poll = find(state, poll_id)
         if poll["kind"] not in WRITTEN:
             raise Refusal("bad_question", "This question has no written answers.")
@@ -173,7 +181,7 @@ def moderate(poll_id: str, answer: Annotated[str, Meta(max_length=200)], show: b
 @server.on("remove_name", presenter=True)
 def remove_name(device_id: str) -> None:
     """Take a name away. The student is asked for another, and keeps the points."""
-    with change() as state:
+    with server.change() as state:
         lesson = state["lessons"][state["lesson"]]
         if name := lesson["names"]["_of"].pop(device_id, None):
             lesson["names"].setdefault("_removed", []).append(name)
@@ -186,7 +194,7 @@ def settings(
 ) -> None:
     """Switch names, the leaderboard, or the approval of answers on or off."""
     given = {"names": names, "board": board, "moderated": moderated}
-    with change() as state:
+    with server.change() as state:
         state["settings"].update({name: on for name, on in given.items() if on is not None})
         if board is not None:
             scores.publish(state, state["lessons"][state["lesson"]])
@@ -215,7 +223,7 @@ def create_poll(
     An edited question gets a new id, so that no vote for the old wording can count for it.
     """
     checked = questions.check(kind, question, options or [], key, seconds, picture)
-    with change() as state:
+    with server.change() as state:
         lesson_id = lesson_id if replaces is None else lesson_of(state, replaces)
         lesson = find_lesson(state, lesson_id or state["lesson"])
         if key is not None:
@@ -245,7 +253,7 @@ def quick_poll(
 ) -> Reply:
     """Ask a question on the spur of the moment. It is dropped when the lesson is used again."""
     reply = create_poll(kind, question, options, tag=tag)
-    with change() as state:
+    with server.change() as state:
         state["_questions"][reply["poll_id"]]["quick"] = True
     return reply
 
@@ -253,7 +261,7 @@ def quick_poll(
 @server.on("move_poll", presenter=True)
 def move_poll(poll_id: str, to: Annotated[int, Meta(ge=0, lt=POLLS)]) -> None:
     """Move a question within its lesson."""
-    with change() as state:
+    with server.change() as state:
         order = state["lessons"][lesson_of(state, poll_id)]["_order"]
         order.remove(poll_id)
         order.insert(to, poll_id)
@@ -262,7 +270,7 @@ def move_poll(poll_id: str, to: Annotated[int, Meta(ge=0, lt=POLLS)]) -> None:
 @server.on("delete_poll", presenter=True)
 def delete_poll(poll_id: str) -> Reply:
     """Delete a question and its ballots. No other takes its place on the screen."""
-    with change() as state:
+    with server.change() as state:
         remove(state, poll_id)
     return {"poll_id": poll_id}
 
@@ -270,7 +278,7 @@ def delete_poll(poll_id: str) -> Reply:
 @server.on("create_lesson", presenter=True)
 def create_lesson(title: Title = "", tag: Tag | None = None) -> Reply:
     """Add an empty lesson."""
-    with change() as state:
+    with server.change() as state:
         if len(state["lessons"]) >= LESSONS:
             raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
         lesson_id = new_id(state, "l", tag)
@@ -281,22 +289,23 @@ def create_lesson(title: Title = "", tag: Tag | None = None) -> Reply:
 @server.on("select_lesson", presenter=True)
 def select_lesson(lesson_id: str) -> None:
     """Switch to a lesson."""
-    with change() as state:
+    with server.change() as state:
         switch(state, lesson_id)
 
 
 @server.on("rename_lesson", presenter=True)
 def rename_lesson(lesson_id: str, title: Title) -> None:
     """Change a lesson's title."""
-    with change() as state:
+    with server.change() as state:
         find_lesson(state, lesson_id)["_title"] = title
 
 
 @server.on("restart_lesson", presenter=True)
 def restart_lesson(lesson_id: str) -> None:
     """Make a lesson ready for another class: keep its questions, drop votes and names."""
-    with change() as state:
+    with server.change() as state:
         lesson = find_lesson(state, lesson_id)
+        present(state, None)
         for poll_id in lesson["_order"].copy():
             state["polls"].pop(poll_id, None)
             if "quick" in state["_questions"][poll_id]:
@@ -308,7 +317,9 @@ def restart_lesson(lesson_id: str) -> None:
 @server.on("delete_lesson", presenter=True)
 def delete_lesson(lesson_id: str) -> None:
     """Delete a lesson with its questions, votes and names."""
-    with change() as state:
+    with server.change() as state:
+        if state["lesson"] == lesson_id:
+            present(state, None)
         for poll_id in find_lesson(state, lesson_id)["_order"]:
             del state["_questions"][poll_id]
             state["polls"].pop(poll_id, None)
@@ -339,6 +350,8 @@ def ask(state: Any, poll_id: str) -> Reply:
     if "seconds" in poll and poll.get("status") != "open":
         poll["ends"] = server.time() + poll["seconds"]
         poll.setdefault("_asked", server.time())  # points count from the first time
+        poll["_job"] = server.after(poll["seconds"] + GRACE_SECONDS, time_out, poll_id=poll_id)
+        poll.pop("_timed_out", None)
     apply_moderation(state, poll)
     return update(state, poll_id, status="open")
 
@@ -369,18 +382,20 @@ def switch(state: Any, lesson_id: str) -> None:
 def remove(state: Any, poll_id: str) -> None:
     """Remove a question from its lesson, with its ballots and points."""
     lesson = state["lessons"][lesson_of(state, poll_id)]
+    if state["current"] == poll_id:
+        present(state, None)
     lesson["_order"].remove(poll_id)
     del state["_questions"][poll_id]
     if "right" in state["polls"].pop(poll_id, ()):
         scores.publish(state, lesson)
-    if state["current"] == poll_id:
-        state["current"] = None
 
 
 def update(state: Any, poll_id: str, **changes: Any) -> Reply:
-    """Change a poll, and return its status."""
+    """Change a poll, and return its status. Closing it stops its timer."""
     poll = find(state, poll_id)
     poll.update(changes)
+    if poll["status"] == "closed":
+        server.cancel(poll.pop("_job", None))
     if poll["shown"] and "_counts" in poll:
         poll["counts"] = poll.pop("_counts")
     return standing(state, poll_id)
@@ -410,12 +425,7 @@ def find(state: Any, poll_id: str) -> Any:
     if poll_id not in state["polls"]:
         lesson_of(state, poll_id)
         raise Refusal("poll_closed", "This question has not been asked yet.")
-    poll = state["polls"][poll_id]
-    if "ballots" in poll:  # an earlier version made ballots public
-        poll.update({"counts": {}, "voters": 0, "_of": {}})
-        for device_id, choice in poll.pop("ballots").items():
-            cast(poll, device_id, choice)
-    return poll
+    return state["polls"][poll_id]
 
 
 def find_lesson(state: Any, lesson_id: str) -> Any:
@@ -433,18 +443,30 @@ def lesson_of(state: Any, poll_id: str) -> str:
     raise Refusal("unknown_poll", "There is no such poll; it may have been deleted.")
 
 
-@contextmanager
-def change() -> Iterator[Any]:
-    """Like ``server.change()``. Polls saved before there were lessons become the first lesson."""
-    with server.change() as state:
-        if "lessons" not in state:
-            state.update({name: value for name, value in START.items() if name not in state})
-            for poll_id, poll in list(state["polls"].items()):
-                state["lessons"]["l0"]["_order"].append(poll_id)
-                kept = ("kind", "question", "options")
-                state["_questions"][poll_id] = {name: poll[name] for name in kept}
-                if poll["status"] == "ready":
-                    del state["polls"][poll_id]
-                elif poll_id != state["current"]:
-                    poll["status"] = "closed"
-        yield state
+# --- saved data -----------------------------------------------------------------------------
+
+
+@server.upgrade(2)
+def upgrade(state: dict[str, Any]) -> None:
+    """Version 1 is what ftweb 0.1 or 1.0 saved, or the first partly converted by the second."""
+    if "lessons" not in state:
+        make_first_lesson(state)
+    for poll in state["polls"].values():
+        if "ballots" in poll:
+            adopt(poll, poll.pop("ballots"))
+            poll.setdefault("named", False)
+        if poll["status"] == "open" and "ends" in poll and "_job" not in poll:
+            poll.update(status="closed", _timed_out=True)  # an upgrade cannot schedule its job
+
+
+def make_first_lesson(state: dict[str, Any]) -> None:
+    """Make a lesson of loose polls, of which several may be open, and some not yet asked."""
+    state.update(server.initial_state | state)
+    for poll_id, poll in list(state["polls"].items()):
+        state["lessons"]["l0"]["_order"].append(poll_id)
+        kept = ("kind", "question", "options")
+        state["_questions"][poll_id] = {name: poll[name] for name in kept}
+        if poll["status"] == "ready":
+            del state["polls"][poll_id]
+        elif poll_id != state["current"]:
+            poll["status"] = "closed"

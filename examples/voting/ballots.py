@@ -71,8 +71,7 @@ def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
     """Put a ballot into the box, in place of the device's earlier one."""
     earlier = poll["_of"].get(device_id)
     if poll["kind"] in WRITTEN:
-        new, old = (len("".join(one).encode()) for one in (choice, earlier or ""))
-        poll["_bytes"] = poll.get("_bytes", 0) + new - old
+        poll["_bytes"] = poll.get("_bytes", 0) + size(choice) - size(earlier or "")
         if poll["_bytes"] > POLL_BYTES:
             raise Refusal("poll_full", "This question has no room for more answers.")
     change = weigh(poll, device_id, choice)
@@ -82,6 +81,19 @@ def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
         change.subtract(weigh(poll, device_id, earlier))
     poll["_of"][device_id] = choice
     add(poll["_counts" if "_counts" in poll else "counts"], change)
+
+
+def adopt(poll: Any, ballots: dict[str, Any]) -> None:
+    """Make the box from ballots that were cast already. No limit may turn those away."""
+    poll.update(counts={}, voters=len(ballots), _of=ballots)
+    if poll["kind"] in WRITTEN:
+        poll["_bytes"] = sum(map(size, ballots.values()))
+    recount(poll)
+
+
+def size(choice: str | list[str]) -> int:
+    """Return how many bytes a written ballot has."""
+    return len("".join(choice).encode())
 
 
 def judge(poll: Any, answer: str, *, show: bool) -> None:

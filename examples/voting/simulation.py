@@ -1,7 +1,7 @@
 """What a class does, and what must hold: for ``ftweb simulate --app examples/voting``.
 
-The presenter asks questions, hides answers and reveals quiz keys. Everybody takes a name, votes,
-and votes again, from reloaded pages and duplicated tabs.
+The presenter asks questions, some with a time limit, hides answers and reveals quiz keys. Everybody
+takes a name, votes, and votes again, from reloaded pages and duplicated tabs.
 """
 
 from __future__ import annotations
@@ -60,6 +60,7 @@ def new_poll(person: Person, draw: random.Random) -> dict[str, Any]:
         "question": f"Question {person.number}",
         "options": ["red", "green", "blue"] if kind in ("single", "multiple", "ranking") else [],
         "key": key if kind == "single" else None,
+        "seconds": 5 if person.number % 2 else None,
     }
 
 
@@ -96,6 +97,12 @@ def only_the_current_poll_is_open(state: Any) -> None:
 
 
 @invariant
+def a_timer_runs_while_its_poll_is_open(state: Any) -> None:
+    for poll_id, poll in state["polls"].items():
+        assert ("_job" in poll) == ("seconds" in poll and poll["status"] == "open"), poll_id
+
+
+@invariant
 def names_are_unique(state: Any) -> None:
     names = state["lessons"]["l0"]["names"]["_of"].values()
     assert len({name.lower() for name in names}) == len(names)
@@ -107,7 +114,9 @@ def points_follow_from_the_ballots(state: Any) -> None:
     revealed = [poll for poll in state["polls"].values() if "right" in poll]
     for device in lesson["names"]["_of"]:
         score = lesson["scores"].get("_of", {}).get(device, {"points": 0})
-        assert score["points"] == 1000 * sum(poll["_of"].get(device) == "1" for poll in revealed)
+        right = [poll for poll in revealed if poll["_of"].get(device) == "1"]
+        shares = [poll["_left"][device] if "seconds" in poll else 1 for poll in right]
+        assert score["points"] == sum(round(500 * (1 + share)) for share in shares)
 
 
 @invariant

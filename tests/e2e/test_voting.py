@@ -10,6 +10,7 @@ import asyncio
 import csv
 import io
 import json
+import re
 import sys
 from collections.abc import AsyncIterator, Sequence
 from pathlib import Path
@@ -432,3 +433,31 @@ async def test_pages_fit_and_differ_in_light_and_dark(
         await tab.page.emulate_media(color_scheme="null")
     for background, text in darkness.values():
         assert (background < 0.3 < text) if scheme == "dark" else (text < 0.4 < background)
+
+
+AN_HOUR_FAST = "() => { const real = Date.now; Date.now = () => real() + 3_600_000; }"
+
+
+async def test_a_timed_question_closes_by_itself_on_phones_with_a_wrong_clock(
+    classroom: Classroom,
+) -> None:
+    phones = classroom.phone_tabs
+    one, question = phones[0], {"type": "create_poll", "kind": "rating", "question": "Quick?"}
+    for tab in phones:
+        for context in (tab.page, *tab.page.workers):
+            await context.evaluate(AN_HOUR_FAST)
+    await classroom.script({**question, "seconds": 1000}, presenter=True)
+    for tab in phones:
+        await expect(tab.get("timer")).to_have_text(re.compile(r"^9\d\d s$"))
+    await classroom.close_tab(classroom.presenter)
+    await classroom.host_tab()
+    await one.option("4").click()  # the new host has not closed it early
+    await recorded(one, "4")
+    await check_page(one.page, "voting-timer")
+
+    await classroom.script({**question, "question": "Quicker?", "seconds": 5}, presenter=True)
+    await expect(one.get("poll-question")).to_have_text("Quicker?")
+    await expect(one.page.get_by_text("Voting is closed.")).to_be_visible()
+    await expect(one.get("timer")).to_be_hidden()
+    for tab in phones:
+        await classroom.close_tab(tab)  # the next test gets tabs with the right time

@@ -365,10 +365,11 @@ def test_ballots_are_seen_by_presenters_and_each_by_its_own_device(voting: Room)
         ("text", [], ["Paris", "paris", "Rome"]),
     ],
 )
+@pytest.mark.parametrize("lessons", [False, True], ids=["by 0.1", "partly converted by 1.0"])
 def test_state_from_an_earlier_version_is_upgraded(
-    voting: Room, kind: str, options: list[str], choices: list[Any]
+    voting: Room, kind: str, options: list[str], choices: list[Any], lessons: bool
 ) -> None:
-    """That version had public ballots and no lessons."""
+    """0.1 had public ballots and no lessons. 1.0 converted a poll when it was first used."""
     poll_id = create(voting, kind=kind, options=options)
     for number, choice in enumerate(choices):
         vote(voting, poll_id, choice, f"device {number}")
@@ -376,14 +377,25 @@ def test_state_from_an_earlier_version_is_upgraded(
     now = voting.state
     old = {name: voting.state[name] for name in ("created", "current", "polls")}
     old["polls"][prepared] = {**now["_questions"][prepared], "status": "ready", "ballots": {}}
+    if lessons:
+        old = voting.state
     poll = old["polls"][poll_id]
     poll["ballots"] = poll.pop("_of")
-    del poll["counts"], poll["voters"]
+    del poll["counts"], poll["voters"], poll["named"]
     poll.pop("_bytes", None)
 
     with play(EXAMPLES / "voting", state=old) as later:
-        ada(later).send({"type": "tally", "poll_id": poll_id})
         assert later.state == now
+
+
+def test_an_upgrade_keeps_more_answers_than_a_poll_takes_today() -> None:
+    ballots = {f"device {number}": f"{number:03}" + "😀" * 197 for number in range(400)}
+    poll = {"kind": "text", "question": "Why?", "options": [], "status": "open", "shown": False}
+    old = {"created": 1, "current": "p1", "polls": {"p1": {**poll, "ballots": ballots}}}
+    with play(EXAMPLES / "voting", state=old) as later:
+        upgraded = later.state["polls"]["p1"]
+        assert (upgraded["_of"], len(upgraded["counts"])) == (ballots, 400)
+        assert refused_vote(later, "p1", "One more") == "poll_full"
 
 
 # --- size -----------------------------------------------------------------------------------

@@ -44,7 +44,7 @@ function open(poll_id, poll) {
 function render() {
   const id = connection.state?.current ?? "";
   const poll = connection.state?.polls[id];
-  if (poll && poll.status !== "ready") {
+  if (poll) {
     // A server that was reset reuses ids.
     const key = [id, poll.kind, poll.question, poll.options].join();
     if (shown?.key !== key) shown = { key, ...open(id, poll) };

@@ -13,7 +13,7 @@ export const listOf = (choice) => [choice ?? []].flat();
 export const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
 /** Every option or answer with its votes, as ballots.py counts them. @param {Poll} poll @returns {Row[]} */
-export function rows({ kind, options, counts = {}, _counts = counts }) {
+export function rows({ kind, options, counts, _counts = counts }) {
   if (isWritten({ kind })) {
     const groups = new Map();
     const all = Object.entries(counts).map(([name, votes]) => ({ id: name.slice(1), votes }));

@@ -5,45 +5,18 @@ import { rich } from "./ballot.js";
 import { describe, same } from "./polls.js";
 import { explain, t } from "./words.js";
 
-/** As in app.py. */
-const GRACE_SECONDS = 1;
-
-/**
- * Counts down by the server's clock.
- *
- * @param {VotingConnection} connection
- * @param {(pollId: string) => void} [onEnd] called once, when the server stops taking votes
- */
-export function createTimer(connection, onEnd) {
+/** Counts down by the server's clock. The server closes the poll. @param {VotingConnection} connection */
+export function createTimer(connection) {
   const element = h("p", { class: "timer", role: "timer", "data-testid": "timer", hidden: true });
-  /** How many seconds a host's clock is ahead of this device's. @type {{host: string | null, ahead?: number}} */
-  let clock = { host: null };
   let ticking = 0;
-  let ended = 0;
-
-  /** @param {typeof clock} asked */
-  async function synchronize(asked) {
-    clock = asked;
-    const now = await connection.send({ type: "clock" }).catch(() => undefined);
-    if (typeof now === "number") asked.ahead = now - Date.now() / 1000;
-  }
 
   function tick() {
     clearTimeout(ticking);
-    const id = connection.state?.current ?? "";
-    const { status, ends = 0, seconds = 0 } = connection.state?.polls[id] ?? {};
+    const { status, ends = 0, seconds = 0 } = connection.state?.polls[connection.state.current ?? ""] ?? {};
     element.hidden = status !== "open" || !ends;
     if (element.hidden) return;
-    const host = connection.status().hostId;
-    if (host && host !== clock.host) void synchronize({ host });
-    const left = ends - Date.now() / 1000 - (clock.ahead ?? 0);
-    setText(element, t("seconds", Math.max(0, Math.min(seconds, Math.ceil(left)))));
-    const over = clock.ahead !== undefined && left < -GRACE_SECONDS;
-    if (!over) ticking = setTimeout(tick, 250);
-    else if (ended !== ends) {
-      ended = ends;
-      onEnd?.(id);
-    }
+    setText(element, t("seconds", Math.max(0, Math.min(seconds, Math.ceil(ends - connection.time())))));
+    ticking = setTimeout(tick, 250);
   }
 
   connection.onState(tick);
@@ -66,9 +39,9 @@ export function createName(connection) {
     setAttribute(button, "aria-busy", null);
   };
   connection.onState((state) => {
-    const lesson = state.lessons?.[state.lesson];
+    const lesson = state.lessons[state.lesson];
     const name = lesson?.names.mine;
-    const wanted = state.polls[state.current ?? ""]?.named ?? (state.settings?.names || lesson?.quiz);
+    const wanted = state.polls[state.current ?? ""]?.named ?? (state.settings.names || lesson?.quiz);
     setText(known, name ?? "");
     setChildren(element, wanted ? [name ? known : form] : []);
   });

@@ -17,11 +17,12 @@ interface Question {
 
 /** A question that has been asked. */
 interface Poll extends Question {
+  /** The stage shows a question that has not been asked as "ready". */
   status: "ready" | "open" | "closed";
   /** The phones display the results. */
   shown: boolean;
-  /** Votes by option, or by "=" and a written answer. Missing in what an earlier version saved. */
-  counts?: Record<string, number>;
+  /** Votes by option, or by "=" and a written answer. */
+  counts: Record<string, number>;
   _counts?: Record<string, number>;
   voters: number;
   /** The teacher can see who answered what. */

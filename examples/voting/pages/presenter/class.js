@@ -64,7 +64,7 @@ export function createReview(connection) {
       id: `${poll_id} ${key}`,
       poll_id,
       answer,
-      shown: `=${answer}` in (poll.counts ?? {}),
+      shown: `=${answer}` in poll.counts,
       hidden: poll._hidden?.includes(key) ?? false,
     }));
     setText(byId("review-title"), t("review", answers.filter((one) => one.shown).length, answers.length));

@@ -67,7 +67,7 @@ export function createLessons(connection) {
     byId("export-students").hidden = Object.keys(lesson.names._of).length === 0;
 
     /** @param {string} text @param {string} suffix */
-    const saveCsv = (text, suffix) => save(new Blob([text], { type: "text/csv" }), `${name} ${new Date().toLocaleDateString("sv")}${suffix}.csv`);
+    const saveCsv = (text, suffix) => save(new Blob([text], { type: "text/csv" }), `${name} ${new Date(connection.time() * 1000).toLocaleDateString("sv")}${suffix}.csv`);
     press(byId("export-csv"), () => saveCsv(byOption(state, lesson), ""));
     press(byId("export-students"), () => saveCsv(byStudent(state, lesson), ` ${t("students")}`));
     press(byId("export-lesson"), async () => {

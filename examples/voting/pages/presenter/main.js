@@ -16,15 +16,10 @@ function start(connection) {
   const edit = createComposer(connection);
   const parts = [createControls, createStage, createReview, createLessons, createClass].map((create) => create(connection));
   parts.push(createList(connection, edit));
-  let upgraded = false;
 
   function render() {
     const { state } = connection;
-    if (state && !upgraded) {
-      upgraded = true;
-      upgrade(connection, state).catch((error) => warn(explain(error)));
-    }
-    const lesson = state?.lessons?.[state.lesson];
+    const lesson = state?.lessons[state.lesson];
     if (!lesson) return;
     byId("waiting").hidden = true;
     byId("main").hidden = byId("tools").hidden = false;
@@ -37,14 +32,6 @@ function start(connection) {
     const { type, question } = Object(request);
     if (error) warn(t("lost", question ?? type, explain(error)));
   });
-}
-
-/** Prompts the server to convert state that an earlier version saved. @param {VotingConnection} connection @param {VotingState} state */
-async function upgrade(connection, state) {
-  if (!state.lessons) await connection.send({ type: "settings" });
-  for (const [poll_id, poll] of Object.entries(state.polls)) {
-    if (!poll.counts && poll.status !== "ready") await connection.send({ type: "tally", poll_id });
-  }
 }
 
 /** @param {string} text */

@@ -6,8 +6,8 @@ import { byId, createJoin, h, setAttribute, setChildren, setText } from "/ftweb/
 import { heading, image, rich } from "../lib/ballot.js";
 import { byVotes, isWritten, rows, share } from "../lib/polls.js";
 import { createTimer } from "../lib/quiz.js";
-import { explain, t, words } from "../lib/words.js";
-import { keyed, press, students, warn } from "./ui.js";
+import { t, words } from "../lib/words.js";
+import { keyed, press, students } from "./ui.js";
 
 /** How many written answers can be read from the back row. The rail lists them all. */
 const LISTED = { text: 24, cloud: 60, questions: 8 };
@@ -22,15 +22,13 @@ export function createStage(connection) {
   const covers = new Map();
   /** @type {ReturnType<typeof createSlide> & {key: string, present: number} | undefined} */
   let slide;
-  byId("kicker").after(createTimer(connection, (poll_id) => {
-    connection.send({ type: "close_poll", poll_id }).catch((error) => warn(explain(error)));
-  }));
+  byId("kicker").after(createTimer(connection));
 
   return function draw(state, lesson) {
     const id = state.current ?? "";
     const question = state._questions[id];
     /** @type {Poll | undefined} */
-    const poll = state.polls[id] ?? (question && { ...question, status: "ready", shown: false, voters: 0 });
+    const poll = state.polls[id] ?? (question && { ...question, status: "ready", shown: false, counts: {}, voters: 0 });
     byId("top").hidden = byId("cover").hidden = !poll;
     lobby.hidden = !!poll;
     board.update(!poll || poll.right ? lesson.scores.leaders : []);
