@@ -3,7 +3,7 @@
 1. The state lists the files. Bridges and tabs hold their content in chunks (``docs/files.md``),
    and a *manifest* in the state describes it.
 2. Everybody sees a new file before its content has reached the bridge. The sharer reports its
-   progress until then, so others can tell if the sharer has left.
+   progress until then, and a job waits for each report. An upload without a ``job`` has stopped.
 3. A new version is uploaded first, and then replaces the old one.
 4. A removed file stays in the state until it is deleted. So downloads can finish, and the removal
    can be undone.
@@ -19,7 +19,7 @@ message ``type``   other fields                                        reply
 ``remove``         ``file``
 ``restore``        ``file``
 ``delete``         ``file``
-``upgrade``
+``upgrade``        (does nothing)
 ``set_sharing`` ★  ``everybody``: true or false
 =================  ==================================================  =================
 
@@ -38,6 +38,8 @@ FILES: Final = 60
 """The most files in the list. At up to 35 kB per manifest, they fill half the state's limit."""
 FILES_EACH: Final = 10
 """The most files per phone. The same number of slots is reserved for presenters."""
+SILENCE_SECONDS: Final = 5
+"""Twice the time between a page's reports."""
 
 type Name = Annotated[str, Meta(max_length=40)]
 
@@ -46,6 +48,7 @@ server = ftweb.init_server(
     "classroom-files",
     state={"everybody": True, "files": {}},
     on_quorum_loss="continue",
+    version=2,
 )
 
 
@@ -65,7 +68,8 @@ def add(source: Source, manifest: dict[str, Any], name: Name = "") -> dict[str, 
         key = f"{new['id'][:12]}-{source.client_id}"
         while key in files:
             key += "+"
-        files[key] = new | {"version": 1, "upload": {"percent": 0, "at": server.time()}}
+        files[key] = new | {"version": 1, "upload": None}
+        report(state, key, 0)
     return {"file": key}
 
 
@@ -73,16 +77,16 @@ def add(source: Source, manifest: dict[str, Any], name: Name = "") -> dict[str, 
 def progress(source: Source, file: str, percent: Annotated[int, Meta(ge=0, le=100)]) -> None:
     """Note that the sharer is still uploading."""
     with server.change() as state:
-        listed = find_own(state, file, source)
-        if listed["upload"] is not None:
-            listed["upload"] = {"percent": percent, "at": server.time()}
+        if find_own(state, file, source)["upload"] is not None:
+            report(state, file, percent)
 
 
 @server.on("complete")
 def complete(source: Source, file: str) -> None:
     """Note that a bridge has all of a file."""
     with server.change() as state:
-        find_own(state, file, source)["upload"] = None
+        find_own(state, file, source)
+        report(state, file, None)
 
 
 @server.on("replace")
@@ -92,6 +96,7 @@ def replace(source: Source, file: str, manifest: dict[str, Any], name: Name = ""
         old, new = find_own(state, file, source), entry(source, manifest, name)
         check_sharing(state, source, old)
         version = old["version"] + (old["id"] != new["id"])
+        report(state, file, None)
         state["files"][file] = new | {"version": version, "upload": None}
 
 
@@ -118,6 +123,7 @@ def delete(source: Source, file: str) -> None:
     """Delete a file for good. Bridges and tabs then forget its content."""
     with server.change() as state:
         find_own(state, file, source)
+        report(state, file, None)
         del state["files"][file]
 
 
@@ -129,20 +135,41 @@ def set_sharing(everybody: bool) -> None:
 
 
 @server.on("upgrade")
-def upgrade(source: Source) -> None:
-    """Convert the files that an earlier version saved. Their share time is set to now."""
+def accept_upgrade() -> None:
+    """Do nothing. Programs for ftweb 1.0 may send this."""
+
+
+@server.upgrade(2)
+def upgrade(state: dict[str, Any]) -> None:
+    """Version 1 is what ftweb 0.1 or 1.0 saved. The first kept no share times, so they are now."""
+    state.pop("added", None)
+    for file in state["files"].values():
+        if "id" not in file:
+            file.update(id=check_manifest(file["manifest"]).id, by_name="", at=server.time())
+            file.update(removed=None, upload=None if file.pop("complete") else {"percent": 0})
+            del file["holders"]
+        if file["upload"] is not None and "job" not in file["upload"]:
+            file["upload"] = {"percent": file["upload"]["percent"], "job": None}
+
+
+def report(state: Any, key: str, percent: int | None) -> None:
+    """Note how far an upload is, and wait for its next report. None ends the upload."""
+    file = state["files"][key]
+    if file["upload"] is not None:
+        server.cancel(file["upload"]["job"])
+    if percent is None:
+        file["upload"] = None
+    else:
+        job = server.after(SILENCE_SECONDS, miss_report, key=key, again=False)
+        file["upload"] = {"percent": percent, "job": job}
+
+
+@server.job
+def miss_report(key: str, again: bool) -> None:
+    """An upload has stopped at its second silence. During the first there may have been no host."""
     with server.change() as state:
-        for file in state["files"].values():
-            convert(file, source)
-
-
-def convert(file: Any, source: Source) -> None:
-    """Convert one file, if it needs that."""
-    if "id" not in file:
-        new = entry(source, file["manifest"].copy(), "")
-        file.update({name: value for name, value in new.items() if name not in file})
-        file["upload"] = None if file.pop("complete") else {"percent": 0, "at": new["at"]}
-        del file["holders"]
+        job = None if again else server.after(SILENCE_SECONDS, miss_report, key=key, again=True)
+        state["files"][key]["upload"]["job"] = job
 
 
 def entry(source: Source, manifest: dict[str, Any], name: str) -> dict[str, Any]:
@@ -174,7 +201,6 @@ def find_own(state: Any, key: str, source: Source) -> Any:
     file = state["files"].get(key)
     if file is None:
         raise Refusal("unknown_file_key", "There is no such file; it may have been deleted.")
-    convert(file, source)
     if file["by"] != source.device_id and not source.presenter:
         raise Refusal("not_yours", "Only whoever shared the file, or the presenter, may do that.")
     return file

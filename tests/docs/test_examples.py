@@ -112,6 +112,7 @@ async def hosted(app: Path, data: Path, use: Callable[[Bridge], Any]) -> None:
             app_dir=app,
             data_dir=data,
             initial_state=facts.state,
+            version=facts.version,
             on_quorum_loss=facts.options["on_quorum_loss"],
             host="127.0.0.1",
             port=0,

@@ -40,6 +40,10 @@ def about(kind: str, key: str) -> dict[str, Any]:
     return {"type": kind, "file": key, **more.get(kind, {})}
 
 
+def stopped(room: Room, key: str) -> bool:
+    return room.state["files"][key]["upload"]["job"] is None
+
+
 def test_state_from_an_earlier_version_is_upgraded(room: Room) -> None:
     key = add(room)
     ada(room).send(about("complete", key))
@@ -47,8 +51,29 @@ def test_state_from_an_earlier_version_is_upgraded(room: Room) -> None:
     old = {name: now[name] for name in ("manifest", "by", "by_presenter", "version")}
     files = {"f1": {**old, "complete": True, "holders": {}}}
     with play(EXAMPLES / "files", state={"added": 1, "everybody": True, "files": files}) as later:
-        later.join("ben").send({"type": "upgrade"})
         assert later.state["files"]["f1"] | {"at": now["at"]} == now
+        before = later.state
+        later.join("ben").send({"type": "upgrade"})
+        assert later.state == before
+
+
+@pytest.mark.parametrize("release, percent", [("0.1", 0), ("1.0", 40)])
+def test_an_upload_of_an_earlier_version_has_stopped_and_can_go_on(
+    room: Room, release: str, percent: int
+) -> None:
+    key = add(room)
+    with play(EXAMPLES / "files", state=room.state) as same:
+        assert same.state == room.state
+    old = room.state
+    file = old["files"][key]
+    file["upload"] = {"percent": 40, "at": 1.5}
+    if release == "0.1":
+        kept = {name: file[name] for name in ("manifest", "by", "by_presenter", "version")}
+        old["files"][key] = {**kept, "complete": False, "holders": {}}
+    with play(EXAMPLES / "files", state=old) as later:
+        assert later.state["files"][key]["upload"] == {"percent": percent, "job": None}
+        ada(later).send(about("progress", key))
+        assert not stopped(later, key)
 
 
 def test_everybody_sees_who_shared_what_and_when(room: Room) -> None:
@@ -80,6 +105,37 @@ def test_progress_shows_until_the_upload_is_complete(room: Room) -> None:
     ada(room).send(about("complete", key))
     ada(room).send(about("progress", key))
     assert room.state["files"][key]["upload"] is None
+
+
+def test_an_upload_stops_ten_seconds_after_its_last_report(room: Room) -> None:
+    key = add(room)
+    for _ in range(3):
+        room.wait(9)
+        assert not stopped(room, key)
+        ada(room).send(about("progress", key))
+    room.change_host()
+    room.wait(11)
+    assert stopped(room, key)
+    ada(room).send(about("progress", key))
+    assert not stopped(room, key)
+
+
+def test_an_upload_does_not_stop_because_nobody_hosted(room: Room) -> None:
+    key = add(room)
+    room.time += 60
+    room.change_host()
+    room.wait(3)
+    assert not stopped(room, key)
+
+
+@pytest.mark.parametrize("kind", ["complete", "replace", "delete"])
+def test_the_end_of_an_upload_cancels_its_job(room: Room, kind: str) -> None:
+    key = add(room)
+    room.wait(7)
+    ada(room).send(about(kind, key))
+    before = room.state
+    room.wait(60)
+    assert (room.state, room.failures) == (before, [])
 
 
 def test_a_new_version_is_from_whoever_shared_it(room: Room) -> None:

@@ -23,13 +23,13 @@ def opened(release, tmp_path, runtime_dir):
     async def open_data(app, *, hosted=True):
         data = unpack(release, tmp_path) / "data" / app
         app_dir = ROOT / "examples" / app
-        server = load_app(app_dir) if hosted else None
+        server = load_app(app_dir)
         config = BridgeConfig.create(
             name="tests",
             app_dir=app_dir,
             data_dir=data,
-            initial_state=server and server.initial_state,
-            built_in=True,
+            initial_state=server.initial_state,
+            version=server.version,
             host="127.0.0.1",
             port=0,
             mdns=False,
@@ -52,10 +52,39 @@ def opened(release, tmp_path, runtime_dir):
     return open_data
 
 
+def loose_polls(state):
+    """An upgraded voting state as 0.1 had it, where a poll stayed open behind the current one."""
+    assert [poll["status"] for poll in state["polls"].values()] == ["closed", "open"]
+    polls = {}
+    for poll_id in state["lessons"][state["lesson"]]["_order"]:
+        poll = state["polls"].get(poll_id)
+        polls[poll_id] = state["_questions"][poll_id] | (
+            {"status": "open", "shown": poll["shown"], "ballots": poll["_of"]}
+            if poll
+            else {"status": "ready", "shown": False, "ballots": {}}
+        )
+    return {"created": state["created"], "current": state["current"], "polls": polls}
+
+
+def counted_files(state):
+    """An upgraded list of files as 0.1 had it."""
+    files = {
+        key: {name: file[name] for name in ("manifest", "by", "by_presenter", "version")}
+        | {"complete": file["upload"] is None, "holders": {}}
+        for key, file in state["files"].items()
+    }
+    return state | {"added": len(files), "files": files}
+
+
+AS_SAVED = {("0.1", "voting"): loose_polls, ("0.1", "files"): counted_files}
+"""Undoes the upgrades that change a recorded state's shape."""
+
+
 @pytest.mark.parametrize("release, app", APPS)
-async def test_the_state_is_whole(opened, app):
+async def test_the_state_is_whole(opened, release, app):
     async with opened(app, hosted=False) as (running, teacher):
-        assert teacher.state == json.loads(running.data.with_suffix(".json").read_text())
+        saved = json.loads(running.data.with_suffix(".json").read_text())
+        assert AS_SAVED.get((release, app), dict)(teacher.state) == saved
 
 
 @pytest.mark.parametrize("release", RELEASES)

@@ -20,19 +20,18 @@ import * as words from "./lib/words.js";
 /**
  * @typedef {import("/ftweb/files.js").Manifest} Manifest
  * @typedef {import("./lib/row.js").Act} Act
- * @typedef {import("./lib/row.js").Sharer & {id: string, manifest: Manifest, by: string, version: number,
- *   upload: {percent: number, at: number} | null, removed: "sharer" | "presenter" | null}} SharedFile
+ * @typedef {{id: string, manifest: Manifest, by: string, by_name: string, by_presenter: boolean, at: number,
+ *   version: number, upload: {percent: number, job: string | null} | null,
+ *   removed: "sharer" | "presenter" | null}} SharedFile
  * @typedef {{everybody: boolean, files: Record<string, SharedFile>}} State
  * @typedef {{purpose: "share" | "get" | "preview", task: import("/ftweb/files.js").Task<unknown>,
  *   progress?: import("/ftweb/files.js").FileProgress}} Transfer
  * @typedef {ReturnType<typeof createRow>} Row
- * @typedef {{key: string, file: SharedFile, row: Row, note: string, heard: number}} Item a file of the
- *   list. `heard` is when its upload last reported, on this page's clock
+ * @typedef {{key: string, file: SharedFile, row: Row, note: string}} Item a file of the list
  */
 
-/** A sharer reports this often, and counts as gone after this much silence. */
+/** A sharer reports this often. app.py notices when the reports stop. */
 const REPORT_MS = 2_500;
-const GONE_MS = 10_000;
 /** Browsers drop downloads that come in a burst. */
 const BETWEEN_SAVES_MS = 200;
 
@@ -77,17 +76,17 @@ function render() {
 }
 
 /** @param {Item} item */
-function draw({ key, file, row, note, heard }) {
+function draw({ key, file, row, note }) {
   const { manifest, upload, removed } = file;
   const transfer = transfers.get(key);
-  const stopped = upload && transfer?.purpose !== "share" && performance.now() - heard > GONE_MS;
+  const stopped = upload?.job === null && transfer?.purpose !== "share";
   let where = words.holders(connection.status().bridge !== null, counts[file.id] ?? 0);
   if (upload) where = stopped ? "upload stopped" : `uploading, ${upload.percent}%`;
   if (stopped) note = file.by === connection.deviceId ? "Share the same file again to finish." : "The sharer has left.";
   if (removed) note = `Removed by the ${removed}.`;
   row.update({
     name: manifest.name,
-    sharer: file,
+    sharer: { ...file, when: words.time(file.at, connection.time()) },
     facts: [words.size(manifest.size), where, file.version > 1 && `version ${file.version}`].filter(Boolean).join(" · "),
     acts: transfer ? controls(transfer) : actsFor(file),
     look: removed ? "removed" : held.includes(manifest.sha256) ? "held" : "idle",
@@ -289,7 +288,6 @@ function onState(state) {
   mayShare = state.everybody || connection.presenter;
   if (everybody) everybody.checked = state.everybody;
   const files = Object.entries(state.files);
-  if (files.some(([, { id }]) => !id)) return void connection.send({ type: "upgrade" });
   const changed = files.length !== items.size || files.some(([key, { id }]) => items.get(key)?.file.id !== id);
   if (changed) keep(files.map(([, { manifest }]) => manifest));
   for (const [key, item] of items) {
@@ -305,23 +303,12 @@ function onState(state) {
       file,
       row: createRow(key, (act) => void perform(item, act).catch(complain)),
       note: "",
-      heard: performance.now(),
     };
-    if (file.upload?.at !== item.file.upload?.at) item.heard = performance.now();
     item.file = file;
     items.set(key, item);
     if (nameField && file.by === connection.deviceId) nameField.defaultValue = file.by_name;
   }
   render();
-}
-
-/** Notice uploads that have fallen silent. Silence counts only while reports can arrive. */
-function watchUploads() {
-  const { hostId, quorum, state } = connection.status();
-  for (const item of items.values()) {
-    if (hostId === null || !quorum || state === "offline") item.heard = performance.now();
-    if (item.file.upload) draw(item);
-  }
 }
 
 /** @param {import("/ftweb/client.js").FtwebStatus} status */
@@ -346,7 +333,6 @@ try {
     counts = browsers;
     render();
   });
-  setInterval(watchUploads, 1_000);
   onChosen("choose", offer);
   onDropped((file) => mayShare && offer(file));
   onPress(byId("all"), getAll);

@@ -9,7 +9,7 @@ import * as words from "./words.js";
 
 /**
  * @typedef {keyof typeof BUTTONS} Act
- * @typedef {{by_name: string, by_presenter: boolean, at: number}} Sharer
+ * @typedef {{by_name: string, by_presenter: boolean, when: string}} Sharer
  * @typedef {{name: string, facts: string, acts: Act[], sharer?: Sharer, look?: string, note?: string,
  *   progress: import("/ftweb/files.js").FileProgress | undefined}} View
  */
@@ -73,7 +73,7 @@ export function createRow(key, perform) {
     if (sharer) {
       setText(who, sharer.by_presenter ? "Presenter" : sharer.by_name || "Anonymous");
       setAttribute(who, "class", sharer.by_presenter && "official");
-      setText(when, ` · ${words.time(sharer.at)}`);
+      setText(when, ` · ${sharer.when}`);
     }
     const focused = acts.contains(document.activeElement);
     const shown = view.acts.map((act) => button(act, view));

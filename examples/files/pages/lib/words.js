@@ -34,11 +34,12 @@ const DATE_AND_TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", 
 
 /**
  * @param {number} seconds since 1970
+ * @param {number} now on the same clock
  * @returns {string} the time, with the date unless it is today
  */
-export function time(seconds) {
+export function time(seconds, now) {
   const date = new Date(seconds * 1000);
-  return (date.toDateString() === new Date().toDateString() ? TIME : DATE_AND_TIME).format(date);
+  return (date.toDateString() === new Date(now * 1000).toDateString() ? TIME : DATE_AND_TIME).format(date);
 }
 
 /** @param {number} count */
