@@ -4,7 +4,7 @@
   private messages and its posts that wait for approval.
 - Both halves of a split network keep working. When they rejoin, one half's requests are *replayed*
   in the other and renumbered. So requests name a message by its id, never by its number.
-- The time in a request comes from the sender. It counts only in a replay, so a wrong clock alone
+- The time in a request comes from the sender. It counts only in a replay, so a false time alone
   cannot take a name from its known holder. A forged replay can (see README.md).
 - Each message is charged to its sender's account. When the space runs out, whoever uses the most
   loses their oldest messages. A message that waits to be read or approved is never dropped.

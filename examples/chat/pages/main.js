@@ -126,7 +126,7 @@ function hint({ people, rules, free }) {
 }
 
 onPress(byId("register"), async (data) => {
-  const at = Date.now() / 1000;
+  const at = connection.time();
   const key = await connection.sealingKey();
   await connection.send({ type: "register", name: data.get("name"), key, at });
 });

@@ -39,7 +39,7 @@ async function show() {
 function showRow(place) {
   const row = rows.get(place) ?? createRow(place);
   rows.set(place, row);
-  const minutes = Math.max(0, Math.floor((Date.now() / 1000 - place.since) / 60));
+  const minutes = Math.max(0, Math.floor((connection.time() - place.since) / 60));
   setText(row.note, `${minutes} min${place.away ? ", stepped back" : ""}`);
   return row.item;
 }

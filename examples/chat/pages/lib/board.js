@@ -86,11 +86,11 @@ function drawPrintout(state) {
   ]);
   const complete = connection.status().state === "connected";
   setChildren(byId("printout"), [
-    h("h1", {}, `Chat log, ${format(Date.now())}`),
+    h("h1", {}, `Chat log, ${format(connection.time() * 1000)}`),
     h(
       "p",
       {},
-      `${log.length} of ${state.count} messages. * Written while cut off, by the sender’s clock.`,
+      `${log.length} of ${state.count} messages. * Written while cut off, at the time that the sender gave.`,
     ),
     h("p", {}, complete ? "" : "Some devices were out of reach. Their messages may be missing."),
     table("Status board", ["Name", "Since", "Status"], board),

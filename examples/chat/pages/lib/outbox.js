@@ -24,7 +24,7 @@ export function createOutbox(changed) {
   async function send(content, prepare) {
     const nonce = Math.random().toString(36).slice(2, 12);
     const id = `${me}:${nonce}`;
-    const message = { ...content, by: me, at: Date.now() / 1000 };
+    const message = { ...content, by: me, at: connection.time() };
     const show = (/** @type {string} */ progress) => {
       message.progress = progress;
       changed();
