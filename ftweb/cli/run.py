@@ -93,7 +93,6 @@ def _run(options: RunOptions) -> None:
         data_dir=data_dir,
         initial_state=facts.state,
         version=facts.version,
-        built_in=label.built_in,
         standbys=facts.standbys,
         ack=facts.options["ack"],
         on_quorum_loss=facts.options["on_quorum_loss"],

@@ -67,8 +67,6 @@ class BridgeConfig:
     """The app's state before anything happened; used only when a history begins."""
     version: int = 1
     """The app's own number for the shape of its state."""
-    built_in: bool = False
-    """The app is one of ftweb's own, which read the states of all their earlier versions."""
     bundle: Bundle | None = None
     """The app as it was fetched from another bridge."""
     links: tuple[str, ...] = ()

@@ -98,7 +98,7 @@ def tell_of_saved(state: Any, config: BridgeConfig) -> None:
     who has just added them would wonder where they are."""
     initial = config.initial_state
     missing = []
-    if isinstance(state, dict) and isinstance(initial, dict) and not config.built_in:
+    if isinstance(state, dict) and isinstance(initial, dict):
         missing = [repr(key) for key in initial if key not in state]
     _log.info("Using the state saved in %s. To start fresh, delete that folder.", config.data_dir)
     if missing:
