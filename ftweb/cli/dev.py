@@ -70,7 +70,6 @@ def develop(options: DevOptions) -> None:
         FtwebError: the port or the data directory cannot be used.
         AppLoadError: there is no app.
     """
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
     if options.port == 0:
         with socket.create_server((HOST, 0)) as free:
             options = replace(options, port=free.getsockname()[1])
@@ -78,6 +77,7 @@ def develop(options: DevOptions) -> None:
     start: StartMode | None = StartMode(first=True)
     with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         while start is not None:
+            signal.signal(signal.SIGTERM, signal.default_int_handler)  # each bridge resets it
             start = asyncio.run(_Run(options).serve(start))
     if not options.as_json:
         click.echo("Stopped. The same command resumes with the same state.")

@@ -1,0 +1,80 @@
+"""The commands meet data of another version of their app."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import contextmanager
+
+from tests.cli.conftest import SECONDS
+
+APP = """
+import ftweb
+server = ftweb.init_server("versions", state={{"names" if {version} == 1 else "people": []}},
+version={version}) server.on("get")(lambda: None) {step}
+"""
+
+FIRST = APP.format(version=1, step="")
+BROKEN = APP.format(version=2, step="server.upgrade(2)(lambda state: state['nmaes'])")
+SECOND = APP.format(version=2, step="server.upgrade(2)(lambda state: {'people': state['names']})")
+
+
+def until_it_says(process, words):
+    patience = threading.Timer(SECONDS, process.kill)
+    patience.start()
+    said = any(words in line for line in process.stderr)
+    patience.cancel()
+    assert said, f"it never said {words!r}"
+
+
+def test_run_upgrades_or_says_why_not(ftweb, make_app, port, tmp_path):
+    app = make_app(FIRST)
+    command = ["run", app, "--host", "127.0.0.1", "--no-mdns", "--json", "--port", port]
+    command += ["--data", tmp_path / "data"]
+
+    def runs(code):
+        (app / "app.py").write_text(code, encoding="utf-8")
+        process = ftweb.start(*command)
+        ftweb.first_line(process)
+        return ftweb.stop(process)[2]
+
+    def refuses(code):
+        (app / "app.py").write_text(code, encoding="utf-8")
+        done = ftweb(*command)
+        assert done.returncode == 1
+        assert "Traceback" not in done.stderr
+        return " ".join(done.stderr.split())
+
+    runs(FIRST)
+    assert "KeyError: 'nmaes' at" in refuses(BROKEN)
+    said = runs(SECOND)
+    assert "Upgraded the data from version 1 to 2" in said
+    assert "That state lacks" not in said
+    assert "saved by version 2 of the app" in refuses(FIRST)
+
+
+@contextmanager
+def saving(path, code):
+    """Save again and again, since nothing says when the command has begun to watch."""
+    done = threading.Event()
+
+    def save():
+        while not done.wait(0.5):
+            path.write_text(code, encoding="utf-8")
+
+    thread = threading.Thread(target=save)
+    thread.start()
+    try:
+        yield
+    finally:
+        done.set()
+        thread.join()
+
+
+def test_dev_waits_until_a_failing_step_is_mended(ftweb, make_app, tmp_path):
+    app = make_app(FIRST)
+    process = ftweb.start("dev", app, "--json", "--port", "0", "--data", tmp_path / "data")
+    ftweb.first_line(process)
+    for code, words in [(BROKEN, "KeyError: 'nmaes'"), (SECOND, "Upgraded the data")]:
+        with saving(app / "app.py", code):
+            until_it_says(process, words)
+    assert "Traceback" not in ftweb.stop(process)[2]
