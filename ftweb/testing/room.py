@@ -1,30 +1,32 @@
 """Runs an app's handlers in one process.
 
 The host, the state machine, the sessions and what each device may see are the real ones. There is
-no network between them: what a handler did is committed at once.
+no network between them: what a handler did is committed at once. What a tab or a bridge would
+refuse is refused here too (:mod:`.tab`).
 """
 
 from __future__ import annotations
 
-import asyncio
 import hashlib
 import math
 import time
 from collections.abc import Coroutine, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
-from unittest import mock
+
+from msgspec.structs import replace
 
 from ftweb.app import Effect, Host, Machine, Ran, Replied, Sent, Server, SessionOpened, commands
-from ftweb.app.loader import load_app
-from ftweb.app.payload import SAFE_INTEGER, check, clone
+from ftweb.app.agenda import GIVEN_UP
+from ftweb.app.payload import SAFE_INTEGER, check, clone, encode
 from ftweb.app.upgrade import upgraded
 from ftweb.app.view import view
-from ftweb.errors import RequestError
+from ftweb.errors import LimitError, RequestError
 from ftweb.limits import STATE_BYTES
 from ftweb.protocol.frames import EarlierReply, Forward, Presence, Source
+from ftweb.relay.disputes import NOT_REPEATABLE
+from ftweb.testing.tab import Tab
 
 
 class Page:
@@ -60,6 +62,11 @@ class Page:
         """
         if self not in self._room.pages:
             raise RequestError("This page has left. Join again for a new one.", code="closed")
+        try:
+            message = check(message, what="The request")
+        except (LimitError, TypeError, ValueError) as error:  # as a page and a bridge do
+            code = error.code if isinstance(error, LimitError) else "bad_reply"
+            raise RequestError(str(error), code=code) from None
         self._serial += 1
         reply = self._room.commit(
             Forward(
@@ -95,17 +102,15 @@ class Room:
     Attributes:
         time: what ``time.time()`` returns in handlers. Only :meth:`wait` advances it.
         pages: those that are open.
-        failures: the errors of jobs, ``on_join`` and ``on_leave`` so far, which nobody else gets.
+        failures: the errors of jobs, ``on_join``, ``on_leave`` and tasks that handlers have left
+            behind, which nobody else gets.
     """
 
-    def __init__(
-        self, app: Path | str | Server, state: Any, version: int, loop: asyncio.AbstractEventLoop
-    ) -> None:
+    def __init__(self, tab: Tab, state: Any, version: int) -> None:
         self.time = round(time.time(), 3)
         self.pages: list[Page] = []
-        self.failures: list[RequestError] = []
-        self._app = app
-        self._loop = loop
+        self.failures: list[RequestError] = tab.failures
+        self._tab = tab
         self._opened = 0
         self._leaves_at: dict[str, int] = {}
         """When each device that is away has left."""
@@ -129,13 +134,29 @@ class Room:
         return round(self.time * 1000)
 
     def _import(self) -> Server:
-        server = self._app if isinstance(self._app, Server) else load_app(self._app)
+        server = self._tab.load()
+        self._replica: Server | None = None
+        """Under active replication, a second import of the app that checks each request."""
+        if server.replication == "active" and (again := self._tab.load()) is not server:
+            self._replica, server = server, again
         server.shows_errors = True
         return server
 
     def _begin(self, server: Server) -> None:
-        self._host = Host(server, self._machine, clock=self._now)
+        self._server = server
+        self._host = self._host_for(server)
         self._run_due()
+
+    def _host_for(self, server: Server) -> Host:
+        watch = self._tab.stopwatch
+        return Host(
+            server,
+            self._machine,
+            clock=self._now,
+            on_begin=watch.begin,
+            on_end=watch.end,
+            seconds=math.inf,
+        )
 
     @property
     def state(self) -> Any:
@@ -193,13 +214,25 @@ class Room:
                 del self._leaves_at[device]
             self._report(Presence(gone=gone))
         self.time = end
+        self._tab.advance(seconds, self.time)
 
     def commit(self, request: Forward) -> Effect:
         """Run a request, commit its effects and return its answer. Used by :class:`Page`."""
         self._run_due()
         command = self._await(self._host.run(request))
         assert command is not None, "a new request always has a command"
+        if isinstance(command, commands.Request) and not self._is_repeatable(request, command):
+            self._host = self._host_for(self._server)
+            return self.commit(replace(request, refuse=NOT_REPEATABLE))
         return self._apply(command)[-1]
+
+    def _is_repeatable(self, request: Forward, done: commands.Request) -> bool:
+        if self._replica is None or (done.error and done.error.ftweb_code in GIVEN_UP):
+            return True
+        again = self._host_for(self._replica).dry_run(request, at=done.at, seed=done.seed or 0)
+        own = self._tab.run(again, self.time + 0.001)  # no two devices have the same time.time()
+        parts = ("change", "outbox", "scheduled", "cancelled", "reply", "error")
+        return all(encode(getattr(own, part)) == encode(getattr(done, part)) for part in parts)
 
     def _report(self, presence: Presence) -> None:
         room = Source(client_id="room", device_id="room")
@@ -214,8 +247,7 @@ class Room:
                 self._apply(command)
 
     def _await[T](self, work: Coroutine[Any, Any, T]) -> T:
-        with mock.patch("time.time", return_value=self.time):
-            return asyncio.run_coroutine_threadsafe(work, self._loop).result()
+        return self._tab.run(work, self.time)
 
     def _apply(self, command: commands.Command) -> list[Effect]:
         index = self._machine.applied_index + 1
@@ -234,27 +266,8 @@ class Room:
 @contextmanager
 def opened(app: Path | str | Server, state: Any, version: int) -> Iterator[Room]:
     """See :func:`ftweb.testing.play`."""
-    with _loop() as loop:
-        yield Room(app, state, version, loop)
-
-
-@contextmanager
-def _loop() -> Iterator[asyncio.AbstractEventLoop]:
-    """Run an event loop in its own thread, since Playwright may be running one in the test's."""
-    running: Future[asyncio.AbstractEventLoop] = Future()
-    over = asyncio.Event()
-
-    async def run() -> None:
-        running.set_result(asyncio.get_running_loop())
-        await over.wait()
-
-    with ThreadPoolExecutor(1, "ftweb-handlers") as thread:
-        thread.submit(asyncio.run, run())
-        loop = running.result()
-        try:
-            yield loop
-        finally:
-            loop.call_soon_threadsafe(over.set)
+    with closing(Tab(app)) as tab:
+        yield Room(tab, state, version)
 
 
 def _id(text: str) -> str:

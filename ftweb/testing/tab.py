@@ -1,0 +1,241 @@
+"""Runs an app's code under a tab's conditions, in a thread of the test's process.
+
+- A handler that takes too long is ended (:mod:`.stopwatch`).
+- Threads cannot be started, and what is given to a thread pool runs in place.
+- The app's own files can import only what tabs have.
+- A task that a handler leaves behind goes on until the host changes. It causes a warning, and
+  its error is reported.
+
+The test's own code is not restricted: the stand-ins act only where :data:`_INSIDE` is set.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import builtins
+import sys
+import threading
+import time
+import warnings
+from collections.abc import Callable, Coroutine, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import ExitStack, contextmanager
+from contextvars import ContextVar
+from functools import partial
+from pathlib import Path
+from types import CodeType
+from typing import Any, Final
+from unittest import mock
+
+from ftweb.app import Server
+from ftweb.app.loader import is_own, load_app
+from ftweb.app.transaction import CURRENT
+from ftweb.errors import RequestError
+from ftweb.testing.imports import lacking
+from ftweb.testing.stopwatch import Stopwatch
+
+_WRITING: Final = frozenset(
+    {"change", "commit_change", "commit_state", "send", "broadcast", "after"}
+)
+"""Methods of a server that work only while a handler runs."""
+
+TASKS: Final = (
+    "What outlives its handler cannot change the state or send, and is lost with the host. Use "
+    "server.after() or @server.every()."
+)
+
+_INSIDE: Final[ContextVar[Tab | None]] = ContextVar("_INSIDE", default=None)
+
+_REAL_SLEEP: Final = time.sleep
+_REAL_START: Final = threading.Thread.start
+_REAL_SUBMIT: Final = ThreadPoolExecutor.submit
+
+_ROUNDS: Final = 10
+"""Turns of the event loop that tasks get for what has become due."""
+
+
+class _Loop(asyncio.SelectorEventLoop):
+    """An event loop whose clock can be put forward."""
+
+    ahead = 0.0
+
+    def time(self) -> float:
+        return super().time() + self.ahead
+
+
+class Tab:
+    """Has its own thread, since Playwright may be running an event loop in the test's.
+
+    Args:
+        app: its directory, or a server; the imports of a server's module are not checked.
+
+    Attributes:
+        failures: gets the errors of tasks and callbacks that handlers have left behind.
+    """
+
+    def __init__(self, app: Path | str | Server) -> None:
+        self.failures: list[RequestError] = []
+        self._app = app
+        self._folder = None if isinstance(app, Server) else Path(app).absolute()
+        self._lacks = lacking(self._folder) if self._folder else None
+        self._sleepers: list[dict[str, Any]] = []
+        self._tasks: set[asyncio.Task[Any]] = set()
+        self._named: set[CodeType] = set()
+        self._stuck = ""
+        self._loop = _Loop()
+        self._loop.set_task_factory(self._make_task)
+        self._loop.set_exception_handler(self._callback_failed)
+        self._over = asyncio.Event()
+        made: Future[Stopwatch] = Future()
+        self._thread = threading.Thread(
+            target=self._serve, args=(made,), name="ftweb-handlers", daemon=True
+        )
+        self._thread.start()
+        self.stopwatch = made.result()
+
+    def _serve(self, made: Future[Stopwatch]) -> None:
+        made.set_result(Stopwatch())
+        asyncio.run(self._over.wait(), loop_factory=lambda: self._loop)
+
+    def close(self) -> None:
+        self._loop.call_soon_threadsafe(self._over.set)
+        if not self._stuck:
+            self._thread.join()
+
+    def load(self) -> Server:
+        """Import the app afresh, as a new host does. The old host's tasks end."""
+        for task in self._tasks.copy():
+            self._loop.call_soon_threadsafe(task.cancel)
+        # `from time import sleep` may have been run before, in a module that is not imported again.
+        spaces = (getattr(module, "__dict__", {}) for module in list(sys.modules.values()))
+        self._sleepers = [space for space in spaces if space.get("sleep") is _REAL_SLEEP]
+        if isinstance(self._app, Server):
+            return self._app
+        token = _INSIDE.set(self)
+        try:
+            with self._stand_ins():
+                return load_app(self._app)
+        finally:
+            _INSIDE.reset(token)
+
+    def run[T](self, work: Coroutine[Any, Any, T], now: float) -> T:
+        """Run the host's work, while ``time.time()`` gives ``now``.
+
+        Raises:
+            RequestError: ``handler_timeout``, if a handler is blocked and cannot be ended.
+        """
+
+        async def inside() -> T:
+            _INSIDE.set(self)
+            try:
+                return await work
+            finally:
+                for _ in range(_ROUNDS if self._tasks else 0):
+                    await asyncio.sleep(0)
+
+        if self._stuck:
+            work.close()
+        else:
+            with self._stand_ins(), mock.patch.object(time, "time", partial(float, now)):
+                future = asyncio.run_coroutine_threadsafe(inside(), self._loop)
+                try:
+                    result = self.stopwatch.result(future)
+                except TimeoutError as error:
+                    self._stuck = f"{error} It is still blocked, so this room cannot go on."
+                else:
+                    self._warn_of_tasks()
+                    return result
+        raise RequestError(self._stuck, code="handler_timeout")
+
+    def _warn_of_tasks(self) -> None:
+        """A test may well end before such a task tries to write. One that only reads is fine."""
+        for task in self._tasks.copy():
+            code = getattr(task.get_coro(), "cr_code", None)
+            if code and code not in self._named and _WRITING.intersection(code.co_names):
+                self._named.add(code)
+                text = f"A handler has left the task {code.co_name} behind. {TASKS}"
+                warnings.warn_explicit(text, RuntimeWarning, code.co_filename, code.co_firstlineno)
+
+    def advance(self, seconds: float, now: float) -> None:
+        """Let tasks and callbacks run that wait no longer than this."""
+
+        async def later() -> None:
+            self._loop.ahead += max(seconds, 0)
+            for _ in range(_ROUNDS):
+                await asyncio.sleep(0)
+
+        self.run(later(), now)
+
+    @contextmanager
+    def _stand_ins(self) -> Iterator[None]:
+        with ExitStack() as stack:
+            stack.enter_context(mock.patch.object(threading.Thread, "start", _start))
+            stack.enter_context(mock.patch.object(ThreadPoolExecutor, "submit", _submit))
+            stack.enter_context(mock.patch.object(builtins, "__import__", self._checked_import()))
+            for space in self._sleepers:
+                if space.get("sleep") is _REAL_SLEEP:  # otherwise the test has replaced it
+                    space["sleep"] = _sleep
+                    stack.callback(space.update, sleep=_REAL_SLEEP)
+            yield
+
+    def _checked_import(self) -> Callable[..., Any]:
+        original, folder, lacks = builtins.__import__, self._folder, self._lacks
+
+        def checked(name: str, *more: Any, **named: Any) -> Any:
+            # An import statement gives four more arguments: globals, locals, names and level.
+            if folder and lacks and len(more) == 4 and not more[3] and _INSIDE.get() is self:
+                file = (more[0] or {}).get("__file__")
+                if file and is_own(Path(file), folder) and lacks(name):
+                    raise ModuleNotFoundError(f"Tabs have no module {name!r}", name=name)
+            return original(name, *more, **named)
+
+        return checked
+
+    def _make_task(self, loop: Any, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
+        task = asyncio.Task(coroutine, loop=loop, **options)
+        if (current := CURRENT.get()) is not None:
+            transaction = current[1]
+
+            def ended(_: object) -> None:
+                self._tasks.discard(task)
+                if not (transaction.running or task.cancelled() or task.exception() is None):
+                    self._failed(f"Task {coroutine.__qualname__}", task.exception())
+
+            self._tasks.add(task)
+            task.add_done_callback(ended)
+        return task
+
+    def _callback_failed(self, loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
+        if "handle" in context:
+            self._failed("A callback", context.get("exception"))
+        loop.default_exception_handler(context)
+
+    def _failed(self, name: str, error: BaseException | None) -> None:
+        message = f"{name}, which a handler left behind, raised {type(error).__name__}: {error}"
+        self.failures.append(RequestError(message, code="handler_failed"))
+
+
+def _sleep(seconds: float, /) -> None:
+    tab = _INSIDE.get()
+    (_REAL_SLEEP if tab is None else tab.stopwatch.sleep)(seconds)
+
+
+def _start(thread: threading.Thread) -> None:
+    # Tabs make anyio do without threads, and a debugger needs its own.
+    allowed = type(thread).__module__.startswith(("anyio.", "pydevd", "_pydev", "debugpy"))
+    if _INSIDE.get() is not None and not allowed:
+        raise RuntimeError("Tabs cannot start threads. Use server.after() or @server.every()")
+    _REAL_START(thread)
+
+
+def _submit(
+    pool: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any
+) -> Future[Any]:
+    if _INSIDE.get() is None:
+        return _REAL_SUBMIT(pool, function, *args, **kwargs)
+    future: Future[Any] = Future()
+    try:
+        future.set_result(function(*args, **kwargs))
+    except Exception as error:
+        future.set_exception(error)
+    return future

@@ -1,0 +1,204 @@
+"""``play`` refuses what a tab would refuse, and nothing else."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+import textwrap
+import threading
+import time
+from pathlib import Path
+from time import sleep
+
+import pytest
+
+from ftweb import RequestError, init_server
+from ftweb.errors import AppLoadError
+from ftweb.limits import PAYLOAD_BYTES
+from ftweb.testing import play
+
+APP = """\
+import asyncio, random, threading, time, ftweb
+from time import sleep as nap
+server = ftweb.init_server("app", state={{"n": 0}}, {options})
+def count():
+    with server.change() as state:
+        state["n"] += 1
+server.on("count")(count)
+@server.on("later")
+def later():
+    server.after(5, work)
+@server.on("work")
+@server.job
+{kind}def work():
+    count()
+{body}
+"""
+WORK = {"type": "work"}
+
+
+def write(folder: Path, body: str, options: str = "") -> Path:
+    kind = "async " if "await" in body else ""
+    source = APP.format(body=textwrap.indent(body, "    "), kind=kind, options=options)
+    (folder / "app.py").write_text(source, encoding="utf-8")
+    return folder
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "time.sleep(3600)",
+        "nap(0.01); nap(0.995)",
+        "try: time.sleep(2)\nexcept BaseException: pass",
+        "while True: pass",
+        "while True:\n  try: count(); random.random()\n  except Exception: pass",
+        "await asyncio.Event().wait()",
+        "await asyncio.to_thread(time.sleep, 3600)",
+    ],
+)
+def test_a_slow_handler_changes_nothing(tmp_path: Path, body: str) -> None:
+    with play(write(tmp_path, body)) as room:
+        ada = room.join("ada")
+        with pytest.raises(RequestError, match=r"server\.after") as caught:
+            ada.send(WORK)
+        assert caught.value.code == "handler_timeout"
+        assert "await" in body or "app.py:" in caught.value.message
+        ada.send({"type": "count"})
+        assert room.state == {"n": 1}
+
+
+def test_a_slow_job_is_reported(tmp_path: Path) -> None:
+    with play(write(tmp_path, "time.sleep(2)")) as room:
+        room.join("ada").send({"type": "later"})
+        room.wait(5)
+        assert ([error.code for error in room.failures], room.state) == (
+            ["handler_timeout"],
+            {"n": 0},
+        )
+
+
+def test_a_server_that_was_imported_before_is_timed_too() -> None:
+    server = init_server("app")
+    server.on("work")(lambda: sleep(3600))
+    with play(server) as room, pytest.raises(RequestError, match="within 1 s"):
+        room.join("ada").send(WORK)
+
+
+def test_a_handler_that_is_blocked_for_good_does_not_hang_the_test() -> None:
+    server, free = init_server("app"), threading.Event()
+    server.on("work")(lambda: free.wait())
+    try:
+        with play(server) as room, pytest.raises(RequestError, match="still blocked") as caught:
+            room.join("ada").send(WORK)
+    finally:
+        free.set()
+    assert caught.value.code == "handler_timeout"
+
+
+def test_a_breakpoint_may_take_its_time(tmp_path: Path) -> None:
+    write(tmp_path, "breakpoint()\nreturn 'done'")
+    test = "from ftweb.testing import play\n"
+    test += "with play('.') as room: print(room.join('a').send({'type': 'work'}))"
+    done = subprocess.run(
+        [sys.executable, "-c", test],
+        input="!threading.Event().wait(1.5)\ncontinue\n",
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        timeout=60,
+        check=True,
+    )
+    assert done.stdout.endswith("done\n")
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "time.sleep(0.01)",
+        "await asyncio.gather(asyncio.create_task(asyncio.sleep(0.01)), asyncio.sleep(0))",
+        "await asyncio.to_thread(len, 'ab')",
+        "try: threading.Thread().start()\nexcept RuntimeError: pass",
+        "try: import sqlite3\nexcept ImportError: import json",
+        "import os.path, starlette.responses, neighbour",
+    ],
+)
+def test_what_works_in_a_tab_works(tmp_path: Path, body: str) -> None:
+    (tmp_path / "neighbour.py").touch()
+    with play(write(tmp_path, body)) as room:
+        room.join("ada").send(WORK)
+        assert (room.state, room.failures) == ({"n": 1}, [])
+        assert time.sleep is sleep
+
+
+@pytest.mark.parametrize(
+    "body,error",
+    [
+        ("threading.Timer(5, count).start()", "cannot start threads. Use server.after"),
+        ("import sqlite3", "Tabs have no module 'sqlite3'"),
+        ("from click import echo", "Tabs have no module 'click'"),
+    ],
+)
+def test_what_tabs_lack_fails(tmp_path: Path, body: str, error: str) -> None:
+    with play(write(tmp_path, body)) as room, pytest.raises(RequestError, match=error):
+        room.join("ada").send(WORK)
+    with (tmp_path / "app.py").open("a", encoding="utf-8") as source:
+        source.write(body)
+    with pytest.raises(AppLoadError, match=rf"app\.py:16: .*{error}"), play(tmp_path):
+        pass
+
+
+def test_a_task_that_writes_later_is_named_and_fails(tmp_path: Path) -> None:
+    body = "async def close():\n  await asyncio.sleep(30)\n  server.broadcast(1)\n"
+    with play(write(tmp_path, body + "server.task = asyncio.create_task(close())")) as room:
+        ada = room.join("ada")
+        with pytest.warns(RuntimeWarning, match=r"task close behind.*server\.after") as warned:
+            ada.send(WORK)
+        assert (Path(warned[0].filename).name, warned[0].lineno) == ("app.py", 15)
+        room.wait(31)
+        (failure,) = room.failures
+        assert "broadcast() works only while" in failure.message
+        assert ada.messages == []
+
+
+def test_callbacks_cannot_write_and_tasks_end_with_their_host(tmp_path: Path) -> None:
+    body = """\
+async def fail():
+    await asyncio.sleep(60)
+    raise ZeroDivisionError
+server.task = asyncio.create_task(fail())
+asyncio.get_running_loop().call_later(30, count)"""
+    with play(write(tmp_path, body)) as room:
+        room.join("ada").send(WORK)
+        room.wait(31)
+        room.change_host()
+        room.wait(60)
+        (failure,) = room.failures
+        assert failure.message.startswith("A callback")
+        assert room.state == {"n": 1}
+
+
+@pytest.mark.parametrize(
+    "value,code",
+    [("x" * 5 * PAYLOAD_BYTES, "too_large"), ({1}, "bad_reply"), (2**60, "bad_reply")],
+    ids=["long", "set", "huge"],
+)
+def test_a_message_that_cannot_travel(tmp_path: Path, value: object, code: str) -> None:
+    with play(write(tmp_path, "pass")) as room:
+        ada = room.join("ada")
+        with pytest.raises(RequestError) as caught:
+            ada.send({"type": "nobody answers", "value": value})
+        assert caught.value.code == code
+        ada.send(WORK)
+        assert room.state == {"n": 1}
+
+
+@pytest.mark.parametrize("varies", ["random.random()", "time.time()"])
+def test_active_replication_needs_repeatable_handlers(tmp_path: Path, varies: str) -> None:
+    active = 'replication="active"'
+    with play(write(tmp_path, f"return {varies}", active)) as room:
+        with pytest.raises(RequestError) as caught:
+            room.join("ada").send(WORK)
+        assert (caught.value.code, room.state) == ("not_repeatable", {"n": 0})
+    with play(write(tmp_path, "return server.random.random() + server.time()", active)) as room:
+        room.join("ada").send(WORK)
+        assert room.state == {"n": 1}
