@@ -370,6 +370,15 @@ stops a host is known before the next host would run it."""
 RERUN_SECONDS: Final = 3 * HANDLER_SECONDS
 """Longest a handler may run when its result is checked. It is traced then, which slows it down."""
 
+PRINTED_LINES: Final = 200
+"""Lines of the hosting tab's output that ``ftweb dev`` shows at once: several tracebacks."""
+
+PRINTED_PER_SECOND: Final = 20
+"""Lines a second after that. Nobody reads more, and a loop that prints must not bury the rest."""
+
+PRINTED_CHARS: Final = 1_000
+"""Longest such line: a dozen rows of a terminal."""
+
 BENCH_SECONDS: Final = 600.0
 """How long a device is barred from membership after its result differed from the bridge's. The ban
 expires because the app may be at fault."""

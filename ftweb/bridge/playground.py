@@ -4,7 +4,7 @@
   is another origin with its own storage, so to ftweb it is another device. They share one site
   with the playground, since browsers may deny storage to frames of other sites.
 - Every page of the app also loads :data:`SCRIPT`, which listens for new versions and errors, and
-  reports the page's status to the playground.
+  reports the page's status to the playground and what Python prints to the terminal.
 - Sockets pass through :class:`DeviceWire`. It logs requests, replies and messages, and holds all
   traffic while a device is *cut off*. To both ends that looks like a Wi-Fi failure.
 - There is no access control, so the bridge must listen only on the loopback interface.
@@ -18,11 +18,14 @@ import io
 import json
 import re
 import secrets
+import time
 import zipfile
 from collections.abc import AsyncIterator, MutableMapping
 from dataclasses import replace
+from pathlib import Path
 from typing import Any, Final
 
+import msgspec
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import HTMLResponse, RedirectResponse, Response, StreamingResponse
@@ -32,7 +35,9 @@ from ftweb.app import Machine
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.pages.assets import Assets
+from ftweb.bridge.printed import Printed
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
+from ftweb.limits import PRINTED_CHARS, PRINTED_LINES
 from ftweb.protocol import codec, frames
 from ftweb.relay.wire import Prepared
 
@@ -46,6 +51,9 @@ SCRIPT: Final = b'<script type="module" src="/ftweb/dev-page.js"></script>'
 
 POLL_SECONDS: Final = 0.1
 """How often to poll the state, and whether a device is still cut off."""
+
+_PRINTED_BYTES: Final = 8 * PRINTED_LINES * PRINTED_CHARS
+"""JSON may take six bytes for a character, and pages send a little more than is shown."""
 
 _SHOWN: Final = re.compile(r'\{"type":"(request|reply|message|outcome)"')
 _NODE_UP: Final = '{"type":"node_up"'
@@ -129,15 +137,17 @@ class Playground:
 
     Args:
         stop: set when the bridge has to stop. The playground sets it to ask for a restart.
+        app_dir: where the files are that tracebacks name.
     """
 
-    def __init__(self, *, stop: asyncio.Event) -> None:
+    def __init__(self, *, stop: asyncio.Event, app_dir: Path) -> None:
         self.room: dict[str, str] = {}
         """For the playground's page: ``name``, and ``presenter`` and ``join`` as paths."""
         self.wants_restart = False
         self.restart_state: Any = None
         """The state to restart from, with fresh data; None for the app's initial one."""
         self._stop = stop
+        self._printed = Printed(app_dir)
         self._run = secrets.token_hex(8)
         self._devices: dict[str, VirtualDevice] = {}
         self._listeners: set[asyncio.Queue[Event]] = set()
@@ -148,6 +158,7 @@ class Playground:
                 Route(PATH, self._page),
                 Route(f"{PATH}/news", self._news),
                 Route(f"{PATH}/cut", self._cut, methods=["POST"]),
+                Route(f"{PATH}/printed", self._print, methods=["POST"]),
                 Route(f"{PATH}/restart", self._restart_fresh, methods=["POST"]),
             ]
         )
@@ -163,9 +174,7 @@ class Playground:
         """Make this the current version, and add :data:`SCRIPT` to its pages."""
         self._bundle = bundle
         pages = {
-            name: content.replace(b"<head>", b"<head>" + SCRIPT, 1)
-            if name.endswith(".html")
-            else content
+            name: _with_script(content) if name.endswith(".html") else content
             for name, content in bundle.pages.items()
         }
         return replace(bundle, pages=pages)
@@ -271,6 +280,20 @@ class Playground:
         self._device(asked["device"]).cut(off=asked["off"], dead=asked["dead"])
         return Response(status_code=204)
 
+    async def _print(self, request: Request) -> Response:
+        body = b""
+        async for chunk in request.stream():
+            body += chunk
+            if len(body) > _PRINTED_BYTES:
+                return Response("Too much at once.", status_code=413)
+        try:
+            lines = msgspec.json.decode(body, type=list[str])
+        except (msgspec.DecodeError, UnicodeDecodeError):
+            return Response("Expected a JSON list of lines.", status_code=400)
+        device = (request.url.hostname or "").partition(".")[0]
+        self._printed.show(device if device in _DEVICES else "host", lines, time.monotonic())
+        return Response(status_code=204)
+
     async def _restart_fresh(self, request: Request) -> Response:
         self.restart_state = await request.json()
         self.wants_restart = True
@@ -309,6 +332,13 @@ class Playground:
         """Send an event to every page that listens."""
         for queue in self._listeners:
             queue.put_nowait(event)
+
+
+def _with_script(page: bytes) -> bytes:
+    """``<head>`` is optional in HTML, and nothing may come before the doctype."""
+    tags = (re.search(rb"<%b(\s[^>]*)?>" % tag, page, re.I) for tag in (b"head", b"!doctype"))
+    end = next((found.end() for found in tags if found), len(page))
+    return page[:end] + SCRIPT + page[end:]
 
 
 def _event(event: Event) -> str:

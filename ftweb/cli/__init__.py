@@ -25,6 +25,8 @@ module                   concept
 :mod:`.tabs`             limits an app's imports to what tabs have
 :mod:`.packages`         the packages in an app's ``requirements.txt``
 :mod:`.report`           ``ftweb check``
+:mod:`.python_mistakes`  Python that fails only in a tab
+:mod:`.page_mistakes`    what browsers block in pages
 :mod:`.datadir`          where a server's data are kept
 :mod:`.banner`           the first output of ``run``
 :mod:`.qr`               QR codes in a terminal

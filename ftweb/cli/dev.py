@@ -30,6 +30,7 @@ from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import data_dir_by_path
 from ftweb.cli.network import check_port
 from ftweb.cli.packages import WANTED
+from ftweb.cli.report import notes
 from ftweb.cli.run import app_to_check, open_page, presenter_page
 from ftweb.cli.terminal import logs_in_background
 from ftweb.errors import AppLoadError
@@ -91,7 +92,8 @@ class _Run:
         self._app_dir = options.app_dir.absolute()
         self._stop = asyncio.Event()
         self._next: StartMode | None = None
-        self._playground = Playground(stop=self._stop)
+        self._playground = Playground(stop=self._stop, app_dir=self._app_dir)
+        self._noted: list[str] = []
 
     async def serve(self, start: StartMode) -> StartMode | None:
         """Serve until stopped. Return how to restart, or None to exit."""
@@ -100,6 +102,7 @@ class _Run:
         if start.fresh:
             clear_data(data_dir)
         bundle = make_bundle(self._app_dir)
+        await self._note(facts)
         config = BridgeConfig.create(
             name=facts.name,
             app_dir=self._app_dir,
@@ -197,6 +200,15 @@ class _Run:
                 self._stop.set()
                 return
             _say(f"{names} taken up.")
+            with contextlib.suppress(AppLoadError):  # saved again meanwhile, which is seen next
+                await self._note(facts)
+
+    async def _note(self, facts: AppFacts) -> None:
+        """Name the likely mistakes that the last version did not have."""
+        before, self._noted = self._noted, await asyncio.to_thread(notes, self._app_dir, facts)
+        for note in self._noted:
+            if note not in before:
+                _say(f"Note: {note}")
 
 
 def clear_data(data_dir: Path) -> None:

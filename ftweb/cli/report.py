@@ -6,14 +6,22 @@ import io
 import json
 import re
 import zipfile
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Final
 
 import click
 
+from ftweb.app.loader import SITE
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.cli.check import AppFacts, check_app
+from ftweb.cli.page_mistakes import page_mistakes
+from ftweb.cli.python_mistakes import python_mistakes
 from ftweb.cli.terminal import quoted
+from ftweb.testing.imports import lacking
+
+NOTES: Final = 30
+"""More would push the address to join off the screen."""
 
 
 def report_app(app_dir: Path, *, as_json: bool) -> None:
@@ -51,13 +59,29 @@ def hidden_names(app_dir: Path) -> list[str]:
 
 
 def notes(app_dir: Path, facts: AppFacts) -> list[str]:
-    """Warnings about things that work but are probably mistakes."""
-    if facts.serves_http or (app_dir / "pages" / "index.html").is_file():
-        return []
-    return [
-        "There is no pages/index.html, so phones that open the address get a page that only stands "
-        "by as host. Put there what everybody is to see."
-    ]
+    """Warnings about probable mistakes that do not keep an app from starting."""
+    found = list(_mistakes(app_dir.absolute()))
+    if len(found) > NOTES:
+        found[NOTES:] = [f"And {len(found) - NOTES} more. Fix those above to see them."]
+    if not (facts.serves_http or (app_dir / "pages" / "index.html").is_file()):
+        found.append(
+            "There is no pages/index.html, so phones that open the address get a page that only "
+            "stands by as host. Put there what everybody is to see."
+        )
+    return found
+
+
+def _mistakes(app_dir: Path) -> Iterator[str]:
+    """In the app's own files that go to tabs and phones."""
+    lacks = lacking(app_dir)
+    with zipfile.ZipFile(io.BytesIO(make_bundle(app_dir).data)) as archive:
+        for name in sorted(archive.namelist()):
+            found = []
+            if name.startswith("pages/"):
+                found = page_mistakes(name, archive.read(name))
+            elif name.endswith(".py") and not name.startswith(f"{SITE}/"):
+                found = python_mistakes(archive.read(name), lacks)
+            yield from (f"{name}:{line}: {text}" for line, text in found)
 
 
 _HOSTS: Final = {

@@ -32,6 +32,7 @@ class Playground:
     page: Page
     app: Path
     url: str
+    terminal: Path
 
     def device(self, name: str) -> FrameLocator:
         """The frame with this device's page."""
@@ -63,7 +64,12 @@ async def playground(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[
     app = Path(shutil.copytree(ROOT / "examples" / "hands-up", home / "app"))
     command = [sys.executable, "-m", "ftweb", "dev", str(app), "--json", "--port", "0"]
     command += ["--data", str(home / "data")]
-    with only_class(), subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:  # noqa: ASYNC220
+    terminal = home / "terminal.txt"
+    with (
+        only_class(),
+        terminal.open("wb") as said,
+        subprocess.Popen(command, stdout=subprocess.PIPE, stderr=said, text=True) as process,  # noqa: ASYNC220
+    ):
         assert process.stdout is not None
         try:
             url = json.loads(await asyncio.to_thread(process.stdout.readline))["playground"]
@@ -75,7 +81,7 @@ async def playground(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[
                 errors: list[str] = []
                 page.on("pageerror", lambda error: errors.append(str(error)))
                 await page.goto(url)
-                made = Playground(page=page, app=app, url=url)
+                made = Playground(page=page, app=app, url=url, terminal=terminal)
                 await made.host()
                 yield made
                 assert errors == []
@@ -133,6 +139,35 @@ async def test_an_error_is_shown_and_the_last_version_keeps_running(playground: 
     await expect(mistake).to_be_hidden(timeout=MS)
 
 
+async def test_the_terminal_shows_what_the_host_prints(playground: Playground) -> None:
+    handler = """
+@server.on("noisy")
+def noisy():
+    import logging
+    print("printed \\x1b[2J")
+    logging.getLogger("mine").warning("logged")
+    return 1 / 0
+"""
+    await playground.save("app.py", lambda text: text + handler)
+    line = len(
+        await asyncio.to_thread(lambda: (playground.app / "app.py").read_bytes().splitlines())
+    )
+    send = """async () => {
+        const { connect } = await import("/ftweb/client.js");
+        return (await connect()).send({ type: "noisy" }).catch(error => error.code);
+    }"""
+    page, said = playground.device("phone1").locator("body"), ""
+    async with asyncio.timeout(PATIENCE):
+        while await page.evaluate(send) != "handler_failed":  # noqa: ASYNC110
+            await asyncio.sleep(0.1)
+        while "ZeroDivisionError" not in said:
+            await asyncio.sleep(0.1)
+            said = await asyncio.to_thread(playground.terminal.read_text, "utf-8")
+    assert said.count(f"{await playground.host()} | printed \\x1b[2J\n") == 1
+    assert "| mine: logged\n" in said
+    assert f'File "{playground.app / "app.py"}", line {line}, in noisy' in said
+
+
 async def test_a_device_that_is_cut_off_catches_up(playground: Playground) -> None:
     await playground.press("phone3", "Cut off")
     await raise_hand(playground, "phone3", "Cem")
@@ -178,7 +213,7 @@ async def test_scripts_have_source_maps(playground: Playground) -> None:
 
 async def test_pages_of_other_sites_cannot_use_it(playground: Playground) -> None:
     async with httpx.AsyncClient(verify=False) as client:
-        for path in ("cut", "restart"):
+        for path in ("cut", "restart", "printed"):
             done = await client.post(
                 f"{playground.url}/{path}", content="null", headers={"origin": "http://evil.test"}
             )

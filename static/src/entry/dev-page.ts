@@ -1,10 +1,11 @@
 /**
  * `/ftweb/dev-page.js`, which `ftweb dev` adds to every page. It reloads saved changes, shows
- * errors and reports the page's status to the playground.
+ * errors, reports the page's status to the playground, and passes on what Python prints.
  */
 
 import type { FromPage, ToPage } from "../dev/news";
 import { listen } from "../dev/news";
+import { sendPrinted } from "../dev/printed";
 import type { FtwebStatus } from "../protocol/page-status";
 import { h, setText } from "../kit/dom";
 
@@ -28,6 +29,12 @@ listen((news) => {
   }
 });
 
+sendPrinted(() => statusOfPage()?.hosting === true);
+
+function statusOfPage(): FtwebStatus | undefined {
+  return (globalThis as { ftweb?: { status(): FtwebStatus } }).ftweb?.status();
+}
+
 function reload(changed: readonly string[]): void {
   banner.remove();
   if (changed.length === 0) return;
@@ -46,9 +53,8 @@ if (framed) {
   const tell = (news: FromPage): void => parent.postMessage(news, PLAYGROUND);
   let told = "";
   setInterval(() => {
-    const { ftweb } = globalThis as { ftweb?: { status(): FtwebStatus } };
-    if (ftweb === undefined) return;
-    const status = ftweb.status();
+    const status = statusOfPage();
+    if (status === undefined) return;
     const text = JSON.stringify(status);
     if (text !== told) tell({ kind: "status", status });
     told = text;

@@ -7,6 +7,7 @@
 import type { PyodideAPI } from "pyodide";
 import type { PyBuffer, PyCallable } from "pyodide/ffi";
 
+import { sharePrinted } from "../dev/printed";
 import type { NetToNode, NodeToNet } from "../protocol/workers";
 import { IPAD } from "../tab/apple";
 import { isUnsupported, loadPython, prefetch } from "../tab/python";
@@ -27,6 +28,8 @@ interface Boot {
 
 // Pyodide avoids a crash on iOS, and knows an iPad from a Mac by this. Workers do not have it.
 if (location.hash === IPAD) Object.defineProperty(navigator, "maxTouchPoints", { value: 5 });
+
+sharePrinted();
 
 function tell(message: NodeToNet): void {
   self.postMessage(JSON.stringify(message));

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from pathlib import Path
 from typing import Any, cast
 
 from ftweb.bridge.playground import DeviceWire, Playground, VirtualDevice
@@ -61,7 +62,7 @@ async def test_large_requests_do_not_make_a_frame_that_the_host_refuses() -> Non
 
 async def test_a_batch_passes_through_the_playground() -> None:
     socket, reply = Socket(), frames.Reply(serial=1)
-    device = VirtualDevice("phone1", Playground(stop=asyncio.Event()))
+    device = VirtualDevice("phone1", Playground(stop=asyncio.Event(), app_dir=Path()))
     socket.wire = BatchingWire(cast(Any, DeviceWire(cast(Any, socket), device)))
     socket.send(reply, frames.Pong(n=1))
     assert socket.writes == [[reply], [frames.Pong(n=1)]]

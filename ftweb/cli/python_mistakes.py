@@ -1,0 +1,141 @@
+"""Finds what an app's Python does that works on a laptop, but fails in a tab.
+
+The source cannot tell whether a line is ever reached, or whether a task only reads. So these are
+warnings. What stands in a ``try`` that catches the failure is left alone.
+"""
+
+from __future__ import annotations
+
+import ast
+import warnings
+from collections.abc import Callable, Iterator
+from itertools import pairwise
+from typing import Final
+
+from ftweb.limits import HANDLER_SECONDS
+from ftweb.testing.tab import TASKS
+
+_THREADS: Final = frozenset(
+    {"threading.Thread", "threading.Timer", "_thread.start_new_thread"}
+    | {"signal.alarm", "signal.setitimer", "sched.scheduler"}
+)
+_LATER: Final = frozenset({"create_task", "ensure_future", "call_later", "call_at", "call_soon"})
+"""Recognised on any object, since an event loop may have any name."""
+
+_SLEEPS: Final = ("time.sleep", "asyncio.sleep")
+_INSTEAD: Final = "Use server.after() or @server.every()."
+_CATCH_ALL: Final = frozenset({"Exception", "BaseException"})
+
+type _Function = ast.FunctionDef | ast.AsyncFunctionDef
+
+
+def python_mistakes(source: bytes, lacks: Callable[[str], bool]) -> list[tuple[int, str]]:
+    """Each mistake's line and remedy. ``lacks`` says whether tabs lack a module."""
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            tree = ast.parse(source)
+    except (SyntaxError, ValueError, RecursionError):
+        return []  # if the app imports this file, that reports it
+    return sorted(set(_File(tree).mistakes(lacks)))
+
+
+class _File:
+    def __init__(self, tree: ast.Module) -> None:
+        self._nodes = list(ast.walk(tree))
+        self._parents = {
+            child: node for node in self._nodes for child in ast.iter_child_nodes(node)
+        }
+        self._imported: dict[str, str] = {}
+        for node in self._nodes:
+            if isinstance(node, ast.Import | ast.ImportFrom):
+                prefix = f"{node.module}." if isinstance(node, ast.ImportFrom) else ""
+                self._imported |= {one.asname or one.name: prefix + one.name for one in node.names}
+
+    def mistakes(self, lacks: Callable[[str], bool]) -> Iterator[tuple[int, str]]:
+        for node in self._nodes:
+            if isinstance(node, ast.Call) and (text := self._of_call(node)):
+                yield node.lineno, text
+            elif isinstance(node, ast.ClassDef):
+                for name in _THREADS.intersection(map(self._name, node.bases)):
+                    yield node.lineno, f"{name} does not work in a tab. {_INSTEAD}"
+            elif isinstance(node, ast.Import | ast.ImportFrom) and self._function(node):
+                # Those at the top level are checked by importing the app.
+                for name in filter(lacks, _modules(node)):
+                    if not self._is_caught(node, "ImportError", "ModuleNotFoundError"):
+                        yield node.lineno, f"Tabs have no module {name!r}, so this import fails."
+
+    def _of_call(self, call: ast.Call) -> str | None:
+        name = self._name(call.func)
+        method = name.rpartition(".")[2]
+        if name in _THREADS and not self._is_caught(call, "RuntimeError"):
+            return f"{name} does not work in a tab. {_INSTEAD}"
+        if method in _LATER and "." in name and not self._is_awaited(call):
+            return f"{method}() starts something that nothing here waits for. {TASKS}"
+        if name in _SLEEPS and self._sleeps_too_long(call, blocks=name == "time.sleep"):
+            return f"{name}() takes too long: a handler has {HANDLER_SECONDS:g} s. {_INSTEAD}"
+        return None
+
+    def _name(self, node: ast.expr) -> str:
+        """The dotted name, with imports resolved."""
+        if isinstance(node, ast.Attribute):
+            return f"{self._name(node.value)}.{node.attr}"
+        return self._imported.get(node.id, node.id) if isinstance(node, ast.Name) else ""
+
+    def _around(self, node: ast.AST) -> Iterator[ast.AST]:
+        while node in self._parents:
+            node = self._parents[node]
+            yield node
+
+    def _function(self, node: ast.AST) -> _Function | None:
+        around = self._around(node)
+        return next(
+            (n for n in around if isinstance(n, ast.FunctionDef | ast.AsyncFunctionDef)), None
+        )
+
+    def _is_caught(self, node: ast.AST, *errors: str) -> bool:
+        path = [node, *self._around(node)]
+        for inner, outer in pairwise(path):
+            if isinstance(outer, ast.Try) and inner in outer.body:
+                for handler in outer.handlers:
+                    if handler.type is None or _names(handler.type) & {*errors, *_CATCH_ALL}:
+                        return True
+        return False
+
+    def _is_awaited(self, call: ast.Call) -> bool:
+        """Whether the task is awaited at once, by its variable, or by its group."""
+        names = _names(call.func)
+        for outer in self._around(call):
+            if isinstance(outer, ast.Await):
+                return True
+            if isinstance(outer, ast.AsyncWith):
+                groups = (item.optional_vars for item in outer.items if item.optional_vars)
+                if any(_names(group) & names for group in groups):
+                    return True
+        parent = self._parents[call]
+        kept: set[str] = set()
+        if isinstance(parent, ast.Call) and isinstance(parent.func, ast.Attribute):
+            kept = _names(parent.func)  # tasks.append(…)
+        for outer in self._around(call):
+            if isinstance(outer, ast.Assign):
+                kept = kept.union(*map(_names, outer.targets))
+        nodes = ast.walk(self._function(call) or call)
+        return any(isinstance(node, ast.Await) and _names(node) & kept for node in nodes)
+
+    def _sleeps_too_long(self, call: ast.Call, *, blocks: bool) -> bool:
+        """A route may await for long, so that counts only under one of a server's decorators."""
+        match call.args, self._function(call):
+            case [ast.Constant(value=int() | float() as seconds), *_], function if function:
+                marks = (getattr(one, "func", one) for one in function.decorator_list)
+                handler = any(self._name(mark).startswith("server.") for mark in marks)
+                return seconds >= HANDLER_SECONDS and (blocks or handler)
+        return False
+
+
+def _names(node: ast.AST) -> set[str]:
+    return {one.id for one in ast.walk(node) if isinstance(one, ast.Name)}
+
+
+def _modules(node: ast.Import | ast.ImportFrom) -> list[str]:
+    if isinstance(node, ast.Import):
+        return [alias.name for alias in node.names]
+    return [node.module] if node.module and not node.level else []
