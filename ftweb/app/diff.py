@@ -26,6 +26,9 @@ type _Pairs = list[tuple[int, int]]
 _WIDTHS: Final = (1, 6, 24)
 """Lists are aligned at what occurs once in each: items, or among equal items rows of them."""
 
+_OPERATIONS: Final = CHANGE_BYTES // 32
+"""More operations with a value do not fit in a change. The search ends early then."""
+
 _ROW_ITEMS: Final = 2_000_000
 """Rows are not tried if they would hold more items than this together."""
 
@@ -36,11 +39,12 @@ def diff(old: Json, new: Json, path: str) -> list[Operation]:
     if payload.same(old, new):
         return []
     whole: list[Operation] = [{"op": "replace", "path": path, "value": new}]
+    parts = None
     if type(old) is list and type(new) is list:
         parts = _of_lists(old, new, path)
     elif type(old) is dict and type(new) is dict and not (_shadows(old) or _shadows(new)):
         parts = _of_objects(old, new, path)
-    else:
+    if parts is None:
         return whole
     logged = payload.size(parts)
     # Pages get each removal of a cut. A short rest is better for them, if the log has room for it.
@@ -68,13 +72,18 @@ def _of_objects(old: dict[str, Json], new: dict[str, Json], path: str) -> list[O
     return patch
 
 
-def _of_lists(old: list[Json], new: list[Json], path: str) -> list[Operation]:
+def _of_lists(old: list[Json], new: list[Json], path: str) -> list[Operation] | None:
     """All removals come first, so the other operations name positions in the new list."""
-    pairs = _align(list(map(payload.encode, old)), list(map(payload.encode, new)), _WIDTHS)
+    before, after = list(map(payload.encode, old)), list(map(payload.encode, new))
+    head, tail = _equal_ends(before, after)
+    before, after = before[head : len(old) - tail], after[head : len(new) - tail]
+    pairs = [(i + head, j + head) for i, j in _align(before, after, _WIDTHS)]
+    if len(after) - len(pairs) > _OPERATIONS:
+        return None
     removed: list[int] = []
     patch: list[Operation] = []
-    here = there = 0
-    for old_end, new_end in [*pairs, (len(old), len(new))]:
+    here = there = head
+    for old_end, new_end in [*pairs, (len(old) - tail, len(new) - tail)]:
         if old_end > here or new_end > there:
             changed = min(old_end - here, new_end - there)
             for step in range(changed):
@@ -86,12 +95,16 @@ def _of_lists(old: list[Json], new: list[Json], path: str) -> list[Operation]:
     return cut.removal(path, removed) + patch
 
 
-def _align(old: list[bytes], new: list[bytes], widths: Sequence[int]) -> _Pairs:
+def _equal_ends(old: list[bytes], new: list[bytes]) -> tuple[int, int]:
     most = min(len(old), len(new))
     head = next((i for i in range(most) if old[i] != new[i]), most)
-    tail = next((i for i in range(most - head) if old[~i] != new[~i]), most - head)
+    return head, next((i for i in range(most - head) if old[~i] != new[~i]), most - head)
+
+
+def _align(old: list[bytes], new: list[bytes], widths: Sequence[int]) -> _Pairs:
+    head, tail = _equal_ends(old, new)
     pairs = [(i, i) for i in range(head)]
-    if head + tail < most:
+    if head + tail < min(len(old), len(new)):
         middle = _align_middle(old[head : len(old) - tail], new[head : len(new) - tail], widths)
         pairs += [(i + head, j + head) for i, j in middle]
     return pairs + [(len(old) - i, len(new) - i) for i in range(tail, 0, -1)]
@@ -107,9 +120,12 @@ def _align_middle(old: list[bytes], new: list[bytes], widths: Sequence[int]) -> 
     )
     if not widths or len(guess) >= min(len(old), len(new)) - 1:
         return guess
+    anchors = _anchors(old, new, widths[0])
+    if anchors is None:
+        return guess
     pairs: _Pairs = []
     here = there = 0
-    for old_end, new_end in [*_anchors(old, new, widths[0]), (len(old), len(new))]:
+    for old_end, new_end in [*anchors, (len(old), len(new))]:
         if old_end > here and new_end > there:
             between = _align(old[here:old_end], new[there:new_end], widths[1:])
             pairs += [(i + here, j + there) for i, j in between]
@@ -131,10 +147,13 @@ def _in_order(old: Sequence[Hashable], new: Sequence[Hashable]) -> _Pairs:
     return pairs
 
 
-def _anchors(old: list[bytes], new: list[bytes], width: int) -> _Pairs:
-    """The most rows that occur once in each list and have kept their order."""
+def _anchors(old: list[bytes], new: list[bytes], width: int) -> _Pairs | None:
+    """The most rows that occur once in each list and have kept their order.
+
+    None if it is not worth looking further.
+    """
     if width > 1 and (len(old) + len(new)) * width > _ROW_ITEMS:
-        return []
+        return None
     before = _unique(old, width)
     found = [(before[row], place) for row, place in _unique(new, width).items() if row in before]
     # The longest increasing subsequence: `ends` has the lowest end for each length.
@@ -144,6 +163,8 @@ def _anchors(old: list[bytes], new: list[bytes], width: int) -> _Pairs:
         length = bisect_left(ends, position)
         ends[length : length + 1] = [position]
         lengths.append(length)
+    if len(found) - len(ends) > _OPERATIONS * width:
+        return None
     chosen: _Pairs = []
     for pair, length in zip(reversed(found), reversed(lengths), strict=True):
         if length == len(ends) - 1 - len(chosen):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import signal
 import subprocess
 import sys
 import textwrap
@@ -14,7 +16,7 @@ import pytest
 
 from ftweb import RequestError, init_server
 from ftweb.errors import AppLoadError
-from ftweb.limits import PAYLOAD_BYTES
+from ftweb.limits import HANDLER_SECONDS, PAYLOAD_BYTES
 from ftweb.testing import play
 
 APP = """\
@@ -35,6 +37,7 @@ def later():
 {body}
 """
 WORK = {"type": "work"}
+SEND = f"from ftweb.testing import play\nwith play('.') as room: print(room.join('a').send({WORK}))"
 
 
 def write(folder: Path, body: str, options: str = "") -> Path:
@@ -95,12 +98,20 @@ def test_a_handler_that_is_blocked_for_good_does_not_hang_the_test() -> None:
     assert caught.value.code == "handler_timeout"
 
 
+def test_a_busy_machine_fails_no_handler(tmp_path: Path) -> None:
+    write(tmp_path, "import os, signal\nos.kill(os.getpid(), signal.SIGSTOP)\nreturn 'done'")
+    command = [sys.executable, "-c", SEND]
+    with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, text=True) as process:
+        os.waitpid(process.pid, os.WUNTRACED)
+        sleep(1.5 * HANDLER_SECONDS)  # it gets no processor time for longer than the limit
+        process.send_signal(signal.SIGCONT)
+        assert process.communicate(timeout=60)[0] == "done\n"
+
+
 def test_a_breakpoint_may_take_its_time(tmp_path: Path) -> None:
     write(tmp_path, "breakpoint()\nreturn 'done'")
-    test = "from ftweb.testing import play\n"
-    test += "with play('.') as room: print(room.join('a').send({'type': 'work'}))"
     done = subprocess.run(
-        [sys.executable, "-c", test],
+        [sys.executable, "-c", SEND],
         input="!threading.Event().wait(1.5)\ncontinue\n",
         cwd=tmp_path,
         capture_output=True,
