@@ -1,7 +1,8 @@
 """Collects the licences of what a build contains (docs/versions.md).
 
 The lists come from the builds themselves, so a new dependency needs no entry here. A package
-without a licence file stops the build. Only Pyodide's texts are kept by hand, in static/licenses.
+without a licence file stops the build. Texts that packages lack are kept in static/licenses:
+Pyodide's, and those of npm packages in its folder npm.
 """
 
 from __future__ import annotations
@@ -47,7 +48,8 @@ def of_runtime(dist: Path) -> str:
     for folder in sorted((ROOT / "build" / "bundled.txt").read_text("utf-8").splitlines()):
         about = json.loads((ROOT / folder / "package.json").read_bytes())
         texts = read(path for path in (ROOT / folder).iterdir() if LICENSE_FILE.match(path.name))
-        parts.append(section(f"{about['name']} {about['version']}", texts))
+        kept = ROOT / "static" / "licenses" / "npm" / f"{about['name'].replace('/', '+')}.txt"
+        parts.append(section(f"{about['name']} {about['version']}", texts or read([kept])))
     pyodide = json.loads((ROOT / "node_modules" / "pyodide" / "package.json").read_bytes())
     for path in sorted((ROOT / "static" / "licenses").glob("*.txt")):
         parts.append(section(f"{path.stem} (Pyodide {pyodide['version']})", read([path])))

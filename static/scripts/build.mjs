@@ -74,6 +74,10 @@ async function bundle(name, define = {}, format = options.format) {
   for (const input of Object.keys(metafile.inputs)) {
     const folder = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input);
     if (folder) packages.add(folder[0]);
+    // Alpine's bundle has these in it.
+    if (input.includes("@alpinejs/")) {
+      packages.add("node_modules/@vue/reactivity").add("node_modules/@vue/shared");
+    }
   }
   return outputFiles.map(({ path, contents }) => ({ file: basename(path), contents }));
 }
@@ -104,7 +108,7 @@ for (const { file, contents } of inFolder.flat()) {
 hash.update(process.env["FTWEB_RUNTIME_HASH"] ?? "");
 const id = hash.digest("hex").slice(0, 16);
 const entries = await Promise.all([
-  ...["client.ts", "files.ts", "helpers.ts", "kit.ts", "math.ts"].map((name) =>
+  ...["alpine.ts", "client.ts", "files.ts", "helpers.ts", "kit.ts", "math.ts"].map((name) =>
     bundle(name, { FTWEB_BUILD: JSON.stringify(id) }),
   ),
   bundle("optimistic.ts"),

@@ -8,7 +8,7 @@ path                               caching
 ``/ftweb/client.js`` and others    ``no-cache`` with a strong ETag: 304 when unchanged
 ``/ftweb/host`` and its files      the same (:mod:`ftweb.bridge.pages.host_page`)
 pages of the app                   the same
-``/favicon.ico``                   the same; a plain icon, if neither pages nor app have one
+``/favicon.ico``, ``/icon.svg``    the same; a plain icon, if neither pages nor app have one
 =================================  ==========================================================
 
 - A request path is looked up in a table and never becomes a path of the file system. Paths below
@@ -44,6 +44,7 @@ GZIP_MINIMUM = 512
 
 PUBLIC = (
     "LICENSES.txt",
+    "alpine.js",
     "client.js",
     "dev-page.js",
     "files.js",
@@ -128,7 +129,8 @@ _ICON = Asset.of(
     b'<circle cx="23" cy="21" r="4"/></g></svg>\n',
     cache=REVALIDATE,
 )
-"""Browsers request an icon even if the page names none, and log a 404 if it is missing."""
+"""Browsers request an icon even if the page names none, and log a 404 if it is missing.
+The kit shows ``/icon.svg`` beside the app's name."""
 
 
 class Assets:
@@ -186,7 +188,7 @@ class Assets:
             )
             return
         asset = self.find(scope["path"])
-        if asset is None and scope["path"] == "/favicon.ico":
+        if asset is None and scope["path"] in ("/favicon.ico", "/icon.svg"):
             asset = _ICON
         if asset is None:
             await _plain(send, 404, "There is nothing at this address.")

@@ -130,6 +130,7 @@ async def test_there_is_an_icon_whatever_the_app_has(
 ) -> None:
     plain = await get(assets, "/favicon.ico")
     assert (plain.status, plain.headers["content-type"]) == (200, "image/svg+xml")
+    assert (await get(assets, "/icon.svg")).body == plain.body  # which the kit's styles name
     assert assets.find("/favicon.ico") is None  # so an app that answers HTTP is asked for its own
     (app / "pages" / "favicon.ico").write_bytes(b"own")
     own = await get(Assets(runtime_dir=runtime, bundle=make_bundle(app)), "/favicon.ico")
