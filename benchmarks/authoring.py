@@ -3,10 +3,10 @@
 - ``start_s``: a new environment, ``pip install`` of the wheel (its packages come from the disk),
   ``ftweb new``, ``ftweb dev``, until three phones show the app and one of them hosts. The baseline
   is pip's share.
-- ``style_ms``, ``page_ms``, ``app_ms``: from saving a style sheet, a script or ``app.py`` until
-  three phones show the change. A script reloads the pages. For ``app.py``, the new handler must
+- ``style_ms``, ``page_ms``, ``app_ms``: from saving a style sheet, a page or ``app.py`` until
+  three phones show the change. A page is reloaded. For ``app.py``, the new handler must
   answer each phone. The baseline is one reload of a page. Each save starts with all replicas up.
-- ``restart_ms``: pages show a saved script → their replicas are up again. No request is answered
+- ``restart_ms``: pages show a saved page → their replicas are up again. No request is answered
   until the first one is.
 """
 
@@ -49,14 +49,14 @@ ASKED = """async () => {
 
 SAVED = {
     "style": ("pages/style.css", ":root {{ --probe: {n}; }}"),
-    "page": ("pages/main.js", "document.title = {n};"),
+    "page": ("pages/index.html", '<p id="probe">{n}</p>'),
     "app": ("app.py", HANDLER),
 }
 """File, and what is added to it."""
 
 SEEN = {
     "style": "Number(getComputedStyle(document.documentElement).getPropertyValue('--probe'))",
-    "page": "Number(document.title)",
+    "page": "Number(document.getElementById('probe')?.textContent)",
     "app": ASKED,
 }
 
@@ -124,6 +124,9 @@ def main() -> None:
         python, packages = install(Path(name))
         began, app = time.monotonic(), Path(name) / "mine"
         subprocess.run([python, "-m", "ftweb", "new", app], check=True, stdout=sys.stderr)
+        (app / "pages" / "style.css").touch()
+        with (app / "pages" / "index.html").open("a") as page:
+            page.write('<link rel="stylesheet" href="/style.css">\n')
         with developing(python, app, browser) as room:
             result["start_s"] = round(packages + time.monotonic() - began, 1)
             result["start_packages_s"] = round(packages, 1)

@@ -13,7 +13,7 @@ type Name = Annotated[str, Meta(min_length=1, max_length=40)]
 
 
 @server.on("raise")
-def raise_hand(source, name: Name):
+def raise_hand(source, name: Name) -> None:
     with server.change() as state:
         if any(hand["device"] == source.device_id for hand in state["hands"]):
             raise ftweb.Refusal("already_raised", "Your hand is raised already.")
@@ -21,13 +21,13 @@ def raise_hand(source, name: Name):
 
 
 @server.on("lower")
-def lower_hand(source):
+def lower_hand(source) -> None:
     with server.change() as state:
         state["hands"] = [hand for hand in state["hands"] if hand["device"] != source.device_id]
 
 
 @server.on("next", presenter=True)
-def call_next():
+def call_next() -> str:
     with server.change() as state:
         if not state["hands"]:
             raise ftweb.Refusal("nobody_waits", "Nobody is waiting.")

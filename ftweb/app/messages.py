@@ -64,7 +64,7 @@ class MessageHandler:
     def __init__(self, message_type: str, function: Callable[..., Any], *, presenter: bool) -> None:
         functools.update_wrapper(self, function)
         parameters = inspect.signature(function).parameters
-        self._function = function
+        self.function = function
         self._presenter = presenter
         self._takes_source = SOURCE in parameters
         self._members = msgspec.defstruct(
@@ -103,7 +103,7 @@ class MessageHandler:
         }
         if self._takes_source:
             arguments[SOURCE] = source
-        return self._function(**arguments)
+        return self.function(**arguments)
 
 
 def _annotations(

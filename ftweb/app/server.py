@@ -422,6 +422,11 @@ class Server:
         others = [] if self.handler is None else [f"{name_of(self.handler)}()"]
         return [*self._handlers, *others]
 
+    @property
+    def message_functions(self) -> dict[str, Handler]:
+        """The functions under :meth:`on`, by the type of their messages."""
+        return {name: handler.function for name, handler in self._handlers.items()}
+
     def follow(self, committed: Committed, clock: Callable[[], float]) -> None:
         """Set the state and the clock (in milliseconds) that are used outside handlers."""
         self._committed = committed

@@ -26,6 +26,8 @@ IMPORT_SECONDS = 30.0
 
 SHOWN_CHARS = 300
 
+TYPESCRIPT = "--typescript"
+
 PYTHON_OPTIONS = ("-P", "-m", "ftweb.cli.check")
 """With -P, files in the current directory cannot stand in for the standard library."""
 
@@ -47,9 +49,13 @@ class AppFacts:
     serves_http: bool
     packages: tuple[str, ...]
     """The app's dependencies, with versions."""
+    typescript: str = ""
+    """The types of its requests, if they were asked for."""
 
 
-def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
+def check_app(
+    app_dir: Path, *, timeout: float = IMPORT_SECONDS, typescript: bool = False
+) -> AppFacts:
     """Import an app in another process.
 
     Raises:
@@ -71,6 +77,8 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
 
     with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
         command.append(str(find_runtime()))
+    if typescript:
+        command.append(TYPESCRIPT)
     environment = {**os.environ, "PYTHONDONTWRITEBYTECODE": "1", "PYTHONUTF8": "1"}
     try:
         done = subprocess.run(
@@ -103,13 +111,15 @@ def check_app(app_dir: Path, *, timeout: float = IMPORT_SECONDS) -> AppFacts:
     raise AppLoadError(message, code=code)
 
 
-def print_facts(app_dir: str, runtime: str | None = None) -> int:
+def print_facts(app_dir: str, runtime: str | None = None, *, typescript: bool = False) -> int:
     """Run in the subprocess: import the app, print the result and exit."""
     # Redirect the app's output to stderr, including output from C code.
     told = os.fdopen(os.dup(1), "w", encoding="utf-8")
     os.dup2(2, 1)
     from ftweb.app.loader import load_app
 
+    if typescript:
+        from ftweb.cli.declarations import declarations  # before the guard: tabs lack it
     if runtime is not None:
         guard(Path(app_dir), Path(runtime))
     try:
@@ -128,6 +138,8 @@ def print_facts(app_dir: str, runtime: str | None = None) -> int:
             "messages": ", ".join(server.handler_names) or None,
             "serves_http": server.web is not None,
         }
+        if typescript:
+            facts["typescript"] = declarations(server)
         status = 0
     except AppLoadError as error:
         facts, status = {"code": error.code, "message": error.message}, 1
@@ -139,4 +151,5 @@ def print_facts(app_dir: str, runtime: str | None = None) -> int:
 
 
 if __name__ == "__main__":
-    print_facts(*sys.argv[1:])
+    paths = [argument for argument in sys.argv[1:] if argument != TYPESCRIPT]
+    print_facts(*paths, typescript=TYPESCRIPT in sys.argv)

@@ -110,6 +110,7 @@ def cli(context: click.Context) -> None:
       ftweb doctor                  see why phones do not get through
       ftweb backup term.zip         save state, keys and shared files in one file
       ftweb check my_app            see whether tabs can run it
+      ftweb types my_app            declare its requests in TypeScript
       ftweb audit ./saved           see whether a host has lied
       ftweb simulate                see that no fault loses a vote
 
@@ -163,8 +164,7 @@ def run(
     presenter.html if the presenter has a page of their own). Prints the address and a QR code for
     phones, and opens the presenter's page in this machine's browser, whose tab then runs the
     server. Instead of a directory it may be a built-in app: voting, quiz, queue, chat, files,
-    asgi, hands-up
-    or fastapi.
+    auction, asgi, hands-up or fastapi.
 
     \b
     Examples:
@@ -211,8 +211,8 @@ def new(directory: Path, template: str) -> None:
     """Create a starter app in DIR.
 
     The default app is small: people raise a hand, and the presenter calls the next one. It has a
-    page for phones and one for the presenter, tests, and a README. Everything in it is yours to
-    change.
+    page for phones and one for the presenter, both in HTML alone, tests, and a README.
+    Everything in it is yours to change.
 
     \b
     Examples:
@@ -283,6 +283,34 @@ def check(app_dir: Path, as_json: bool) -> None:
     from ftweb.cli.report import report_app
 
     report_app(find_app(app_dir), as_json=as_json)
+
+
+@cli.command()
+@click.argument("app_dir", metavar="APP_DIR", type=click.Path(path_type=Path))
+@click.option("--output", "-o", metavar="FILE", type=_FILE, help="Write this file, not stdout.")
+def types(app_dir: Path, output: Path | None) -> None:
+    """Write the TypeScript interface of an app's requests.
+
+    It is called Requests, and says what each function under @server.on takes and returns, by its
+    annotations. Pages pass it to connect<State, Requests>(). app.py is imported as by `ftweb
+    check`.
+
+    \b
+    Examples:
+      ftweb types my_app --output my_app/web/src/requests.ts
+    """
+    from ftweb.cli.builtin import find_app
+    from ftweb.cli.check import check_app
+
+    text = check_app(find_app(app_dir), typescript=True).typescript.encode()
+    if output is None:
+        click.echo(text, nl=False)
+        return
+    try:
+        output.parent.mkdir(parents=True, exist_ok=True)
+        output.write_bytes(text)
+    except OSError as error:
+        raise click.ClickException(f"{output} cannot be written: {error.strerror}.") from error
 
 
 @cli.command()

@@ -51,12 +51,8 @@ def create_app(directory: Path, template: str = ORIGIN) -> None:
         dirs_exist_ok=True,
     )
     if template == "typescript":
-        web = directory / "web"
         shutil.copytree(Path(__file__).with_name("typescript"), directory, dirs_exist_ok=True)
-        shutil.copy(find_runtime() / "ftweb.tgz", web)
-        (web / "public").mkdir()
-        for asset in ("icon.svg", "style.css"):
-            shutil.copy(directory / "pages" / asset, web / "public")
+        shutil.copy(find_runtime() / "ftweb.tgz", directory / "web")
         shutil.rmtree(directory / "pages")
     app = directory / "app.py"
     ours = json.dumps(name, ensure_ascii=False)

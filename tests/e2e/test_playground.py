@@ -62,6 +62,10 @@ class Playground:
 async def playground(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Playground]:
     home = tmp_path_factory.mktemp("dev")
     app = Path(shutil.copytree(ROOT / "examples" / "hands-up", home / "app"))
+    (app / "pages" / "style.css").write_text("")
+    index = app / "pages" / "index.html"
+    link = '<link rel="stylesheet" href="/style.css">\n</head>'
+    index.write_text(index.read_text("utf-8").replace("</head>", link), "utf-8")
     command = [sys.executable, "-m", "ftweb", "dev", str(app), "--json", "--port", "0"]
     command += ["--data", str(home / "data")]
     terminal = home / "terminal.txt"
@@ -108,7 +112,9 @@ async def test_a_style_is_applied_without_a_reload(playground: Playground) -> No
     device = playground.device("phone1")
     await playground.save("tests/test_app.py", lambda text: text + "\n")  # disturbs no page
     await device.get_by_label("Your name").fill("half a na")
-    await playground.save("pages/style.css", lambda text: text + "main { padding-top: 77px }\n")
+    await playground.save(
+        "pages/style.css", lambda text: text + ".page > main { padding-top: 77px }\n"
+    )
     await expect(device.locator("main")).to_have_css("padding-top", "77px", timeout=MS)
     await expect(device.get_by_label("Your name")).to_have_value("half a na")
     await expect(playground.page.locator(".log li", has_text="taken up")).to_have_count(1)

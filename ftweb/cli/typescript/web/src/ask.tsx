@@ -30,7 +30,7 @@ export function Ask({ label, act, children }: Props) {
   }
 
   return (
-    <form onSubmit={submit}>
+    <form class="stack" onSubmit={submit}>
       {children}
       <button class="primary" aria-busy={busy}>
         {label}

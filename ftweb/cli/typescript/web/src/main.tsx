@@ -13,7 +13,14 @@ function Phone({ hands }: State) {
         act={(data) => connection.send({ type: "raise", name: String(data.get("name")) })}
       >
         <label for="name">Your name</label>
-        <input id="name" name="name" required maxLength={40} autocomplete="given-name" />
+        <input
+          class="field"
+          id="name"
+          name="name"
+          required
+          maxLength={40}
+          autocomplete="given-name"
+        />
       </Ask>
     );
   }

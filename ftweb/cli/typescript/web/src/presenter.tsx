@@ -13,7 +13,7 @@ function Queue({ hands }: State) {
         {called}
       </p>
       <Ask label="Call the next one" act={callNext} />
-      <ol id="hands">
+      <ol id="hands" class="rows">
         {hands.map((hand) => (
           <li key={hand.device}>{hand.name}</li>
         ))}
