@@ -21,6 +21,7 @@ import pytest
 from playwright.sync_api import expect, sync_playwright
 
 from ftweb.testing.classroom import opened
+from tests.docs.test_tutorial import first_version
 from tests.e2e.classroom import APPS, PATIENCE, ROOT, only_class
 from tests.lan.browsers import find_chromium
 
@@ -45,8 +46,14 @@ def install(app: Path) -> None:
 
 def build(app: Path) -> None:
     """Check and bundle an app's pages."""
+    path = f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}"  # for "ftweb types"
     done = subprocess.run(
-        ["npm", "run", "build"], cwd=app / "web", capture_output=True, text=True, timeout=60
+        ["npm", "run", "build"],
+        cwd=app / "web",
+        env={**os.environ, "PATH": path},
+        capture_output=True,
+        text=True,
+        timeout=60,
     )
     assert done.returncode == 0, done.stdout + done.stderr
 
@@ -71,8 +78,8 @@ def passed(app: Path) -> str:
 @pytest.fixture
 def app(tmp_path: Path) -> Path:
     """An app fresh from ``ftweb new``."""
-    subprocess.run([sys.executable, "-m", "ftweb", "new", tmp_path / "pace"], check=True)
-    return tmp_path / "pace"
+    subprocess.run([sys.executable, "-m", "ftweb", "new", tmp_path / "sale"], check=True)
+    return tmp_path / "sale"
 
 
 def test_a_new_app_passes_its_tests(app: Path) -> None:
@@ -84,22 +91,16 @@ def test_a_new_typescript_app_passes_its_tests(tmp_path: Path) -> None:
     command = [sys.executable, "-m", "ftweb", "new", str(app), "--template", "typescript"]
     subprocess.run(command, check=True)
     install(app)
+    (app / "web" / "src" / "requests.ts").unlink()  # the build writes it
     build(app)
     assert "2 passed" in passed(app)
 
 
 def test_the_tutorials_app_passes_the_tutorials_tests(app: Path) -> None:
-    """Each titled block is put where the tutorial says."""
-    tutorial = (ROOT / "docs" / "tutorial.md").read_text("utf-8")
-    titled = re.findall(r'^```\w+ title="(.*?)"\n(.*?)^```$', tutorial, re.MULTILINE | re.DOTALL)
-    assert len(titled) == 8
-    for name, text in titled:
-        path = app / name if name.endswith(".py") else app / "pages" / name
-        before = path.read_text("utf-8")
-        if name.endswith(".html"):
-            head, _, rest = before.partition("<main>")
-            text = f"{head}<main>\n{text}</main>{rest.partition('</main>')[2]}"
-        path.write_text(before + text if name.endswith(".css") else text, "utf-8")
+    (app / "pages" / "presenter.html").unlink()
+    for name, text in first_version().items():
+        assert (app / name).exists()
+        (app / name).write_text(text, "utf-8")
     assert "2 passed" in passed(app)
     simulated = [sys.executable, "-m", "ftweb", "simulate", "--app", str(app), "--schedules", "10"]
     subprocess.run(simulated, check=True)

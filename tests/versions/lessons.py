@@ -122,6 +122,11 @@ async def _hands_up(running, teacher, ada):
     await ada.send({"type": "raise", "name": "Ada"})
 
 
+async def _auction(running, teacher, ada):
+    await teacher.send({"type": "offer", "item": QUESTION, "seconds": 3600})
+    await ada.send({"type": "bid", "item": QUESTION, "amount": 5})
+
+
 async def _asgi(running, teacher, ada):
     async with httpx.AsyncClient(
         verify=False, base_url=running.origin, trust_env=False, timeout=SECONDS

@@ -1,0 +1,16 @@
+"""What people do and what must hold, for ``ftweb simulate``."""
+
+from ftweb.simulation import invariant, requests
+
+
+@requests
+def ask(person, draw):
+    lot = person.state and person.state["lot"]
+    if not lot:
+        return {"type": "offer", "item": draw.choice(["Vase", "Globe"]), "seconds": 2}
+    return {"type": "bid", "item": lot["item"], "amount": lot["price"] + draw.randint(0, 30)}
+
+
+@invariant
+def nobody_is_in_debt(state):
+    assert all(bidder["coins"] >= 0 for bidder in state["_of"].values())
