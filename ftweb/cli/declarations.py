@@ -148,8 +148,8 @@ class _Writer:
         if named in self._names:
             return self._names[named]
         # With a capital, no name is one of TypeScript's own words.
-        name = first = named.__name__[0].upper() + named.__name__[1:]
-        number = 1
+        first: str = named.__name__[0].upper() + named.__name__[1:]
+        name, number = first, 1
         while name in (JSON, "Requests", *self._names.values()):
             number += 1
             name = f"{first}{number}"

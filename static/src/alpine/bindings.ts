@@ -4,7 +4,7 @@
  * Alpine has no hook for bound values, so each binding's expression is wrapped in a call of `$bound`.
  */
 
-import Alpine from "@alpinejs/csp";
+import { Alpine } from "@alpinejs/csp";
 
 import { setText } from "../kit/dom";
 import { isEdited } from "./edits";

@@ -18,7 +18,7 @@ declare module "@alpinejs/csp" {
     utilities: Utilities,
   ) => void;
 
-  const Alpine: {
+  export const Alpine: {
     directive: (name: string, directive: Directive) => unknown;
     addRootSelector(selector: () => string): void;
     addScopeToNode(element: Element, scope: object): void;
@@ -29,5 +29,4 @@ declare module "@alpinejs/csp" {
     setErrorHandler(handle: (error: unknown, element: Element, expression?: unknown) => void): void;
     start(): void;
   };
-  export default Alpine;
 }

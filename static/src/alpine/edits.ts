@@ -1,6 +1,6 @@
 /** Which fields of a form somebody has changed and not yet sent. Bindings leave those alone. */
 
-import Alpine from "@alpinejs/csp";
+import { Alpine } from "@alpinejs/csp";
 
 import { fieldsOf, type Field } from "./fields";
 

@@ -3,7 +3,7 @@
  * playground and tests get them. Authors and presenters also see them on the page.
  */
 
-import Alpine from "@alpinejs/csp";
+import { Alpine } from "@alpinejs/csp";
 
 import type { Connection } from "../client/connection";
 import { h } from "../kit/dom";

@@ -1,6 +1,6 @@
 /** The names that every expression of a page can use; docs/pages.md lists them. */
 
-import Alpine from "@alpinejs/csp";
+import { Alpine } from "@alpinejs/csp";
 
 import type { Connection } from "../client/connection";
 import type { Json } from "../protocol/json";

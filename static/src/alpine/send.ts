@@ -21,13 +21,14 @@ export function guardPresses(): void {
   document.addEventListener("submit", (event) => {
     if ((event.target as Element).matches("[x-send]")) event.preventDefault();
   });
-  const ignoreSecond = (event: MouseEvent): void => {
-    const button = (event.target as Element).closest("button, [type=submit]");
-    if (event.detail !== 2 || !button?.closest("[x-send]")) return;
-    event.preventDefault();
-    event.stopPropagation();
-  };
   document.addEventListener("click", ignoreSecond, { capture: true });
+}
+
+function ignoreSecond(event: MouseEvent): void {
+  const button = (event.target as Element).closest("button, [type=submit]");
+  if (event.detail !== 2 || !button?.closest("[x-send]")) return;
+  event.preventDefault();
+  event.stopPropagation();
 }
 
 export function sendDirective(connection: Connection, replies: Record<string, unknown>): Directive {

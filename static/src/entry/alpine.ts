@@ -5,7 +5,7 @@
  * Alpine starts with the first state, so that no expression has to allow for there being none.
  */
 
-import Alpine from "@alpinejs/csp";
+import { Alpine } from "@alpinejs/csp";
 
 // oxlint-disable-next-line import/no-absolute-path -- the page's own copy, with its connection
 import { connect, type Connection } from "/ftweb/client.js";
