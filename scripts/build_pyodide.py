@@ -60,6 +60,20 @@ MORE_STDLIB = (
 )
 """Modules that web frameworks import eagerly, though a tab can hardly use them."""
 
+NO_PROCESSES = """
+class SemLock:
+    SEM_VALUE_MAX = 2**31 - 1
+
+    def __init__(self, *args):
+        raise OSError("Tabs have no processes, and so no locks between them.")
+
+
+def sem_unlink(name):
+    pass
+"""
+"""Stands in for ``_multiprocessing``. Without it ``multiprocessing.synchronize`` cannot even be
+imported, as Quart does for an annotation."""
+
 
 def for_tabs(name: str) -> bool:
     """Whether a file, given by its path in the wheel, belongs in the tabs' wheel."""
@@ -112,6 +126,7 @@ def more_stdlib(folder: Path) -> Path:
         for name in source.namelist():
             if name.endswith(".py") and name.removesuffix(".py").startswith(MORE_STDLIB):
                 target.writestr(name, source.read(name))
+        target.writestr("_multiprocessing.py", NO_PROCESSES)
         target.writestr(
             f"{info}/METADATA", f"Metadata-Version: 2.1\nName: more-stdlib\nVersion: {version}\n"
         )

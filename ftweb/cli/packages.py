@@ -2,12 +2,15 @@
 
 - uv chooses the versions for Pyodide's platform and writes them to ``requirements.lock``, with
   their hashes. It does so again when ``requirements.txt`` has changed. Authors commit both files.
+- An older version with a wheel is better than a newer one without. But what the app itself asks
+  for never falls behind by a major version, or by a minor one before 1.0.
 - The packages are kept in ``.ftweb`` in the app's directory, so later runs need no network.
   ``tabs`` travels with the app; another folder lets this machine import the app, to check it.
 - A package without a wheel for tabs is built from source. The first attempt uses no compiler,
   since many C extensions have a Python fallback. The second uses pyodide-build, whose wheels go to
   ``wheels`` and should be committed too.
-- ftweb and msgspec are left out, since tabs already have them.
+- ftweb and msgspec are left out, since tabs already have them. So is what only speeds up a server
+  with sockets of its own.
 """
 
 from __future__ import annotations
@@ -33,8 +36,12 @@ WANTED: Final = "requirements.txt"
 LOCK: Final = "requirements.lock"
 WHEELS: Final = "wheels"
 
-NO_COMPILER: Final = {"CC": "false", "CXX": "false"}
-"""Native code from this machine's compiler cannot run in a tab."""
+NO_COMPILER: Final = {"CC": "false", "CXX": "false", "PYYAML_FORCE_LIBYAML": "0"}
+"""Native code from this machine's compiler cannot run in a tab. Unless PyYAML is told, it marks its
+wheel as native even when it has compiled nothing."""
+
+LEFT_OUT: Final = ("ftweb", "httptools", "uvloop", "watchfiles")
+"""The last three are compiled, and come with ``uvicorn[standard]``, which FastHTML requires."""
 
 NOT_FOR_TABS = ("*.po", "*.pyi", "*.dist-info/RECORD")
 """Tabs never read these. RECORD also contains local paths, which would make bundles differ."""
@@ -133,18 +140,27 @@ class _Packages:
 
     def _choose(self) -> None:
         click.echo(f"Choosing versions for {WANTED} that run in tabs.", err=True)
-        (self._kept / "constraints.txt").write_text(f"msgspec=={self._msgspec}\n", "utf-8")
-        (self._kept / "excludes.txt").write_text("ftweb\n", "utf-8")
+        constraints, msgspec = self._kept / "constraints.txt", f"msgspec=={self._msgspec}\n"
+        constraints.write_text(msgspec, "utf-8")
+        (self._kept / "excludes.txt").write_text("\n".join(LEFT_OUT), "utf-8")
         command = [
-            *("pip", "compile", WANTED, "--output-file", LOCK, "--generate-hashes", "--no-header"),
+            *("pip", "compile", WANTED, "--no-header", "--no-emit-package", "msgspec"),
             *("--constraints", f"{KEPT}/constraints.txt", "--excludes", f"{KEPT}/excludes.txt"),
-            *("--no-emit-package", "msgspec", *self._for_tabs),
+            *self._for_tabs,
         ]
+        locking = [*command, "--output-file", LOCK, "--generate-hashes", "--no-annotate"]
+        asked = self._kept / "asked.txt"
+        asked.write_text(_read(self._lock), "utf-8")  # uv keeps versions that are locked already
         try:
-            # An older version with a wheel is better than a newer one without.
-            self._uv(*command, "--only-binary", ":all:")
+            self._uv(*command, "--no-deps", "--output-file", str(asked), environment=NO_COMPILER)
+            constraints.write_text(msgspec + _floors(_read(asked)), "utf-8")
         except _UvError:
-            self._uv(*command, environment=NO_COMPILER)
+            pass  # its newest source cannot even be read here: only a wheel can help
+        try:
+            self._uv(*locking, "--only-binary", ":all:")
+        except _UvError:
+            constraints.write_text(msgspec, "utf-8")
+            self._uv(*locking, environment=NO_COMPILER)
         self._lock.write_text(self._stamp + _read(self._lock), "utf-8")
 
     def _install(self, name: str, *options: str, environment: Mapping[str, str] = {}) -> None:
@@ -203,6 +219,12 @@ class _Packages:
         )
         if done.returncode != 0:
             raise _UvError(done.stderr)
+
+
+def _floors(pins: str) -> str:
+    """For each pinned package, a constraint that keeps it within its series."""
+    series = re.findall(r"^([\w.-]+)==(0\.\d+|\d+)", pins, re.MULTILINE)
+    return "".join(f"{name}>={version}\n" for name, version in series)
 
 
 def _find_uv() -> str:

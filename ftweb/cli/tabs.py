@@ -3,12 +3,13 @@
 This machine's Python checks the app, and has more to import: other packages, and the whole standard
 library. An import that works here but in no tab would leave the class without a host.
 
-- ``import`` statements in the app's own files and in its packages are checked. A package may cope
-  without a module of the standard library, as it does in a tab.
+- ``import`` statements in the app's own files, in its packages and in those of the runtime are
+  checked. A package may cope without a module, as it does in a tab.
+- Any module of a package may be imported, if tabs have what that module imports in turn.
 - Pyodide itself has listed the modules at build time (``scripts/list_modules.py``).
 - A module that tabs lack is looked up in the app's packages and its directory before this
   machine's own copy.
-- Threads cannot be started, as in a tab.
+- Threads cannot be started, as in a tab, and what a tab does without one is done so here too.
 """
 
 from __future__ import annotations
@@ -20,9 +21,13 @@ import threading
 from collections.abc import Mapping, Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
+from ftweb.app import threadless
 from ftweb.app.loader import is_own, use_packages
+
+RUNTIME_PACKAGES: Final = frozenset({"starlette"})
+"""Packages of the runtime with modules that need a package of the app, such as Jinja2."""
 
 
 def guard(folder: Path, runtime: Path) -> None:
@@ -37,7 +42,9 @@ def guard(folder: Path, runtime: Path) -> None:
         (runtime / "pyodide" / name).read_text("ascii").split()
         for name in ("modules.txt", "more_modules.txt")
     )
-    tabs = _TabModules([str(place) for place in (packages, folder) if place], modules)
+    tabs = _TabModules(
+        [str(place) for place in (packages, folder) if place], more if packages else modules
+    )
     original = builtins.__import__
 
     def checked_import(
@@ -51,8 +58,9 @@ def guard(folder: Path, runtime: Path) -> None:
         if level or not isinstance(file, str):
             return original(name, globals, locals, fromlist or (), level)
         if not is_own(Path(file), folder):
-            standard = name.partition(".")[0] in sys.stdlib_module_names
-            if standard and name not in more and packages in Path(file).parents:
+            package = str((globals or {}).get("__name__")).partition(".")[0]
+            in_tabs = package in RUNTIME_PACKAGES or packages in Path(file).parents
+            if in_tabs and tabs.is_missing(name):
                 raise _missing([name], by=file)
             return original(name, globals, locals, fromlist or (), level)
         if tabs.is_missing(name):
@@ -69,6 +77,9 @@ def guard(folder: Path, runtime: Path) -> None:
     for name in list(sys.modules):
         if tabs.find_spec(name.partition(".")[0]):
             del sys.modules[name]  # drop this machine's copy, since the app brings its own
+    threadless.run_pools_in_place()
+    if packages:
+        threadless.log_in_place()
     setattr(threading.Thread, "start", _no_threads)  # noqa: B010 - mypy forbids assigning it
 
 
@@ -89,7 +100,12 @@ class _TabModules:
 
     def is_missing(self, name: str) -> bool:
         """Whether neither the runtime nor the app provides this module."""
-        return name not in self._modules and not self.find_spec(name.partition(".")[0])
+        package = name.partition(".")[0]
+        if name in self._modules or package in RUNTIME_PACKAGES:
+            return False
+        if package in sys.stdlib_module_names:
+            return not self.find_spec(package)
+        return not PathFinder.find_spec(package, self._places)
 
 
 def _imports(file: Path) -> set[str]:
@@ -106,7 +122,11 @@ def _imports(file: Path) -> set[str]:
 def _missing(names: Sequence[str], *, by: str = "") -> ModuleNotFoundError:
     what = ", ".join(map(repr, names))
     if by:
-        return ModuleNotFoundError(f"Tabs have no module {what}, which {by} needs", name=names[0])
+        standard = names[0].partition(".")[0] in sys.stdlib_module_names
+        remedy = "" if standard else ". Name its package in requirements.txt"
+        return ModuleNotFoundError(
+            f"Tabs have no module {what}, which {by} needs{remedy}", name=names[0]
+        )
     return ModuleNotFoundError(
         f"Tabs have no module {what}. An app can import its own files, Starlette, what its "
         "requirements.txt names, and what the standard library has without processes, sockets and "

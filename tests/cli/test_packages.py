@@ -39,13 +39,21 @@ class Registry:
         folder.mkdir()
         self.settings = {"UV_NO_INDEX": "1", "UV_FIND_LINKS": str(folder), "UV_OFFLINE": "1"}
 
-    def wheel(self, name: str, source: str = "", *needs: str, tag: str = "py3-none-any") -> None:
-        info = f"{name}-1.dist-info"
+    def wheel(
+        self,
+        name: str,
+        source: str = "",
+        *needs: str,
+        tag: str = "py3-none-any",
+        version: str = "1",
+    ) -> None:
+        info = f"{name}-{version}.dist-info"
         needed = "".join(f"Requires-Dist: {need}\n" for need in needs)
-        with zipfile.ZipFile(self.folder / f"{name}-1-{tag}.whl", "w") as wheel:
+        with zipfile.ZipFile(self.folder / f"{name}-{version}-{tag}.whl", "w") as wheel:
             wheel.writestr(f"{name}.py", source)
             wheel.writestr(
-                f"{info}/METADATA", f"Metadata-Version: 2.1\nName: {name}\nVersion: 1\n{needed}"
+                f"{info}/METADATA",
+                f"Metadata-Version: 2.1\nName: {name}\nVersion: {version}\n{needed}",
             )
             wheel.writestr(f"{info}/WHEEL", f"Wheel-Version: 1.0\nTag: {tag}\n")
             wheel.writestr(f"{info}/RECORD", "")
@@ -158,3 +166,52 @@ def test_without_uv_it_says_how_to_get_it(
     monkeypatch.setattr("sys.executable", str(tmp_path / "python"))
     with pytest.raises(AppLoadError, match="pip install uv"):
         packages.prepare(asks("anything"))
+
+
+@pytest.mark.parametrize("older, chosen", [("0.0.10", "0.15.2"), ("0.15.1", "0.15.1")])
+def test_wheels_are_preferred_only_within_the_newest_series(
+    ftweb: Ftweb, registry: Registry, asks: Callable[..., Path], older: str, chosen: str
+) -> None:
+    registry.wheel("framework", version=older)
+    registry.wheel("framework", "", "optional_c", "uvloop", version="0.15.2")
+    registry.source("optional_c")
+    done = ftweb("check", asks("framework"), "--json", **registry.settings)
+    assert f"framework=={chosen}" in json.loads(done.stdout)["packages"], done.stderr
+
+
+def test_packages_bring_more_modules_within_reach(
+    ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
+) -> None:
+    registry.wheel(
+        "itsdangerous",
+        "import sys; sys.modules['itsdangerous.exc'] = sys.modules[__name__]\nBadSignature = 1",
+    )
+    registry.wheel("server", "import multiprocessing.synchronize")
+    app = asks(
+        "itsdangerous", "server", source="import starlette.middleware.sessions, logging.config\n"
+    )
+    done = ftweb("check", app, **registry.settings)
+    assert done.returncode == 0, done.stderr
+
+
+def test_a_package_cannot_import_what_only_this_machine_has(
+    ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
+) -> None:
+    registry.wheel("careless", "import click")
+    done = ftweb("check", asks("careless"), **registry.settings)
+    assert "Tabs have no module 'click', which " in done.stderr
+
+
+def test_what_a_tab_does_without_a_thread_is_accepted(
+    ftweb: Ftweb, registry: Registry, asks: Callable[..., Path]
+) -> None:
+    source = """
+import concurrent.futures, logging.handlers, queue
+records, kept = queue.SimpleQueue(), logging.handlers.BufferingHandler(9)
+logging.handlers.QueueListener(records, kept).start()
+logging.handlers.QueueHandler(records).emit(logging.makeLogRecord({}))
+assert concurrent.futures.ThreadPoolExecutor().submit(len, kept.buffer).result() == 1
+"""
+    registry.wheel("threaded", source)
+    done = ftweb("check", asks("threaded"), **registry.settings)
+    assert done.returncode == 0, done.stderr

@@ -101,3 +101,8 @@ def test_threads_cannot_be_started(make_app: MakeApp) -> None:
     threads = "import threading\nthreading.Thread(target=print).start()\n"
     with pytest.raises(AppLoadError, match=r"app\.py:2: RuntimeError: Tabs cannot start threads"):
         check_app(make_app(threads + SERVER))
+
+
+def test_a_part_of_starlette_names_the_package_that_it_needs(make_app: MakeApp) -> None:
+    with pytest.raises(AppLoadError, match=r"itsdangerous.*requirements\.txt"):
+        check_app(make_app(f"import starlette.middleware.sessions\n{SERVER}"))

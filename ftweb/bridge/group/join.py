@@ -46,7 +46,7 @@ QUOTES: Final = "'\"\u2018\u2019\u201c\u201d"
 """Windows' cmd.exe passes single quotes on, and mail programs curl them."""
 
 FETCH_SECONDS: Final = 30.0
-"""How long the bundle may take: 16 MiB over a bad Wi-Fi."""
+"""How long the bundle may take: 24 MiB over a bad Wi-Fi."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

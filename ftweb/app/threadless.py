@@ -1,0 +1,47 @@
+"""Does in place what libraries hand to a thread: in a tab, and where an app is checked for one.
+
+Neither can be undone.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import Any
+
+
+def run_pools_in_place() -> None:
+    """Make thread pools call a function at once."""
+    ThreadPoolExecutor.submit = _submit  # type: ignore[assignment, method-assign]
+
+
+def log_in_place() -> None:
+    """Make a ``QueueListener``, which Litestar sets up, handle a record at once."""
+    from logging import LogRecord, handlers  # late: few tabs need it
+
+    listeners: dict[int, handlers.QueueListener] = {}
+
+    def start(self: handlers.QueueListener) -> None:
+        listeners[id(self.queue)] = self
+
+    def stop(self: handlers.QueueListener) -> None:
+        listeners.pop(id(self.queue), None)
+
+    def enqueue(self: handlers.QueueHandler, record: LogRecord) -> None:
+        listener = listeners.get(id(self.queue))
+        (self.queue.put_nowait if listener is None else listener.handle)(record)
+
+    handlers.QueueListener.start = start  # type: ignore[method-assign]
+    handlers.QueueListener.stop = stop  # type: ignore[method-assign]
+    handlers.QueueHandler.enqueue = enqueue  # type: ignore[method-assign]
+
+
+def _submit(
+    _: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any
+) -> Future[Any]:
+    future: Future[Any] = Future()
+    try:
+        future.set_result(function(*args, **kwargs))
+    except Exception as error:
+        future.set_exception(error)
+    return future
