@@ -491,9 +491,10 @@ HTTP_STALL_SECONDS: Final = 30.0
 """A download that stalls for this long is cut off: a phone that left the room would otherwise keep
 its connection for a quarter of an hour."""
 
-BUNDLE_BYTES: Final = 16 * 1024 * 1024
+BUNDLE_BYTES: Final = 24 * 1024 * 1024
 """Largest app bundle, with the app's packages: it is loaded by every tab that may host. Django is
-14 MiB. Only the laptop with the app's source builds one; tabs and other bridges check its hash."""
+14 MiB, and Litestar 21. Only the laptop with the app's source builds one; tabs and other bridges
+check its hash."""
 
 # --- files ----------------------------------------------------------------------------------
 
@@ -634,8 +635,12 @@ HTTP_REPLAY_BYTES: Final = 64 * 1024
 """How much of a request's body the bridge keeps to send it again to the next host."""
 
 HTTP_WRITE_BYTES: Final = 32 * 1024
-"""Largest body of an HTTP request that may change the state: in base64, with its headers, it is a
-request like any other (PAYLOAD_BYTES)."""
+"""Largest body of an HTTP request that the log keeps for a replay: in base64, with its headers, it
+is a request like any other (PAYLOAD_BYTES)."""
+
+HTTP_WSGI_BYTES: Final = 16 * 1024 * 1024
+"""Largest body of a request to a WSGI app. The app cannot wait, so the tab holds it whole, and
+everybody waits while the app parses it."""
 
 HTTP_REPLY_BYTES: Final = 60 * 1024
 """Largest response, as JSON, that is kept with an ``Idempotency-Key``: a reply like any other

@@ -21,6 +21,8 @@ import http
 import importlib.util
 import io
 import logging
+import math
+import os
 import pkgutil
 import random
 import re
@@ -30,7 +32,6 @@ import sys
 import time
 import zipfile
 from collections.abc import Awaitable, Callable
-from concurrent.futures import Future, ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 from typing import Any, Final
@@ -40,13 +41,15 @@ import pyodide_js
 from pyodide.code import find_imports
 from pyodide.ffi import to_js
 
-from ftweb.app import Server, load_app
+from ftweb.app import Server, load_app, threadless
 from ftweb.app.loader import SITE, use_packages
 from ftweb.errors import AppLoadError
+from ftweb.flyweb.wsgi import replace_adapters
 from ftweb.raft import NodeId
 from ftweb.replica.interface import Clock
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
+from pyodide_app import one_thread
 from pyodide_app.mailbox import Mailbox
 from pyodide_app.scheduler import Scheduler
 from pyodide_app.websocket import SendBytes, open_socket
@@ -86,6 +89,9 @@ async def start(
     def load(sha256: str) -> Awaitable[Server]:
         return fetch_app(download, chosen.bundle_url.replace(chosen.bundle, sha256), sha256)
 
+    scheduler: Scheduler | None = None
+    # Before the app is imported, since it may import the function by its name.
+    one_thread.limit_sleep(lambda: -math.inf if scheduler is None else scheduler.blocked())
     try:
         server = await load(chosen.bundle)
     except (OSError, ValueError, zipfile.BadZipFile) as error:
@@ -130,7 +136,13 @@ async def fetch_app(download: Download, url: str, sha256: str) -> Server:
         raise OSError(f"The app could not be downloaded from {url}: {error}") from error
     unpack(bundle.to_bytes(), sha256)
     await load_packages()
-    return load_app(APP_DIR)
+    # With "" on the path, the app's files could stand in for the standard library.
+    sys.path[:] = filter(None, sys.path)
+    os.chdir(APP_DIR)
+    server = load_app(APP_DIR)
+    server.folder = None  # it is the working directory for good
+    replace_adapters()
+    return server
 
 
 async def load_packages() -> None:
@@ -140,13 +152,14 @@ async def load_packages() -> None:
         # Third-party packages need more of the standard library than apps do.
         await pyodide_js.loadPackage("more-stdlib")
         http.__path__ = pkgutil.extend_path(http.__path__, "http")
+        threadless.log_in_place()
     missing = sorted(name for name in imported_extras() if not importlib.util.find_spec(name))
     if missing:
         await pyodide_js.loadPackage(to_js(["anyio", *missing]))
-    # A tab has no threads, so functions run where they are called.
-    ThreadPoolExecutor.submit = _submit  # type: ignore[assignment, method-assign]
+    threadless.run_pools_in_place()
+    one_thread.refuse_waits()
     if (packages or missing) and importlib.util.find_spec("anyio"):
-        run_anyio_in_place()
+        one_thread.run_anyio_in_place()
 
 
 def imported_extras() -> set[str]:
@@ -161,28 +174,6 @@ def imported_extras() -> set[str]:
             if any(name in source for name in EXTRAS - names):  # parsing is slow
                 names.update(find_imports(source))
     return names & EXTRAS
-
-
-def run_anyio_in_place() -> None:
-    """Make anyio call functions itself, instead of in a thread."""
-    from anyio._backends import _asyncio
-
-    async def call(func: Callable[..., Any], args: tuple[Any, ...], **_: Any) -> Any:
-        return func(*args)
-
-    backend: Any = _asyncio.AsyncIOBackend
-    backend.run_sync_in_worker_thread = staticmethod(call)
-
-
-def _submit(
-    _: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any
-) -> Future[Any]:
-    future: Future[Any] = Future()
-    try:
-        future.set_result(function(*args, **kwargs))
-    except Exception as error:
-        future.set_exception(error)
-    return future
 
 
 def seed() -> None:

@@ -60,6 +60,7 @@ class Scheduler:
         self._alarm = math.inf
         """When the browser's timer fires."""
         self._ran_at = -math.inf
+        self._entered_at = loop.time()
         for method in (self.call_soon, self.call_later, self.call_at):
             setattr(loop, method.__name__, method)
 
@@ -88,6 +89,10 @@ class Scheduler:
         if not self._awake:
             self._plan()
         return handle
+
+    def blocked(self) -> float:
+        """For how many seconds Python has been running since the browser last called it."""
+        return float(self._loop.time() - self._entered_at)
 
     def receiver(self, receive: Callable[[str], None]) -> Callable[[str], None]:
         """Wrap ``receive`` so that the worker can call it from JavaScript."""
@@ -152,4 +157,5 @@ class Scheduler:
         # Python keeps both for each thread state, and Pyodide has several of those.
         self._loop._install_running_loop()
         self._loop._install_asyncgen_hooks()
+        self._entered_at = self._loop.time()
         function(*args)

@@ -6,9 +6,11 @@ import asyncio
 import inspect
 import logging
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from typing import Any, Final
 
+from ftweb.app.folder import working_in
 from ftweb.app.server import NOT_ASYNC, Server
 from ftweb.app.transaction import CURRENT, Transaction
 from ftweb.errors import FtwebError, Refusal
@@ -29,6 +31,10 @@ _OWN_CODES: Final = frozenset({"bad_reply", "bad_change", "too_many_jobs"})
 FOR_PRESENTERS: Final = _OWN_CODES | {"handler_failed"}
 """Codes whose message may quote hidden state. Everybody but presenters gets a generic message."""
 
+SIGNS_OF_LIFE: Final = 4
+"""How often within its time limit a function that waits is reported. The watchdog then ends it only
+if it blocks, and never before the limit."""
+
 
 class CallError(Exception):
     """A call ends with an error, and must be undone."""
@@ -38,14 +44,24 @@ class CallError(Exception):
         self.failure = Failure(code=encodable(code), message=encodable(message), refusal=refusal)
 
 
+class SleepsTooLongError(FtwebError):
+    """What a tab's ``time.sleep`` raises, rather than block until the watchdog ends the host."""
+
+
 async def call(
-    server: Server, transaction: Transaction, name: str, function: Callable[[], Any], seconds: float
+    server: Server,
+    transaction: Transaction,
+    name: str,
+    function: Callable[[], Any],
+    seconds: float,
+    on_wait: Callable[[], None] | None = None,
 ) -> Any:
     """Call a function, and await its result if need be.
 
     Args:
         name: what error messages call it, such as ``Handler vote``.
         seconds: the timeout for an asynchronous function. Only a watchdog can end another.
+        on_wait: called now and then while the function waits.
 
     Raises:
         CallError: it has refused, failed or taken too long.
@@ -53,14 +69,16 @@ async def call(
     token = CURRENT.set((server, transaction))
     started = time.monotonic()
     try:
-        result = function()
+        with working_in(server.folder):
+            result = function()
         if type(result) not in _PLAIN and inspect.isawaitable(result):
             if server.replication == "active":
                 raise TypeError(NOT_ASYNC)
             limit = asyncio.timeout(seconds)
             try:
                 async with limit:
-                    result = await result
+                    with working_in(server.folder), _repeating(on_wait, seconds / SIGNS_OF_LIFE):
+                        result = await result
             except TimeoutError:
                 if not limit.expired():
                     raise
@@ -75,6 +93,8 @@ async def call(
         if isinstance(error, CallError) or _is_cancelled(error):
             raise
         _log.exception("%s failed.", name)
+        if isinstance(error, SleepsTooLongError):
+            raise CallError(error.code, f"{name}: {error.message} Nothing was changed.") from None
         own = isinstance(error, FtwebError) and error.code in _OWN_CODES
         code = error.code if own and isinstance(error, FtwebError) else "handler_failed"
         raise CallError(code, f"{name} raised {_describe(error)}. Nothing was changed.") from None
@@ -83,6 +103,27 @@ async def call(
         took = time.monotonic() - started
         if took > seconds:
             _log.warning("%s took %.1f s; others wait meanwhile.", name, took)
+
+
+@contextmanager
+def _repeating(function: Callable[[], None] | None, seconds: float) -> Iterator[None]:
+    """Call a function as soon as the block waits, and then every so many seconds."""
+    if function is None:
+        yield
+        return
+    loop = asyncio.get_running_loop()
+    timer: asyncio.Handle
+
+    def repeat() -> None:
+        nonlocal timer
+        function()
+        timer = loop.call_later(seconds, repeat)
+
+    timer = loop.call_soon(repeat)
+    try:
+        yield
+    finally:
+        timer.cancel()
 
 
 def _refused(refusal: Refusal, name: str) -> CallError:

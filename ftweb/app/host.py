@@ -16,6 +16,7 @@ returned are applied.
 - Every answer goes through the log, errors included. For a request whose reply is already in the
   log :meth:`Host.handle` returns None: applying that entry releases the reply, and a replica that
   has applied it can look it up (:meth:`ftweb.app.machine.Machine.reply_for`).
+- An HTTP route begins its request by itself, when it first uses the state (:meth:`Host.reserve`).
 - Jobs and presence run between requests (:meth:`Host.run_due`), on the same head.
 - Once all commands are applied, the head equals the committed state (:meth:`Host.assert_in_step`).
 """
@@ -32,23 +33,21 @@ from typing import Any, Final
 
 import msgspec
 
-from ftweb.app import commands, payload, trust
-from ftweb.app.agenda import GIVEN_UP, Agenda
+from ftweb.app import commands, payload, results, trust
+from ftweb.app.agenda import Agenda
 from ftweb.app.arrivals import Arrivals
-from ftweb.app.calls import ERROR_CHARS, FOR_PRESENTERS, CallError, call, encodable
+from ftweb.app.calls import FOR_PRESENTERS, CallError, call
 from ftweb.app.commands import Command, Job, Run
 from ftweb.app.hooks import name_of
 from ftweb.app.machine import Machine
-from ftweb.app.messages import TYPE, Source
+from ftweb.app.messages import Source
 from ftweb.app.server import HTTP_CLIENT, Server
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
 from ftweb.app.transaction import SEEDS, Transaction
 from ftweb.errors import CODES, AppLoadError, FtwebError, LimitError
 from ftweb.limits import (
-    BATCH_BYTES,
     EARLY_REQUESTS,
     HANDLER_SECONDS,
-    ID_CHARS,
     STATE_BYTES,
 )
 from ftweb.protocol import frames
@@ -69,6 +68,7 @@ class Host:
         clock: wall clock, milliseconds since 1970.
         chance: returns numbers in [0, 1), for the seeds of ``server.random``.
         on_begin, on_end: called around each handler run, so that a watchdog can end it.
+        on_wait: called again and again while a handler only waits: the watchdog must not end it.
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
         state_bytes: the largest state; tests pass a small one.
         ahead: how many milliseconds the shared clock is known to be ahead of ``clock``.
@@ -86,6 +86,7 @@ class Host:
         chance: Callable[[], float] = random.random,
         on_begin: Callable[[Forward], None] | None = None,
         on_end: Callable[[], None] | None = None,
+        on_wait: Callable[[Forward], None] | None = None,
         seconds: float = HANDLER_SECONDS,
         state_bytes: int = STATE_BYTES,
         ahead: int = 0,
@@ -101,6 +102,7 @@ class Host:
         self._chance = chance
         self._on_begin = on_begin
         self._on_end = on_end
+        self._on_wait = on_wait
         self._seconds = seconds
         self._state_bytes = state_bytes
         self._state: Json = payload.clone(machine.state)
@@ -118,6 +120,7 @@ class Host:
         self._early: dict[tuple[str, int], Forward] = {}
         """Early requests, keyed by the client id and serial that they wait for."""
         self._lock = asyncio.Lock()
+        self._reserved: Transaction | None = None
         self._ahead = max(ahead, machine.clock - int(clock()))
         """How far the shared clock is ahead of ours. Added to every time stamp."""
         self._latest = machine.clock
@@ -133,6 +136,17 @@ class Host:
     def pending(self) -> int:
         """Commands handed out and not yet applied."""
         return len(self._pending)
+
+    @property
+    def busy(self) -> bool:
+        """Whether a transaction is open."""
+        return self._lock.locked() or self._reserved is not None
+
+    def reserve(self, forward: Forward) -> Transaction:
+        """Open a request's transaction ahead of :meth:`run`, which must get that request next."""
+        assert not self.busy
+        self._reserved = _transaction(forward, self._state, self._agenda, self.now(), self._chance)
+        return self._reserved
 
     async def handle(self, forward: Forward) -> dict[str, Any] | None:
         """Handle a request, or the opening of a session (``serial`` 0).
@@ -151,7 +165,13 @@ class Host:
                 return None
             if forward.serial == 0:
                 return self._open(forward.source.client_id)
-            return await self._request(forward)
+            try:
+                return await self._request(forward)
+            finally:
+                reserved, self._reserved = self._reserved, None
+                if reserved is not None and reserved.running:  # its session has refused it
+                    reserved.abandon()
+                    self._state = reserved.recorder.root
 
     async def dry_run(self, forward: Forward, *, at: int, seed: int) -> commands.Request:
         """Compute a request's result on the machine's state, then undo its changes.
@@ -162,7 +182,7 @@ class Host:
         try:
             return await self._run(forward, at, transaction)
         except CallError as failed:
-            return _refuse(
+            return results.refusal(
                 forward, at, self._shown(failed.failure, presenter=forward.source.presenter)
             )
         finally:
@@ -186,7 +206,7 @@ class Host:
         """
         command = commands.parse(data)
         expected = self._pending.popleft() if self._pending else None
-        if expected is None or _identify(expected) != _identify(command):
+        if expected is None or results.identify(expected) != results.identify(command):
             raise FtwebError(
                 f"Entry {index} ({command.__struct_config__.tag}) is not what this host handed out"
                 " next.",
@@ -268,10 +288,12 @@ class Host:
             client_id, session, serial, at=at, adopt=adopt, replay=replay
         )
         if status is not RequestStatus.NEW:
-            if (commands.Request, client_id, session, serial) in map(_identify, self._pending):
+            if (commands.Request, client_id, session, serial) in map(
+                results.identify, self._pending
+            ):
                 return None  # its refusal is already pending
             error = EXPIRED if status is RequestStatus.EXPIRED else ACKNOWLEDGED
-            command = _refuse(forward, at, error)
+            command = results.refusal(forward, at, error)
             return self._record_pending(forward, command, adopt=adopt, status=status)
         if (awaited := self._awaited(forward)) is not None:
             self._early[awaited] = forward
@@ -280,13 +302,15 @@ class Host:
             return None
         if self._agenda.leave_after and self._waits_for_join(forward):
             return None
-        transaction = _transaction(forward, self._state, self._agenda, at, self._chance)
+        transaction = self._reserved or _transaction(
+            forward, self._state, self._agenda, at, self._chance
+        )
         try:
             command = await self._run(forward, at, transaction)
         except CallError as failed:
             transaction.abandon()
             self._state = transaction.recorder.root
-            command = _refuse(
+            command = results.refusal(
                 forward,
                 at,
                 self._shown(failed.failure, presenter=forward.source.presenter),
@@ -329,7 +353,7 @@ class Host:
     def _reply_has_changed(self, forward: Forward) -> bool:
         """Whether the cached reply differs from the one given in the other epoch."""
         kept = self._sessions.cached_reply(forward.source.client_id, forward.serial)
-        return _differs(forward, kept)
+        return results.differs(forward, kept)
 
     def _record_pending(
         self, forward: Forward, command: commands.Request, *, adopt: bool, status: RequestStatus
@@ -348,7 +372,7 @@ class Host:
             adopt=adopt,
             replay=replay,
         )
-        if status is not RequestStatus.ACKNOWLEDGED and _differs(forward, answer):
+        if status is not RequestStatus.ACKNOWLEDGED and results.differs(forward, answer):
             command = msgspec.structs.replace(command, outcome=True)
         self._pending.append(command)
         return command
@@ -360,17 +384,17 @@ class Host:
             CallError: the request is answered with an error; the caller undoes the rest.
         """
         if (given := forward.refuse) is not None:
-            raise _error_of(given)
+            raise results.error_of(given)
         asked = trust.read(forward.payload)
         if asked is not None:
             refusal = trust.refusal(asked, self._machine.helpers, forward.source)
             if refusal is not None:
                 raise CallError(refusal, CODES[refusal])
             transaction.close()
-            return _command(forward, at=at, request=transaction.request)
+            return results.answer(forward, at=at, request=transaction.request)
         handler = self._server.handler_for(forward.source.client_id, forward.payload)
         if handler is None:
-            raise CallError("no_handler", _nobody_answers(forward.payload))
+            raise CallError("no_handler", results.nobody_answers(forward.payload))
         try:
             message = payload.check(forward.payload, what="The request")
         except LimitError as error:
@@ -391,7 +415,7 @@ class Host:
         except (TypeError, ValueError, LimitError) as error:
             raise CallError("bad_reply", str(error)) from None
         early = self._server.ack == "leader" and forward.replay is None
-        build = partial(_command, forward, at=at, request=transaction.request)
+        build = partial(results.answer, forward, at=at, request=transaction.request)
         return self._keep(transaction, name, partial(build, reply=reply, early=early))
 
     async def _call(
@@ -400,7 +424,8 @@ class Host:
         if self._on_begin is not None:
             self._on_begin(watched)
         try:
-            return await call(self._server, transaction, name, function, self._seconds)
+            waits = self._on_wait and partial(self._on_wait, watched)
+            return await call(self._server, transaction, name, function, self._seconds, waits)
         finally:
             if self._on_end is not None:
                 self._on_end()
@@ -469,7 +494,7 @@ class Host:
                     break
                 transaction = _transaction(run, self._state, self._agenda, at, self._chance)
                 runs.append(await self._perform(run, transaction, give_up.get(run.id)))
-            made += _entries(runs, at)
+            made += results.entries(runs, at)
             if made:
                 self._sessions.advance(at)
                 self._pending += made
@@ -512,21 +537,21 @@ class Host:
         subject = agenda.begin(run, at)
         try:
             if give_up is not None:
-                raise _error_of(give_up)
+                raise results.error_of(give_up)
             name, function = self._function_for(run, subject)
             if function is not None:
                 source = frames.Source(client_id=run.id, device_id=run.key)
                 await self._call(
                     Forward(epoch=0, term=0, source=source), transaction, name, function
                 )
-            result = self._keep(transaction, name, partial(_with_result, run))
+            result = self._keep(transaction, name, partial(results.with_result, run))
         except BaseException as error:
             transaction.abandon()
             self._state = transaction.recorder.root
             if not isinstance(error, CallError):
                 raise
             failure = self._shown(error.failure, presenter=True)
-            result = _with_result(run, error=failure, seed=transaction.seed)
+            result = results.with_result(run, error=failure, seed=transaction.seed)
         agenda.end(result, at)
         return result
 
@@ -559,76 +584,3 @@ def _transaction(
         once = cause.kind == "job" and agenda.is_scheduled(cause.key)
         request, origin = None, (cause.id, 0 if once else at)
     return Transaction(state, request, at=at, chance=draw, agenda=agenda, origin=origin)
-
-
-def _with_result(run: Run, **result: Any) -> Run:
-    return commands.check_size(msgspec.structs.replace(run, **result))
-
-
-def _entries(runs: list[Run], at: int) -> list[commands.Runs]:
-    """Pack runs into commands. One that was given up is alone, since it cannot be checked."""
-    packed: list[list[Run]] = []
-    room = 0
-    for run in runs:
-        size = payload.size(run)
-        if run.error is not None and run.error.ftweb_code in GIVEN_UP:
-            size = BATCH_BYTES + 1
-        if size > room:
-            packed.append([])
-            room = BATCH_BYTES
-        packed[-1].append(run)
-        room -= size
-    return [commands.Runs(at=at, runs=some) for some in packed]
-
-
-def _error_of(given: Failure) -> CallError:
-    return CallError(given.code[:ID_CHARS], given.message[:ERROR_CHARS], refusal=given.refusal)
-
-
-def _nobody_answers(message: Json) -> str:
-    if isinstance(message, dict) and isinstance(message.get(TYPE), str):
-        return encodable(
-            f"The app has no handler for messages of type {message[TYPE]!r:.{ID_CHARS}}."
-        )
-    return (
-        f"The app has no handler for this message. One for it would be an object with a `{TYPE}`."
-    )
-
-
-def _command(forward: Forward, **result: Any) -> commands.Request:
-    """A request with its result.
-
-    Raises:
-        LimitError: ``too_large``: the command does not fit in a log entry.
-    """
-    return commands.check_size(
-        commands.Request(
-            client_id=forward.source.client_id,
-            session=forward.session,
-            serial=forward.serial,
-            acknowledged=forward.acknowledged,
-            proof=forward.proof,
-            **result,
-        )
-    )
-
-
-def _identify(command: Command) -> tuple[object, ...]:
-    """What tells a command from the other pending ones."""
-    if type(command) is commands.Request:
-        return commands.Request, command.client_id, command.session, command.serial
-    return type(command), getattr(command, "client_id", None)
-
-
-def _differs(forward: Forward, kept: CachedReply) -> bool:
-    told = forward.replay
-    return told is not None and (told.payload, told.error) != (kept.payload, kept.error)
-
-
-def _refuse(
-    forward: Forward, at: int, failure: Failure, seed: int | None = None
-) -> commands.Request:
-    """Build an error command. It includes the request, so that the proof can be verified. An HTTP
-    request is omitted: it has no proof and may contain a password."""
-    request = None if forward.source.client_id.startswith(HTTP_CLIENT) else forward.payload
-    return _command(forward, at=at, request=request, error=failure, seed=seed)

@@ -3,7 +3,7 @@
 Works the same under CPython and Pyodide. The directory is put at the *end* of the module search
 path: the app can import its own modules, but none of them can replace a module of the standard
 library, which the runtime uses too. The app's own packages take precedence over installed ones,
-since it was written for those versions.
+since it was written for those versions. It is imported with its directory as the working directory.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import Final
 
+from ftweb.app.folder import working_in
 from ftweb.app.server import Server
 from ftweb.errors import AppLoadError
 
@@ -71,6 +72,7 @@ def load_app(directory: Path | str) -> Server:
             'function that answers messages of type "vote".',
             code="no_handler",
         )
+    server.folder = folder
     return server
 
 
@@ -105,7 +107,8 @@ def _import(path: Path, folder: Path) -> ModuleType:
     # Byte code would hide an edit that keeps a file's size and comes within the same second.
     writes, sys.dont_write_bytecode = sys.dont_write_bytecode, True
     try:
-        spec.loader.exec_module(module)
+        with working_in(folder):
+            spec.loader.exec_module(module)
     except KeyboardInterrupt:
         raise
     except BaseException as error:

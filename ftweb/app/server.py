@@ -25,6 +25,7 @@ import time
 import unicodedata
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager
+from pathlib import Path
 from random import Random
 from typing import Any, Final, Literal, NamedTuple, Protocol
 
@@ -32,7 +33,7 @@ from ftweb.app import payload
 from ftweb.app.agenda import Agenda
 from ftweb.app.hooks import Handler, Hooks, every_milliseconds, milliseconds, name_of
 from ftweb.app.messages import TYPE, MessageHandler, Source
-from ftweb.app.transaction import CURRENT, Transaction
+from ftweb.app.transaction import CURRENT, ON_DEMAND, Transaction
 from ftweb.app.view import view
 from ftweb.errors import FtwebError
 from ftweb.limits import CHANGE_BYTES, CONNECTIONS, STANDBYS
@@ -44,6 +45,9 @@ NAME_BYTES: Final = 63
 HTTP_CLIENT: Final = "http-"
 """Prefix of the client ids under which a host submits HTTP requests. Real client ids are hex
 digits, so they never match."""
+
+HTTP_ROUTE: Final = f"{HTTP_CLIENT}route "
+"""Followed by its method and path, this is a route's client id for the watchdog."""
 
 NOT_ASYNC: Final = 'With replication="active" a handler cannot be async: consensus waits for it.'
 
@@ -71,7 +75,8 @@ class Server:
             :func:`init_server`.
         hooks: the jobs, and the functions for presence and upgrades.
         handler: the function that :meth:`on_receive` decorates, if any.
-        web: the ASGI application that answers HTTP; None until :meth:`mount` is used.
+        folder: the working directory for the app's functions; None leaves it as it is.
+        web: the ASGI or WSGI application that answers HTTP; None until :meth:`mount` is used.
         replicates_http: whether requests to it go through the log when they may change something.
         http_handler: runs those requests; set by the tab (:mod:`ftweb.flyweb.replicated`).
         shows_errors: tells everybody what a handler raised, not only presenters; for simulations.
@@ -105,6 +110,7 @@ class Server:
         self.hooks = Hooks(version=version, leave_after=leave_after)
         self.version = version
         self.handler: Handler | None = None
+        self.folder: Path | None = None
         self.web: Any = None
         self.replicates_http = True
         self.http_handler: Handler | None = None
@@ -289,7 +295,7 @@ class Server:
         return decorate
 
     def mount(self, app: Any) -> None:
-        """Serve HTTP and WebSockets with an ASGI application, such as a Starlette app.
+        """Serve HTTP and WebSockets with an ASGI or WSGI application, such as Starlette or Flask.
 
         It gets every request that does not match a page file. All routes can read the state
         (:meth:`get_state`). POST, PUT, PATCH and DELETE routes can also change it (:meth:`change`)
@@ -301,7 +307,7 @@ class Server:
             ValueError: an application is already mounted, or replication is active.
         """
         if not callable(app):
-            raise TypeError(f"mount() needs an ASGI application, not {app!r}.")
+            raise TypeError(f"mount() needs an ASGI or WSGI application, not {app!r}.")
         if self.web is not None:
             raise ValueError(f"Server {self.name!r} has an application for HTTP already.")
         if self.replication == "active":
@@ -356,7 +362,7 @@ class Server:
         goes back only to correct a wrong clock: when it is more than five minutes ahead of the
         laptop's, and the bridge restarts or goes on after losing its quorum.
         """
-        transaction = self._current()
+        transaction = self._running()
         return (self._clock() if transaction is None else transaction.at) / 1000
 
     @property
@@ -462,14 +468,21 @@ class Server:
         message_type = message.get(TYPE) if type(message) is dict else None
         return self._handlers.get(message_type) if type(message_type) is str else None
 
-    def _current(self) -> Transaction | None:
+    def _current(self, *, writes: bool = False) -> Transaction | None:
+        """The caller's transaction. An HTTP route gets one when it first asks."""
+        transaction = self._running()
+        if transaction is None and (demand := ON_DEMAND.get()) is not None:
+            return demand(writes)
+        return transaction
+
+    def _running(self) -> Transaction | None:
         current = CURRENT.get()
         if current is None or current[0] is not self or not current[1].running:
             return None
         return current[1]
 
     def _transaction(self, what: str) -> Transaction:
-        transaction = self._current()
+        transaction = self._current(writes=True)
         if transaction is None:
             raise FtwebError(
                 f"{what} works only while the handler of server {self.name!r} is running: a "

@@ -80,6 +80,11 @@ class Transaction:
     def running(self) -> bool:
         return self.recorder.alive
 
+    @property
+    def changing(self) -> bool:
+        """Whether a ``change()`` block is open."""
+        return self._open
+
     @cached_property
     def generator(self) -> random.Random:
         """The handler's random numbers. Sets :attr:`seed`."""
@@ -219,6 +224,14 @@ class Transaction:
         """Keep the changes, and block further access through this transaction."""
         self.recorder.alive = False
 
+    def undo(self) -> None:
+        """Drop all changes, messages and jobs, and go on."""
+        self.recorder.rollback()
+        self.outbox.clear()
+        self._scheduled.clear()
+        self._cancelled.clear()
+        self._outbox_bytes = self._jobs_chars = 0
+
     def abandon(self) -> None:
         """Undo everything: the head state is as it was before."""
         if self.recorder.alive:
@@ -238,6 +251,12 @@ class Transaction:
 CURRENT: Final[ContextVar[tuple[object, Transaction] | None]] = ContextVar("CURRENT", default=None)
 """The server whose handler runs in this context, and its transaction. A context variable, not an
 attribute: a task that a handler leaves behind must not write into the next request."""
+
+ON_DEMAND: Final[ContextVar[Callable[[bool], Transaction | None] | None]] = ContextVar(
+    "ON_DEMAND", default=None
+)
+"""Gives the HTTP route that runs in this context a transaction. It is told whether it will
+write."""
 
 
 def _clients(to: str | Iterable[str]) -> list[str]:

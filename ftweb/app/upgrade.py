@@ -10,6 +10,7 @@ from __future__ import annotations
 import traceback
 
 from ftweb.app import payload
+from ftweb.app.folder import working_in
 from ftweb.app.hooks import name_of
 from ftweb.app.server import Server
 from ftweb.errors import AppLoadError, LimitError
@@ -34,7 +35,8 @@ def upgraded(server: Server, state: Json, version: int) -> Json:
             )
         which = f"The upgrade to version {step}, {name_of(function)},"
         try:
-            result = function(state)
+            with working_in(server.folder):
+                result = function(state)
         except (Exception, SystemExit) as error:
             place = traceback.extract_tb(error.__traceback__)[1:2]
             where = "".join(f" at {frame.filename}:{frame.lineno}" for frame in place)

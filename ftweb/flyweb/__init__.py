@@ -1,6 +1,6 @@
 """FlyWeb in today's browsers: a tab that answers HTTP and WebSocket from any client on the network.
 
-Any ASGI application can be served from a tab::
+Any ASGI or WSGI application can be served from a tab::
 
     import ftweb.flyweb
     from board import app  # an ordinary Starlette application
@@ -22,7 +22,11 @@ module                          concept
 :mod:`~ftweb.flyweb.streams`    flow control and batching, for both sides
 :mod:`~ftweb.flyweb.exchange`   one HTTP request as ASGI
 :mod:`~ftweb.flyweb.socket`     one WebSocket as ASGI
-:mod:`~ftweb.flyweb.replicated` requests that may change the state, as requests of the host
+:mod:`~ftweb.flyweb.wsgi`       a WSGI application as ASGI, without threads
+:mod:`~ftweb.flyweb.replicated` requests that may change the state, and their responses
+:mod:`~ftweb.flyweb.route`      one of them, which takes a turn when it uses the state
+:mod:`~ftweb.flyweb.steps`      lets its tasks run only while the host is free
+:mod:`~ftweb.flyweb.recorded`   what the log keeps of it
 :mod:`~ftweb.flyweb.submitter`  sends those requests through the log
 :mod:`~ftweb.flyweb.service`    the app's lifespan and its open exchanges
 :mod:`~ftweb.flyweb.port`       keeps the tab's HTTP socket open
@@ -37,19 +41,20 @@ from typing import Any
 
 from ftweb.app import Server, init_server
 from ftweb.flyweb.exchange import App
+from ftweb.flyweb.wsgi import WsgiApp
 
 __all__ = ["App", "publish"]
 
 
-def publish(name: str, app: App, **options: Any) -> Server:
-    """Serve an ASGI application from the tab that hosts.
+def publish(name: str, app: App | WsgiApp, **options: Any) -> Server:
+    """Serve an ASGI or WSGI application from the tab that hosts.
 
     The application's own variables live in that tab, and are lost when another tab takes over. To
     keep data, use replicated state: see :func:`ftweb.init_server` and :meth:`ftweb.Server.mount`.
 
     Args:
         name: the server's name on the network.
-        app: any ASGI 3 application.
+        app: any ASGI 3 or WSGI application.
         **options: passed to :func:`ftweb.init_server`.
 
     Returns:

@@ -1,38 +1,32 @@
-"""HTTP requests that may change the replicated state. Each runs as one request of the host.
+"""HTTP requests that may change the replicated state.
 
 An ASGI middleware around the app. Rules:
 
 - POST, PUT, PATCH and DELETE to an app that was mounted on a server with a state, and every
-  request with an ``Idempotency-Key``, go through the host if their body has at most
-  HTTP_WRITE_BYTES. All others go straight to the app, which can then read the state but not change
-  it.
-- On the host the app runs like a handler: one request at a time, on the head state, within
-  HANDLER_SECONDS. The response is sent only after the change has been committed.
-- A response of 400 or more commits no change and no message, as if a handler had raised an error.
+  request with an ``Idempotency-Key``, run as a :class:`~ftweb.flyweb.route.Route`. All others go
+  straight to the app, which can then read the state but not change it.
+- A response of 400 or more commits no change, message or job, as if a handler had raised an error.
 - With a key the log keeps the response, and another request with the same key gets it again. If
   its body differs, the answer is 422.
-- All replicas hold the log, on other people's phones too. So it keeps a request, to run it again
-  when two epochs meet, only if that changed something and no credentials were in the request or
-  its response. Other requests are not replayed: without their credentials they would run as a
-  different user. The client's address is not kept, since nobody could vouch for it
-  (:mod:`ftweb.app.provenance`).
+- A request that is replayed after a merge runs like a handler from its start, to keep its order.
 """
 
 from __future__ import annotations
 
 import asyncio
 import base64
-import hashlib
 import logging
+from contextlib import ExitStack
 from typing import Any, Final
 
-from ftweb.app import Server, payload
+from ftweb.app import Replied, Server, Source
 from ftweb.app.transaction import CURRENT
-from ftweb.errors import LimitError
-from ftweb.flyweb.exchange import ASGI, App, Message, Receive, RetryOnAnotherHostError, Scope, Send
+from ftweb.flyweb.exchange import App, Message, Receive, RetryOnAnotherHostError, Scope, Send
+from ftweb.flyweb.recorded import Request, Response, digest, request_of, scope_of
+from ftweb.flyweb.route import TOO_SLOW, Route
 from ftweb.flyweb.submitter import HostingEndedError, Submitter, TooManyKeysError
-from ftweb.limits import HTTP_REPLY_BYTES, HTTP_STREAMS, HTTP_WRITE_BYTES
-from ftweb.protocol.frames import Failure
+from ftweb.flyweb.wsgi import as_asgi
+from ftweb.limits import HANDLER_SECONDS, HTTP_WRITE_BYTES
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
@@ -40,28 +34,29 @@ _log = logging.getLogger(__name__)
 CHANGING: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 """Methods whose requests may change something (RFC 9110, section 9.2.1)."""
 
-CREDENTIALS: Final = frozenset({"authorization", "cookie", "proxy-authorization", "set-cookie"})
-"""Headers that identify a client to an app."""
-
-FAILURES: Final = {"handler_timeout": 504, "too_large": 413, "state_too_large": 507}
+FAILURES: Final = {"too_large": 413, "state_too_large": 507}
 """Error code of the host → status; 500 for others."""
+
+REPLAY_SECONDS: Final = HANDLER_SECONDS / 2
+"""How long a replay waits for background tasks, which may change the state too."""
 
 
 class Replicated:
-    """The middleware around a server's ASGI app."""
+    """The middleware around a server's app."""
 
     def __init__(self, server: Server, submitter: Submitter) -> None:
         self.reload_app(server)
         self._submitter = submitter
         self._lifespan_state: dict[str, Any] = {}
-        self._responses: dict[tuple[str, int], dict[str, Any]] = {}
-        """(client, serial) → response, for requests without a key that the host has run."""
+        self._in_turn: Route | None = None
+        self._running: dict[str, asyncio.Event] = {}
+        """The keys of requests that are under way. Their repeats wait."""
 
     def reload_app(self, server: Server) -> None:
         """Switch to this server's app."""
         self._server = server
-        self._app: App = server.web
-        server.http_handler = self._handle
+        self._app = as_asgi(server.web)
+        server.http_handler = self.route
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":
@@ -74,167 +69,106 @@ class Replicated:
         body, ended = await _read(receive)
         if body is None:
             return  # the client is gone
-        short = ended and len(body) <= HTTP_WRITE_BYTES
-        request = _request(scope, body) if short else None
-        if request is None or not _fits(request):
-            if key:
-                await _answer(send, _plain(413, "With an Idempotency-Key that is too large."))
+        request = request_of(scope, body) if ended and len(body) <= HTTP_WRITE_BYTES else None
+        receive = _replay_body(body, ended, receive)
+        try:
+            if not key:
+                await self._serve(scope, receive, send, request, None)
+            elif request is None:
+                await Response.plain(413, "With an Idempotency-Key that is too large.").send(send)
             else:
-                await self._app(scope, _replay_body(body, ended, receive), send)
-            return
-        response = await (self._submit_keyed(scope, key, request) if key else self._submit(request))
-        await _answer(send, response)
-
-    async def _submit(self, request: dict[str, Any]) -> dict[str, Any]:
-        try:
-            replied = await self._submitter.submit(request)
-        except HostingEndedError:
-            return _plain(503, "The host has changed; nobody can tell whether this was done.")
-        response = self._responses.pop((replied.client_id, replied.serial), None)
-        if replied.error is not None or response is None:
-            return _failed(replied.error)
-        return response
-
-    async def _submit_keyed(
-        self, scope: Scope, key: bytes, request: dict[str, Any]
-    ) -> dict[str, Any]:
-        named = b"\0".join((scope["method"].encode(), scope["path"].encode(), key))
-        try:
-            replied = await self._submitter.submit_once(_digest(named), request)
-        except HostingEndedError:
-            raise RetryOnAnotherHostError from None
+                named = digest(b"\0".join((scope["method"].encode(), scope["path"].encode(), key)))
+                while (earlier := self._running.get(named)) is not None:
+                    await earlier.wait()
+                await self._serve(scope, receive, send, request, named)
         except TooManyKeysError:
-            return _plain(429, "Too many different keys; try again later.")
-        if replied.error is not None:
-            return _failed(replied.error)
-        reply: Any = replied.payload
-        if reply["request"] != _digest(request["body"].encode()):
-            return _plain(422, "This Idempotency-Key was used with another body.")
-        response: dict[str, Any] = reply["response"]
-        return response
+            await Response.plain(429, "Too many different keys; try again later.").send(send)
+        except HostingEndedError:
+            if key:
+                raise RetryOnAnotherHostError from None
+            text = "The host has changed; nobody can tell whether this was done."
+            await Response.plain(503, text).send(send)
+
+    async def _serve(
+        self, scope: Scope, receive: Receive, send: Send, request: Request | None, key: str | None
+    ) -> None:
+        with ExitStack() as until_end, ExitStack() as until_commit:
+            if key is not None:
+                self._running[key] = asyncio.Event()
+                until_commit.callback(lambda: self._running.pop(key).set())
+            ticket = await self._submitter.open(key)
+            route = Route(scope, request, self._submitter, ticket, self._takes_turn)
+            task, replied = None, self._submitter.known_reply(ticket)
+            if replied is None:
+                task = route.start(self._app, receive, send)
+                until_end.callback(route.end)
+                replied = await route.committed()
+            until_commit.close()
+            if replied is not None:
+                await _respond(route, replied, request, send)
+            if task is not None and (replied is None or replied.error is None):
+                route.answered()
+                await asyncio.wait([task])  # unlike the task, this can be cancelled at any time
+                task.result()
+
+    def _takes_turn(self, route: Route) -> None:
+        self._in_turn = route
 
     # --- in the host --------------------------------------------------------------------------
 
-    async def _handle(self, request: Any, source: Any, serial: int = 0) -> Json:
-        """The handler of HTTP requests: runs the app, within the host's transaction."""
+    async def route(self, request: Any, source: Source, serial: int = 0) -> Json:
+        """The handler of HTTP requests."""
+        if not source.replayed and self._in_turn is not None:
+            route, self._in_turn = self._in_turn, None
+            return await route.hold()
         if request is None:
             return None  # a replay of a request that the log did not keep
         current = CURRENT.get()
         assert current is not None
-        transaction = current[1]
-        transaction.request = None
-        mark = transaction.recorder.mark()
-        response = await _run(self._app, request, self._lifespan_state)
+        response = await _run_again(self._app, request, self._lifespan_state)
         keyed = any(name == "idempotency-key" and value for name, value in request["headers"])
-        if keyed and payload.size(response) > HTTP_REPLY_BYTES:
-            response = _plain(500, "The response is too large to be kept with its key.")
-        if response["status"] >= 400:
-            transaction.recorder.rollback(mark)
-            transaction.outbox.clear()
-        changed = len(transaction.recorder.operations) > mark.operations or transaction.outbox
-        headers = [*request["headers"], *response["headers"]]
-        if changed and not any(name.lower() in CREDENTIALS for name, _ in headers):
-            transaction.request = {**request, "client": None}
-        if keyed:
-            return {"request": _digest(request["body"].encode()), "response": response}
-        self._responses[source.client_id, serial] = response
-        if len(self._responses) > HTTP_STREAMS:  # abandoned requests leave theirs behind
-            del self._responses[next(iter(self._responses))]
-        return None
+        return response.settle(current[1], {**request, "client": None}, keyed=keyed)
 
 
-async def _run(app: App, request: dict[str, Any], state: dict[str, Any]) -> dict[str, Any]:
-    """Run the app on a request and collect its response."""
-    response: dict[str, Any] = {}
-    body = bytearray()
-    told = False
-    complete = asyncio.Event()
+async def _respond(route: Route, replied: Replied, request: Request | None, send: Send) -> None:
+    """Send what a route's turn has come to."""
+    response = route.response
+    if (failure := replied.error) is not None:
+        status, message = FAILURES.get(failure.ftweb_code, 500), failure.message
+        if failure.ftweb_code == "handler_timeout":
+            status, message = 504, TOO_SLOW % route.name
+        _log.error("%s failed: %s", route.name, message)
+        response = Response.plain(status, f"{failure.code}: {message}")
+    elif replied.payload is not None and request is not None:
+        response = Response.kept(replied.payload, request)
+    if response.complete or not route.started:  # otherwise the connection is aborted
+        await response.send(send, started=route.started)
 
-    async def receive() -> Message:
-        nonlocal told
-        if told:
-            await complete.wait()  # an earlier disconnect would cancel a streaming response
-            return {"type": "http.disconnect"}
-        told = True
-        return {"type": "http.request", "body": base64.b64decode(request["body"])}
+
+async def _run_again(app: App, request: Request, state: dict[str, Any]) -> Response:
+    """Run the app on a request from the log, and collect its response."""
+    response = Response()
+    answered = asyncio.Event()
+    background = asyncio.timeout(None)
+
+    async def disconnect() -> Message:
+        await answered.wait()  # an earlier disconnect would cancel a streaming response
+        return {"type": "http.disconnect"}
 
     async def send(message: Message) -> None:
-        if message["type"] == "http.response.start":
-            response["status"] = int(message["status"])
-            response["headers"] = [
-                [bytes(name).decode("latin-1"), bytes(value).decode("latin-1")]
-                for name, value in message.get("headers", ())
-            ]
-        elif message["type"] == "http.response.body":
-            body.extend(message.get("body", b""))
-            if not message.get("more_body", False):
-                complete.set()
+        response.take(message)
+        if response.complete:
+            answered.set()
+            background.reschedule(deadline)
 
+    deadline = asyncio.get_running_loop().time() + REPLAY_SECONDS
+    receive = _replay_body(base64.b64decode(request["body"]), True, disconnect)
     try:
-        await app(_scope(request, state), receive, send)
+        async with background:
+            await app(scope_of(request, state), receive, send)
     except Exception:
-        _log.exception("The app failed on %s %s.", request["method"], request["path"])
-    if not response or not complete.is_set():
-        return _plain(500, "Internal Server Error")
-    response["body"] = base64.b64encode(body).decode()
+        _log.exception("The replay of %s %s failed.", request["method"], request["path"])
     return response
-
-
-# --- requests and responses as JSON -------------------------------------------------------------
-
-
-def _request(scope: Scope, body: bytes) -> dict[str, Any]:
-    return {
-        "method": scope["method"],
-        "path": scope["path"],
-        "raw_path": scope["raw_path"].decode("latin-1"),
-        "query": scope["query_string"].decode("latin-1"),
-        "http_version": scope["http_version"],
-        "scheme": scope["scheme"],
-        "client": list(scope["client"]) if scope["client"] else None,
-        "server": list(scope["server"]) if scope["server"] else None,
-        "headers": [[n.decode("latin-1"), v.decode("latin-1")] for n, v in scope["headers"]],
-        "body": base64.b64encode(body).decode(),
-    }
-
-
-def _scope(request: dict[str, Any], state: dict[str, Any]) -> Scope:
-    return {
-        "type": "http",
-        "asgi": dict(ASGI),
-        "http_version": request["http_version"],
-        "server": tuple(request["server"]) if request["server"] else None,
-        "client": tuple(request["client"]) if request["client"] else None,
-        "scheme": request["scheme"],
-        "method": request["method"],
-        "root_path": "",
-        "path": request["path"],
-        "raw_path": request["raw_path"].encode("latin-1"),
-        "query_string": request["query"].encode("latin-1"),
-        "headers": [(n.encode("latin-1"), v.encode("latin-1")) for n, v in request["headers"]],
-        "state": dict(state),
-    }
-
-
-def _plain(status: int, text: str) -> dict[str, Any]:
-    headers = [["content-type", "text/plain; charset=utf-8"]]
-    if status in (429, 503):
-        headers.append(["retry-after", "1"])
-    body = base64.b64encode(text.encode()).decode()
-    return {"status": status, "headers": headers, "body": body}
-
-
-def _failed(failure: Failure | None) -> dict[str, Any]:
-    if failure is None:
-        return _plain(500, "Internal Server Error")
-    return _plain(FAILURES.get(failure.ftweb_code, 500), f"{failure.code}: {failure.message}")
-
-
-async def _answer(send: Send, response: dict[str, Any]) -> None:
-    headers = [(n.encode("latin-1"), v.encode("latin-1")) for n, v in response["headers"]]
-    start = {"type": "http.response.start", "status": response["status"], "headers": headers}
-    await send(start)
-    await send({"type": "http.response.body", "body": base64.b64decode(response["body"])})
 
 
 async def _read(receive: Receive) -> tuple[bytes | None, bool]:
@@ -263,21 +197,8 @@ def _replay_body(body: bytes, ended: bool, receive: Receive) -> Receive:
     return first
 
 
-def _fits(request: dict[str, Any]) -> bool:
-    """Whether a request, including its headers, is within the payload limits."""
-    try:
-        payload.check(request)
-    except LimitError:
-        return False
-    return True
-
-
 def _key(scope: Scope) -> bytes:
     for name, value in scope.get("headers", ()):
         if name == b"idempotency-key" and value:  # an empty key counts as none
             return bytes(value)
     return b""
-
-
-def _digest(data: bytes) -> str:
-    return hashlib.sha256(data).hexdigest()[:32]

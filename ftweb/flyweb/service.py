@@ -1,6 +1,7 @@
 """Serves an ASGI app over the tab's socket: starts the app, and runs each request.
 
-- The app's lifespan runs once, before the first request. A service outlives its sockets.
+- The app's lifespan runs once, before the first request. If its start-up fails, the app gets no
+  request, and clients are told so. A service outlives its sockets.
 - While this node does not host, requests are refused before the app sees them, and the bridge
   finds the host.
 - The bridge sees the clients, so it limits the number of streams. Streams beyond the limit are
@@ -18,7 +19,8 @@ from typing import Any
 from ftweb.app import Server
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
-from ftweb.flyweb.exchange import App, HttpExchange, Message
+from ftweb.flyweb.exchange import App, HttpExchange, Message, Receive, Scope, Send
+from ftweb.flyweb.recorded import Response
 from ftweb.flyweb.replicated import Replicated
 from ftweb.flyweb.socket import WebSocketExchange
 from ftweb.flyweb.streams import Inbox, Sender
@@ -83,6 +85,15 @@ class Lifespan:
                 self._stopped.set()
 
 
+async def _not_started(scope: Scope, receive: Receive, send: Send) -> None:
+    """Stands in for an app whose start-up has failed. The cause may quote secrets."""
+    if scope["type"] == "websocket":
+        await send({"type": "websocket.close"})
+        return
+    text = "The app could not start: its lifespan failed. The hosting tab's console has the cause."
+    await Response.plain(500, text).send(send)
+
+
 class Service:
     """Serves a server's ASGI app to bridges while this tab hosts."""
 
@@ -116,7 +127,7 @@ class Service:
     @property
     def ready(self) -> bool:
         """Whether new requests are accepted."""
-        return self._submitter.is_hosting and not self._lifespan.failed
+        return self._submitter.is_hosting
 
     def spawn(self, exchange: HttpExchange | WebSocketExchange, done: Callable[[], None]) -> None:
         """Run an exchange to its end."""
@@ -124,7 +135,8 @@ class Service:
         async def run() -> None:
             try:
                 await self._lifespan.start(self._app)
-                await exchange.run(self._app, self._lifespan.state)
+                app = _not_started if self._lifespan.failed else self._app
+                await exchange.run(app, self._lifespan.state)
             finally:
                 done()
 

@@ -16,15 +16,17 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
 from typing import Any
 
 from ftweb.app import Effect, Replied, SessionOpened
 from ftweb.app.provenance import HTTP_DEVICE
-from ftweb.app.server import HTTP_CLIENT
-from ftweb.limits import HTTP_KEYS_PER_HOUR
+from ftweb.app.server import HTTP_CLIENT, HTTP_ROUTE
+from ftweb.app.transaction import Transaction
+from ftweb.limits import HTTP_KEYS_PER_HOUR, ID_CHARS
 from ftweb.protocol.frames import Forward, Source
-from ftweb.raft.types import Json
 from ftweb.replica.replica import Replica
 
 
@@ -34,6 +36,16 @@ class HostingEndedError(Exception):
 
 class TooManyKeysError(Exception):
     """The hourly limit on new keys is reached. Each key takes up a session."""
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Ticket:
+    """Lets a request take turns at one host."""
+
+    epoch: int
+    term: int
+    keyed: str | None
+    """The client id that is named after the request's key."""
 
 
 class Submitter:
@@ -88,42 +100,77 @@ class Submitter:
 
     # --- submitting ---------------------------------------------------------------------------
 
-    async def submit(self, payload: Json) -> Replied:
-        """Have the host handle a request without a key, and wait until that is committed.
-
-        Raises:
-            HostingEndedError: this node no longer hosts.
-        """
-        session = await self._session(self._shared)
-        self._serial += 1
-        serial = self._serial
-        try:
-            return await self._send(self._shared, session, serial, payload)
-        finally:
-            self._answered.add(serial)
-            while self._done + 1 in self._answered:
-                self._done += 1
-                self._answered.discard(self._done)
-
-    async def submit_once(self, key: str, payload: Json) -> Replied:
-        """Have the host handle a request with a key, or find its reply.
+    async def open(self, key: str | None) -> Ticket:
+        """Open the sessions that a request needs in order to take turns.
 
         Args:
-            key: the key's digest, as 32 hex digits.
-            payload: the request.
+            key: the digest of its key, as 32 hex digits, if it has one.
 
         Raises:
             HostingEndedError: this node no longer hosts.
             TooManyKeysError: the hourly limit is reached.
         """
-        client_id = f"{HTTP_CLIENT}key-{key}"
-        if self._replica.machine.session_of(client_id) is None:
-            self._count_key()
-        session = await self._session(client_id)
-        known = self._replica.machine.reply_for(client_id, session, 1)
-        if known is not None:
-            return known
-        return await self._send(client_id, session, 1, payload)
+        status = self._replica.status
+        client_id = None if key is None else f"{HTTP_CLIENT}key-{key}"
+        if client_id is not None:
+            if self._replica.machine.session_of(client_id) is None:
+                self._count_key()
+            await self._open(client_id)
+        await self._open(self._shared)
+        return Ticket(epoch=status.epoch, term=status.term, keyed=client_id)
+
+    def known_reply(self, ticket: Ticket) -> Replied | None:
+        """The reply in the log to an earlier request with the same key."""
+        machine = self._replica.machine
+        if ticket.keyed is None or (opened := machine.session_of(ticket.keyed)) is None:
+            return None
+        return machine.reply_for(ticket.keyed, opened.session, 1)
+
+    def take_turn(self, ticket: Ticket) -> tuple[Transaction, asyncio.Future[Replied]]:
+        """Begin a request at once. The host then calls the server's ``http_handler`` for it.
+
+        Returns:
+            Its transaction, and its reply once that is committed.
+
+        Raises:
+            HostingEndedError: the host that issued the ticket is gone, or is not free.
+        """
+        status, client_id = self._replica.status, ticket.keyed or self._shared
+        opened = self._replica.machine.session_of(client_id)
+        same_host = (status.epoch, status.term) == (ticket.epoch, ticket.term)
+        if opened is None or not same_host or self.known_reply(ticket):
+            raise HostingEndedError
+        serial, done = (1, 0) if ticket.keyed else (self._serial + 1, self._done)
+        forward = self._forward(client_id, session=opened.session, serial=serial, acknowledged=done)
+        if (transaction := self._replica.runner.cut_in(forward)) is None:
+            raise HostingEndedError
+        reply: asyncio.Future[Replied] = asyncio.get_running_loop().create_future()
+        self._requests.setdefault((client_id, serial), []).append(reply)
+        if not ticket.keyed:
+            self._serial = serial
+            reply.add_done_callback(lambda _: self._acknowledge(serial))
+        return transaction, reply
+
+    def wait_in_line(self, place: asyncio.Future[None], *, queued: bool) -> bool:
+        """Queue ``place``, unless a turn could be taken now. Returns whether it was queued."""
+        if waits := self._replica.runner.is_in_the_way(queued=queued):
+            self._replica.runner.queue(place)
+        return waits
+
+    @contextmanager
+    def watched(self, route: str) -> Iterator[None]:
+        """Have the watchdog end this tab's Python, and name the route, if the block hangs."""
+        self._replica.listener.handler_begins(self._forward(f"{HTTP_ROUTE}{route}"[:ID_CHARS]))
+        try:
+            yield
+        finally:
+            self._replica.listener.handler_ended()
+
+    def _acknowledge(self, serial: int) -> None:
+        self._answered.add(serial)
+        while self._done + 1 in self._answered:
+            self._done += 1
+            self._answered.discard(self._done)
 
     def _count_key(self) -> None:
         now = self._replica.clock.monotonic() / 1000
@@ -133,35 +180,16 @@ class Submitter:
             raise TooManyKeysError
         self._keys.append(now)
 
-    async def _session(self, client_id: str) -> int:
-        opened = self._replica.machine.session_of(client_id)
-        if opened is not None:
-            return opened.session
-        future: asyncio.Future[int] = asyncio.get_running_loop().create_future()
-        self._openings.setdefault(client_id, []).append(future)
-        self._forward(client_id)
-        return await future
+    async def _open(self, client_id: str) -> None:
+        if not self.is_hosting:
+            raise HostingEndedError
+        if self._replica.machine.session_of(client_id) is None:
+            future: asyncio.Future[int] = asyncio.get_running_loop().create_future()
+            self._openings.setdefault(client_id, []).append(future)
+            self._replica.receive(self._forward(client_id))
+            await future
 
-    async def _send(self, client_id: str, session: int, serial: int, payload: Json) -> Replied:
-        future: asyncio.Future[Replied] = asyncio.get_running_loop().create_future()
-        waiting = self._requests.setdefault((client_id, serial), [])
-        waiting.append(future)
-        if len(waiting) == 1:
-            self._forward(
-                client_id,
-                session=session,
-                serial=serial,
-                acknowledged=self._done if client_id == self._shared else 0,
-                payload=payload,
-            )
-        return await future
-
-    def _forward(self, client_id: str, **fields: Any) -> None:
+    def _forward(self, client_id: str, **fields: Any) -> Forward:
         status = self._replica.status
-        if not status.hosting:
-            self.hosting(False)
-            return
         source = Source(client_id=client_id, device_id=HTTP_DEVICE)
-        self._replica.receive(
-            Forward(epoch=status.epoch, term=status.term, source=source, **fields)
-        )
+        return Forward(epoch=status.epoch, term=status.term, source=source, **fields)

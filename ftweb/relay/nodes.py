@@ -13,9 +13,11 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 from typing import Final
 
 from ftweb.app.commands import RUN_PREFIXES
+from ftweb.app.server import HTTP_ROUTE
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import HANDLER_SECONDS, SILENT_VOTER_SECONDS
 from ftweb.protocol import frames
@@ -43,6 +45,8 @@ _EARLY_SECONDS: Final = 0.02
 """A timer may run out this much too early."""
 
 _CAME_OR_WENT: Final = News.NODES | News.URGENT
+
+_log = logging.getLogger(__name__)
 
 _STUCK: Final = frames.Failure(
     code="handler_timeout",
@@ -172,7 +176,14 @@ class Nodes:
         self.departures.note(frame.node_id, frame.left)
         if (stuck := frame.request) is None:
             return
-        if not stuck.client_id.startswith(RUN_PREFIXES):
+        if stuck.client_id.startswith(HTTP_ROUTE):
+            if frame.node_id == self._replica.status.leader_id:
+                _log.error(
+                    "The route %a blocked the host for more than %g s, so its Python was ended.",
+                    stuck.client_id.removeprefix(HTTP_ROUTE),
+                    HANDLER_SECONDS,
+                )
+        elif not stuck.client_id.startswith(RUN_PREFIXES):
             self._inflight.stuck((stuck.client_id, stuck.session, stuck.serial), frame.node_id)
         elif frame.node_id == self._replica.status.leader_id:
             self._replica.runner.give_up({stuck.client_id: _STUCK})

@@ -5,10 +5,14 @@ a hand-over. With many bridges they run in rounds, so that they share their mess
 
 Jobs and presence run between requests. A request waits for all that was due when its turn came, and
 for nothing later, so a job that schedules itself cannot keep it waiting.
+
+An HTTP route of this tab cannot wait when it first uses the state. So it runs only while the host
+is idle, or when its place in the queue has come up, and then cuts in (:mod:`ftweb.flyweb.route`).
 """
 
 from __future__ import annotations
 
+import asyncio
 import math
 from collections import deque
 from collections.abc import Mapping
@@ -16,6 +20,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from ftweb.app import Host, Machine, Server, commands
+from ftweb.app.transaction import Transaction
 from ftweb.errors import NotLeaderError
 from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIVEN_UP
 from ftweb.protocol import frames
@@ -41,6 +46,8 @@ class _Term:
     """The results of handlers that have run, while a hand-over holds them up."""
     cutoff: int | None = None
     """When the next request's turn came, by the shared clock."""
+    first: frames.Forward | None = None
+    """The request that has cut in."""
 
 
 class RequestRunner:
@@ -59,7 +66,7 @@ class RequestRunner:
         self._listener = listener
         self._wakeups = wakeups
         self._term: _Term | None = None
-        self._requests: deque[frames.Forward] = deque()
+        self._requests: deque[frames.Forward | asyncio.Future[None]] = deque()
         self._round_at = -math.inf
         self._round_due = self._runs_due = math.inf
         self.ahead = 0
@@ -79,6 +86,29 @@ class RequestRunner:
         """The host, if a command from it could be proposed at once."""
         term = self._term
         return term.host if term and not (term.computed or term.node.transferring) else None
+
+    def is_in_the_way(self, *, queued: bool) -> bool:
+        """Whether a route must wait before it may cut in. ``queued``: its place has just come
+        up."""
+        if (term := self._term) is None:
+            return False
+        if self.idle_host is None or term.host.busy:
+            return True
+        due = term.host.due
+        return not queued and (bool(self._requests) or (due is not None and due <= term.host.now()))
+
+    def queue(self, place: asyncio.Future[None]) -> None:
+        """Complete this future in its turn, and let its waiter run. Or when hosting stops."""
+        self._requests.append(place)
+        self._wakeups.need_serving()
+
+    def cut_in(self, forward: frames.Forward) -> Transaction | None:
+        """Open a request's transaction now, and serve it next. None if the host is not free."""
+        if self._term is None or self.is_in_the_way(queued=True):
+            return None
+        self._term.first = forward
+        self._wakeups.need_serving()
+        return self._term.host.reserve(forward)
 
     def reload_app(self, server: Server) -> None:
         """Run another version of the app from the next request on."""
@@ -105,6 +135,7 @@ class RequestRunner:
                 chance=self._clock.jitter,
                 on_begin=self._listener.handler_begins,
                 on_end=self._listener.handler_ended,
+                on_wait=self._listener.handler_begins,
                 ahead=self.ahead,
             )
             self._term = _Term(host, node, epoch)
@@ -113,6 +144,8 @@ class RequestRunner:
     def stop(self) -> None:
         """Stop hosting, and drop the waiting requests."""
         self._term = None
+        for waiting in self._requests:
+            _let_pass(waiting)
         self._requests.clear()
         self._wakeups.need_serving()
 
@@ -156,7 +189,11 @@ class RequestRunner:
             return False
         more = True
         if not term.computed:
-            if (until := self._due_until(term)) is not None:
+            if term.first is not None:
+                first, term.first = term.first, None
+                command = await term.host.run(first)
+                term.computed = [] if command is None else [command]
+            elif (until := self._due_until(term)) is not None:
                 await self._run_due(term, until)
                 more = False  # consensus first: runs may go on for long
             elif self._requests:
@@ -195,6 +232,10 @@ class RequestRunner:
 
     async def _run_request(self, term: _Term) -> None:
         forward, term.cutoff = self._requests.popleft(), None
+        if not isinstance(forward, frames.Forward):
+            _let_pass(forward)
+            await asyncio.sleep(0)
+            return
         if (forward.epoch, forward.term) != (term.epoch, term.node.term):
             return  # meant for another host; its client will retry
         command = await term.host.run(forward)
@@ -210,6 +251,11 @@ class RequestRunner:
         except NotLeaderError:
             self.stop()
         self._wakeups.need_turn()
+
+
+def _let_pass(waiting: frames.Forward | asyncio.Future[None]) -> None:
+    if not isinstance(waiting, frames.Forward) and not waiting.done():
+        waiting.set_result(None)
 
 
 def has_applied_own_term(node: Node) -> bool:

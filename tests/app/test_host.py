@@ -713,3 +713,17 @@ def test_exactly_once_whatever_is_repeated_reordered_lost_or_expired(
     events: Any, most: int
 ) -> None:
     asyncio.run(_play(events, most))
+
+
+async def test_a_handler_that_only_waits_is_reported_until_it_is_cut_off() -> None:
+    waits: list[int] = []
+
+    async def receive(message: Any) -> None:
+        if message == "wait":
+            await asyncio.Event().wait()
+
+    rig = Rig(server_of(receive), seconds=0.02, on_wait=lambda sent: waits.append(sent.serial))
+    session = await rig.open("ada")
+    assert (await rig.ask("ada", session, 1)).error is None
+    assert (await rig.ask("ada", session, 2, "wait")).error.code == "handler_timeout"
+    assert set(waits) == {2}

@@ -11,6 +11,7 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.errors import AppLoadError
+from ftweb.testing import play
 
 GOOD = """
     import ftweb
@@ -162,3 +163,31 @@ def test_two_apps_may_have_modules_with_the_same_name(tmp_path: Path, module: st
         write(tmp_path / name, app=app, **files)
     for name in ("one", "two", "one"):
         assert load_app(tmp_path / name).name == name
+
+
+def test_the_apps_folder_is_the_working_directory_only_of_its_code(tmp_path: Path) -> None:
+    (tmp_path / "words.txt").write_text("here", encoding="utf-8")
+    (tmp_path / "app.py").write_text(
+        """
+import asyncio, pathlib, ftweb
+read = pathlib.Path("words.txt").read_text
+server = ftweb.init_server(read(), version=2)
+server.upgrade(2)(lambda state: {"words": read()})
+
+@server.on("now")
+def now():
+    return read()
+
+@server.on("later")
+async def later():
+    await asyncio.sleep(0)
+    return read()
+""",
+        encoding="utf-8",
+    )
+    before = Path.cwd()
+    with play(tmp_path, state={}, version=1) as room:
+        page = room.join("ada")
+        assert [page.send({"type": kind}) for kind in ("now", "later")] == ["here", "here"]
+        assert room.state == {"words": "here"}
+        assert Path.cwd() == before

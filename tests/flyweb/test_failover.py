@@ -171,7 +171,7 @@ async def test_other_requests_get_503(
 
 
 async def test_a_request_that_kills_hosts_is_not_repeated_for_ever(
-    start: Start, http: httpx.AsyncClient
+    start: Start, http: httpx.AsyncClient, caplog: pytest.LogCaptureFixture
 ) -> None:
     apps = [App(name) for name in ("first", "second", "third")]
     tabs = [await start(app) for app in apps]
@@ -183,6 +183,7 @@ async def test_a_request_that_kills_hosts_is_not_repeated_for_ever(
         apps.pop(running)
     assert (await asked).status_code == 502
     assert not apps[0].seen
+    assert "lost during 'GET /who'" in caplog.text
 
 
 async def test_a_request_waits_for_a_host(start: Start, http: httpx.AsyncClient) -> None:

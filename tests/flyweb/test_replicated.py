@@ -60,6 +60,8 @@ def make_server(runs: list[str] | None = None) -> Server:
         raise RuntimeError("on purpose")
 
     async def slow(request: Request) -> Response:
+        with server.change() as state:
+            state["count"] = 1_000_000
         await asyncio.sleep(30)
         return PlainTextResponse("never")
 
@@ -138,20 +140,21 @@ async def test_an_error_changes_nothing(
 
 
 async def test_a_route_that_takes_too_long_is_answered_504(
-    tab: Tab, http: httpx.AsyncClient
+    tab: Tab, http: httpx.AsyncClient, caplog: pytest.LogCaptureFixture
 ) -> None:
     response = await http.post("/slow")
     assert response.status_code == 504
-    assert "handler_timeout" in response.text
+    assert "handler_timeout: POST /slow was not done" in response.text
+    assert "POST /slow" in caplog.text
     assert (await http.post("/count", content="1")).text == "1"
 
 
-async def test_reads_and_large_bodies_cannot_change_the_state(
+async def test_reads_cannot_change_the_state_and_large_bodies_can(
     tab: Tab, http: httpx.AsyncClient
 ) -> None:
     assert (await http.get("/size")).text == "0 handler_failed"
     large = "x" * (HTTP_WRITE_BYTES + 1)
-    assert (await http.put("/size", content=large)).text == f"{len(large)} handler_failed"
+    assert (await http.put("/size", content=large)).text == f"{len(large)} changed"
     assert (await http.put("/size", content=large[1:])).text == f"{len(large) - 1} changed"
 
 

@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator
 from types import SimpleNamespace
 
 import httpx
+import pytest
 from starlette.applications import Starlette
 from starlette.requests import Request
 from starlette.responses import PlainTextResponse, Response, StreamingResponse
@@ -72,19 +73,29 @@ async def test_stopping_the_service_shuts_the_app_down() -> None:
     assert told == ["startup", "shutdown"]
 
 
-async def test_a_service_whose_app_cannot_start_is_not_ready() -> None:
+async def test_an_app_that_cannot_start_gets_no_request(
+    bridge: Bridge, caplog: pytest.LogCaptureFixture
+) -> None:
+    reached: list[Request] = []
+
     @contextlib.asynccontextmanager
     async def lifespan(app: Starlette) -> AsyncIterator[None]:
-        if not app.routes:
+        if app.routes:
             raise RuntimeError("no database")
         yield
 
-    service = hosted(Starlette(lifespan=lifespan))
-    ready = [service.ready]
-    await service._lifespan.start(service._app)
-    ready.append(service.ready)
-    assert ready == [True, False]
-    await service.stop()
+    async def home(request: Request) -> Response:
+        reached.append(request)
+        return Response()
+
+    app = Starlette(routes=[Route("/home", home)], lifespan=lifespan)
+    await (await bridge.tab(ftweb.flyweb.publish("web", app))).hosts()
+    async with httpx.AsyncClient(verify=False, trust_env=False, timeout=20) as client:
+        for _ in range(2):
+            answer = await client.get(f"http://127.0.0.1:{bridge.port}/home")
+            assert (answer.status_code, "could not start" in answer.text) == (500, True)
+    assert reached == []
+    assert "no database" in caplog.text
 
 
 async def test_a_client_that_does_not_read_stalls_only_its_own_download(bridge: Bridge) -> None:

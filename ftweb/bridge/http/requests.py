@@ -114,6 +114,7 @@ class _Request:
         self._safe_again = scope["method"] in IDEMPOTENT
         self._too_large = False
         self._deaths = 0
+        self._route = f"{scope['method']} {scope['path'][:100]}"
         self._give_up_at = float("inf")
         for name, value in scope["headers"]:
             if name == b"content-length":
@@ -173,6 +174,7 @@ class _Request:
             self._abort()
             return False
         if self._deaths >= HOST_DEATHS_PER_REQUEST:
+            _log.warning("%d hosts were lost during %a. Does it block?", self._deaths, self._route)
             await self._refuse(502)
             return False
         if self._safe_again and self._upload.replayable:
@@ -211,6 +213,7 @@ class _Request:
                 frame = await self._next(stream, started=started)
             except TimeoutError:
                 stream.cancel()
+                _log.warning("The route %a gave no answer in %g s.", self._route, HTTP_HEAD_SECONDS)
                 await self._refuse(504)
                 return None
             if frame is LOST:

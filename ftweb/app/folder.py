@@ -1,0 +1,23 @@
+"""An app's folder is the working directory of its code.
+
+A tab changes to it for good. Any other process has business of its own, such as a user's tests or
+the bridge, so it changes only while the app's code runs.
+"""
+
+from __future__ import annotations
+
+import contextlib
+from contextlib import AbstractContextManager
+from pathlib import Path
+from typing import Final
+
+_STAY: Final = contextlib.nullcontext()
+
+
+def working_in(folder: Path | None) -> AbstractContextManager[None]:
+    """Change to a folder for a block. An app goes on if its folder has been moved."""
+    with contextlib.suppress(OSError):
+        # Of two blocks that overlap, only the first may change back.
+        if folder is not None and not folder.samefile("."):
+            return contextlib.chdir(folder)
+    return _STAY

@@ -1,0 +1,152 @@
+"""HTTP requests and responses as the log keeps them.
+
+All replicas hold the log, on other people's phones too. So it keeps a request, to run it again when
+two epochs meet, only if that changed something and no credentials were in the request or its
+response. Other requests are not replayed: without their credentials they would run as a different
+user. The client's address is not kept, since nobody could vouch for it
+(:mod:`ftweb.app.provenance`).
+"""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+from typing import Any, Final, Self
+
+from ftweb.app import payload
+from ftweb.app.transaction import Transaction
+from ftweb.errors import LimitError
+from ftweb.flyweb.exchange import ASGI, Message, Scope, Send
+from ftweb.limits import HTTP_REPLY_BYTES
+from ftweb.raft.types import Json
+
+CREDENTIALS: Final = frozenset({"authorization", "cookie", "proxy-authorization", "set-cookie"})
+"""Headers that identify a client to an app."""
+
+type Request = dict[str, Any]
+
+
+def request_of(scope: Scope, body: bytes) -> Request | None:
+    """A request as JSON. None if it is too large for the log, with its headers."""
+    request = {
+        "method": scope["method"],
+        "path": scope["path"],
+        "raw_path": scope["raw_path"].decode("latin-1"),
+        "query": scope["query_string"].decode("latin-1"),
+        "http_version": scope["http_version"],
+        "scheme": scope["scheme"],
+        "client": None,
+        "server": list(scope["server"]) if scope["server"] else None,
+        "headers": _texts(scope["headers"]),
+        "body": base64.b64encode(body).decode(),
+    }
+    try:
+        payload.check(request)
+    except LimitError:
+        return None
+    return request
+
+
+def scope_of(request: Request, state: dict[str, Any]) -> Scope:
+    """The scope for running a request again, with a copy of the lifespan's ``state``."""
+    return {
+        "type": "http",
+        "asgi": dict(ASGI),
+        "http_version": request["http_version"],
+        "server": tuple(request["server"]) if request["server"] else None,
+        "client": None,
+        "scheme": request["scheme"],
+        "method": request["method"],
+        "root_path": "",
+        "path": request["path"],
+        "raw_path": request["raw_path"].encode("latin-1"),
+        "query_string": request["query"].encode("latin-1"),
+        "headers": _bytes(request["headers"]),
+        "state": dict(state),
+    }
+
+
+def digest(data: bytes) -> str:
+    return hashlib.sha256(data).hexdigest()[:32]
+
+
+class Response:
+    """Collects a response. ``status`` is 0 until it has begun."""
+
+    def __init__(self) -> None:
+        self.status = 0
+        self.headers: list[list[str]] = []
+        self.body = bytearray()
+        self.complete = False
+
+    @classmethod
+    def plain(cls, status: int, text: str) -> Self:
+        """A response of ftweb's own."""
+        return cls()._set_text(status, text)
+
+    @classmethod
+    def kept(cls, reply: Any, request: Request) -> Self:
+        """The response to a request with a key, from the reply in the log."""
+        if reply["request"] != digest(request["body"].encode()):
+            return cls.plain(422, "This Idempotency-Key was used with another body.")
+        response, kept = cls(), reply["response"]
+        response.status, response.headers = kept["status"], kept["headers"]
+        response.body += base64.b64decode(kept["body"])
+        return response
+
+    def take(self, message: Message, *, keep: bool = True) -> None:
+        """Take what the app sends. Without ``keep`` the body is dropped."""
+        if message["type"] == "http.response.start" and not self.status:
+            self.status = int(message["status"])
+            self.headers = _texts(message.get("headers", ()))
+        elif message["type"] == "http.response.body" and self.status and not self.complete:
+            if keep:
+                self.body += message.get("body", b"")
+            self.complete = not message.get("more_body", False)
+        elif keep:  # otherwise the receiver checks it
+            raise RuntimeError(f"Unexpected ASGI message '{message['type']}'.")
+
+    def settle(self, transaction: Transaction, request: Request | None, *, keyed: bool) -> Json:
+        """Decide what the log keeps of a transaction, and return the reply for it."""
+        if not self.complete:
+            self._set_text(500, "Internal Server Error")
+        elif keyed and payload.size(self._as_json()) > HTTP_REPLY_BYTES:
+            self._set_text(500, "The response is too large to be kept with its key.")
+        if self.status >= 400:
+            transaction.undo()
+        transaction.request = None
+        if request is None:
+            return None
+        changed = transaction.recorder.operations or transaction.outbox or transaction.jobs
+        headers = [*request["headers"], *self.headers]
+        if changed and not any(name.lower() in CREDENTIALS for name, _ in headers):
+            transaction.request = request
+        if not keyed:
+            return None
+        return {"request": digest(request["body"].encode()), "response": self._as_json()}
+
+    async def send(self, send: Send, *, started: bool = False) -> None:
+        """Send it. ``started``: its head has been sent."""
+        if not started:
+            headers = _bytes(self.headers)
+            await send({"type": "http.response.start", "status": self.status, "headers": headers})
+        await send({"type": "http.response.body", "body": bytes(self.body)})
+
+    def _set_text(self, status: int, text: str) -> Self:
+        self.status, self.body = status, bytearray(text.encode())
+        self.headers = [["content-type", "text/plain; charset=utf-8"]]
+        if status in (429, 503):
+            self.headers.append(["retry-after", "1"])
+        return self
+
+    def _as_json(self) -> dict[str, Any]:
+        body = base64.b64encode(self.body).decode()
+        return {"status": self.status, "headers": self.headers, "body": body}
+
+
+def _texts(headers: Any) -> list[list[str]]:
+    return [[bytes(n).decode("latin-1"), bytes(v).decode("latin-1")] for n, v in headers]
+
+
+def _bytes(headers: list[list[str]]) -> list[tuple[bytes, bytes]]:
+    return [(name.encode("latin-1"), value.encode("latin-1")) for name, value in headers]

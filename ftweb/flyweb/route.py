@@ -1,0 +1,236 @@
+"""One HTTP request that may change the state, while the app runs it.
+
+- It runs beside all others and without a time limit, until it first uses the state. Then it takes a
+  *turn*: it becomes the host's current request, until its response is complete.
+- ``server.change()`` cannot wait. So the route's tasks take a step only when the host is free.
+- What it sends before its turn goes straight to the client. The rest waits for the commit.
+- Its last ``send`` returns when the client has the response. A change after that, by a background
+  task, is a turn of its own, which ends when the task next waits.
+- Reading takes no turn after the response, nor with a large body, which may arrive slowly.
+- The watchdog times each step, so it ends a route that blocks and never one that waits.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import dataclasses
+import logging
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from typing import Final
+
+from ftweb.app import Replied
+from ftweb.app.transaction import ON_DEMAND, Transaction
+from ftweb.errors import FtwebError
+from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
+from ftweb.flyweb.recorded import Request, Response
+from ftweb.flyweb.steps import Place, supervise
+from ftweb.flyweb.submitter import HostingEndedError, Submitter, Ticket
+from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES
+from ftweb.raft.types import Json
+
+_log = logging.getLogger(__name__)
+
+TOO_SLOW: Final = (
+    f"%s was not done within {HANDLER_SECONDS:g} s of its first use of the state, while everybody "
+    "waited. Nothing was changed. Wait before you use the state, or in a background task."
+)
+
+
+class Route:
+    """The app's run for one request.
+
+    Args:
+        request: what the log may keep; None if the body is too large for that.
+        on_turn: called when it has taken a turn. The host's handler must then await :meth:`hold`.
+
+    Attributes:
+        name: the method and the path.
+        response: all of the response that has not been sent.
+        started: a part of the response has been sent.
+    """
+
+    def __init__(
+        self,
+        scope: Scope,
+        request: Request | None,
+        submitter: Submitter,
+        ticket: Ticket,
+        on_turn: Callable[[Route], None],
+    ) -> None:
+        self.name = f"{scope['method']} {scope['raw_path'].decode('latin-1')}"
+        self.response = Response()
+        self.started = False
+        self._scope = scope
+        self._request = request
+        self._submitter = submitter
+        self._ticket = ticket
+        self._on_turn = on_turn
+        self._turn: Transaction | None = None
+        self._reply: asyncio.Future[Replied] | None = None
+        """Of the turn that the response waits for."""
+        self._places: set[Place] = set()
+        self._stepped = asyncio.Event()
+        self._answered = asyncio.Event()
+        self._returned = self._over = self._turn_has_key = False
+
+    # --- for the middleware -------------------------------------------------------------------
+
+    def start(self, app: App, receive: Receive, send: Send) -> asyncio.Task[None]:
+        """Run the app. The caller must :meth:`end` the route in any case."""
+        self._client_receive, self._client_send = receive, send
+        self._task = supervise(self._run(app), self)
+        return self._task
+
+    async def committed(self) -> Replied | None:
+        """Wait for the turn's reply. None if the app has responded or returned without a turn.
+
+        Raises:
+            HostingEndedError: this node no longer hosts.
+        """
+        await self._until(
+            lambda: bool(self._reply is not None or self._answered.is_set() or self._returned)
+        )
+        try:
+            return None if self._reply is None else await self._reply
+        except HostingEndedError:
+            if self.started:
+                raise RuntimeError("The host has changed in the middle of a response.") from None
+            raise
+
+    def answered(self) -> None:
+        """The client has its response: let the app go on."""
+        self._answered.set()
+
+    def end(self) -> None:
+        """Cancel the app if it still runs. Tasks that it leaves behind are free, and cannot
+        write."""
+        self._over = True
+        self._task.cancel()
+        self._stepped.set()
+        for place in self._places:
+            if not place.done():
+                place.set_result(None)
+
+    async def hold(self) -> Json:
+        """As the host's handler: keep the turn until the route is done with it. Returns the
+        reply."""
+        turn = self._turn
+        assert turn is not None
+        try:
+            await self._until(
+                lambda: self._returned or (self.response.complete and not turn.changing)
+            )
+        except asyncio.CancelledError:
+            self.end()
+            raise
+        finally:
+            self._turn = None
+        reply = self.response.settle(turn, self._request, keyed=self._turn_has_key)
+        if turn.request is not None:
+            self._request = None  # one replay repeats all of its turns
+        return reply
+
+    async def _until(self, condition: Callable[[], bool]) -> None:
+        while not (self._over or condition()):
+            self._stepped.clear()
+            await self._stepped.wait()
+
+    # --- for the app's tasks ------------------------------------------------------------------
+
+    def delay(self, *, waited: bool) -> Place | None:
+        if self._over or (self._turn is not None and self._turn.running):
+            return None
+        if not self._submitter.wait_in_line(place := Place(), queued=waited):
+            return None
+        self._places.add(place)
+        place.add_done_callback(self._places.discard)
+        return place
+
+    def step(self) -> AbstractContextManager[None]:
+        return nullcontext() if self._over else self._step()
+
+    @contextmanager
+    def _step(self) -> Iterator[None]:
+        try:
+            with self._submitter.watched(self.name):
+                yield
+        finally:
+            self._stepped.set()
+
+    async def _run(self, app: App) -> None:
+        ON_DEMAND.set(self._transaction)
+        try:
+            await app(self._scope, self._receive, self._send)
+        finally:
+            if self._ticket.keyed and self._reply is None and not self._over:
+                self._take_turn()  # the log keeps a failure too
+            self._returned = True
+
+    def _transaction(self, writes: bool) -> Transaction | None:
+        if self._over or self._returned:
+            return None
+        if self._turn is not None:
+            return self._turn if self._turn.running else None
+        if not writes and (self.response.complete or self._request is None):
+            return None
+        if self._take_turn() is None:
+            raise FtwebError("This tab cannot change the state now.", code="not_leader")
+        return self._turn
+
+    def _take_turn(self) -> Transaction | None:
+        first = self._reply is None and not self._answered.is_set()
+        ticket = self._ticket if first else dataclasses.replace(self._ticket, keyed=None)
+        self._turn_has_key = ticket.keyed is not None
+        try:
+            self._turn, reply = self._submitter.take_turn(ticket)
+            self._on_turn(self)
+        except HostingEndedError as error:
+            reply = asyncio.get_running_loop().create_future()
+            reply.set_exception(error)
+        if first:
+            self._reply = reply
+        else:
+            reply.add_done_callback(self._report)
+        self._stepped.set()
+        return self._turn
+
+    def _report(self, reply: asyncio.Future[Replied]) -> None:
+        """Nobody waits for the turn of a background task."""
+        if reply.exception() is not None:
+            _log.error("The host has changed during a background task of %s.", self.name)
+        elif (failure := reply.result().error) is None:
+            return
+        elif failure.ftweb_code == "handler_timeout":
+            _log.error(TOO_SLOW, f"A background task of {self.name}")
+        else:
+            _log.error("A background task of %s has failed: %s", self.name, failure.message)
+
+    async def _receive(self) -> Message:
+        message = await self._client_receive()
+        if message["type"] == "http.disconnect" and (self.response.complete or self._ticket.keyed):
+            # Frameworks cancel a route on this news. One with a key must go on, for a retry.
+            await self._answered.wait()
+            await asyncio.sleep(0)
+        return message
+
+    async def _send(self, message: Message) -> None:
+        response = self.response
+        if self._reply is None and not self._ticket.keyed:
+            response.take(message, keep=False)
+            self.started = True
+            if response.complete:
+                self.answered()
+            await self._client_send(message)
+            return
+        response.take(message)
+        if self._ticket.keyed and len(response.body) > HTTP_REPLY_BYTES:
+            response.complete = True
+        if not response.complete:
+            if message["type"] == "http.response.body":
+                await asyncio.sleep(0)  # an endless stream must run into the time limit
+            return
+        if self._reply is None:
+            self._take_turn()
+        if self._turn is None or not self._turn.changing:  # FastAPI ends dependencies after this
+            await self._answered.wait()

@@ -1,0 +1,62 @@
+"""Lets code that expects threads run in a tab, or fail with a reason. It never freezes the tab.
+
+- A function for a thread runs where it is called (see also :mod:`ftweb.app.threadless`).
+- Waiting for another thread raises, since there is none.
+- ``time.sleep`` raises if it would block for as long as the watchdog allows.
+"""
+
+from __future__ import annotations
+
+import threading
+import time
+from collections.abc import Callable
+from typing import Any, Final
+
+from ftweb.app.calls import SleepsTooLongError
+from ftweb.limits import HANDLER_SECONDS
+
+SLEEP_SECONDS: Final = 0.9 * HANDLER_SECONDS
+"""The rest of the limit is for reporting the error."""
+
+
+def refuse_waits() -> None:
+    """Make waiting for a thread fail."""
+    threading.Condition.wait = _wait  # type: ignore[assignment, method-assign]
+
+
+def run_anyio_in_place() -> None:
+    """Make anyio call functions itself, instead of in a thread."""
+    from anyio._backends import _asyncio
+
+    async def call(func: Callable[..., Any], args: tuple[Any, ...], **_: Any) -> Any:
+        return func(*args)
+
+    backend: Any = _asyncio.AsyncIOBackend
+    backend.run_sync_in_worker_thread = staticmethod(call)
+
+
+def limit_sleep(blocked: Callable[[], float]) -> None:
+    """Replace ``time.sleep``. ``blocked`` tells for how many seconds the loop has been held up."""
+    original = time.sleep
+
+    def sleep(seconds: float, /) -> None:
+        if seconds + blocked() > SLEEP_SECONDS:
+            raise SleepsTooLongError(
+                f"time.sleep({seconds:g}) would stop the host for too long: the limit is "
+                f"{HANDLER_SECONDS:g} s. Use asyncio.sleep() in a route, or server.after().",
+                code="handler_timeout",
+            )
+        original(seconds)
+
+    time.sleep = sleep  # type: ignore[assignment]
+
+
+def _wait(_: threading.Condition, timeout: float | None = None) -> bool:
+    """Events, queues and futures all wait here."""
+    if timeout is None:
+        raise RuntimeError(
+            "Tabs have no threads, so nothing could end this wait. Use asyncio's queues and "
+            "events, and give a WSGI app to server.mount() as it is."
+        )
+    time.sleep(max(0, timeout))
+    return False
