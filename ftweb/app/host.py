@@ -71,7 +71,6 @@ class Host:
         on_wait: called again and again while a handler only waits: the watchdog must not end it.
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
         state_bytes: the largest state; tests pass a small one.
-        ahead: how many milliseconds the shared clock is known to be ahead of ``clock``.
 
     Raises:
         AppLoadError: the state is of another version than the app.
@@ -89,7 +88,6 @@ class Host:
         on_wait: Callable[[Forward], None] | None = None,
         seconds: float = HANDLER_SECONDS,
         state_bytes: int = STATE_BYTES,
-        ahead: int = 0,
     ) -> None:
         if machine.version != server.version:
             raise AppLoadError(
@@ -121,7 +119,7 @@ class Host:
         """Early requests, keyed by the client id and serial that they wait for."""
         self._lock = asyncio.Lock()
         self._reserved: Transaction | None = None
-        self._ahead = max(ahead, machine.clock - int(clock()))
+        self._ahead = max(0, machine.clock - int(clock()))
         """How far the shared clock is ahead of ours. Added to every time stamp."""
         self._latest = machine.clock
         self.reload_app(server)
@@ -260,6 +258,10 @@ class Host:
         self._opening.append(self._placeholder)
         self._pending.append(command)
         return command
+
+    def clock_moved(self, by: int) -> None:
+        """``clock`` was corrected. The time goes on evenly, unless that has overtaken it."""
+        self._ahead = max(min(0, self._ahead), self._ahead - by)
 
     def now(self) -> int:
         """The shared clock, in milliseconds since 1970."""

@@ -2,7 +2,7 @@
 
 - A report is the difference between this relay's sockets and the replicated table
   (:mod:`ftweb.app.agenda`). It is repeated until the table agrees, so none can be lost.
-- A device is here if one of its pages has a session and answers. Sessions are rationed, so one
+- A device is here if one of its pages answers. New pages are rationed for each address, so one
   phone cannot invent devices without end.
 - Only the host's relay reports who has gone, since only one that reaches the host knows enough of
   the others. Every relay counts the time, so a takeover does not start it again.
@@ -23,6 +23,7 @@ from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import DEVICE_CHARS
 from ftweb.relay.reach import Reach
+from ftweb.relay.requests import Requests
 from ftweb.replica.replica import Replica
 
 SOON_SECONDS: Final = 0.05
@@ -50,12 +51,14 @@ class PresenceWatch:
         replica: Replica,
         registry: Registry,
         reach: Reach,
+        requests: Requests,
         loop: asyncio.AbstractEventLoop,
         is_bridge: bool,
     ) -> None:
         self._replica = replica
         self._registry = registry
         self._reach = reach
+        self._requests = requests
         self._loop = loop
         self._alarm = Alarm(loop, self._review)
         self._reviewed_at = loop.time()
@@ -114,9 +117,12 @@ class PresenceWatch:
         sessions, here = self._replica.machine.sessions, dict[str, frames.Source]()
         present = self._replica.machine.agenda.present
         for page in self._registry:
+            if now - page.last_heard >= UNHEARD_SECONDS:
+                continue
             known = page.client_id in sessions or page.device_id in present
-            answers = known and now - page.last_heard < UNHEARD_SECONDS
-            if answers and (page.presenter or page.device_id not in here):
+            if (known or self._requests.admits(page)) and (
+                page.presenter or page.device_id not in here
+            ):
                 here[page.device_id] = page.source
         return here
 

@@ -21,7 +21,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from ftweb.alarm import Alarm
-from ftweb.app import Effect, Replied, SessionOpened
+from ftweb.app import Effect, Replied
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
@@ -88,6 +88,7 @@ class Relay(Listener):
             replica=replica,
             registry=registry,
             reach=self.reach,
+            requests=self._requests,
             loop=loop,
             is_bridge=bool(info.bridge),
         )
@@ -117,7 +118,7 @@ class Relay(Listener):
             older.wire.close(REPLACED, "replaced by a newer connection")
         replica = self._replica
         connection.send(
-            welcome(self.info, connection, node_id=replica.node_id, time=replica.time())
+            welcome(self.info, connection, node_id=replica.node_id, time=replica.time.for_clients())
         )
         self._stream.join(connection, hello)
         self._presence.review_soon()
@@ -162,7 +163,7 @@ class Relay(Listener):
                 self._requests.open_session(connection)
             case frames.Ping():
                 connection.rtt = frame.rtt
-                connection.send(frames.Pong(n=frame.n, time=self._replica.time()))
+                connection.send(frames.Pong(n=frame.n, time=self._replica.time.for_clients()))
             case frames.Resync():
                 self._stream.resync(connection)
             case frames.NodeUp() | frames.NodeUpdate():
@@ -227,8 +228,6 @@ class Relay(Listener):
         for effect in effects:
             if type(effect) is Replied:
                 self._requests.answered(effect)
-            elif type(effect) is SessionOpened:
-                self._presence.review_soon()
         self._presence.keep_running()
         machine = self._replica.machine
         if machine.helpers is not self._helpers:

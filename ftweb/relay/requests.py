@@ -77,13 +77,17 @@ class Requests:
             self._send(host, self._frame(connection))
 
     def _may_open(self, connection: Connection) -> bool:
-        """Count a new client against its address; False if that has opened too many."""
+        if not (admitted := self.admits(connection)):
+            message = "Too many new pages come from this address. This one has to wait."
+            connection.send(frames.Error(code="too_many_pages", message=message, fatal=False))
+        return admitted
+
+    def admits(self, connection: Connection) -> bool:
+        """Count a new client against its address; False if that has brought too many."""
         client_id = connection.client_id
         if client_id in self._counted:
             return True
         if not connection.may_open(1):
-            message = "Too many new pages come from this address. This one has to wait."
-            connection.send(frames.Error(code="too_many_pages", message=message, fatal=False))
             return False
         self._counted[client_id] = None
         if len(self._counted) > SESSIONS:

@@ -23,7 +23,7 @@ from collections.abc import Iterator, Sequence
 
 import msgspec
 
-from ftweb.app import Machine, Server, payload
+from ftweb.app import Machine, Server
 from ftweb.app.lineage import Replayable
 from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
@@ -80,6 +80,7 @@ class Replica:
         self.wakeups = wakeups or Wakeups()
         self.machine = machine or Machine()
         self.runner = RequestRunner(server, clock, listener, self.wakeups)
+        self.time = self.runner.time
         self.retained = RetainedLog()
         if checker is None and server is not None and server.replication == "active":
             checker = Checker(server, Unverified())
@@ -117,15 +118,7 @@ class Replica:
         if saved.snapshot:
             self.machine.restore(saved.snapshot.data)
             self._compacted = saved.snapshot.last_index
-        self._note_clock()
-
-    def time(self) -> int:
-        """The shared clock, as far as this replica can tell, in milliseconds since 1970."""
-        now = int(self.clock.wall()) + max(self.runner.ahead, self._log_ahead)
-        return min(max(0, now), payload.SAFE_INTEGER)
-
-    def _note_clock(self) -> None:
-        self._log_ahead = self.machine.clock - int(self.clock.wall())
+        self.time.logged(self.machine.clock)
 
     # --- input ----------------------------------------------------------------------------
 
@@ -357,7 +350,7 @@ class Replica:
             for entry in ready.committed:
                 self._apply(entry)
             if ready.committed or snapshot is not None:
-                self._note_clock()
+                self.time.logged(self.machine.clock)
             self.runner.review(self.node, self.machine, self.epoch)
         self._consider_compacting()
 

@@ -26,6 +26,7 @@ from ftweb.limits import CONNECTIONS, FEW_BRIDGES, ROUND_MS_PER_BRIDGE, RUNS_GIV
 from ftweb.protocol import frames
 from ftweb.raft import Entry, Node, Role
 from ftweb.replica.interface import Clock, Listener, Wakeups
+from ftweb.replica.shared_clock import SharedClock
 
 WAITING_REQUESTS: Final = 4 * CONNECTIONS
 """Length of the request queue, or one per session if that is more. Further requests are dropped,
@@ -54,7 +55,7 @@ class RequestRunner:
     """``server`` is the app; None on a bridge, which never hosts.
 
     Attributes:
-        ahead: how far the shared clock is ahead of this device's, as its page has measured it.
+        time: the shared clock.
         given_up: by a run's id, the error that hosts log in its place, since it has cost a host.
     """
 
@@ -69,7 +70,7 @@ class RequestRunner:
         self._requests: deque[frames.Forward | asyncio.Future[None]] = deque()
         self._round_at = -math.inf
         self._round_due = self._runs_due = math.inf
-        self.ahead = 0
+        self.time = SharedClock(clock)
         self.given_up: dict[str, frames.Failure] = {}
 
     @property
@@ -117,6 +118,15 @@ class RequestRunner:
             self._term.host.reload_app(server)
             self._wakeups.need_serving()
 
+    def clock_measured(self, ahead: int) -> None:
+        """The page has found the shared clock to be this far ahead of the device's."""
+        before = self.time.for_host()
+        self.time.measured(ahead)
+        if self._term is not None:
+            self._term.host.clock_moved(round(self.time.for_host() - before))
+            if self._term.host.due is not None:
+                self._wakeups.need_serving()
+
     def give_up(self, runs: Mapping[str, frames.Failure]) -> None:
         """Add to :attr:`given_up`."""
         self.given_up = dict([*self.given_up.items(), *runs.items()][-RUNS_GIVEN_UP:])
@@ -131,12 +141,11 @@ class RequestRunner:
             host = Host(
                 self.server,
                 machine,
-                clock=self._clock.wall,
+                clock=self.time.for_host,
                 chance=self._clock.jitter,
                 on_begin=self._listener.handler_begins,
                 on_end=self._listener.handler_ended,
                 on_wait=self._listener.handler_begins,
-                ahead=self.ahead,
             )
             self._term = _Term(host, node, epoch)
             self._wakeups.need_serving()

@@ -152,7 +152,7 @@ class TabNode(Listener):
                 if not bridge:
                     self._directory.of_bridge(NOBODY)
             case messages.ClockOffset(ahead=ahead):
-                self._replica.runner.ahead = ahead
+                self._replica.runner.clock_measured(ahead)
             case messages.WireOpen() as opened:
                 self._relay_for_guests().opened(opened)
             case messages.WireIn(link=link, text=text):

@@ -32,7 +32,8 @@ def play(
 
     Args:
         app: the directory that holds ``app.py``, or a server.
-        state: a saved state to start from; by default the app's initial state.
+        state: a saved state to start from; by default the app's initial state. It brings no
+            jobs with it.
         version: the version of the app that has saved ``state``. The later upgrades run first.
 
     Raises:

@@ -83,9 +83,9 @@ export class Runtime {
       hello: (target, challenge) => this.#hello(target, challenge),
       welcomed: (welcome, target) => this.#handleWelcome(welcome, target),
       received: (frame) => this.#handleFrame(frame),
-      clockChanged: () => {
+      clockMeasured: () => {
         deps.toPage({ kind: "clock", ahead: this.#socket.ahead });
-        this.#standby?.clockChanged();
+        this.#standby?.clockMeasured();
       },
       forNode: (text) => this.#standby?.forNode(text),
       lost: () => this.#handleDisconnect(),

@@ -9,8 +9,10 @@ from tests.cli.conftest import SECONDS
 
 APP = """
 import ftweb
-server = ftweb.init_server("versions", state={{"names" if {version} == 1 else "people": []}},
-version={version}) server.on("get")(lambda: None) {step}
+state = {{"names" if {version} == 1 else "people": []}}
+server = ftweb.init_server("versions", state=state, version={version})
+server.on("get")(lambda: None)
+{step}
 """
 
 FIRST = APP.format(version=1, step="")

@@ -191,6 +191,36 @@ def test_a_job_is_on_time_when_a_phone_with_a_wrong_clock_takes_over(wrong_by):
     assert lesson.rings == [pytest.approx(due, abs=0.02)]
 
 
+@pytest.mark.parametrize("by", [-3600, 3600])
+@pytest.mark.parametrize("takeover", [False, True])
+def test_a_job_is_on_time_when_the_phones_clocks_are_set_meanwhile(by, takeover):
+    lesson = Class()
+    _, due = lesson.ask(type="set", seconds=10)
+    for tab in lesson.tabs:
+        tab.process.wall_offset = 1000 * by
+    if takeover:
+        lesson.host.crash()
+    lesson.wait(9)
+    assert lesson.rings == []
+    lesson.wait(1)
+    assert lesson.rings == [pytest.approx(due, abs=0.02)]
+
+
+def test_jobs_catch_up_with_the_time_that_everybody_has_slept():
+    lesson = Class()
+    lesson.ask(type="set", seconds=600)
+    for one in (lesson.room.bridge, *lesson.tabs):
+        one.process.wall_offset = 590_000
+    lesson.wait(9)
+    assert lesson.rings == []
+    lesson.wait(1)
+    assert len(lesson.rings) == 1
+
+
+def test_a_page_whose_session_has_expired_is_present_all_the_same():
+    assert len(Class(sessions=2).log) == 5
+
+
 def test_a_job_that_schedules_itself_keeps_no_request_waiting():
     lesson = Class()
     lesson.ask(type="spin")

@@ -142,6 +142,7 @@ class SimulatedPage(Client):
         self.near = True
         """Whether it is on its bridge's side of the current partition."""
         self.tapped_at = 0.0
+        self._ahead = 0
         self._frozen = False
         """The browser has frozen it, so its node and socket have ended."""
         self._handed: list[str] = []
@@ -417,12 +418,14 @@ class SimulatedPage(Client):
                 self._rejoin()  # the host has found a bridge
 
     def _set_clock(self, pong: frames.Pong) -> None:
-        """Tell the node if this device's clock is clearly wrong (client/reconnecting-socket.ts)."""
+        """Tell the node how far this device's clock is off (client/reconnecting-socket.ts)."""
         rtt = self.session.round_trip(pong, self._now())
-        if rtt is not None and self.node is not None:
+        if rtt is not None:
             ahead = round(pong.time + rtt / 2 - self.process.wall())
-            if abs(ahead - self.node.replica.runner.ahead) > rtt / 2 + CLOCK_SLACK_MS:
-                self.tab.take(messages.ClockOffset(ahead=ahead))
+            if abs(ahead - self._ahead) > rtt / 2 + CLOCK_SLACK_MS:
+                self._ahead = ahead
+            if self.node is not None:
+                self.tab.take(messages.ClockOffset(ahead=self._ahead))
 
     # --- with no bridge left (peers/failover.ts) ----------------------------------------------
 

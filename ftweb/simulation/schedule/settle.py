@@ -57,7 +57,7 @@ def settle(
         wait(lambda: True)
         if not (jobs := machine().agenda.scheduled):
             break
-        leap = max(job.due for job in jobs) - machine().clock
+        leap = max(job.due for job in jobs) - min(one.process.wall() for one in bridges)
         for process in [*(one.process for one in bridges), *(one.process for one in pages)]:
             process.wall_offset += max(0, leap)
         if not wait(partial(have_run, jobs)):

@@ -66,8 +66,8 @@ export interface ReconnectingEvents {
   hello(target: Target, challenge?: Challenge): Hello;
   welcomed(welcome: Welcome, target: Target): void;
   received(frame: AppFrame): void;
-  /** `ahead` has changed. */
-  clockChanged?(): void;
+  /** `ahead` was confirmed or corrected. */
+  clockMeasured?(): void;
   /** A frame for the node in this tab. */
   forNode(text: string): void;
   /** A welcomed socket was lost. `code` is the bridge's close code, if any. */
@@ -279,9 +279,8 @@ export class ReconnectingSocket {
   #setTime(time: number | undefined, way: number): void {
     if (time === undefined) return;
     const ahead = Math.round(time + way - this.clock.wall());
-    if (Math.abs(ahead - this.ahead) <= way + CLOCK_SLACK_MS) return;
-    this.ahead = ahead;
-    this.events.clockChanged?.();
+    if (Math.abs(ahead - this.ahead) > way + CLOCK_SLACK_MS) this.ahead = ahead;
+    this.events.clockMeasured?.();
   }
 
   #refused(error: ErrorFrame): void {

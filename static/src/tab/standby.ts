@@ -137,7 +137,7 @@ export class Standby {
     const { connected, statusFresh, welcome, via, status: latest } = status.facts;
     if (this.deps.barred) status.update({ nodeError: BARRED, standby: "unable" });
     this.supervisor.setVisible(visible);
-    this.clockChanged();
+    this.clockMeasured();
     if (connected && welcome !== undefined && via !== undefined) this.handleWelcome(welcome, via);
     if (statusFresh && latest !== undefined) this.handleStatus(latest, true);
     clock.after(PEERS_AFTER_MS, () => this.peers.start());
@@ -176,7 +176,7 @@ export class Standby {
   }
 
   /** Let the node run jobs by the server's clock, should it host. */
-  clockChanged(): void {
+  clockMeasured(): void {
     this.supervisor.setClock(this.deps.socket.ahead);
   }
 

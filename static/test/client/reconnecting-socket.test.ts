@@ -622,7 +622,7 @@ function timed(ahead: number, way: number) {
   const clock = new ManualClock();
   const socket = new FakeSocket();
   const told: number[] = [];
-  const events = Object.assign(new Log(), { clockChanged: () => told.push(reconnecting.ahead) });
+  const events = Object.assign(new Log(), { clockMeasured: () => told.push(reconnecting.ahead) });
   const reconnecting: ReconnectingSocket = new ReconnectingSocket(
     only(() => socket),
     clock,
@@ -645,18 +645,16 @@ test("the welcome sets the clock, and a pong corrects what its way cannot explai
   const { told, pong } = timed(3_600_000, 10);
   assert.deepEqual(told, [3_599_990]);
   pong(3_600_000);
-  assert.deepEqual(told, [3_599_990]);
   pong(-5000); // the device's clock has been set
-  assert.deepEqual(told, [3_599_990, -5000]);
+  assert.deepEqual(told, [3_599_990, 3_599_990, -5000]);
 });
 
 test("a right clock is left alone, also after a pong that was held up", () => {
   const { told, pong } = timed(CLOCK_SLACK_MS, 0);
   pong(0, 1, 400);
   pong(0, 400, 1);
-  assert.deepEqual(told, []);
   pong(CLOCK_SLACK_MS + 1);
-  assert.deepEqual(told, [CLOCK_SLACK_MS + 1]);
+  assert.deepEqual(told, [0, 0, 0, CLOCK_SLACK_MS + 1]);
 });
 
 test("a pong without a time, or for another ping, leaves the clock alone", () => {
