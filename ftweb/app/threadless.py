@@ -1,6 +1,6 @@
 """Does in place what libraries hand to a thread: in a tab, and where an app is checked for one.
 
-Neither can be undone.
+What is replaced stays so.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from typing import Any
 
 def run_pools_in_place() -> None:
     """Make thread pools call a function at once."""
-    ThreadPoolExecutor.submit = _submit  # type: ignore[assignment, method-assign]
+    ThreadPoolExecutor.submit = submit_in_place  # type: ignore[assignment, method-assign]
 
 
 def log_in_place() -> None:
@@ -36,9 +36,10 @@ def log_in_place() -> None:
     handlers.QueueHandler.enqueue = enqueue  # type: ignore[method-assign]
 
 
-def _submit(
+def submit_in_place(
     _: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any
 ) -> Future[Any]:
+    """Stands in for ``ThreadPoolExecutor.submit``."""
     future: Future[Any] = Future()
     try:
         future.set_result(function(*args, **kwargs))

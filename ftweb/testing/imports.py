@@ -15,27 +15,26 @@ from ftweb.errors import AppLoadError
 
 def lacking(folder: Path) -> Callable[[str], bool]:
     """Return a test of whether tabs surely lack a module for the app in this directory."""
-    modules, packages = _tab_modules(), packages_of(folder)
+    packages = packages_of(folder)
     places = [str(place) for place in (folder, packages) if place]
     # Until `ftweb check` has fetched the packages, nobody knows which modules they bring.
     unfetched = packages is None and (folder / "requirements.txt").is_file()
+    modules = _tab_modules("more_modules.txt" if packages or unfetched else "modules.txt")
 
     def lacks(name: str) -> bool:
         top = name.partition(".")[0]
         if not modules or name in modules or PathFinder.find_spec(top, places):
             return False
-        if top in sys.stdlib_module_names:
-            return True
-        # Whether a part of Starlette works depends on the app's packages.
-        return not (unfetched or (packages and top == "starlette"))
+        # Whether a part of Starlette works depends on what that imports in turn.
+        return top in sys.stdlib_module_names or not (unfetched or top == "starlette")
 
     return lacks
 
 
 @cache
-def _tab_modules() -> frozenset[str]:
+def _tab_modules(listed_in: str) -> frozenset[str]:
     """Empty if the browser runtime has not been built."""
     try:
-        return frozenset((find_runtime() / "pyodide" / "modules.txt").read_text("ascii").split())
+        return frozenset((find_runtime() / "pyodide" / listed_in).read_text("ascii").split())
     except (AppLoadError, OSError):
         return frozenset()

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import asyncio
 import builtins
+import os
 import sys
 import threading
 import time
@@ -29,6 +30,7 @@ from unittest import mock
 
 from ftweb.app import Server
 from ftweb.app.loader import is_own, load_app
+from ftweb.app.threadless import submit_in_place
 from ftweb.app.transaction import CURRENT
 from ftweb.errors import RequestError
 from ftweb.testing.imports import lacking
@@ -49,6 +51,9 @@ _INSIDE: Final[ContextVar[Tab | None]] = ContextVar("_INSIDE", default=None)
 _REAL_SLEEP: Final = time.sleep
 _REAL_START: Final = threading.Thread.start
 _REAL_SUBMIT: Final = ThreadPoolExecutor.submit
+
+_MAY_START_THREADS: Final = ("anyio.", "logging.handlers", "pydev", "_pydev", "debugpy")
+"""Tabs make the first two do without threads. The others are debuggers."""
 
 _ROUNDS: Final = 10
 """Turns of the event loop that tasks get for what has become due."""
@@ -136,11 +141,13 @@ class Tab:
         if self._stuck:
             work.close()
         else:
+            here = Path.cwd() if self._folder else Path()
             with self._stand_ins(), mock.patch.object(time, "time", partial(float, now)):
                 future = asyncio.run_coroutine_threadsafe(inside(), self._loop)
                 try:
                     result = self.stopwatch.result(future)
                 except TimeoutError as error:
+                    os.chdir(here)  # the handler will not change back
                     self._stuck = f"{error} It is still blocked, so this room cannot go on."
                 else:
                     self._warn_of_tasks()
@@ -221,9 +228,8 @@ def _sleep(seconds: float, /) -> None:
 
 
 def _start(thread: threading.Thread) -> None:
-    # Tabs make anyio do without threads, and a debugger needs its own.
-    allowed = type(thread).__module__.startswith(("anyio.", "pydevd", "_pydev", "debugpy"))
-    if _INSIDE.get() is not None and not allowed:
+    caller = str(sys._getframe(1).f_globals.get("__name__"))
+    if _INSIDE.get() is not None and not caller.startswith(_MAY_START_THREADS):
         raise RuntimeError("Tabs cannot start threads. Use server.after() or @server.every()")
     _REAL_START(thread)
 
@@ -231,11 +237,5 @@ def _start(thread: threading.Thread) -> None:
 def _submit(
     pool: ThreadPoolExecutor, function: Callable[..., Any], /, *args: Any, **kwargs: Any
 ) -> Future[Any]:
-    if _INSIDE.get() is None:
-        return _REAL_SUBMIT(pool, function, *args, **kwargs)
-    future: Future[Any] = Future()
-    try:
-        future.set_result(function(*args, **kwargs))
-    except Exception as error:
-        future.set_exception(error)
-    return future
+    submit = _REAL_SUBMIT if _INSIDE.get() is None else submit_in_place
+    return submit(pool, function, *args, **kwargs)

@@ -130,6 +130,7 @@ def test_a_breakpoint_may_take_its_time(tmp_path: Path) -> None:
         "await asyncio.to_thread(len, 'ab')",
         "try: threading.Thread().start()\nexcept RuntimeError: pass",
         "try: import sqlite3\nexcept ImportError: import json",
+        "import anyio.to_thread\nawait anyio.to_thread.run_sync(len, 'ab')",
         "import os.path, starlette.responses, neighbour",
     ],
 )
