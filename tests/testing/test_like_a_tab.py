@@ -214,3 +214,17 @@ def test_active_replication_needs_repeatable_handlers(tmp_path: Path, varies: st
     with play(write(tmp_path, "return server.random.random() + server.time()", active)) as room:
         room.join("ada").send(WORK)
         assert room.state == {"n": 1}
+
+
+def test_an_app_with_packages_may_log_through_a_queue(tmp_path: Path) -> None:
+    (tmp_path / "requirements.txt").write_text("litestar\n", "utf-8")
+    source = """
+        import logging.config, logging.handlers, queue, ftweb
+        listener = logging.handlers.QueueListener(queue.Queue())
+        listener.start()
+        server = ftweb.init_server("logs")
+        server.on_receive(lambda message: listener.stop())
+    """
+    (tmp_path / "app.py").write_text(textwrap.dedent(source), "utf-8")
+    with play(tmp_path) as room:
+        assert room.join("ada").send("stop") is None
