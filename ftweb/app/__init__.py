@@ -36,9 +36,12 @@ module                        concept
 :mod:`~ftweb.app.calls`       calling an app's function, and what can go wrong
 :mod:`~ftweb.app.arrivals`    who has come and gone, until it is logged
 :mod:`~ftweb.app.host`        running handlers and jobs on the leader
-:mod:`~ftweb.app.rerun`       running them again, to check a log
+:mod:`~ftweb.app.results`     the commands for what they did
+:mod:`~ftweb.app.rerun`       running handlers and jobs again, to check a log
 :mod:`~ftweb.app.upgrade`     bringing a saved state to the app's version
 :mod:`~ftweb.app.loader`      importing an app's directory
+:mod:`~ftweb.app.folder`      that directory as the working directory
+:mod:`~ftweb.app.threadless`  doing in place what libraries hand to a thread
 ============================  ==============================================================
 """
 

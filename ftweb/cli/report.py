@@ -96,7 +96,7 @@ def _for_people(found: dict[str, Any], app_dir: Path) -> str:
     typed = quoted(app_dir)
     lines = {
         "messages": found["messages"] or "none",
-        "HTTP": "an ASGI application" if found["http"] else "none",
+        "HTTP": "a web application" if found["http"] else "none",
         "pages": f"{', '.join(pages)}{own}" if pages else "none",
         "packages": ", ".join(found["packages"]) or "none",
         "hidden state": ", ".join(found["hidden"]) or "none: every page gets all of it",

@@ -72,6 +72,16 @@ def make_server(room: Any, *, in_tasks: bool) -> Server:
         server.after(60, add)
         return Response(status_code=409)
 
+    class Dependency:
+        """As FastAPI does with a dependency that yields: its block ends after the response."""
+
+        async def __call__(self, scope: Any, receive: Any, send: Any) -> None:
+            with server.change() as state:
+                state["count"] += 1
+                await PlainTextResponse("sent")(scope, receive, send)
+                await asyncio.sleep(0)
+                state["count"] += 1
+
     async def passing(request: Request, call_next: Any) -> Response:
         return await call_next(request)
 
@@ -79,6 +89,7 @@ def make_server(room: Any, *, in_tasks: bool) -> Server:
         Route(f"/{route.__name__}", route, methods=["POST"])
         for route in (later, background, stream, refuse)
     ]
+    routes.append(Route("/dependency", Dependency()))
     middleware = [Middleware(BaseHTTPMiddleware, dispatch=passing)] if in_tasks else []
     server.mount(Starlette(routes=routes, middleware=middleware))
     return server
@@ -164,3 +175,17 @@ async def test_a_replay_repeats_the_route_with_its_background_task_once(room: An
             )
         )
     await eventually(lambda: room.count() == 4)
+
+
+async def test_a_block_that_is_open_at_the_response_is_committed_whole(room: Any) -> None:
+    assert (await room.http.post("/dependency")).text == "sent"
+    assert room.count() == 2
+
+
+async def test_a_route_that_outlasts_its_host_changes_nothing(room: Any) -> None:
+    asked = asyncio.create_task(room.http.post("/later"))
+    await eventually(lambda: room.waiting == 1)
+    room.tab.replica._fail()  # it never hosts again
+    room.go.set()
+    assert (await asked).status_code == 503
+    assert room.count() == 0
