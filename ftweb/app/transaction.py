@@ -180,7 +180,8 @@ class Transaction:
         while not key or self.agenda.is_scheduled(key):
             self._jobs_made += 1
             key = job_id((*self._origin, self._jobs_made))
-        job = Job(id=key, name=name, due=self.at + milliseconds, arguments=copied)
+        due = min(self.at + milliseconds, payload.SAFE_INTEGER)  # a host that lied may go up to it
+        job = Job(id=key, name=name, due=due, arguments=copied)
         count, chars = len(self._scheduled) - len(self._cancelled), self._jobs_chars + weight(job)
         if not self.agenda.has_room(count + 1, chars):
             raise FtwebError(

@@ -318,6 +318,14 @@ async def test_a_host_whose_own_clock_is_put_back_does_not_hold_up_its_jobs():
     assert rig.host.now() == rig.host.due
 
 
+async def test_a_job_that_is_scheduled_at_the_latest_possible_time_can_be_logged():
+    rig = await rig_with(every=1)
+    rig.time = 2**53
+    await rig.ask("ann", rig.machine.sessions.number_of("ann"), 1, job(1, "a"))
+    await run_due(rig)
+    assert "a" in names(rig.machine)
+
+
 async def test_runs_are_split_into_entries_that_replicas_admit():
     deep = [None]
     for _ in range(26):

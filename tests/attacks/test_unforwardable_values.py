@@ -38,7 +38,7 @@ async def is_disconnected(attacker: Attacker) -> bool:
 async def test_the_latest_possible_time_does_not_stop_later_hosts(room: Room) -> None:
     """Hosts continue from the log's time, and nobody accepts a larger number."""
     machine = room.host.replica.machine
-    vars(room.host.replica.runner.idle_host)["_stamp"] = lambda: SAFE_INTEGER
+    vars(room.host.replica.runner.idle_host)["now"] = lambda: SAFE_INTEGER
     await room.vote()
     await eventually(lambda: machine.clock == SAFE_INTEGER)
     await room.assert_healthy()

@@ -266,7 +266,7 @@ async def test_a_replica_may_send_more(bridge: Bridge) -> None:
             await opened.send(codec.encode(frames.Ping(n=n)))
         while True:
             frame = json.loads(await opened.recv())
-            if frame == {"type": "pong", "n": total - 1}:
+            if (frame["type"], frame.get("n")) == ("pong", total - 1):
                 return
 
 
