@@ -485,9 +485,9 @@ class Server:
         transaction = self._current(writes=True)
         if transaction is None:
             raise FtwebError(
-                f"{what} works only while the handler of server {self.name!r} is running: a "
-                "request's changes and messages take effect together. Tasks that a handler "
-                "leaves behind cannot write: use server.after().",
+                f"{what} works only while the handler of server {self.name!r} is running, or a "
+                "job: not at the top level of app.py, in an upgrade, in a GET route, or in a task "
+                "left behind. To act later, call server.after() in a handler.",
                 code="handler_failed",
             )
         return transaction

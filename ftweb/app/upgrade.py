@@ -40,7 +40,15 @@ def upgraded(server: Server, state: Json, version: int) -> Json:
         except (Exception, SystemExit) as error:
             place = traceback.extract_tb(error.__traceback__)[1:2]
             where = "".join(f" at {frame.filename}:{frame.lineno}" for frame in place)
-            raise _failed(f"{which} raised {type(error).__name__}: {error}{where}") from error
+            said = str(error).rstrip(".")
+            raise _failed(f"{which} raised {type(error).__name__}: {said}{where}") from error
+        if not isinstance(result, dict | None) and all(
+            isinstance(one, dict) for one in (state, server.initial_state)
+        ):  # `return state.pop("old")` would throw all the rest away
+            raise _failed(
+                f"{which} returned {type(result).__name__}, which would replace the whole state. "
+                "Return a dict, or nothing"
+            )
         try:
             state = payload.plain(state if result is None else result, what="The state")
         except (TypeError, ValueError, LimitError) as error:

@@ -50,6 +50,8 @@ def test_a_state_of_the_largest_size_is_upgraded():
         ),
         (lambda state: state.update(when={1}), "version 3, .* The state, at when: a set is not"),
         (lambda state: state.update(text="x" * STATE_BYTES), "would have 4194"),
+        (lambda state: state.pop("steps"), "returned list, which would replace the whole state"),
+        (lambda state: make_server().commit_state({}), "works only .* not .* in an upgrade"),
         (None, r"no function is under @server.upgrade\(3\)"),
     ],
 )
@@ -61,6 +63,13 @@ def test_a_step_that_fails_is_named(third, said):
         pass
     assert raised.value.code == "upgrade_failed"
     assert raised.value.message.endswith("Nothing was changed.")
+
+
+def test_a_state_may_become_a_list_if_the_app_starts_with_one():
+    server = ftweb.init_server("versions", state=[], version=2)
+    server.upgrade(2)(lambda state: state["items"])
+    with play(server, state={"items": [1]}) as room:
+        assert room.state == [1]
 
 
 def test_data_of_a_later_version_is_refused():
