@@ -17,8 +17,7 @@ def lacking(folder: Path) -> Callable[[str], bool]:
     """Return a test of whether tabs surely lack a module for the app in this directory."""
     packages = packages_of(folder)
     places = [str(place) for place in (folder, packages) if place]
-    # Until `ftweb check` has fetched the packages, nobody knows which modules they bring.
-    unfetched = packages is None and (folder / "requirements.txt").is_file()
+    unfetched = is_unfetched(folder)  # then nobody knows which modules the packages bring
     modules = _tab_modules("more_modules.txt" if packages or unfetched else "modules.txt")
 
     def lacks(name: str) -> bool:
@@ -29,6 +28,11 @@ def lacking(folder: Path) -> Callable[[str], bool]:
         return top in sys.stdlib_module_names or not (unfetched or top == "starlette")
 
     return lacks
+
+
+def is_unfetched(folder: Path) -> bool:
+    """Whether the app lists packages that ``ftweb check`` has yet to fetch."""
+    return packages_of(folder) is None and (folder / "requirements.txt").is_file()
 
 
 @cache

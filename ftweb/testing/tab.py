@@ -32,8 +32,8 @@ from ftweb.app import Server
 from ftweb.app.loader import is_own, load_app
 from ftweb.app.threadless import submit_in_place
 from ftweb.app.transaction import CURRENT
-from ftweb.errors import RequestError
-from ftweb.testing.imports import lacking
+from ftweb.errors import AppLoadError, RequestError
+from ftweb.testing.imports import is_unfetched, lacking
 from ftweb.testing.stopwatch import Stopwatch
 
 _WRITING: Final = frozenset(
@@ -120,6 +120,11 @@ class Tab:
         try:
             with self._stand_ins():
                 return load_app(self._app)
+        except AppLoadError as error:
+            if isinstance(error.__cause__, ModuleNotFoundError) and is_unfetched(Path(self._app)):
+                hint = "Run `ftweb check` on the app once, to fetch what requirements.txt lists."
+                raise AppLoadError(f"{error.message}. {hint}") from error.__cause__
+            raise
         finally:
             _INSIDE.reset(token)
 

@@ -228,3 +228,10 @@ def test_an_app_with_packages_may_log_through_a_queue(tmp_path: Path) -> None:
     (tmp_path / "app.py").write_text(textwrap.dedent(source), "utf-8")
     with play(tmp_path) as room:
         assert room.join("ada").send("stop") is None
+
+
+def test_packages_that_were_never_fetched_are_named(tmp_path: Path) -> None:
+    (tmp_path / "app.py").write_text("import a_listed_package\n")
+    (tmp_path / "requirements.txt").write_text("a-listed-package\n")
+    with pytest.raises(AppLoadError, match=r"'a_listed_package'\. Run `ftweb check`"):
+        play(tmp_path).__enter__()
