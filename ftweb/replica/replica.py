@@ -180,6 +180,8 @@ class Replica:
         self._fail()
         unapplied = self.node.entries_after(self.node.applied_index)
         yield from hand_in(self.position(), branch(self.machine.lineage, unapplied))
+        if not self.node.last_index:
+            yield from self.retained.hand_in_past()
 
     def _fail(self) -> None:
         self._failed = True

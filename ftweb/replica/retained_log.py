@@ -7,7 +7,8 @@ the last epoch in which it had a log, up to about REMEMBERED_CHARS.
 That is enough if the node's epoch is an ancestor of the bridge's. Otherwise a whole branch is
 missing: the journal, and entries that are not applied yet (:func:`branch`). A node that goes to a
 later epoch is asked for it. A node cannot go back to an earlier epoch. It ends instead, and hands
-the branch in, since nobody could ask it afterwards.
+the branch in, since nobody could ask it afterwards. If it has only just come to its epoch, that is
+the branch of the last one.
 """
 
 from __future__ import annotations
@@ -95,6 +96,13 @@ class RetainedLog:
         weights = accumulate(item.weight for item in reversed(items))
         fitting = sum(total <= JOURNAL_CHARS // 2 for total in weights)
         return items[len(items) - fitting :]
+
+    def hand_in_past(self) -> Iterator[frames.Recalled]:
+        """:func:`hand_in` for the last epoch in which the node had a log."""
+        epoch, _, own = self._past
+        for position in self.positions:
+            if position.epoch == epoch:
+                yield from hand_in(position, own)
 
     def answer(self, asked: frames.Recall) -> Iterator[frames.Recalled]:
         """Yield the requested entries in frame-sized pieces. Only the previous epoch is kept."""

@@ -53,11 +53,16 @@ def nothing_is_handed_in(patch: pytest.MonkeyPatch) -> None:
     patch.setattr("ftweb.replica.replica.hand_in", lambda position, own: iter(()))
 
 
+def the_last_epoch_is_not_handed_in(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(retained_log.RetainedLog, "hand_in_past", lambda self: iter(()))
+
+
 UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "frames_left_over_led_back_into_the_old_epoch": frames_are_left_over,
     "tabs_without_a_quorum_followed_the_bridge_and_forgot": nobody_asks,
     "entries_of_a_later_term_taken_for_the_bridges_own": terms_do_not_count,
     "tabs_of_a_killed_bridge_handed_in_nothing": nothing_is_handed_in,
+    "leader_passed_through_the_bridges_epoch_and_ended": the_last_epoch_is_not_handed_in,
 }
 """For each schedule, a patch that undoes its fix."""
 
