@@ -32,7 +32,7 @@ from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Startup
 from ftweb.relay import cover, signaling
 from ftweb.relay.balance import Balance
-from ftweb.relay.connection import CLOSE_CODES, Connection, Registry
+from ftweb.relay.connection import CLOSE_CODES, SILENT, Connection, Registry
 from ftweb.relay.disputes import Disputes
 from ftweb.relay.early import EarlyReplies
 from ftweb.relay.identity import DEVICE_CHARS, RelayInfo, bridges
@@ -364,6 +364,14 @@ class BridgeRelay(Relay, LinkListener):
                 signaling.arrived(frame, self._registry)
             case _:
                 _log.debug("A %s frame came over a link.", type(frame).__name__)
+
+    def moved(self, node_id: str) -> None:
+        """After a partition the other bridge's claim may be the older one. So the socket is closed:
+        a page that is still here comes back, and announces its node again."""
+        connection = self._registry.with_node(node_id)
+        super().moved(node_id)
+        if connection is not None and connection.node is None:
+            connection.wire.close(SILENT, "its node is at another bridge")
 
     def lost(self, nodes: Mapping[str, bool]) -> None:
         for node_id, died in nodes.items():

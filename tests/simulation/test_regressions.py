@@ -11,6 +11,7 @@ import pytest
 
 from ftweb.raft.progress import Progress
 from ftweb.rejoin.recall import RequestRecovery
+from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica import retained_log
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
@@ -57,12 +58,17 @@ def the_last_epoch_is_not_handed_in(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(retained_log.RetainedLog, "hand_in_past", lambda self: iter(()))
 
 
+def the_socket_of_a_moved_node_stays(patch: pytest.MonkeyPatch) -> None:
+    patch.delattr(BridgeRelay, "moved")
+
+
 UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "frames_left_over_led_back_into_the_old_epoch": frames_are_left_over,
     "tabs_without_a_quorum_followed_the_bridge_and_forgot": nobody_asks,
     "entries_of_a_later_term_taken_for_the_bridges_own": terms_do_not_count,
     "tabs_of_a_killed_bridge_handed_in_nothing": nothing_is_handed_in,
     "leader_passed_through_the_bridges_epoch_and_ended": the_last_epoch_is_not_handed_in,
+    "old_claim_to_a_node_came_after_the_new_one": the_socket_of_a_moved_node_stays,
 }
 """For each schedule, a patch that undoes its fix."""
 
