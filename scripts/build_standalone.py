@@ -26,7 +26,8 @@ from ftweb.cli.builtin import built_in_apps
 PACKAGE = Path(ftweb.__file__).parent
 
 LEFT_OUT = (
-    *("ftweb.testing", "pytest", "_pytest", "setuptools", "tkinter", "readline", "attr", "httpx"),
+    *("ftweb.testing.classroom", "ftweb.testing.plugin", "pytest", "_pytest"),
+    *("setuptools", "tkinter", "readline", "attr", "httpx"),
     *("jinja2", "markdown_it", "psutil", "pygments", "yaml"),
 )
 """Optional imports that ftweb never reaches. PyInstaller would pack them if they are installed."""
