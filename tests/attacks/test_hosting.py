@@ -131,11 +131,21 @@ async def test_a_removed_replica_that_keeps_running_learns_nothing_more(room: Ro
 
 
 async def host_at(room: Room, phone: Tab) -> None:
-    """The phone takes over, and the presenter's tab comes back."""
+    """The phone takes over, and the presenter's tab comes back.
+
+    The tests cut the phone off sooner than a bridge would, so they wait until it can be spared.
+    """
+    lost, node = {room.host.node_id, phone.node_id}, phone.replica.node
     await room.host.kill()
     await phone.hosts()
     room.host = await room.bridge.tab(prover=room.bridge.prover(presenter=True))
-    await eventually(lambda: room.host.node_id in phone.replica.node.configuration.members)
+
+    def can_be_spared() -> bool:
+        voters, settled = node.configuration.voters, node.commit_index == node.last_index
+        back = room.host.node_id in node.configuration.members
+        return back and settled and 2 * len(set(voters) - lost) > len(voters)
+
+    await eventually(can_be_spared)
 
 
 def ignore_removal(phone: Tab, monkeypatch: pytest.MonkeyPatch, *, answer: str = "honest") -> None:
