@@ -135,12 +135,13 @@ async def host_at(room: Room, phone: Tab) -> None:
 
     The tests cut the phone off sooner than a bridge would, so they wait until it can be spared.
     """
-    lost, node = {room.host.node_id, phone.node_id}, phone.replica.node
+    lost = {room.host.node_id, phone.node_id}
     await room.host.kill()
     await phone.hosts()
     room.host = await room.bridge.tab(prover=room.bridge.prover(presenter=True))
 
     def can_be_spared() -> bool:
+        node = phone.replica.node
         voters, settled = node.configuration.voters, node.commit_index == node.last_index
         back = room.host.node_id in node.configuration.members
         return back and settled and 2 * len(set(voters) - lost) > len(voters)
