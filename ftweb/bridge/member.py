@@ -97,25 +97,31 @@ class Member(Listener):
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
         self.relay.applied(index, effects)
+        self._check_version()
         for effect in effects:
             if type(effect) is Ran and effect.error is not None:
                 self._report(effect.name, effect.error)
 
     def restored(self) -> None:
         self.relay.restored()
-        machine = self.replica.machine
-        if machine.guid and self._version not in (None, machine.version):
-            _log.error(
-                "Other bridges have gone on with version %d of the app, so no tab here can host. "
-                "Stop them, and start this one again with the newer app.",
-                machine.version,
-            )
+        self._check_version()
 
     def status(self, status: NodeStatus) -> None:
         self.relay.status(status)
 
     def refused(self, sender: str, error: FrameError) -> None:
         self.relay.refused(sender, error)
+
+    def _check_version(self) -> None:
+        """Say once that the joined history is of another version than this bridge's app."""
+        machine = self.replica.machine
+        if self._version not in (None, machine.version) and machine.guid:
+            self._version = None
+            _log.error(
+                "Other bridges have gone on with version %d of the app, so no tab here can host. "
+                "Stop them, and start this one again with the newer app.",
+                machine.version,
+            )
 
     def _report(self, name: str, error: frames.Failure) -> None:
         """Nobody waits for a job's reply, so its failure goes to the terminal."""

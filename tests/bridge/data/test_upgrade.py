@@ -126,3 +126,25 @@ async def test_a_job_that_fails_is_reported_in_the_terminal_as_text(config, capl
     finally:
         await bridge.stop()
     assert "Job fail raised ValueError: a  [2J b. Nothing was changed." in report
+
+
+async def test_a_bridge_says_so_if_another_has_gone_on_with_the_old_version(config, caplog):
+    first = version_of(config, 1)
+    await first.start()
+    other = first.another("other")
+    await other.start()
+    try:
+        tab = await other.tab(load_app(config.app_dir))
+        await tab.hosts()
+        await eventually(lambda: len(tab.replica.status.voters) == 3)
+        await tab.open_session()  # which commits these voters
+        await first.stop()
+        assert (await tab.request({"type": "grow"})).error is None
+        first = version_of(dataclasses.replace(config, links=(other.origin,)), 2)
+        await first.start()
+        await eventually(lambda: "have gone on with version 1 of the app" in caplog.text)
+        await (await first.join()).wait(frames.State)
+    finally:
+        await other.stop()
+        await first.stop()
+    assert (await lesson(version_of(config, 2)))["seen"] == ["X" * 100_000]
