@@ -111,6 +111,7 @@ const entries = await Promise.all([
   ...["alpine.ts", "client.ts", "files.ts", "helpers.ts", "kit.ts", "math.ts"].map((name) =>
     bundle(name, { FTWEB_BUILD: JSON.stringify(id) }),
   ),
+  bundle("door.ts"),
   bundle("optimistic.ts"),
   bundle("kit.css"),
   bundle("page.css"),

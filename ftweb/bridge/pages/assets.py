@@ -47,6 +47,7 @@ PUBLIC = (
     "alpine.js",
     "client.js",
     "dev-page.js",
+    "door.js",
     "files.js",
     "flyweb.js",
     "helpers.js",

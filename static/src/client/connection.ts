@@ -231,6 +231,11 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     return this.shared.welcome.join_code;
   }
 
+  /** @internal */
+  get door(): Welcome["door"] {
+    return this.shared.welcome.door;
+  }
+
   /** This page with the presenter's token, for the presenter's own phone; empty for all others. */
   get presenterUrl(): string {
     return this.joinUrl && new URL(this.shared.port.presenterPath(), this.joinUrl).href;

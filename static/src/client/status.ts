@@ -129,6 +129,7 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
         number,
         trusted,
       })) ?? null,
+    locked: welcome?.door?.locked ?? false,
     channels: facts.channels,
     error: facts.error ?? storageError(facts) ?? facts.nodeError ?? null,
   };

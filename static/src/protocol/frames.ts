@@ -41,6 +41,15 @@ const Challenge = v.object({
   presenter: v.optional(v.string()),
 });
 
+const Door = v.object({
+  locked: v.boolean(),
+  latest: count,
+  began: count,
+  called: count,
+  removed: v.array(v.string()),
+  devices: v.array(v.string()),
+});
+
 const Welcome = v.object({
   type: v.literal("welcome"),
   version: count,
@@ -58,6 +67,8 @@ const Welcome = v.object({
   local: v.boolean(),
   limits: Limits,
   time: v.optional(v.number()),
+  ticket: v.optional(v.string()),
+  door: v.optional(Door),
 });
 
 const ErrorFrame = v.object({
@@ -238,6 +249,7 @@ export interface Hello {
   /** Proof and token are never sent to a tab, which already knows whose channel it is. */
   readonly proof?: string;
   readonly token?: string;
+  readonly ticket?: string;
   readonly epoch?: number;
   readonly state_index?: number;
   readonly message_index?: number;

@@ -56,6 +56,8 @@ export interface FtwebStatus {
   readonly presenters: number;
   /** Devices that offer to help host, if the presenter decides who may; else null. */
   readonly helpers: readonly Helper[] | null;
+  /** The presenter keeps newcomers out. */
+  readonly locked: boolean;
   /** Open data channels to other tabs. */
   readonly channels: number;
   readonly error: { readonly code: string; readonly message: string } | null;

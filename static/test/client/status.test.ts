@@ -117,6 +117,7 @@ test("joining a healthy group goes straight to connected", () => {
     participants: 4,
     presenters: 1,
     helpers: null,
+    locked: false,
     channels: 0,
     error: null,
   });
