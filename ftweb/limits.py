@@ -47,6 +47,9 @@ on a 100 Mbit/s Wi-Fi, and 100 phones still finish within half a minute."""
 CHANGE_BYTES: Final = 128 * 1024
 """Largest change of one request; with its request and reply it still fits in a frame."""
 
+MOVES: Final = 256
+"""Calls of ``server.move`` in one request. Every replica walks each moved value."""
+
 COMMAND_BYTES: Final = 224 * 1024
 """Largest log entry of one request, everything together (request, change, outbox, reply): one
 entry and its envelope always fit in a frame."""
@@ -546,6 +549,10 @@ FILES_DISK_BYTES: Final = 16 * 1024 * 1024 * 1024
 
 FILES_FREE_BYTES: Final = 512 * 1024 * 1024
 """Disk space that files leave free for the replica, which must save before it acknowledges."""
+
+FILES_ARCHIVED_SECONDS: Final = 7 * 24 * 3600.0
+"""A file of the archive is deleted this long after the state last named it. A dated copy may still
+name it, and a host that lies must not be able to delete a semester."""
 
 FILES_UNNAMED_SECONDS: Final = 3600.0
 """A file that is not in the app's state is deleted this long after its last write. Until then it

@@ -9,6 +9,7 @@ kind                  when
 ``runs``              jobs have run, or devices have come or gone
 ``setup``             the host's app has other timers, or another ``leave_after``, than the log
 ``bridges``           a bridge joins the history, or a missing one returns
+``archived``          a bridge has saved a value that the app has archived
 ``clock``             a restarted bridge has shown that the shared clock is far ahead
 ====================  ======================================================================
 
@@ -27,8 +28,8 @@ import msgspec
 
 from ftweb.app import patch, payload
 from ftweb.errors import FrameError, LimitError
-from ftweb.limits import COMMAND_BYTES, ID_CHARS, JSON_DEPTH, TIMERS
-from ftweb.protocol.frames import Count, Failure, FinalPosition, Id
+from ftweb.limits import COMMAND_BYTES, ID_CHARS, JSON_DEPTH, MOVES, TIMERS
+from ftweb.protocol.frames import ArchiveFile, Count, Failure, FinalPosition, Id
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Json
 
@@ -163,11 +164,15 @@ class SetClock(_Command, frozen=True, kw_only=True, tag="clock"):
     """Puts the shared clock back to ``at``."""
 
 
-type Command = Genesis | Open | Request | Runs | Setup | Bridges | SetClock
+class Archived(_Command, frozen=True, kw_only=True, tag="archived"):
+    saved: ArchiveFile
+
+
+type Command = Genesis | Open | Request | Runs | Setup | Bridges | SetClock | Archived
 
 _KINDS: Final[dict[object, type[Command]]] = {
     cls.__struct_config__.tag: cls
-    for cls in (Genesis, Open, Request, Runs, Setup, Bridges, SetClock)
+    for cls in (Genesis, Open, Request, Runs, Setup, Bridges, SetClock, Archived)
 }
 _TYPES: Final = frozenset(_KINDS.values())
 
@@ -232,8 +237,13 @@ def results(command: Command) -> Sequence[Request | Run]:
 
 
 def _check_change(change: list[dict[str, Any]]) -> None:
+    moves = 0
     for operation in change:
         op = operation.get("op")
+        if op == "move" and (
+            (moves := moves + 1) > MOVES or type(operation.get("from")) is not str
+        ):
+            raise FrameError("A log entry holds too many moves, or one from nowhere.")
         if type(op) is not str or op not in patch.LOGGED:
             raise FrameError(
                 f"A log entry holds an operation {op!r}; only "

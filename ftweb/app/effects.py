@@ -22,7 +22,7 @@ class Changed(Record, frozen=True, kw_only=True):
 
     index: Index
     patch: list[dict[str, Json]]
-    """RFC 6902: ``add``, ``remove`` and ``replace`` only. Read-only."""
+    """The operations of the log (:data:`ftweb.app.patch.LOGGED`). Read-only."""
 
 
 class Sent(Record, frozen=True, kw_only=True):

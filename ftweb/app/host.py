@@ -33,7 +33,7 @@ from typing import Any, Final
 
 import msgspec
 
-from ftweb.app import commands, payload, results, trust
+from ftweb.app import archive, commands, patch, payload, results, trust
 from ftweb.app.agenda import Agenda
 from ftweb.app.arrivals import Arrivals
 from ftweb.app.calls import FOR_PRESENTERS, CallError, call
@@ -161,6 +161,8 @@ class Host:
             if forward.presence is not None:
                 self._arrivals.report(forward.presence)
                 return None
+            if forward.saved is not None:
+                return self._archived(forward.saved)
             if forward.serial == 0:
                 return self._open(forward.source.client_id)
             try:
@@ -244,6 +246,15 @@ class Host:
         self._arrivals.clock_was_put_back()
         self._ahead, self._latest = at - int(self._clock()), self._sessions.clock
         self._pending.append(command := commands.SetClock(at=at))
+        return command
+
+    def _archived(self, saved: frames.ArchiveFile) -> commands.Archived | None:
+        if not archive.is_current(self._state, saved):
+            return None
+        self._state = patch.apply(self._state, archive.change(self._state, saved))
+        self._bytes = payload.size(self._state)
+        self._pending.append(command := commands.Archived(at=self.now(), saved=saved))
+        self._sessions.advance(command.at)
         return command
 
     # --- sessions -----------------------------------------------------------------------------

@@ -16,6 +16,8 @@ epochs meet, even after a restart.
 - Requests that were in the saved log when the epoch began are in the journal too, since nobody
   knows which of them a quorum had accepted. Sessions filter out the duplicates. This applies even
   if an entry in that log had made the previous epoch firm.
+- Requests whose results have been archived leave the journal, and a bridge keeps them instead
+  (:mod:`ftweb.app.archive`). They still count towards its limit.
 - Once no bridge is unheard and no open epoch may commit, the epoch is firm and the journal is
   dropped.
 - A full journal is dropped as well. From then on the epoch is firm: it is not given up for another
@@ -32,7 +34,7 @@ import msgspec
 from ftweb.app import commands, payload
 from ftweb.epochs import GAP, Fork
 from ftweb.limits import JOURNAL_CHARS, JOURNAL_REQUESTS, KNOWN_BRIDGES, LINEAGE, OPEN_EPOCHS
-from ftweb.protocol.frames import Count, Failure, FinalPosition, Id
+from ftweb.protocol.frames import Count, Failure, FinalPosition, Id, RequestId
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Index, Json
 
@@ -60,6 +62,10 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             reply=command.reply,
             error=command.error,
         )
+
+    @property
+    def id(self) -> RequestId:
+        return RequestId(client_id=self.client_id, session=self.session, serial=self.serial)
 
     @property
     def weight(self) -> int:
@@ -129,6 +135,8 @@ class Lineage:
         self.since = 0
         """The journal holds everything since this epoch was left; 0: there is none."""
         self.journal: list[Replayable] = []
+        self.put_away = 0
+        """The weight of the journal's first requests, which only a bridge has."""
         self._tail: tuple[int, list[Replayable]] | None = None
         """The epoch and requests of a saved log, while that log is being applied."""
 
@@ -193,6 +201,12 @@ class Lineage:
             self._chars += item.weight
             self._bound()
 
+    def drop_through(self, last: RequestId) -> None:
+        """Drop the journal up to a request, since a bridge has saved that much."""
+        count = next((at for at, item in enumerate(self.journal, 1) if item.id == last), 0)
+        self.put_away += sum(item.weight for item in self.journal[:count])
+        del self.journal[:count]
+
     def _bound(self) -> None:
         """Drop a full journal, which makes the epoch firm."""
         if len(self.journal) > self._most or self._chars > self._most_chars:
@@ -230,7 +244,7 @@ class Lineage:
         self.open_epochs = []
         self.since = 0
         self.journal = []
-        self._chars = 0
+        self._chars = self.put_away = 0
 
     # --- snapshots ----------------------------------------------------------------------------
 
@@ -246,7 +260,7 @@ class Lineage:
                 "journal": self.journal,
             }
         )
-        return content
+        return content | ({"put_away": self.put_away} if self.put_away else {})
 
     def load(self, data: Any) -> None:
         """Load the output of :meth:`to_json`.
@@ -261,4 +275,5 @@ class Lineage:
         journal = msgspec.convert(data["journal"], list[Replayable])
         self.since, self.open_epochs = int(data["since"]), open_epochs
         self.forks, self.bridges, self.unheard, self.journal = forks, bridges, unheard, journal
-        self._chars = sum(item.weight for item in journal)
+        self.put_away = msgspec.convert(data.get("put_away", 0), Count)
+        self._chars = self.put_away + sum(item.weight for item in journal)

@@ -17,7 +17,7 @@ from typing import Any, Final
 
 import msgspec
 
-from ftweb.app import commands, patch, payload, trust
+from ftweb.app import archive, commands, patch, payload, trust
 from ftweb.app.agenda import Agenda
 from ftweb.app.effects import Changed, ChangedReply, Effect, Ran, Replied, Sent, SessionOpened
 from ftweb.app.lineage import Lineage
@@ -117,6 +117,8 @@ class Machine:
             case commands.SetClock():
                 self.correct_clock(command.at)
                 effects = []
+            case commands.Archived():
+                effects = self._archived(index, command)
         self.applied_index = index
         return effects
 
@@ -188,6 +190,15 @@ class Machine:
             name = subject.name if isinstance(subject, commands.Job) else f"on_{run.kind}"
             ran.append(Ran(run_id=run.id, name=name, error=run.error))
         return [*([Changed(index=index, patch=change)] if change else []), *messages, *ran]
+
+    def _archived(self, index: Index, command: commands.Archived) -> list[Effect]:
+        self.sessions.advance(command.at)
+        if not (change := archive.change(self.state, command.saved)):
+            return []
+        self.state = patch.apply(self.state, change)
+        if command.saved.journaled is not None:
+            self.lineage.drop_through(command.saved.journaled)
+        return [Changed(index=index, patch=change)]
 
     def _change_state[R: (commands.Request, commands.Run)](self, index: Index, result: R) -> R:
         """Apply a result's change. If it does not fit, return a result that has no effect."""

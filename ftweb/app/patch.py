@@ -5,7 +5,7 @@ There are two functions, for two kinds of trust:
 - :func:`perform` takes a patch that an app wrote. It checks the patch and carries it out through
   drafts, so that it can be undone. The log gets only ``add``, ``remove`` and ``replace``: ``move``
   and ``copy`` become the values they move, or a small patch could double the state again and again,
-  and ``test`` is left out.
+  and ``test`` is left out. Only :func:`move` logs a ``move``.
 - :func:`apply` takes a patch from the log and changes the state in place, atomically. If it does
   not apply, the host is defective or lies. This is a replica's hottest path: the ``jsonpatch``
   library makes several objects for each operation, and took half the time of applying an entry. The
@@ -25,7 +25,7 @@ from ftweb.app.diff import diff
 from ftweb.app.draft import DraftDict, DraftList, Scope
 from ftweb.app.recorder import Recorder
 from ftweb.errors import FrameError, FtwebError, LimitError
-from ftweb.limits import CHANGE_BYTES, JSON_KEY_CHARS
+from ftweb.limits import CHANGE_BYTES, JSON_KEY_CHARS, MOVES
 from ftweb.raft.types import Json
 
 type Patch = list[dict[str, Json]]
@@ -33,7 +33,7 @@ type Patch = list[dict[str, Json]]
 RECORDED: Final = frozenset({"add", "remove", "replace"})
 """The operations that are sent to clients."""
 
-LOGGED: Final = RECORDED | {"cut"}
+LOGGED: Final = RECORDED | {"cut", "move"}
 """The operations that appear in the log."""
 
 SMALL_BYTES: Final = 200
@@ -118,6 +118,29 @@ def shorten(recorder: Recorder) -> None:
     recorder.operations = shorter
 
 
+def move(recorder: Recorder, source: str, target: str) -> None:
+    """Move a value of any size, and record it as one ``move``.
+
+    Raises:
+        FtwebError: ``bad_change``; nothing was changed.
+    """
+    for pointer in (source, target):
+        if not split_pointer(pointer):
+            raise _bad("the whole state can be neither moved nor replaced by a move")
+    if sum(operation["op"] == "move" for operation in recorder.operations) >= MOVES:
+        raise _bad(f"one request may move {MOVES} values")
+    operation = {"op": "move", "from": source, "path": target}
+    recorder.freeze()
+    mark = recorder.mark()
+    try:
+        _apply(recorder, operation)
+    except (KeyError, IndexError, TypeError, ValueError) as error:
+        recorder.rollback(mark)
+        why = f"{type(error).__name__}: {error}"
+        raise _bad(f"{source!r} cannot be moved to {target!r} ({why})") from None
+    recorder.operations.append(operation)
+
+
 def _replaces_container(operation: dict[str, Json]) -> bool:
     return operation["op"] == "replace" and type(operation["value"]) in (dict, list)
 
@@ -150,7 +173,10 @@ def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
     if op == "cut":
         recorder.cut(_at(recorder.root, path), operation["runs"])
         return
-    value = payload.clone(operation["value"]) if op != "remove" else None
+    if op == "move":
+        op, value = "add", _take(recorder, operation["from"], path)
+    else:
+        value = payload.clone(operation["value"]) if op != "remove" else None
     if path == "":
         if op == "remove":
             raise ValueError("the whole state cannot be removed")
@@ -190,6 +216,18 @@ def _apply(recorder: Recorder, operation: dict[str, Json]) -> None:
         place = _place(parent, key)
         recorder.will_set(parent, place)
         parent[place] = value
+
+
+def _take(recorder: Recorder, source: str, target: str) -> Json:
+    """Remove the value that a ``move`` carries, and return a copy."""
+    if not target or target.startswith(f"{source}/"):
+        raise ValueError("a value cannot be moved into itself, or onto the whole state")
+    try:
+        value = payload.plain(_at(recorder.root, source), depth=target.count("/"))
+    except LimitError:
+        raise ValueError("it would be nested too deeply") from None
+    _apply(recorder, {"op": "remove", "path": source})
+    return value
 
 
 def _place(parent: Json, step: str, *, more: int = 0) -> int:

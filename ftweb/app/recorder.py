@@ -7,9 +7,9 @@ changes, not on the size of the state: only what it replaces is compared, once i
 
 Rules:
 
-1. ``operations`` holds only ``add``, ``remove``, ``replace`` and :mod:`~ftweb.app.cut`. Applied in
-   order to a state equal to the original they give one equal to the changed one, key order
-   included.
+1. ``operations`` holds only ``add``, ``remove``, ``replace``, ``move`` and
+   :mod:`~ftweb.app.cut`. Applied in order to a state equal to the original they give one equal to
+   the changed one, key order included.
 2. A container that an operation added is *fresh*: the operation's value is that same object. Later
    changes inside it appear in the operation automatically and are not recorded again. So
    :meth:`Recorder.finish`, which copies the operations, must be called before anything else changes
@@ -129,6 +129,11 @@ class Recorder:
         self.root = value
         del self.operations[self._floor :]  # superseded
         self.note("replace", "", value)
+
+    def freeze(self) -> None:
+        """Make no container fresh any more. Call this before taking a mark that spans a move."""
+        self.operations = payload.clone(self.operations)
+        self._fresh.clear()
 
     # --- marks ------------------------------------------------------------------------------
 

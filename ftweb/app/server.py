@@ -345,6 +345,33 @@ class Server:
         """
         self._transaction("commit_state()").commit_state(value)
 
+    def move(self, source: str, target: str) -> None:
+        """Move a value of any size within the state. Both are JSON Pointers, such as ``/polls``.
+
+        Every page is then sent the whole state, so keep this for rare and large steps.
+
+        Raises:
+            FtwebError: ``bad_change``: it cannot be moved. Or a :meth:`change` block is open.
+        """
+        self._transaction("move()").move(source, target)
+
+    def archive(self, key: str, source: str, about: Any = None) -> None:
+        """Move the value at a JSON Pointer out of the state, into the presenters' archive.
+
+        ``state["_archive"][key]`` keeps ``about``, and the value as ``waiting``. Once a bridge has
+        sealed and saved the value, the manifest ``file`` takes its place.
+
+        Raises:
+            FtwebError: as for :meth:`move`, or the key is in use.
+        """
+        self._transaction("archive()").archive(key, source, about)
+
+    def state_bytes(self) -> int:
+        """The size of the state as JSON. It is measured each time, so do not ask with each vote."""
+        transaction = self._current()
+        root = self._committed.state if transaction is None else transaction.recorder.root
+        return payload.size(root)
+
     def get_state(self) -> Any:
         """A plain copy of the state, with what this request has changed so far.
 

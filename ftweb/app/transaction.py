@@ -18,7 +18,7 @@ from contextvars import ContextVar
 from functools import cached_property
 from typing import Any, Final
 
-from ftweb.app import patch, payload
+from ftweb.app import archive, patch, payload
 from ftweb.app.agenda import Agenda, job_id, weight
 from ftweb.app.commands import Job, Outgoing
 from ftweb.app.diff import diff
@@ -126,6 +126,47 @@ class Transaction:
             patch.perform(checked, scope)
         finally:
             scope.open = False
+
+    def move(self, source: str, target: str) -> None:
+        """Move a value of any size.
+
+        Raises:
+            FtwebError: ``bad_change``; nothing was changed by it.
+        """
+        self._scope("move()")
+        patch.move(self.recorder, source, target)
+
+    def archive(self, key: Any, source: str, about: Any) -> None:
+        """Move a value to the archive.
+
+        Raises:
+            FtwebError: ``bad_change``; nothing was changed by it.
+            TypeError, ValueError, LimitError: ``about`` is not JSON.
+        """
+        self._scope("archive()")
+        root = self.recorder.root
+        held = root.get(archive.ARCHIVE, {}) if isinstance(root, dict) else None
+        problem = ""
+        if not (isinstance(key, str) and 0 < len(key) <= ID_CHARS and key.isprintable()):
+            problem = f"its key is a line of 1 to {ID_CHARS} characters, not {key!r}"
+        elif not isinstance(held, dict):
+            problem = f"the state must be an object, and so must its member {archive.ARCHIVE}"
+        elif key in held:
+            problem = f"the archive has the key {key!r} already"
+        elif patch.split_pointer(source)[:1] == [archive.ARCHIVE]:
+            problem = "it is in the archive"
+        if problem:
+            raise FtwebError(f"This value cannot be archived: {problem}.", code="bad_change")
+        item = payload.check({"about": about}, what="The archive's item", depth=2)
+        self.recorder.freeze()
+        mark = self.recorder.mark()
+        try:
+            with self.change() as state:
+                state.setdefault(archive.ARCHIVE, {})[key] = item
+            self.move(source, archive.path_of(key, archive.WAITING))
+        except FtwebError:
+            self.recorder.rollback(mark)
+            raise
 
     def commit_state(self, value: Any) -> None:
         """Replace the whole state.

@@ -9,7 +9,7 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from ftweb.app import Effect, Ran
+from ftweb.app import Changed, Effect, Ran, archive
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of, tell_of_saved
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -37,6 +37,9 @@ REPORT_CHARS: Final = 600
 class Member(Listener):
     """``on_news`` is called when the host or anything about the other bridges has changed.
 
+    Attributes:
+        archive_changed: set when a value may have come to the archive, or left it.
+
     Raises:
         StorageError: the saved replica cannot be trusted, or nothing can be saved.
         LimitError: the app's initial state is too large.
@@ -57,6 +60,7 @@ class Member(Listener):
         self._version = None if config.app_dir is None else config.version
         self._reported: dict[str, float] = {}
         """Until when each function's failures go unreported."""
+        self.archive_changed = asyncio.Event()
         start = prepare(storage, records, has_app=config.app_dir is not None)
         self.replica = Replica(
             node_id=start.node_id,
@@ -101,9 +105,12 @@ class Member(Listener):
         for effect in effects:
             if type(effect) is Ran and effect.error is not None:
                 self._report(effect.name, effect.error)
+            elif type(effect) is Changed and archive.is_touched(effect.patch):
+                self.archive_changed.set()
 
     def restored(self) -> None:
         self.relay.restored()
+        self.archive_changed.set()
         self._check_version()
 
     def status(self, status: NodeStatus) -> None:

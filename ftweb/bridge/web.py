@@ -10,6 +10,7 @@ from starlette.routing import Mount, Route, WebSocketRoute
 from ftweb.bridge.advice import Advice
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import AllowedHosts, App, Guard
+from ftweb.bridge.files.archivist import Archivist
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
@@ -23,6 +24,7 @@ from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.playground import Playground
 from ftweb.bridge.sockets.clients import Sockets
+from ftweb.client.sealing import KeyPair
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import Registry
 
@@ -57,6 +59,8 @@ class Web:
         self._files = Files(
             config.data_dir / "files", identity=config.identity, hosts=hosts, replica=member.replica
         )
+        presenters = KeyPair("presenter", config.identity.presenter_token)
+        self._archivist = Archivist(member, self._files.store, config.data_dir, presenters.public)
         self._page_servers = PageServers(config)
         own = Starlette(
             routes=[
@@ -85,6 +89,7 @@ class Web:
         async with asyncio.TaskGroup() as tasks:
             tasks.create_task(self._sockets.watch(), name="watch sockets")
             tasks.create_task(Mirror(self._files).run(self._relay), name="files")
+            tasks.create_task(self._archivist.run(), name="archive")
 
     async def close(self) -> None:
         """Close every socket with 1001."""

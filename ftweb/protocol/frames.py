@@ -451,9 +451,22 @@ class Presence(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Devices that have been away for longer than the app allows."""
 
 
+class ArchiveFile(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """A bridge has saved a value that the app has archived."""
+
+    key: Id
+    digest: Id
+    """The SHA-256 of the value, as canonical JSON."""
+    manifest: dict[str, Any]
+    index: Count
+    """The last entry that the bridge had applied."""
+    journaled: RequestId | None = None
+    """The bridge has saved the journal up to this request."""
+
+
 class Forward(_Frame, frozen=True, tag="forward"):
     """A request on its way to the host. With ``serial`` 0 it opens a session, or is a relay's own
-    report of ``presence``."""
+    report: of ``presence``, or of what it has ``saved``."""
 
     epoch: Count
     term: Count
@@ -471,6 +484,7 @@ class Forward(_Frame, frozen=True, tag="forward"):
     after: RequestId | None = None
     """The replayed request before this one, which the host must run first."""
     presence: Presence | None = None
+    saved: ArchiveFile | None = None
 
 
 class Forwards(_Frame, frozen=True, tag="forwards"):

@@ -293,14 +293,17 @@ class Node:
         if state.now >= election.deadline:
             self._seek_leader()
 
-    def compact(self, index: Index, data: str) -> Snapshot:
+    def compact(self, index: Index, data: str, *, trailing: bool = True) -> Snapshot:
         """Compact the log, given the application's snapshot at ``index``. Returns the snapshot to
-        save, which is the existing one if that is newer.
+        save, which is the existing one if that is newer. Without ``trailing`` no earlier entry is
+        kept for peers that lag.
 
         Raises:
             ValueError: ``index`` is not applied yet.
         """
-        return self._state.compact(index, data)
+        return self._state.compact(
+            index, data, self._state.settings.trailing_entries if trailing else 0
+        )
 
     def ready(self) -> Ready | None:
         """Take the pending work, if any. The caller must complete it (:class:`Ready`)."""

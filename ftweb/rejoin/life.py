@@ -472,7 +472,7 @@ class EpochLife:
                 _log.error("%s This bridge stays apart.", error.message)
                 return False
         node_id, backlog = self._records.new_node_id(), self._replay.backlog
-        backlog.add(self._replica.machine.lineage.journal)
+        backlog.add(self._records.whole_journal(self._replica.machine.lineage))
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
         self._replay.start_over()
         self._overruled.discard(goal.epoch)  # another bridge vouches for it

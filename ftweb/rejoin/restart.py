@@ -16,7 +16,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Protocol
 
-from ftweb.app.lineage import OpenEpoch
+from ftweb.app.lineage import Lineage, OpenEpoch, Replayable
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import HardState, NodeId
 from ftweb.rejoin.genesis import last_configurations, open_epoch_of
@@ -42,6 +42,11 @@ class Records(Protocol):
 
     def keep_aside(self) -> None:
         """Keep a copy of saved data that cannot be merged."""
+
+    def whole_journal(self, lineage: Lineage) -> list[Replayable]:
+        """The journal, with the requests that the bridge has put away
+        (:mod:`ftweb.app.archive`)."""
+        return lineage.journal
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

@@ -328,7 +328,8 @@ class Stream:
     def _changed(self, effect: Changed) -> None:
         patch = effect.patch
         removals = cut.expanded_bytes(patch)
-        if removals > CHANGES_KEPT_BYTES:  # too long to keep, so everybody gets the whole state
+        # Too long to keep, or it may move what is hidden: everybody gets the whole state.
+        if removals > CHANGES_KEPT_BYTES or any(one["op"] == "move" for one in patch):
             patch = [{"op": "replace", "path": "", "value": None}]
         elif removals:
             patch = cut.expanded(patch)

@@ -23,7 +23,7 @@ from collections.abc import Iterator, Sequence
 
 import msgspec
 
-from ftweb.app import Machine, Server
+from ftweb.app import Machine, Server, commands
 from ftweb.app.lineage import Replayable
 from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
@@ -101,7 +101,7 @@ class Replica:
         self.epoch = saved.epoch
         self.machine = self.machine.empty()
         self._neighbours.forget_epoch()
-        self._compacted = 0
+        self._compacted = self._archived = self._archivist_had = 0
         self.node = Node(
             node_id=self.node_id,
             settings=self._settings,
@@ -190,6 +190,7 @@ class Replica:
     def compacted_requests(self, after: int) -> list[Replayable]:
         """The requests after an index that are in the snapshot, and so not in the saved log."""
         log = self.node.entries_after(0)
+        after = max(after, self._archivist_had)
         return self.retained.requests(log, after=after, upto=self._compacted)
 
     def next_deadline(self) -> float:
@@ -360,7 +361,10 @@ class Replica:
         if entry.kind is not EntryKind.COMMAND:
             return
         bridges = len(self.machine.lineage.bridges)
-        effects = self.machine.apply(entry.index, entry.data)
+        command = commands.parse(entry.data)
+        effects = self.machine.apply(entry.index, command)
+        if type(command) is commands.Archived and effects:
+            self._archived, self._archivist_had = entry.index, command.saved.index
         if len(self.machine.lineage.bridges) != bridges:
             self._tell_peers()
         self.runner.applied(entry)
@@ -369,11 +373,14 @@ class Replica:
             self.runner.server.applied()
 
     def _consider_compacting(self) -> None:
-        if self.node.applied_index - self._compacted < self._compact_entries:
+        # A newcomer must not get the entries that made what has been archived.
+        forgets = self._archived > self._compacted
+        if not forgets and self.node.applied_index - self._compacted < self._compact_entries:
             return
         self._compacted = self.node.applied_index
         before = self.node.entries_after(0)
-        self._storage.compact(self.node.compact(self._compacted, self.machine.snapshot()))
+        data = self.machine.snapshot()
+        self._storage.compact(self.node.compact(self._compacted, data, trailing=not forgets))
         kept = len(self.node.entries_after(0))
         self.retained.compacted(before[: len(before) - kept])
 

@@ -13,20 +13,34 @@ import time
 from collections.abc import Coroutine, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
-from typing import Any
+from typing import Any, Final
 
 from msgspec.structs import replace
 
-from ftweb.app import Effect, Host, Machine, Ran, Replied, Sent, Server, SessionOpened, commands
+from ftweb.app import (
+    Effect,
+    Host,
+    Machine,
+    Ran,
+    Replied,
+    Sent,
+    Server,
+    SessionOpened,
+    archive,
+    commands,
+)
 from ftweb.app.agenda import GIVEN_UP
-from ftweb.app.payload import SAFE_INTEGER, check, clone, encode
+from ftweb.app.payload import SAFE_INTEGER, check, clone, digest, encode
 from ftweb.app.upgrade import upgraded
 from ftweb.app.view import view
 from ftweb.errors import LimitError, RequestError
+from ftweb.files import chunk_bytes_for, describe
 from ftweb.limits import STATE_BYTES
-from ftweb.protocol.frames import EarlierReply, Forward, Presence, Source
+from ftweb.protocol.frames import ArchiveFile, EarlierReply, Forward, Presence, Source
 from ftweb.relay.disputes import NOT_REPEATABLE
 from ftweb.testing.tab import Tab
+
+_ROOM: Final = Source(client_id="room", device_id="room")
 
 
 class Page:
@@ -104,12 +118,14 @@ class Room:
         pages: those that are open.
         failures: the errors of jobs, ``on_join``, ``on_leave`` and tasks that handlers have left
             behind, which nobody else gets.
+        archived: the values that have left the state for the archive, by key.
     """
 
     def __init__(self, tab: Tab, state: Any, version: int) -> None:
         self.time = round(time.time(), 3)
         self.pages: list[Page] = []
         self.failures: list[RequestError] = tab.failures
+        self.archived: dict[str, Any] = {}
         self._tab = tab
         self._opened = 0
         self._leaves_at: dict[str, int] = {}
@@ -224,7 +240,9 @@ class Room:
         if isinstance(command, commands.Request) and not self._is_repeatable(request, command):
             self._host = self._host_for(self._server)
             return self.commit(replace(request, refuse=NOT_REPEATABLE))
-        return self._apply(command)[-1]
+        answer = self._apply(command)[-1]
+        self._archive()
+        return answer
 
     def _is_repeatable(self, request: Forward, done: commands.Request) -> bool:
         if self._replica is None or (done.error and done.error.ftweb_code in GIVEN_UP):
@@ -235,8 +253,7 @@ class Room:
         return all(encode(getattr(own, part)) == encode(getattr(done, part)) for part in parts)
 
     def _report(self, presence: Presence) -> None:
-        room = Source(client_id="room", device_id="room")
-        self._await(self._host.run(Forward(epoch=1, term=1, source=room, presence=presence)))
+        self._await(self._host.run(Forward(epoch=1, term=1, source=_ROOM, presence=presence)))
         self._run_due()
 
     def _run_due(self) -> None:
@@ -245,6 +262,19 @@ class Room:
                 return
             for command in made:
                 self._apply(command)
+            self._archive()
+
+    def _archive(self) -> None:
+        """Do what a bridge does, without the seal and the disk."""
+        for key, value in archive.waiting(self._machine.state).items():
+            self.archived[key], data = clone(value), encode(value)
+            file = describe("archive", "text/plain", [data], chunk_bytes=chunk_bytes_for(len(data)))
+            saved = ArchiveFile(key=key, digest=digest(value), manifest=file.to_dict(), index=0)
+            command = self._await(
+                self._host.run(Forward(epoch=1, term=1, source=_ROOM, saved=saved))
+            )
+            assert command is not None
+            self._apply(command)
 
     def _await[T](self, work: Coroutine[Any, Any, T]) -> T:
         return self._tab.run(work, self.time)

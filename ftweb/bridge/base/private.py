@@ -31,6 +31,7 @@ OURS: Final = (
     "files",
     "ftweb-app.json",
     "identity.json",
+    "journal.json",
     "nats-*.conf",
     "nats-servers",
     "nodes",

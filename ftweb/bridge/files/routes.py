@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import quote
 
-from ftweb.app import view
+from ftweb.app import archive, view
 from ftweb.bridge.base.config import Identity
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, may_join
 from ftweb.bridge.base.slots import Slots
@@ -93,6 +93,10 @@ class Files:
 
     def sweep(self) -> None:
         """Delete the files that the state no longer names."""
+        if not self._replica.machine.guid:
+            return  # a replica that is joining an epoch has no state yet
+        for manifest in find_manifests(archive.items(self.state)):
+            self.store.spare(manifest.id)
         self.store.sweep(manifest.id for manifest in find_manifests(self.state))
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:

@@ -9,7 +9,8 @@
 - A chunk gets its name in one step, once it is complete and its hash is right. So there are no
   partial chunks, and two clients may send the same one.
 - Chunks are not flushed to the disk. After each start a chunk is checked before its first byte is
-  sent. If a power cut damaged it, it is dropped, and others send it again.
+  sent. If a power cut damaged it, it is dropped, and others send it again. A file of the archive
+  has no other source, so :meth:`FileStore.save` does flush.
 - Space is reserved before the first byte is written. :mod:`ftweb.limits` has the quota, the number
   of files, and the space that must stay free.
 - A file that the app's state no longer names is deleted later, see :meth:`FileStore.sweep`.
@@ -33,10 +34,11 @@ from contextlib import suppress
 from pathlib import Path
 
 from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.private import FILE, FOLDER
+from ftweb.bridge.base.private import FILE, FOLDER, write_private
 from ftweb.errors import FileError
 from ftweb.files import Manifest, parse_manifest
 from ftweb.limits import (
+    FILES_ARCHIVED_SECONDS,
     FILES_DISK_BYTES,
     FILES_FREE_BYTES,
     FILES_KEPT,
@@ -95,7 +97,8 @@ class FileStore:
                 path.unlink()
                 continue
             self._manifests[manifest.id] = manifest
-            self._touched[manifest.id] = min(path.stat().st_mtime, time.time())
+            latest = time.time() + FILES_ARCHIVED_SECONDS
+            self._touched[manifest.id] = min(path.stat().st_mtime, latest)
         self._drop_orphans()
 
     # --- manifests --------------------------------------------------------------------------
@@ -116,7 +119,7 @@ class FileStore:
             FileError: ``files_full``.
         """
         if manifest.id in self._manifests:
-            self._touched[manifest.id] = time.time()
+            self._touched[manifest.id] = max(self._touched[manifest.id], time.time())
             return False
         if len(self._manifests) >= FILES_KEPT:
             raise FileError(
@@ -133,6 +136,37 @@ class FileStore:
         self._manifests[manifest.id] = manifest
         self._touched[manifest.id] = time.time()
         return True
+
+    def save(self, manifest: Manifest, data: bytes) -> None:
+        """Save a file of the bridge's own, so that it survives a power cut. No quota applies, since
+        anybody who has joined can use those up.
+
+        Raises:
+            FileError: ``files_full``.
+        """
+        size, listed = manifest.chunk_bytes, self._folder / "manifests" / f"{manifest.id}.json"
+        paths = [self.path(sha256) for sha256 in manifest.chunks]
+        try:
+            for at, path in enumerate(paths):
+                path.parent.mkdir(FOLDER, exist_ok=True)
+                write_private(path, data[at * size : (at + 1) * size])
+            write_private(listed, json.dumps(manifest.to_dict()).encode())
+            for folder in {self._folder / "chunks", *(path.parent for path in [listed, *paths])}:
+                _flush_names(folder)
+        except OSError as error:
+            raise _full(error) from error
+        for at, sha256 in enumerate(manifest.chunks):
+            self._used += manifest.chunk_size(at) - self._chunks.get(sha256, 0)
+            self._chunks[sha256] = manifest.chunk_size(at)
+        self._manifests[manifest.id], self._touched[manifest.id] = manifest, time.time()
+
+    def spare(self, file_id: str) -> None:
+        """Keep a file for FILES_ARCHIVED_SECONDS, named or not. Its manifest's time says so."""
+        until = time.time() + FILES_ARCHIVED_SECONDS
+        if self._touched.get(file_id, until) < until - FILES_UNNAMED_SECONDS:
+            self._touched[file_id] = until
+            with suppress(OSError):
+                os.utime(self._folder / "manifests" / f"{file_id}.json", (until, until))
 
     def missing(self, manifest: Manifest) -> list[int]:
         """Indexes of the chunks that are not here."""
@@ -302,6 +336,16 @@ class Incoming:
             self._open = False
             os.close(self._file)
         self._store._released(self._size, self._path)
+
+
+def _flush_names(folder: Path) -> None:
+    """Windows cannot open a folder, and some file systems cannot flush one."""
+    with suppress(OSError):
+        descriptor = os.open(folder, os.O_RDONLY)
+        try:
+            os.fsync(descriptor)
+        finally:
+            os.close(descriptor)
 
 
 def _full(error: OSError) -> FileError:

@@ -20,9 +20,11 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, Final
 
+from ftweb.app.lineage import Lineage, Replayable
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import write_private
+from ftweb.bridge.replica.put_away import whole_journal
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import SALTS, next_epoch
 from ftweb.protocol.frames import FinalPosition
@@ -71,6 +73,9 @@ class RecordFiles(Records):
             own=self.own_nodes(),
             left=left,
         )
+
+    def whole_journal(self, lineage: Lineage) -> list[Replayable]:
+        return whole_journal(self._data_dir, lineage)
 
     def keep_aside(self) -> None:
         self._storage.keep_aside()

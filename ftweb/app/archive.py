@@ -1,0 +1,63 @@
+"""The archive as the replicated state has it: the member ``_archive``, with an item for each key.
+
+1. ``server.archive`` moves a value there: ``{"about": …, "waiting": VALUE}``.
+2. A bridge seals the value for presenters, saves it as a shared file, and then tells the host
+   (:mod:`ftweb.bridge.files.archivist`).
+3. If the value is still the one that was saved, the host logs an ``archived`` command. The item
+   becomes ``{"about": …, "file": MANIFEST}``. Until then the value stays in the state, so no crash
+   loses it.
+4. Replicas then drop the log up to that command, and the journal up to what the bridge had seen. So
+   a phone that stands by later gets none of the requests that made the value.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from ftweb.app import payload
+from ftweb.app.draft import escape
+from ftweb.protocol.frames import ArchiveFile
+from ftweb.raft.types import Json
+
+ARCHIVE: Final = "_archive"
+WAITING: Final = "waiting"
+FILE: Final = "file"
+_ROOT: Final = f"/{ARCHIVE}"
+
+
+def items(state: Json) -> dict[str, dict[str, Json]]:
+    """The archive's items, by key. An app may have anything else under that name."""
+    found = state.get(ARCHIVE) if type(state) is dict else None
+    if type(found) is not dict:
+        return {}
+    return {key: item for key, item in found.items() if type(item) is dict and "about" in item}
+
+
+def waiting(state: Json) -> dict[str, Json]:
+    """The values that no bridge has saved yet, by key."""
+    return {key: item[WAITING] for key, item in items(state).items() if WAITING in item}
+
+
+def path_of(key: str, member: str) -> str:
+    return f"{_ROOT}/{escape(key)}/{member}"
+
+
+def is_touched(patch: list[dict[str, Json]]) -> bool:
+    """Whether a change may concern the archive."""
+    return any(not one["path"] or one["path"].startswith(_ROOT) for one in patch)
+
+
+def is_current(state: Json, saved: ArchiveFile) -> bool:
+    """Whether a file holds the very value that is waiting. A merge may have changed that."""
+    values = waiting(state)
+    return saved.key in values and payload.digest(values[saved.key]) == saved.digest
+
+
+def change(state: Json, saved: ArchiveFile) -> list[dict[str, Json]]:
+    """The patch that puts a file in its value's place; empty if no value is waiting for it."""
+    if saved.key not in waiting(state):
+        return []
+    return [
+        {"op": "remove", "path": path_of(saved.key, WAITING)},
+        {"op": "add", "path": path_of(saved.key, FILE), "value": saved.manifest},
+    ]

@@ -1,0 +1,97 @@
+"""Seals what an app has archived, and saves it as a shared file (:mod:`ftweb.app.archive`).
+
+- The file is on the disk before the host hears of it. The host is told again until the state has
+  the file, so nothing is lost with a host.
+- Every bridge does this, and the first report counts. The others then mirror that file.
+- A provisional epoch's journal holds the requests that made the value. The bridge saves them for
+  itself first, since only a bridge replays them (:mod:`ftweb.bridge.replica.put_away`).
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import logging
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from ftweb.app import archive, payload
+from ftweb.bridge.files.store import FileStore
+from ftweb.bridge.member import Member
+from ftweb.bridge.replica.put_away import put_away
+from ftweb.client.sealing import seal
+from ftweb.errors import FtwebError
+from ftweb.files import Manifest, chunk_bytes_for, describe
+from ftweb.protocol import codec, frames
+from ftweb.raft.types import Json
+
+REPEAT_SECONDS: Final = 0.5
+RETRY_SECONDS: Final = 5.0
+"""After a file could not be saved."""
+
+_BRIDGE: Final = frames.Source(client_id="relay", device_id="relay")
+
+_log = logging.getLogger(__name__)
+
+
+class Archivist:
+    """``sealing_key`` is the presenters'."""
+
+    def __init__(self, member: Member, store: FileStore, data_dir: Path, sealing_key: str) -> None:
+        self._member = member
+        self._store = store
+        self._data_dir = data_dir
+        self._sealing_key = sealing_key
+        self._saved: dict[str, Manifest] = {}
+        """The files of the values that are waiting, by the value's digest."""
+        self._problem = ""
+
+    async def run(self) -> None:
+        """Archive whatever is waiting, until cancelled."""
+        news = self._member.archive_changed
+        while True:
+            news.clear()
+            pause = self._round()
+            with contextlib.suppress(TimeoutError):
+                await asyncio.wait_for(news.wait(), pause)
+
+    def _round(self) -> float | None:
+        """Report the first value that is waiting. Returns when to look again, without news."""
+        waiting = archive.waiting(self._member.replica.machine.state)
+        if not waiting:
+            self._saved.clear()
+            return None
+        host = self._member.relay.reach.host()
+        if host is None:
+            return REPEAT_SECONDS
+        try:
+            saved = self._save(*next(iter(waiting.items())))
+        except FtwebError as error:
+            if error.message != self._problem:
+                _log.warning("Nothing can be archived, so it stays in the state. %s", error.message)
+            self._problem = error.message
+            return RETRY_SECONDS
+        self._problem = ""
+        status = self._member.replica.status
+        report = frames.Forward(epoch=status.epoch, term=status.term, source=_BRIDGE, saved=saved)
+        self._member.relay.reach.send(host, codec.encode(report))
+        return REPEAT_SECONDS
+
+    def _save(self, key: str, value: Json) -> frames.ArchiveFile:
+        machine, digest = self._member.replica.machine, payload.digest(value)
+        manifest = self._saved.get(digest)
+        if manifest is None or self._store.missing(manifest):
+            data = seal(msgspec.json.encode(value), self._sealing_key).encode()
+            size = chunk_bytes_for(len(data))
+            manifest = describe("archive.sealed", "text/plain", [data], chunk_bytes=size)
+            self._store.save(manifest, data)
+            self._saved[digest] = manifest
+        return frames.ArchiveFile(
+            key=key,
+            digest=digest,
+            manifest=manifest.to_dict(),
+            index=machine.applied_index,
+            journaled=put_away(self._data_dir, machine.lineage),
+        )
