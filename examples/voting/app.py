@@ -2,9 +2,11 @@
 
 1. A *lesson* is an ordered list of *questions*. Only presenters see them (``_questions``).
 2. Asking a question makes a *poll* of it, under the same id: a public copy with a ballot box.
-3. One question is ``current``. The projector shows it, the phones follow, and no other is open.
+3. One question is ``current``. The projector shows it, and the phones follow. No other is open,
+   except one for questions from the class.
 4. A question with a time limit is closed by a job, whoever hosts and whichever pages are open.
-5. No input is trusted. A bad request is refused with a code and a sentence, and changes nothing.
+5. Polls and names belong to one *run* of a lesson. Finished runs leave the state (``runs.py``).
+6. No input is trusted. A bad request is refused with a code and a sentence, and changes nothing.
 
 README.md lists the messages.
 """
@@ -13,33 +15,28 @@ from __future__ import annotations
 
 from typing import Annotated, Any, Final
 
+import ballots
+import lessons
+import names
 import questions
+import runs
 import scores
-from ballots import Choice, adopt, cast, check_choice, count, judge, recount
+import upgrades
+from ballots import Choice
+from lessons import LESSONS, POLLS, find_poll, lesson_of
 from msgspec import Meta
-from questions import WRITTEN, Key, Kind, Picture, Seconds, clean
+from questions import WRITTEN, Key, Kind, Picture, Seconds
 
 import ftweb
 from ftweb import Refusal, Source
 
 type Title = Annotated[str, Meta(max_length=80)]
 type Tag = Annotated[str, Meta(pattern=r"^[a-z]{8}\Z")]
+type Answer = Annotated[str, Meta(max_length=200)]
 type Reply = dict[str, Any]
 
-LESSONS: Final = 30
-POLLS: Final = 50
-"""The most questions in a lesson. With 500 ballots each they fill a third of the state's limit."""
-NAMES: Final = 1_000
-"""The most names in a lesson. Everybody's points must fit into one state change."""
-NAME_CHARS: Final = 30
 GRACE_SECONDS: Final = 1.0
 """A vote that is cast just in time needs a moment to arrive."""
-
-
-def empty_lesson(title: str) -> dict[str, Any]:
-    """Return a lesson without questions."""
-    return {"_title": title, "_order": [], "names": {"_of": {}}, "scores": {"leaders": []}}
-
 
 START: Final = {
     "created": 0,
@@ -47,28 +44,35 @@ START: Final = {
     "polls": {},
     "_questions": {},
     "lesson": "l0",
-    "lessons": {"l0": empty_lesson("")},
+    "lessons": {"l0": lessons.empty("") | {"names": {"_of": {}}, "scores": {"leaders": []}}},
     "settings": {"names": False, "board": True, "moderated": False},
+    "run": {"id": "r1", "_name": "", "_date": None},
+    "_runs": 1,
+    "_paused": {},
+    "_archive": {},
 }
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=2)
+server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=3)
+server.upgrade(2)(upgrades.to_lessons)
+server.upgrade(3)(upgrades.to_runs)
 
 
 # --- students -------------------------------------------------------------------------------
 
 
 @server.on("vote")
-def vote(source: Source, poll_id: str, choice: Choice) -> Reply:
+def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -> Reply:
     """Record a device's ballot, in place of its earlier one."""
     with server.change() as state:
-        poll = find(state, poll_id)
+        runs.check_current(state, run)
+        poll = find_poll(state, poll_id, presenter=False)
         # The other part of a split class took this vote in time. But a replay can be forged, so
         # none counts once the right answer is known.
         in_time = source.replayed and "_timed_out" in poll and "right" not in poll
         if poll["status"] != "open" and not in_time:
             raise Refusal("poll_closed", "This poll is not open for votes.")
-        cast(poll, source.device_id, check_choice(poll, choice))
+        ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice))
         if "ends" in poll and "commitment" in poll:
             share = max(0, 1 - max(0, server.time() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
@@ -76,32 +80,28 @@ def vote(source: Source, poll_id: str, choice: Choice) -> Reply:
 
 
 @server.on("set_name")
-def set_name(source: Source, name: str) -> None:
-    """Give a device its name for this lesson. Only a presenter can take it away."""
-    wanted = clean(name, NAME_CHARS)
-    if wanted is None:
-        raise Refusal("bad_name", f"Write a name of up to {NAME_CHARS} characters.")
+def set_name(source: Source, name: str, run: str | None = None) -> None:
+    """Give a device its name for this run. Only a presenter can take it away."""
     with server.change() as state:
-        lesson = state["lessons"][state["lesson"]]
-        names = lesson["names"]["_of"]
-        if source.device_id in names:
-            raise Refusal("bad_name", "You have a name already.")
-        if len(names) >= NAMES:
-            raise Refusal("too_many_names", "This lesson has no room for more names.")
-        taken = [*names.copy().values(), *lesson["names"].get("_removed", ())]
-        if wanted.casefold() in map(str.casefold, taken):
-            raise Refusal("name_taken", "That name is taken.")
-        names[source.device_id] = wanted
-        if any(source.device_id in poll["_of"] for poll in scores.revealed(state, lesson)):
-            scores.publish(state, lesson)
+        runs.check_current(state, run)
+        names.give(state, source.device_id, name)
+        date_run(state)
+
+
+@server.on("claim_name")
+def claim_name(source: Source, name: str, run: str | None = None) -> None:
+    """Ask for one's name and points back, from another address or browser."""
+    with server.change() as state:
+        runs.check_current(state, run)
+        names.claim(state, source.device_id, name)
 
 
 @server.on("tally")
-def tally(poll_id: str) -> Reply:
+def tally(source: Source, poll_id: str) -> Reply:
     """Count a poll. Options without votes are listed too."""
     with server.change() as state:
-        poll = find(state, poll_id)
-        return {"poll_id": poll_id, "counts": count(poll), "voters": poll["voters"]}
+        poll = find_poll(state, poll_id, presenter=source.presenter)
+        return {"poll_id": poll_id, "counts": ballots.count(poll), "voters": poll["voters"]}
 
 
 @server.on("clock")
@@ -117,75 +117,108 @@ def clock() -> float:
 @server.on("reopen_poll", presenter=True)
 def open_poll(poll_id: str) -> Reply:
     """Put a question on the screen and let people vote."""
+    select_poll(poll_id)
     with server.change() as state:
         return ask(state, poll_id)
-
-
-@server.on("close_poll", presenter=True)
-def close_poll(poll_id: str) -> Reply:
-    """Stop accepting votes."""
-    with server.change() as state:
-        return update(state, poll_id, status="closed")
-
-
-@server.job
-def time_out(poll_id: str) -> None:
-    """Close a poll whose time is up."""
-    with server.change() as state:
-        update(state, poll_id, status="closed", _timed_out=True)
-
-
-@server.on("show_results", presenter=True)
-def show_results(poll_id: str) -> Reply:
-    """Show the results on the phones."""
-    with server.change() as state:
-        return update(state, poll_id, shown=True)
-
-
-@server.on("hide_results", presenter=True)
-def hide_results(poll_id: str) -> Reply:
-    """Keep the results off the phones' screens."""
-    with server.change() as state:
-        return update(state, poll_id, shown=False)
-
-
-@server.on("reveal", presenter=True)
-def reveal(poll_id: str, key: str = "") -> Reply:
-    """Close a poll and show its results. A quiz question needs its key, and awards points."""
-    with server.change() as state:
-        poll = find(state, poll_id)
-        if "commitment" in poll:
-            poll["right"] = scores.right_options(poll, key)
-            scores.publish(state, state["lessons"][lesson_of(state, poll_id)])
-        return update(state, poll_id, status="closed", shown=True)
 
 
 @server.on("select_poll", presenter=True)
 def select_poll(poll_id: str | None) -> Reply:
     """Put a question on the screen without opening it. None shows how to join."""
     with server.change() as state:
-        present(state, poll_id)
-        return standing(state, poll_id)
+        current = state["lesson"]
+        lesson_id = current if poll_id is None else lesson_of(state, poll_id)
+    if lesson_id != current:
+        runs.switch(server, lesson_id)
+    with server.change() as state:
+        lessons.present(server, state, poll_id)
+        poll = state["polls"].get(poll_id or "", {"status": "ready", "shown": False})
+        return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
+
+
+@server.on("close_poll", presenter=True)
+def close_poll(poll_id: str) -> Reply:
+    """Stop accepting votes."""
+    return update(poll_id, status="closed")
+
+
+@server.job
+def time_out(poll_id: str) -> None:
+    """Close a poll whose time is up."""
+    update(poll_id, status="closed", _timed_out=True)
+
+
+@server.on("show_results", presenter=True)
+def show_results(poll_id: str) -> Reply:
+    """Show the results on the phones."""
+    return update(poll_id, shown=True)
+
+
+@server.on("hide_results", presenter=True)
+def hide_results(poll_id: str) -> Reply:
+    """Keep the results off the phones' screens."""
+    return update(poll_id, shown=False)
+
+
+@server.on("reveal", presenter=True)
+def reveal(poll_id: str, key: str = "") -> Reply:
+    """Close a poll and show its results. A quiz question needs its key, and awards points."""
+    with server.change() as state:
+        poll = find_poll(state, poll_id)
+        if "commitment" in poll:
+            poll["right"] = scores.right_options(poll, key)
+            scores.publish(state)
+    return update(poll_id, status="closed", shown=True)
+
+
+@server.on("show_finale", presenter=True)
+def show_finale() -> None:
+    """End on the podium and the final scores. Selecting a question goes back."""
+    with server.change() as state:
+        lessons.present(server, state, None)
+        scores.publish(state)
+        state["run"]["finale"] = True
+
+
+@server.on("keep_open", presenter=True)
+def keep_open(poll_id: str | None) -> None:
+    """Take questions from the class during the whole lesson. None stops that."""
+    with server.change() as state:
+        if poll_id is not None:
+            if lesson_of(state, poll_id) != state["lesson"]:
+                raise Refusal("bad_question", "This question belongs to another lesson.")
+            if state["_questions"][poll_id]["kind"] != "questions":
+                raise Refusal("bad_question", "Only questions from the class can stay open.")
+            ask(state, poll_id)
+        lessons.keep_open(server, state, poll_id)
 
 
 @server.on("moderate", presenter=True)
-def moderate(poll_id: str, answer: Annotated[str, Meta(max_length=200)], show: bool) -> None:
+def moderate(poll_id: str, answer: Answer, show: bool) -> None:
     """Approve or hide a written answer."""
     with server.change() as state:
-        poll = find(state, poll_id)
-        if poll["kind"] not in WRITTEN:
-            raise Refusal("bad_question", "This question has no written answers.")
-        judge(poll, answer, show=show)
+        ballots.judge(written(state, poll_id), answer, show=show)
+
+
+@server.on("mark_answered", presenter=True)
+def mark_answered(poll_id: str, answer: Answer, answered: bool = True) -> None:
+    """Mark a question from the class as answered."""
+    with server.change() as state:
+        ballots.mark_answered(written(state, poll_id), answer, answered=answered)
 
 
 @server.on("remove_name", presenter=True)
 def remove_name(device_id: str) -> None:
     """Take a name away. The student is asked for another, and keeps the points."""
     with server.change() as state:
-        lesson = state["lessons"][state["lesson"]]
-        if name := lesson["names"]["_of"].pop(device_id, None):
-            lesson["names"].setdefault("_removed", []).append(name)
-        scores.publish(state, lesson)
+        names.remove(state, device_id)
+
+
+@server.on("answer_claim", presenter=True)
+def answer_claim(device_id: str, name: str, allow: bool) -> None:
+    """Give a device the name that it has claimed, with that name's ballots, or refuse."""
+    with server.change() as state:
+        names.answer(state, device_id, name, allow=allow)
 
 
 @server.on("settings", presenter=True)
@@ -197,9 +230,47 @@ def settings(
     with server.change() as state:
         state["settings"].update({name: on for name, on in given.items() if on is not None})
         if board is not None:
-            scores.publish(state, state["lessons"][state["lesson"]])
-        if moderated and state["current"] in state["polls"]:
-            apply_moderation(state, find(state, state["current"]))
+            scores.publish(state)
+        for poll_id in (state["current"], state["run"].get("kept_open")):
+            if moderated and poll_id in state["polls"]:
+                apply_moderation(state, state["polls"][poll_id])
+
+
+# --- classes --------------------------------------------------------------------------------
+
+
+@server.on("start_run", presenter=True)
+@server.on("restart_lesson", presenter=True)
+def start_run(lesson_id: str, name: Title = "", tag: Tag | None = None) -> None:
+    """Archive the results so far, and give a lesson to a new class."""
+    runs.finish(server)
+    runs.resume(server, lesson_id, name, tag)
+
+
+@server.on("rename_run", presenter=True)
+def rename_run(name: Title) -> None:
+    """Change the name of the class in progress."""
+    with server.change() as state:
+        state["run"]["_name"] = name
+
+
+@server.on("reopen_part", presenter=True)
+def reopen_part(run_id: str, part: int, path: list[str], value: dict[str, Any] | list[Any]) -> None:
+    """Take a part of an archived run, which only a presenter's page can read."""
+    runs.take_part(server, run_id, part, path, value)
+
+
+@server.on("reopen_run", presenter=True)
+def reopen_run(run_id: str, parts: int) -> None:
+    """Archive the results so far, and go on with an earlier class."""
+    runs.reopen(server, run_id, parts)
+
+
+@server.on("delete_run", presenter=True)
+def delete_run(run_id: str) -> None:
+    """Delete an earlier class's results."""
+    with server.change() as state:
+        runs.delete(state, run_id)
 
 
 # --- preparing ------------------------------------------------------------------------------
@@ -223,27 +294,29 @@ def create_poll(
     An edited question gets a new id, so that no vote for the old wording can count for it.
     """
     checked = questions.check(kind, question, options or [], key, seconds, picture)
+    runs.check_room(server)
     with server.change() as state:
-        lesson_id = lesson_id if replaces is None else lesson_of(state, replaces)
-        lesson = find_lesson(state, lesson_id or state["lesson"])
-        if key is not None:
+        lesson_id = (lesson_of(state, replaces) if replaces else lesson_id) or state["lesson"]
+        lesson = lessons.find(state, lesson_id)
+        if key is not None and lesson_id == state["lesson"]:
             lesson["quiz"] = True  # phones ask for a name before any timer runs
         order = lesson["_order"]
         place = len(order)
         if replaces is not None:
             place = order.index(replaces)
-            remove(state, replaces)
+            lessons.remove(server, state, replaces)
         elif open and state["current"] in order:
             place = order.index(state["current"]) + 1
         elif open:
-            place = next((at for at, one in enumerate(order) if one not in state["polls"]), place)
+            asked = lessons.polls_of(state, lesson_id)
+            place = next((at for at, one in enumerate(order) if one not in asked), place)
         if len(order) >= POLLS:
             raise Refusal("too_many_polls", f"A lesson has up to {POLLS} questions.")
-        poll_id = new_id(state, "p", tag)
+        poll_id = lessons.new_id(state, "p", tag)
         state["_questions"][poll_id] = checked
         order.insert(place, poll_id)
-        if open:
-            ask(state, poll_id)
+    if open:
+        open_poll(poll_id)
     return {"poll_id": poll_id}
 
 
@@ -251,7 +324,7 @@ def create_poll(
 def quick_poll(
     kind: Kind, question: str, options: list[str] | None = None, tag: Tag | None = None
 ) -> Reply:
-    """Ask a question on the spur of the moment. It is dropped when the lesson is used again."""
+    """Ask a question on the spur of the moment. It belongs to this run only."""
     reply = create_poll(kind, question, options, tag=tag)
     with server.change() as state:
         state["_questions"][reply["poll_id"]]["quick"] = True
@@ -271,7 +344,7 @@ def move_poll(poll_id: str, to: Annotated[int, Meta(ge=0, lt=POLLS)]) -> None:
 def delete_poll(poll_id: str) -> Reply:
     """Delete a question and its ballots. No other takes its place on the screen."""
     with server.change() as state:
-        remove(state, poll_id)
+        lessons.remove(server, state, poll_id)
     return {"poll_id": poll_id}
 
 
@@ -281,62 +354,51 @@ def create_lesson(title: Title = "", tag: Tag | None = None) -> Reply:
     with server.change() as state:
         if len(state["lessons"]) >= LESSONS:
             raise Refusal("too_many_lessons", f"There are {LESSONS} lessons: delete an old one.")
-        lesson_id = new_id(state, "l", tag)
-        state["lessons"][lesson_id] = empty_lesson(title)
+        lesson_id = lessons.new_id(state, "l", tag)
+        state["lessons"][lesson_id] = lessons.empty(title)
     return {"lesson_id": lesson_id}
 
 
 @server.on("select_lesson", presenter=True)
 def select_lesson(lesson_id: str) -> None:
-    """Switch to a lesson."""
-    with server.change() as state:
-        switch(state, lesson_id)
+    """Switch to a lesson. The run in progress is paused."""
+    runs.switch(server, lesson_id)
 
 
 @server.on("rename_lesson", presenter=True)
 def rename_lesson(lesson_id: str, title: Title) -> None:
     """Change a lesson's title."""
     with server.change() as state:
-        find_lesson(state, lesson_id)["_title"] = title
-
-
-@server.on("restart_lesson", presenter=True)
-def restart_lesson(lesson_id: str) -> None:
-    """Make a lesson ready for another class: keep its questions, drop votes and names."""
-    with server.change() as state:
-        lesson = find_lesson(state, lesson_id)
-        present(state, None)
-        for poll_id in lesson["_order"].copy():
-            state["polls"].pop(poll_id, None)
-            if "quick" in state["_questions"][poll_id]:
-                remove(state, poll_id)
-        lesson["names"] = {"_of": {}}
-        switch(state, lesson_id)
+        lessons.find(state, lesson_id)["_title"] = title
 
 
 @server.on("delete_lesson", presenter=True)
 def delete_lesson(lesson_id: str) -> None:
-    """Delete a lesson with its questions, votes and names."""
+    """Delete a lesson with its questions, votes and names. Its archived runs stay."""
     with server.change() as state:
-        if state["lesson"] == lesson_id:
-            present(state, None)
-        for poll_id in find_lesson(state, lesson_id)["_order"]:
+        lessons.find(state, lesson_id)
+        current = state["lesson"] == lesson_id
+    if current:
+        runs.pause(server)
+    with server.change() as state:
+        for poll_id in state["lessons"].pop(lesson_id)["_order"]:
             del state["_questions"][poll_id]
-            state["polls"].pop(poll_id, None)
-        del state["lessons"][lesson_id]
+        state["_paused"].pop(lesson_id, None)
         if not state["lessons"]:
-            state["lessons"][new_id(state, "l")] = empty_lesson("")
-        if state["lesson"] == lesson_id:
-            switch(state, list(state["lessons"])[-1])
+            state["lessons"][lessons.new_id(state, "l")] = lessons.empty("")
+        last = list(state["lessons"])[-1]
+    if current:
+        runs.resume(server, last)
 
 
 # --- helpers --------------------------------------------------------------------------------
 
 
 def ask(state: Any, poll_id: str) -> Reply:
-    """Open a question's poll, and start its timer."""
-    present(state, poll_id)
+    """Open a question's poll, and start its timer. A slide takes no votes."""
     if poll_id not in state["polls"]:
+        runs.check_room(server)
+        date_run(state)
         question = state["_questions"][poll_id].copy()
         # Fixed from here on: an anonymous poll never gets names afterwards.
         named = state["settings"]["names"] or "commitment" in question
@@ -344,7 +406,7 @@ def ask(state: Any, poll_id: str) -> Reply:
         if "commitment" in question:
             box["_counts"] = {}
         state["polls"][poll_id] = {**question, **box, "named": named, "shown": False}
-    poll = find(state, poll_id)
+    poll = state["polls"][poll_id]
     if "right" in poll:
         raise Refusal("revealed", "The class has seen the right answer already.")
     if "seconds" in poll and poll.get("status") != "open":
@@ -353,120 +415,32 @@ def ask(state: Any, poll_id: str) -> Reply:
         poll["_job"] = server.after(poll["seconds"] + GRACE_SECONDS, time_out, poll_id=poll_id)
         poll.pop("_timed_out", None)
     apply_moderation(state, poll)
-    return update(state, poll_id, status="open")
+    status = "closed" if poll["kind"] == "slide" else "open"
+    return lessons.update(server, state, poll_id, status=status)
 
 
 def apply_moderation(state: Any, poll: Any) -> None:
     """Hold a poll's answers back if the settings say so. Nothing releases them all at once."""
     if poll["kind"] in WRITTEN and state["settings"]["moderated"]:
         poll["moderated"] = True
-        recount(poll)
+        ballots.recount(poll)
 
 
-def present(state: Any, poll_id: str | None) -> None:
-    """Make a question the current one, and close the previous one."""
-    if poll_id is not None and (lesson_id := lesson_of(state, poll_id)) != state["lesson"]:
-        switch(state, lesson_id)
-    if state["current"] != poll_id and state["current"] in state["polls"]:
-        update(state, state["current"], status="closed")
-    state["current"] = poll_id
+def update(poll_id: str, **changes: Any) -> Reply:
+    """Change a poll, and return its standing."""
+    with server.change() as state:
+        return lessons.update(server, state, poll_id, **changes)
 
 
-def switch(state: Any, lesson_id: str) -> None:
-    """Make a lesson the current one, with no question on the screen."""
-    present(state, None)
-    scores.publish(state, find_lesson(state, lesson_id))
-    state["lesson"] = lesson_id
+def written(state: Any, poll_id: str) -> Any:
+    """Return a poll that has written answers."""
+    poll = find_poll(state, poll_id)
+    if poll["kind"] not in WRITTEN:
+        raise Refusal("bad_question", "This question has no written answers.")
+    return poll
 
 
-def remove(state: Any, poll_id: str) -> None:
-    """Remove a question from its lesson, with its ballots and points."""
-    lesson = state["lessons"][lesson_of(state, poll_id)]
-    if state["current"] == poll_id:
-        present(state, None)
-    lesson["_order"].remove(poll_id)
-    del state["_questions"][poll_id]
-    if "right" in state["polls"].pop(poll_id, ()):
-        scores.publish(state, lesson)
-
-
-def update(state: Any, poll_id: str, **changes: Any) -> Reply:
-    """Change a poll, and return its status. Closing it stops its timer."""
-    poll = find(state, poll_id)
-    poll.update(changes)
-    if poll["status"] == "closed":
-        server.cancel(poll.pop("_job", None))
-    if poll["shown"] and "_counts" in poll:
-        poll["counts"] = poll.pop("_counts")
-    return standing(state, poll_id)
-
-
-def standing(state: Any, poll_id: str | None) -> Reply:
-    """Return a poll's status. A question that has not been asked is ``ready``."""
-    poll = state["polls"].get(poll_id or "", {"status": "ready", "shown": False})
-    return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
-
-
-def new_id(state: Any, prefix: str, tag: str | None = None) -> str:
-    """Return a new id, made of the sender's random tag or else of a counter.
-
-    Pages send a tag. During a network split both parts would count to the same id, and the votes
-    of one part would later land in the other's poll.
-    """
-    state["created"] += 1
-    made = f"{prefix}{tag or state['created']}"
-    if made in state["_questions"] or made in state["lessons"]:
-        raise Refusal("bad_message", "That tag is in use.")
-    return made
-
-
-def find(state: Any, poll_id: str) -> Any:
-    """Return the poll that a message is about."""
-    if poll_id not in state["polls"]:
-        lesson_of(state, poll_id)
-        raise Refusal("poll_closed", "This question has not been asked yet.")
-    return state["polls"][poll_id]
-
-
-def find_lesson(state: Any, lesson_id: str) -> Any:
-    """Return the lesson that a message is about."""
-    if lesson_id not in state["lessons"]:
-        raise Refusal("unknown_lesson", "There is no such lesson; it may have been deleted.")
-    return state["lessons"][lesson_id]
-
-
-def lesson_of(state: Any, poll_id: str) -> str:
-    """Return the id of the lesson that holds a question."""
-    for lesson_id, lesson in state["lessons"].items():
-        if poll_id in lesson["_order"]:
-            return str(lesson_id)
-    raise Refusal("unknown_poll", "There is no such poll; it may have been deleted.")
-
-
-# --- saved data -----------------------------------------------------------------------------
-
-
-@server.upgrade(2)
-def upgrade(state: dict[str, Any]) -> None:
-    """Version 1 is what ftweb 0.1 or 1.0 saved, or the first partly converted by the second."""
-    if "lessons" not in state:
-        make_first_lesson(state)
-    for poll in state["polls"].values():
-        if "ballots" in poll:
-            adopt(poll, poll.pop("ballots"))
-            poll.setdefault("named", False)
-        if poll["status"] == "open" and "ends" in poll and "_job" not in poll:
-            poll.update(status="closed", _timed_out=True)  # an upgrade cannot schedule its job
-
-
-def make_first_lesson(state: dict[str, Any]) -> None:
-    """Make a lesson of loose polls, of which several may be open, and some not yet asked."""
-    state.update(server.initial_state | state)
-    for poll_id, poll in list(state["polls"].items()):
-        state["lessons"]["l0"]["_order"].append(poll_id)
-        kept = ("kind", "question", "options")
-        state["_questions"][poll_id] = {name: poll[name] for name in kept}
-        if poll["status"] == "ready":
-            del state["polls"][poll_id]
-        elif poll_id != state["current"]:
-            poll["status"] = "closed"
+def date_run(state: Any) -> None:
+    """A run's date is that of its first name or question, since it may be set up days before."""
+    if state["run"]["_date"] is None:
+        state["run"]["_date"] = server.time()

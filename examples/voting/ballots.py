@@ -83,6 +83,23 @@ def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
     add(poll["_counts" if "_counts" in poll else "counts"], change)
 
 
+def hand_over(poll: Any, earlier: str, device_id: str) -> None:
+    """Give a device the ballot of a student's earlier one. A student has one, and the first
+    counts."""
+    if earlier == device_id or earlier not in poll["_of"]:
+        return
+    twice = device_id in poll["_of"]
+    if twice:
+        poll["voters"] -= 1
+        if poll["kind"] in WRITTEN:
+            poll["_bytes"] -= size(poll["_of"][device_id])
+    for member in ("_of", "_left", "_held"):
+        if earlier in poll.get(member, ()):
+            poll[member][device_id] = poll[member].pop(earlier)
+    if twice or poll["kind"] in WRITTEN:
+        recount(poll)
+
+
 def adopt(poll: Any, ballots: dict[str, Any]) -> None:
     """Make the box from ballots that were cast already. No limit may turn those away."""
     poll.update(counts={}, voters=len(ballots), _of=ballots)
@@ -104,7 +121,7 @@ def judge(poll: Any, answer: str, *, show: bool) -> None:
     """
     key = answer.lower()
     approved, hidden = poll.setdefault("_approved", []), poll.setdefault("_hidden", [])
-    for verdicts in (approved, hidden):
+    for verdicts in (approved, hidden, [] if show else poll.get("answered", [])):
         if key in verdicts:
             verdicts.remove(key)
     (approved if show else hidden).append(key)
@@ -117,17 +134,27 @@ def judge(poll: Any, answer: str, *, show: bool) -> None:
     recount(poll)
 
 
+def mark_answered(poll: Any, answer: str, *, answered: bool) -> None:
+    """Mark a student's question as answered, or as open again. Phones see the mark."""
+    key, marked = answer.lower(), poll.setdefault("answered", [])
+    if key in marked:
+        marked.remove(key)
+    if answered and any(name.lower() == ANSWER + key for name in poll["counts"]):
+        marked.append(key)
+
+
 def recount(poll: Any) -> None:
-    """Update ``counts`` after answers have been hidden or approved."""
+    """Update ``counts`` after answers have been hidden, approved or withdrawn."""
     plain = poll.copy()  # quicker to read than a draft
     counts: Counter[str] = Counter()
     for device_id, choice in plain["_of"].items():
         counts.update(weigh(plain, device_id, choice))
-    if 2 * len(counts) < len(plain["counts"]):
-        poll["counts"] = dict(counts)  # removing so many one by one could be too large a change
+    where = "_counts" if "_counts" in plain else "counts"
+    if 2 * len(counts) < len(plain[where]):
+        poll[where] = dict(counts)  # removing so many one by one could be too large a change
     else:
-        counts.subtract(plain["counts"])
-        add(poll["counts"], counts)
+        counts.subtract(plain[where])
+        add(poll[where], counts)
 
 
 def listed(choice: Any) -> list[str]:

@@ -9,7 +9,9 @@ from msgspec import Meta
 
 from ftweb import Refusal, files
 
-type Kind = Literal["single", "multiple", "rating", "ranking", "text", "cloud", "questions"]
+type Kind = Literal[
+    "single", "multiple", "rating", "ranking", "text", "cloud", "questions", "slide"
+]
 type Seconds = Annotated[int, Meta(ge=5, le=3600)]
 
 WRITTEN: Final = ("text", "cloud", "questions")
@@ -56,6 +58,8 @@ def check(
             raise Refusal("bad_question", "Only a choice can have right answers.")
         question |= {"commitment": key["commitment"], "_sealed": key["sealed"]}
     if seconds is not None:
+        if kind == "slide":
+            raise Refusal("bad_question", "A slide has no time limit.")
         question["seconds"] = seconds
     if picture is not None:
         file = files.check_manifest(picture["manifest"])
@@ -70,9 +74,11 @@ def check_options(kind: Kind, options: list[str]) -> list[str]:
     texts = [text for option in options if (text := clean(option, OPTION_CHARS)) is not None]
     if len(texts) < len(options):
         raise Refusal("bad_options", f"Every option is a text of up to {OPTION_CHARS} characters.")
-    if kind in WRITTEN:
+    if kind in (*WRITTEN, "slide"):
         if texts:
-            raise Refusal("bad_options", "A question with free answers has no options.")
+            raise Refusal(
+                "bad_options", "A question with free answers, or a slide, has no options."
+            )
     elif kind == "rating":
         if len(texts) not in (0, 2, 5):
             raise Refusal("bad_options", "A rating has no labels, one for each end, or all five.")

@@ -35,15 +35,15 @@ def points(poll: Any, device_id: str) -> int:
     return round(POINTS * (1 + left) / 2) if right else 0
 
 
-def revealed(state: Any, lesson: Any) -> list[Any]:
-    """Return the polls of a lesson that award points."""
-    polls = state["polls"]
-    return [polls[poll_id] for poll_id in lesson["_order"] if "right" in polls.get(poll_id, ())]
+def revealed(state: Any) -> list[Any]:
+    """Return the polls that award points."""
+    return [poll for poll in state["polls"].values() if "right" in poll]
 
 
-def publish(state: Any, lesson: Any) -> None:
+def publish(state: Any) -> None:
     """Tell each named student their points and, if the leaderboard is on, their place."""
-    polls = [poll.copy() for poll in revealed(state, lesson)]
+    lesson = state["lessons"][state["lesson"]]
+    polls = [poll.copy() for poll in revealed(state)]
     names = lesson["names"]["_of"].copy() if polls else {}
     totals = {device: sum(points(poll, device) for poll in polls) for device in names}
     own = {device: {"points": total} for device, total in totals.items()}
@@ -56,3 +56,8 @@ def publish(state: Any, lesson: Any) -> None:
             if place <= LEADERS and totals[device]:
                 leaders.append({"name": names[device], **own[device]})
     lesson["scores"] = {"leaders": leaders, "_of": own}
+    lesson.pop("gained", None)
+    if "right" in state["polls"].get(state["current"] or "", ()):
+        poll = state["polls"][state["current"]].copy()
+        gained = {device: won for device in names if (won := points(poll, device))}
+        lesson["gained"] = {"poll_id": state["current"], "_of": gained}

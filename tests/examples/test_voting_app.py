@@ -305,7 +305,9 @@ def test_deleting_removes_the_ballots_and_reveals_no_other_question(voting: Room
 TYPES = re.findall(r'@server\.on\("(\w+)"', (EXAMPLES / "voting" / "app.py").read_text("utf-8"))
 
 
-@pytest.mark.parametrize("kind", sorted(set(TYPES) - {"vote", "tally", "set_name", "clock"}))
+@pytest.mark.parametrize(
+    "kind", sorted(set(TYPES) - {"vote", "tally", "set_name", "claim_name", "clock"})
+)
 def test_presenter_messages_are_refused_from_students(voting: Room, kind: str) -> None:
     poll_id = create(voting)
     # This refusal comes first, whatever else is wrong with the message.
@@ -379,6 +381,8 @@ def test_state_from_an_earlier_version_is_upgraded(
     old["polls"][prepared] = {**now["_questions"][prepared], "status": "ready", "ballots": {}}
     if lessons:
         old = voting.state
+    else:
+        now["run"]["_date"] = None  # 0.1 kept no dates
     poll = old["polls"][poll_id]
     poll["ballots"] = poll.pop("_of")
     del poll["counts"], poll["voters"], poll["named"]

@@ -66,6 +66,12 @@ def loose_polls(state):
     return {"created": state["created"], "current": state["current"], "polls": polls}
 
 
+def without_runs(state):
+    """An upgraded voting state as 1.0 had it. The recorded one has a single lesson."""
+    assert (state["_paused"], state["_archive"]) == ({}, {})
+    return {key: state[key] for key in state.keys() - {"run", "_runs", "_paused", "_archive"}}
+
+
 def counted_files(state):
     """An upgraded list of files as 0.1 had it."""
     files = {
@@ -76,7 +82,11 @@ def counted_files(state):
     return state | {"added": len(files), "files": files}
 
 
-AS_SAVED = {("0.1", "voting"): loose_polls, ("0.1", "files"): counted_files}
+AS_SAVED = {
+    ("0.1", "voting"): loose_polls,
+    ("1.0", "voting"): without_runs,
+    ("0.1", "files"): counted_files,
+}
 """Undoes the upgrades that change a recorded state's shape."""
 
 

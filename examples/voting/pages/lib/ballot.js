@@ -2,18 +2,8 @@
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { describe, isWritten, listOf } from "./polls.js";
+import { rich } from "./rich.js";
 import { t } from "./words.js";
-
-/** Draws $TeX$ as maths. If that fails, the source stays. @param {string} text */
-export function rich(text) {
-  // Text, a formula and its punctuation take turns. No line may begin with that punctuation.
-  return text.split(/\$([^\s$](?:[^$]*[^\s$])?)\$(?!\d)([.,:;!?)]*)/).flatMap((part, index, parts) => {
-    const element = h("span", {}, part);
-    if (index % 3 !== 1) return index % 3 ? [] : [element];
-    import("/ftweb/math.js").then(({ drawMath }) => drawMath(element, part)).catch(() => {});
-    return [h("span", { class: "formula" }, element, parts[index + 1])];
-  });
-}
 
 /** @param {Question} poll */
 export const heading = (poll) => h("h1", { id: "question", "data-testid": "poll-question", dir: "auto" }, ...rich(poll.question));

@@ -1,12 +1,13 @@
 // What a student fills in, for each kind of question.
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { rich } from "./ballot.js";
+import { rich } from "./rich.js";
 import { byVotes, listOf, rows, same, share } from "./polls.js";
 import { t } from "./words.js";
 
 /** @type {Record<Kind, MakeInputs>} */
-export const INPUTS = { single: choose, multiple: choose, rating: choose, ranking: rank, text: write, cloud: write, questions: ask };
+export const INPUTS = {
+  slide: () => ({ elements: [], update() {} }), single: choose, multiple: choose, rating: choose, ranking: rank, text: write, cloud: write, questions: ask };
 
 /** @param {Row} row */
 const tally = (row) => h("b", { "data-testid": "tally", "data-option-id": row.id, "data-votes": row.votes }, row.votes);

@@ -1,7 +1,7 @@
 // What a quiz adds to a question: a timer, the student's name, and the verdict.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { rich } from "./ballot.js";
+import { rich } from "./rich.js";
 import { describe, same } from "./polls.js";
 import { explain, t } from "./words.js";
 

@@ -1,6 +1,6 @@
 /** The state as pages see it, for the type checker. Only presenters get what begins with `_`. */
 
-type Kind = "single" | "multiple" | "rating" | "ranking" | "text" | "cloud" | "questions";
+type Kind = "single" | "multiple" | "rating" | "ranking" | "text" | "cloud" | "questions" | "slide";
 type Choice = string | string[];
 
 interface Question {
@@ -34,6 +34,10 @@ interface Poll extends Question {
   mine?: Choice;
   _of?: Record<string, Choice>;
   _hidden?: string[];
+  /** By device, the share of the time that was left at its vote. */
+  _left?: Record<string, number>;
+  /** The questions from the class that have been answered, in lower case. */
+  answered?: string[];
 }
 
 interface Score {
@@ -41,15 +45,54 @@ interface Score {
   place?: number;
 }
 
+interface Names {
+  mine?: string;
+  _of: Record<string, string>;
+  /** The names that a presenter has removed, by device. */
+  _former?: Record<string, string>;
+  /** The names that devices have asked to get back. */
+  claims?: { mine?: string; _of: Record<string, string> };
+}
+
+/** Only the current lesson has more than a title and an order. */
 interface Lesson {
-  names: { mine?: string; _of: Record<string, string> };
+  names: Names;
+  /** The points of the question that was revealed last. A device without any is not listed. */
+  gained?: { poll_id: string; mine?: number };
   scores: { leaders: (Score & { name: string })[]; mine?: Score; _of?: Record<string, Score> };
   quiz?: true;
   _title: string;
   _order: string[];
 }
 
+/** A run that is not in progress. Its date is in seconds, and null if nobody knows it. */
+interface Run {
+  id: string;
+  lesson_id: string;
+  name: string;
+  date: number | null;
+  polls: Record<string, Poll>;
+  names: Names;
+}
+
+interface ArchivedRun extends Run {
+  title: string;
+  order: string[];
+}
+
+/** `waiting` is there until a bridge has saved `file`, which holds the run as a sealed value. */
+interface ArchiveItem {
+  about: Pick<ArchivedRun, "lesson_id" | "title" | "name" | "date"> & { students: number; questions: number };
+  waiting?: ArchivedRun;
+  file?: import("/ftweb/files.js").Manifest;
+}
+
 interface VotingState {
+  /** `kept_open` is the poll that takes questions from the class during the whole lesson. */
+  run: { id: string; finale?: true; kept_open?: string; _name: string; _date: number | null };
+  /** By lesson. */
+  _paused: Record<string, Run>;
+  _archive: Record<string, ArchiveItem>;
   current: string | null;
   polls: Record<string, Poll>;
   lesson: string;

@@ -19,5 +19,9 @@ export function explain(error) {
   return words[code] ?? String(message);
 }
 
+export function translate() {
+  for (const element of document.querySelectorAll("[data-t]")) element.textContent = t(element.getAttribute("data-t") ?? "");
+}
+
 Object.assign(document.documentElement, { lang, dir: t("dir") });
-for (const element of document.querySelectorAll("[data-t]")) element.textContent = t(element.getAttribute("data-t") ?? "");
+translate();

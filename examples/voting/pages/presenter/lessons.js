@@ -1,12 +1,9 @@
-// The rail's panel for lessons: their questions in order, their files and their results.
+// The rail's panel for lessons, and their questions in order.
 
-import { save } from "/ftweb/files.js";
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
-import { rich } from "../lib/ballot.js";
-import { explain, t } from "../lib/words.js";
-import { byOption, byStudent } from "./csv.js";
-import { dataUrl, newTag, toDraft, toMessage } from "./drafts.js";
-import { BadLine, decode, format, parse } from "./markdown.js";
+import { rich } from "../lib/rich.js";
+import { t } from "../lib/words.js";
+import { newTag, toDraft } from "./drafts.js";
 import { attempt, dialog, field, keyed, press } from "./ui.js";
 
 /** @param {VotingConnection} connection @param {(id: string, draft: Draft) => void} edit @returns {Draw} */
@@ -23,7 +20,7 @@ export function createList(connection, edit) {
     press(change, async () => edit(poll_id, await toDraft(connection, question)));
     press(remove, async () => {
       if (!(await dialog(t("sure", question.question), t("delete")))) return;
-      byId("export-csv").focus(); // the next control after the list
+      byId("lessons").focus();
       await connection.send({ type: "delete_poll", poll_id });
     });
     const element = h("li", {}, select, standing, up, down, change, remove);
@@ -47,14 +44,13 @@ export function createList(connection, edit) {
 
 /** @param {VotingConnection} connection @returns {Draw} */
 export function createLessons(connection) {
-  const [choice, title, files] = [field("lessons"), field("lesson-title"), field("import")];
+  const [choice, title] = [field("lessons"), field("lesson-title")];
   /** @type {(lessons: {id: string, name: string}[]) => void} */
   const fill = keyed(choice, ({ id }) => {
     const element = h("option", { value: id });
     return { element, update: ({ name }) => setText(element, name) };
   });
   choice.onchange = () => attempt(choice, () => connection.send({ type: "select_lesson", lesson_id: choice.value }));
-  files.onchange = () => attempt(files, () => importLesson(connection, [...(files.files ?? [])]).finally(() => (files.value = "")));
   press(byId("new-lesson"), async () => connection.send({ type: "select_lesson", ...Object(await connection.send({ type: "create_lesson", tag: newTag() })) }));
 
   return (state, lesson) => {
@@ -64,48 +60,6 @@ export function createLessons(connection) {
     if (choice.value !== lesson_id) choice.value = lesson_id;
     if (document.activeElement !== title) title.value = lesson._title;
     title.onchange = () => attempt(title, () => connection.send({ type: "rename_lesson", lesson_id, title: title.value }));
-    byId("export-students").hidden = Object.keys(lesson.names._of).length === 0;
-
-    /** @param {string} text @param {string} suffix */
-    const saveCsv = (text, suffix) => save(new Blob([text], { type: "text/csv" }), `${name} ${new Date(connection.time() * 1000).toLocaleDateString("sv")}${suffix}.csv`);
-    press(byId("export-csv"), () => saveCsv(byOption(state, lesson), ""));
-    press(byId("export-students"), () => saveCsv(byStudent(state, lesson), ` ${t("students")}`));
-    press(byId("export-lesson"), async () => {
-      const drafts = lesson._order.flatMap((id) => state._questions[id] ?? []).map((question) => toDraft(connection, question));
-      save(new Blob([format(name, await Promise.all(drafts))], { type: "text/markdown" }), `${name}.md`);
-    });
-    press(byId("restart"), async () => (await dialog(t("dropsVotes"), t("restart"))) && connection.send({ type: "restart_lesson", lesson_id }));
     press(byId("delete-lesson"), async () => (await dialog(t("sure", name), t("delete"))) && connection.send({ type: "delete_lesson", lesson_id }));
   };
-}
-
-/**
- * Imports a file as a new lesson. If any question is refused, nothing is kept.
- *
- * @param {VotingConnection} connection
- * @param {File[]} files the lesson, and the pictures that it names
- */
-async function importLesson(connection, files) {
-  const file = files.find(({ type }) => !type.startsWith("image/"));
-  if (!file) throw new Error(t("import"));
-  let line = 1;
-  let created;
-  try {
-    const { title, drafts } = parse(decode(new Uint8Array(await file.arrayBuffer())));
-    created = Object(await connection.send({ type: "create_lesson", tag: newTag(), title: [...(title || file.name)].slice(0, 80).join("") }));
-    for (const draft of drafts) {
-      ({ line } = draft);
-      const { picture } = draft;
-      if (picture && !picture.source.startsWith("data:")) {
-        const chosen = files.find(({ name }) => [name, encodeURI(name)].includes(picture.source.replace(/.*[/\\]/, "")));
-        if (!chosen) throw new Error(t("chooseToo", picture.source));
-        picture.source = await dataUrl(chosen);
-      }
-      await connection.send({ ...(await toMessage(connection, draft)), ...created, open: false });
-    }
-    await connection.send({ type: "select_lesson", ...created });
-  } catch (error) {
-    if (created) await connection.send({ type: "delete_lesson", ...created });
-    throw new Error(error instanceof BadLine ? t("line", error.line, t("badLine", error.message)) : t("line", line, explain(error)));
-  }
 }

@@ -3,18 +3,21 @@
 
 import { connect } from "/ftweb/client.js";
 import { byId, setText, showStatus } from "/ftweb/kit.js";
+import "./words.js";
 import { explain, t, words } from "../lib/words.js";
 import { createClass, createReview } from "./class.js";
 import { createComposer } from "./composer.js";
 import { createControls } from "./controls.js";
+import { createImporting } from "./importing.js";
 import { createLessons, createList } from "./lessons.js";
+import { createRuns } from "./runs.js";
 import { createStage } from "./stage.js";
 import { warn } from "./ui.js";
 
 /** @param {VotingConnection} connection */
 function start(connection) {
   const edit = createComposer(connection);
-  const parts = [createControls, createStage, createReview, createLessons, createClass].map((create) => create(connection));
+  const parts = [createControls, createStage, createReview, createLessons, createImporting, createRuns, createClass].map((create) => create(connection));
   parts.push(createList(connection, edit));
 
   function render() {
@@ -28,6 +31,7 @@ function start(connection) {
 
   connection.onState(render);
   connection.onStatus(render);
+  document.addEventListener("viewed", render);
   connection.onOutcome(({ request, error }) => {
     const { type, question } = Object(request);
     if (error) warn(t("lost", question ?? type, explain(error)));

@@ -3,7 +3,8 @@
 import { qrSvg } from "/ftweb/client.js";
 import { download } from "/ftweb/files.js";
 import { byId, createJoin, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { heading, image, rich } from "../lib/ballot.js";
+import { heading, image } from "../lib/ballot.js";
+import { rich } from "../lib/rich.js";
 import { byVotes, isWritten, rows, share } from "../lib/polls.js";
 import { createTimer } from "../lib/quiz.js";
 import { t, words } from "../lib/words.js";

@@ -1,0 +1,134 @@
+"""Lessons, their questions, and which of those is on the screen."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+import scores
+
+from ftweb import Refusal, Server
+
+LESSONS: Final = 200
+POLLS: Final = 50
+"""The most questions in a lesson. With 500 ballots each they fill a third of the state's limit."""
+
+_ASKED: Final = ("kind", "question", "options", "seconds", "picture", "commitment", "_sealed")
+"""The members that a poll has from its question."""
+
+
+def empty(title: str) -> dict[str, Any]:
+    """Return a lesson without questions."""
+    return {"_title": title, "_order": []}
+
+
+def new_id(state: Any, prefix: str, tag: str | None = None) -> str:
+    """Return a new id, made of the sender's random tag or else of a counter.
+
+    Pages send a tag. During a network split both parts would count to the same id, and the votes
+    of one part would later land in the other's poll.
+    """
+    state["created"] += 1
+    made = f"{prefix}{tag or state['created']}"
+    if made in state["_questions"] or made in state["lessons"]:
+        raise Refusal("bad_message", "That tag is in use.")
+    return made
+
+
+def find(state: Any, lesson_id: str) -> Any:
+    """Return the lesson that a message is about."""
+    if lesson_id not in state["lessons"]:
+        raise Refusal("unknown_lesson", "There is no such lesson; it may have been deleted.")
+    return state["lessons"][lesson_id]
+
+
+def lesson_of(state: Any, poll_id: str) -> str:
+    """Return the id of the lesson that holds a question."""
+    if poll_id in state["_questions"]:
+        for lesson_id, lesson in state["lessons"].items():
+            if poll_id in lesson["_order"]:
+                return str(lesson_id)
+    raise Refusal("unknown_poll", "There is no such poll; it may have been deleted.")
+
+
+def polls_of(state: Any, lesson_id: str) -> Any:
+    """Return the polls of a lesson's run, in progress or paused."""
+    if lesson_id == state["lesson"]:
+        return state["polls"]
+    return state["_paused"].get(lesson_id, {}).get("polls", {})
+
+
+def find_poll(state: Any, poll_id: str, *, presenter: bool = True) -> Any:
+    """Return the poll that a message is about. Only a presenter can name one of a paused run."""
+    if poll_id in state["polls"]:
+        return state["polls"][poll_id]
+    polls = polls_of(state, lesson_of(state, poll_id))
+    if not presenter or poll_id not in polls:
+        raise Refusal("poll_closed", "This question has not been asked in this class.")
+    return polls[poll_id]
+
+
+def present(server: Server, state: Any, poll_id: str | None) -> None:
+    """Make a question of the current lesson the current one, and close the previous one."""
+    before = state["current"]
+    if before in state["polls"] and before not in (poll_id, state["run"].get("kept_open")):
+        update(server, state, before, status="closed")
+    state["current"] = poll_id
+    state["run"].pop("finale", None)
+
+
+def keep_open(server: Server, state: Any, poll_id: str | None) -> None:
+    """Let this poll stay open beside the others, in place of the one that did."""
+    before = state["run"].pop("kept_open", None)
+    if before not in (None, poll_id, state["current"]):
+        update(server, state, before, status="closed")
+    if poll_id is not None:
+        state["run"]["kept_open"] = poll_id
+
+
+def update(server: Server, state: Any, poll_id: str, **changes: Any) -> dict[str, Any]:
+    """Change a poll, and return its standing. Closing it stops its timer."""
+    poll = find_poll(state, poll_id)
+    poll.update(changes)
+    if poll["status"] == "closed":
+        server.cancel(poll.pop("_job", None))
+        if state["run"].get("kept_open") == poll_id:
+            del state["run"]["kept_open"]
+    if poll["shown"] and "_counts" in poll:
+        poll["counts"] = poll.pop("_counts")
+    return {"poll_id": poll_id, "status": poll["status"], "shown": poll["shown"]}
+
+
+def remove(server: Server, state: Any, poll_id: str) -> None:
+    """Remove a question from its lesson, with its ballots and points. Archived runs keep theirs."""
+    lesson_id = lesson_of(state, poll_id)
+    polls = polls_of(state, lesson_id)
+    if poll_id in polls:
+        update(server, state, poll_id, status="closed")
+    if state["current"] == poll_id:
+        present(server, state, None)
+    state["lessons"][lesson_id]["_order"].remove(poll_id)
+    del state["_questions"][poll_id]
+    if "right" in polls.pop(poll_id, ()):
+        scores.publish(state)
+
+
+def drop_passing(state: Any, lesson_id: str) -> None:
+    """Remove the questions that belonged to one run only."""
+    order = state["lessons"][lesson_id]["_order"]
+    for poll_id in [one for one in order if "quick" in state["_questions"][one]]:
+        order.remove(poll_id)
+        del state["_questions"][poll_id]
+
+
+def bring_back(state: Any, run: Any) -> None:
+    """Give a reopened run its lesson and its questions, if they have been deleted since."""
+    title, asked = run.pop("title", ""), run.pop("order")
+    order = state["lessons"].setdefault(run["lesson_id"], empty(title))["_order"]
+    place = 0
+    for poll_id in asked:
+        if poll_id not in state["_questions"]:
+            poll = run["polls"][poll_id]
+            question = {name: poll[name] for name in _ASKED if name in poll}
+            state["_questions"][poll_id] = question | {"quick": True}
+            order.insert(place, poll_id)
+        place = order.index(poll_id) + 1

@@ -1,0 +1,90 @@
+"""Students' names in the run in progress.
+
+A name belongs to a device, and a student who changes address or browser is another device. That
+one can *claim* the name. If the presenter agrees, it gets the name and the ballots.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+import ballots
+import scores
+from questions import clean
+
+from ftweb import Refusal
+
+NAMES: Final = 1_000
+"""The most names in a run. Everybody's points must fit into one state change."""
+NAME_CHARS: Final = 30
+
+
+def give(state: Any, device_id: str, name: str) -> None:
+    """Give a device its name."""
+    names, wanted = _names(state), _checked(name)
+    if device_id in names["_of"]:
+        raise Refusal("bad_name", "You have a name already.")
+    if len(names["_of"]) >= NAMES:
+        raise Refusal("too_many_names", "This lesson has no room for more names.")
+    taken = [*names["_of"].copy().values(), *names.get("_removed", ())]
+    if wanted.casefold() in map(str.casefold, taken):
+        raise Refusal("name_taken", "That name is taken.")
+    names["_of"][device_id] = wanted
+    _claims(state).pop(device_id, None)
+    if any(device_id in poll["_of"] for poll in scores.revealed(state)):
+        scores.publish(state)
+
+
+def remove(state: Any, device_id: str) -> None:
+    """Take a name away. Only a claim gets it back."""
+    names = _names(state)
+    if name := names["_of"].pop(device_id, None):
+        names.setdefault("_removed", []).append(name)
+        names.setdefault("_former", {})[device_id] = name
+    scores.publish(state)
+
+
+def claim(state: Any, device_id: str, name: str) -> None:
+    """Ask the presenter for a name that another device has, or had."""
+    wanted = _checked(name)
+    known = [*_names(state)["_of"].copy().values(), *_names(state).get("_removed", ())]
+    spelled = next((one for one in known if one.casefold() == wanted.casefold()), None)
+    if spelled is None or _names(state)["_of"].get(device_id) == spelled:
+        raise Refusal("bad_name", "No other device has that name.")
+    claims = _names(state).setdefault("claims", {"_of": {}})["_of"]
+    if len(claims) >= NAMES:
+        raise Refusal("too_many_names", "Too many students are waiting for a name.")
+    claims[device_id] = spelled
+
+
+def answer(state: Any, device_id: str, name: str, *, allow: bool) -> None:
+    """Decide a claim. It is named, so that nobody can swap it just before the click."""
+    names = _names(state)
+    if _claims(state).pop(device_id, None) != name:
+        raise Refusal("bad_name", "That device is not asking for this name any more.")
+    if not allow:
+        return
+    for holders in (names["_of"], names.get("_former", {})):
+        for earlier in [device for device, held in holders.items() if held == name]:
+            del holders[earlier]
+            for poll in state["polls"].values():
+                ballots.hand_over(poll, earlier, device_id)
+    if name in names.get("_removed", ()):
+        names["_removed"].remove(name)
+    names["_of"][device_id] = name
+    scores.publish(state)
+
+
+def _names(state: Any) -> Any:
+    return state["lessons"][state["lesson"]]["names"]
+
+
+def _claims(state: Any) -> Any:
+    return _names(state).get("claims", {}).get("_of", {})
+
+
+def _checked(name: str) -> str:
+    wanted = clean(name, NAME_CHARS)
+    if wanted is None:
+        raise Refusal("bad_name", f"Write a name of up to {NAME_CHARS} characters.")
+    return wanted

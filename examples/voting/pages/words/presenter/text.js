@@ -1,0 +1,7 @@
+export default {
+  en: {},
+  ar: {},
+  de: {},
+  es: {},
+  fr: {},
+};

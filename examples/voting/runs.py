@@ -1,0 +1,198 @@
+"""Runs: a lesson as it is given to one class, with that class's ballots and names.
+
+1. One run is in progress. It has ``run``, ``polls``, and the ``names`` of the current lesson. No
+   other run is in a part of the state that students' pages get.
+2. Switching to another lesson *pauses* it: it moves to ``_paused``, from where it can be resumed.
+3. *Finishing* archives it, and all paused ones too: a phone that stands by has the whole state.
+4. A presenter's page *reopens* an archived run by sending its contents back, in parts.
+
+A run is far larger than one change may be, so it is moved, between ``change()`` blocks.
+"""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+import lessons
+import scores
+
+from ftweb import Refusal, Server
+
+ARCHIVED: Final = 500
+"""The most runs in the archive. Each is a file, and a bridge keeps 1,000 of those."""
+PAUSED_BYTES: Final = 1024 * 1024
+"""Paused runs are archived when the state has grown to this size, a quarter of its limit."""
+ROOMY_BYTES: Final = 3584 * 1024
+"""Beyond this size no question is added or asked. The rest is room for the one that is open."""
+
+_LESSON_PARTS: Final = ("names", "scores", "quiz", "gained")
+
+
+def check_room(server: Server) -> None:
+    """Refuse the presenter before the state is so full that a student would be refused."""
+    if server.state_bytes() > ROOMY_BYTES:
+        raise Refusal("no_room", "The storage is nearly full. End this class, or delete a lesson.")
+
+
+def check_current(state: Any, run: str | None) -> None:
+    """Refuse a request that a sleeping phone has kept since an earlier class."""
+    if run not in (None, state["run"]["id"]):
+        raise Refusal("poll_closed", "That class is over.")
+
+
+def switch(server: Server, lesson_id: str) -> None:
+    """Make a lesson the current one, with no question on the screen."""
+    with server.change() as state:
+        lessons.find(state, lesson_id)
+        if state["lesson"] == lesson_id:
+            lessons.present(server, state, None)
+            return
+    pause(server)
+    with server.change() as state:
+        others = [other for other in state["_paused"] if other != lesson_id]
+    while len(others) > 1 and server.state_bytes() > PAUSED_BYTES and _has_place(server):
+        _archive(server, others.pop(0))
+    resume(server, lesson_id)
+
+
+def finish(server: Server) -> None:
+    """Archive every run. :func:`resume` must follow."""
+    pause(server)
+    with server.change() as state:
+        paused = list(state["_paused"])
+    for lesson_id in paused:
+        if not _has_place(server):
+            raise Refusal("archive_full", f"The archive has {ARCHIVED} classes: delete an old one.")
+        _archive(server, lesson_id)
+
+
+def pause(server: Server) -> None:
+    """Take the run in progress away from the students. :func:`resume` must follow."""
+    with server.change() as state:
+        lessons.keep_open(server, state, None)
+        lessons.present(server, state, None)
+        lesson_id, run = state["lesson"], state["run"]
+        lesson = state["lessons"][lesson_id]
+        used = bool(state["polls"] or lesson["names"]["_of"])
+        if used:
+            state["_paused"][lesson_id] = paused(lesson_id, run["id"], run["_name"], run["_date"])
+    if used:
+        server.move("/polls", f"/_paused/{lesson_id}/polls")
+        server.move(f"/lessons/{lesson_id}/names", f"/_paused/{lesson_id}/names")
+    with server.change() as state:
+        state["polls"] = {}
+        for part in _LESSON_PARTS:
+            state["lessons"][lesson_id].pop(part, None)
+
+
+def paused(lesson_id: str, run_id: str, name: str, date: float | None) -> dict[str, Any]:
+    """Return a paused run, without its ``polls`` and ``names``."""
+    return {"id": run_id, "lesson_id": lesson_id, "name": name, "date": date}
+
+
+def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = None) -> None:
+    """Go on with a lesson's paused run, or else begin a new one."""
+    with server.change() as state:
+        lesson = lessons.find(state, lesson_id)
+        state["lesson"] = lesson_id
+        if any("commitment" in state["_questions"][one] for one in lesson["_order"]):
+            lesson["quiz"] = True  # phones ask for a name before any timer runs
+        run = state["_paused"].get(lesson_id)
+        if run is None:
+            state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None}
+            lesson.update(names={"_of": {}}, scores={"leaders": []})
+            return
+        state["run"] = {"id": run["id"], "_name": run["name"], "_date": run["date"]}
+    server.move(f"/_paused/{lesson_id}/polls", "/polls")
+    server.move(f"/_paused/{lesson_id}/names", f"/lessons/{lesson_id}/names")
+    with server.change() as state:
+        del state["_paused"][lesson_id]
+        scores.publish(state)
+
+
+def take_part(server: Server, run_id: str, part: int, path: list[str], value: Any) -> None:
+    """Add members or items to the run that is being reopened. Part 0 starts over."""
+    with server.change() as state:
+        _archived(state, run_id)
+        if part == 0:
+            state.pop("_reopening", None)
+            state["_reopening"] = {"run_id": run_id, "parts": 0, "run": {}}
+        coming = _coming(state, run_id, part)
+        coming["parts"] += 1
+        try:
+            place = coming["run"]
+            for step in path:
+                place = place[step]
+            place.extend(value) if isinstance(value, list) else place.update(value)
+        except (KeyError, TypeError, AttributeError):
+            raise Refusal("bad_run", "This part does not fit the earlier ones.") from None
+    check_room(server)
+
+
+def reopen(server: Server, run_id: str, parts: int) -> None:
+    """Finish the run in progress, and go on with the one whose parts have come."""
+    with server.change() as state:
+        run = _coming(state, run_id, parts)["run"]
+        if run.get("id") != run_id or not {"lesson_id", "order", "polls", "names"} <= set(run):
+            raise Refusal("bad_run", "These parts are not that class.")
+        _archived(state, run_id)
+        del state["_archive"][run_id]
+        lesson_id = run["lesson_id"]
+    finish(server)
+    server.move("/_reopening/run", f"/_paused/{lesson_id}")
+    with server.change() as state:
+        del state["_reopening"]
+        lessons.bring_back(state, state["_paused"][lesson_id])
+    resume(server, lesson_id)
+
+
+def delete(state: Any, run_id: str) -> None:
+    """Delete a run that is paused or archived."""
+    for lesson_id, run in state["_paused"].items():
+        if run["id"] == run_id:
+            del state["_paused"][lesson_id]
+            lessons.drop_passing(state, lesson_id)
+            return
+    _archived(state, run_id)
+    del state["_archive"][run_id]
+    if state.get("_reopening", {}).get("run_id") == run_id:
+        del state["_reopening"]
+
+
+def _archive(server: Server, lesson_id: str) -> None:
+    """Archive a paused run. It must stand alone, since its lesson may be edited or deleted."""
+    with server.change() as state:
+        lesson, run = state["lessons"][lesson_id], state["_paused"][lesson_id]
+        polls = run["polls"]
+        run.update(title=lesson["_title"], order=[one for one in lesson["_order"] if one in polls])
+        about = {name: run[name] for name in ("lesson_id", "title", "name", "date")}
+        voters = [poll["voters"] for poll in polls.values()]
+        about |= {"students": max([len(run["names"]["_of"]), *voters]), "questions": len(polls)}
+        run_id = run["id"]
+        lessons.drop_passing(state, lesson_id)
+    server.archive(run_id, f"/_paused/{lesson_id}", about)
+
+
+def _has_place(server: Server) -> bool:
+    with server.change() as state:
+        return len(state["_archive"]) < ARCHIVED
+
+
+def _archived(state: Any, run_id: str) -> None:
+    if run_id not in state["_archive"]:
+        raise Refusal("unknown_run", "The archive has no such class; it may have been deleted.")
+
+
+def _coming(state: Any, run_id: str, parts: int) -> Any:
+    coming = state.get("_reopening")
+    if coming is None or (coming["run_id"], coming["parts"]) != (run_id, parts):
+        raise Refusal("bad_run", "Another page is reopening a class. Try again.")
+    return coming
+
+
+def _new_id(state: Any, tag: str | None) -> str:
+    state["_runs"] += 1
+    made = f"r{tag or state['_runs']}"
+    if made in state["_archive"]:
+        raise Refusal("bad_message", "That tag is in use.")
+    return made
