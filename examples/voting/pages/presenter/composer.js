@@ -5,9 +5,10 @@ import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { isWritten, letter } from "../lib/polls.js";
 import { t } from "../lib/words.js";
 import { dataUrl, toMessage } from "./drafts.js";
-import { KINDS } from "./markdown.js";
 import { attempt, dialog, field } from "./ui.js";
 
+/** @type {Kind[]} */
+const KINDS = ["single", "multiple", "rating", "ranking", "text", "cloud", "questions"];
 /** As in questions.py. */
 const OPTIONS = 20;
 const OPTION_CHARS = 120;

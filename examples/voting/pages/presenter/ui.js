@@ -1,6 +1,6 @@
 // Small parts that the presenter's page uses throughout.
 
-import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { byId, h, setAttribute, setChildren } from "/ftweb/kit.js";
 import { explain, t } from "../lib/words.js";
 
 /** @param {string} id */
@@ -12,10 +12,16 @@ export function students(connection) {
   return Math.max(0, participants - presenters);
 }
 
-/** Shows a notice until it is closed; "" closes it. @param {string} text */
-export function warn(text) {
-  setText(byId("notice-text"), text);
-  byId("notice").hidden = !text;
+/**
+ * Shows a notice until it is closed; "" closes it. A text is an error. A node is a report, which
+ * scrolls if it is long, and stays off the projector, since it may quote right answers.
+ *
+ * @param {string | Node} content
+ */
+export function warn(content) {
+  byId("notice-text").replaceChildren(content);
+  setAttribute(byId("notice"), "data-report", content instanceof Node);
+  byId("notice").hidden = !content;
 }
 
 /**
@@ -24,6 +30,7 @@ export function warn(text) {
  *
  * @param {HTMLElement} control
  * @param {() => unknown} work
+ * @param {(text: string) => void} complain
  */
 export async function attempt(control, work, complain = warn) {
   if (control.hasAttribute("aria-busy")) return;

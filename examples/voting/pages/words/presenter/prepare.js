@@ -1,7 +1,7 @@
 export default {
-  en: {},
-  ar: {},
-  de: {},
-  es: {},
-  fr: {},
+  en: { onProjector: "On the projector now" },
+  ar: { onProjector: "على شاشة العرض الآن" },
+  de: { onProjector: "Jetzt auf dem Beamer" },
+  es: { onProjector: "Ahora en el proyector" },
+  fr: { onProjector: "Au projecteur en ce moment" },
 };
