@@ -92,6 +92,10 @@ class _Session:
     """Ranges of serials up to the floor, both ends included, that were never run here."""
     replies: dict[int, CachedReply] = field(default_factory=dict)
     weight: int = 0
+    owner: object = None
+    """Copies of a table share their sessions. Only the table with this token may change one."""
+    saved: list[Json] | None = None
+    """As a snapshot has it, while it is unchanged."""
 
 
 type _Saved = tuple[
@@ -127,6 +131,7 @@ class Sessions:
         self._adopted: dict[tuple[str, Index], None] = {}
         """Adopted (client id, number) pairs, oldest first."""
         self._weight = 0
+        self._token = object()
         self.clock = 0
         """Milliseconds since 1970, as stamped by leaders; goes back only to correct it."""
         self.time = 0
@@ -218,7 +223,7 @@ class Sessions:
 
     def renumber(self, client_id: str, index: Index) -> None:
         """Give the final number to a session that a host opened ahead of the log."""
-        self._sessions[client_id].numbers[0] = index
+        self._to_change(client_id).numbers[0] = index
 
     def answer(
         self,
@@ -272,41 +277,21 @@ class Sessions:
         return Sessions(most=self._most, seconds=self._age / 1000, chars=self._chars)
 
     def copy(self) -> Sessions:
-        """Return an independent copy."""
+        """Return an independent copy. A takeover waits for it, so sessions are copied later."""
         other = self.empty()
         other.clock, other.time, other._weight = self.clock, self.time, self._weight
-        other._adopted = dict(self._adopted)
-        other._sessions = {
-            client_id: _Session(
-                numbers=list(session.numbers),
-                used=session.used,
-                floor=session.floor,
-                holes=list(session.holes),
-                replies=dict(session.replies),
-                weight=session.weight,
-            )
-            for client_id, session in self._sessions.items()
-        }
+        other._adopted, other._sessions = dict(self._adopted), dict(self._sessions)
+        self._token = object()
         return other
 
     def to_json(self) -> dict[str, Json]:
-        """The table as JSON, for snapshots and digests; the order of sessions is part of it."""
+        """The table as JSON, read-only. The order of sessions is part of it."""
         return {
             "clock": self.clock,
             "time": self.time,
             "adopted": [list(each) for each in self._adopted],
             "sessions": [
-                [
-                    client_id,
-                    list(session.numbers),
-                    session.used,
-                    session.floor,
-                    [list(hole) for hole in session.holes],
-                    [
-                        [serial, kept.payload, kept.error and _failure_json(kept.error)]
-                        for serial, kept in sorted(session.replies.items())
-                    ],
-                ]
+                session.saved or _save(client_id, session)
                 for client_id, session in self._sessions.items()
             ],
         }
@@ -345,12 +330,31 @@ class Sessions:
 
     def _use(self, client_id: str, number: Index) -> _Session:
         """Mark the client's session as used, creating it with this number if needed."""
-        found = self._sessions.pop(client_id, None) or _Session(numbers=[number], used=self.time)
+        if client_id in self._sessions:
+            found = self._to_change(client_id)
+            del self._sessions[client_id]
+        else:
+            found = _Session(numbers=[number], used=0, owner=self._token)
         found.used = self.time
         self._sessions[client_id] = found
         while len(self._sessions) > self._most:
             self._end(next(iter(self._sessions)))
         return found
+
+    def _to_change(self, client_id: str) -> _Session:
+        session = self._sessions[client_id]
+        if session.owner is not self._token:
+            session = self._sessions[client_id] = _Session(
+                numbers=list(session.numbers),
+                used=session.used,
+                floor=session.floor,
+                holes=list(session.holes),
+                replies=dict(session.replies),
+                weight=session.weight,
+                owner=self._token,
+            )
+        session.saved = None
+        return session
 
     def _keep(self, session: _Session, serial: int, kept: CachedReply) -> None:
         self._raise_floor(session, serial - SESSION_REPLIES)
@@ -396,8 +400,18 @@ class Sessions:
         self._weight -= weight
 
     def _drop_oldest_of_heaviest(self) -> None:
-        heaviest = max(self._sessions.values(), key=lambda session: session.weight)
+        heaviest = self._to_change(max(self._sessions, key=lambda one: self._sessions[one].weight))
         self._raise_floor(heaviest, min(heaviest.replies))
+
+
+def _save(client_id: str, session: _Session) -> list[Json]:
+    replies = [
+        [serial, kept.payload, kept.error and _failure_json(kept.error)]
+        for serial, kept in sorted(session.replies.items())
+    ]
+    holes = [list(hole) for hole in session.holes]
+    session.saved = [client_id, list(session.numbers), session.used, session.floor, holes, replies]
+    return session.saved
 
 
 def _upgrade(item: Any) -> Any:

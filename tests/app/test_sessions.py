@@ -208,3 +208,23 @@ def test_a_placeholder_can_get_its_number() -> None:
     sessions.open("ada", -1)
     sessions.renumber("ada", 5)
     assert sessions.number_of("ada") == 5
+
+
+def test_a_copy_and_its_original_change_apart() -> None:
+    def answer(table: Sessions, serial: int) -> None:
+        kept = CachedReply(payload=serial)
+        table.answer(client_id="a", session=1, serial=serial, acknowledged=0, at=1, kept=kept)
+
+    def serials(table: Sessions) -> list[int]:
+        return [reply[0] for reply in table.to_json()["sessions"][0][-1]]
+
+    original = Sessions()
+    original.open("a", 1)
+    answer(original, 1)
+    assert serials(original) == [1]
+    first, second = original.copy(), original.copy()
+    answer(original, 2)
+    answer(first, 3)
+    first.renumber("a", 9)
+    assert [serials(table) for table in (original, first, second)] == [[1, 2], [1, 3], [1]]
+    assert [table.number_of("a") for table in (original, first, second)] == [1, 9, 1]
