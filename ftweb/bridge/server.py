@@ -27,6 +27,7 @@ from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.base.started import Started, describe
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
+from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.data.upgrade import upgrade_saved
 from ftweb.bridge.group.group import Group
 from ftweb.bridge.health import Health
@@ -159,6 +160,7 @@ class _Bridge:
             member=self._member,
             links=self._group.endpoint,
             health=health,
+            backups=BackupDownload(storage, config, self._hosts),
             playground=playground,
         )
 

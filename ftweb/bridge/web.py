@@ -10,6 +10,7 @@ from starlette.routing import Mount, Route, WebSocketRoute
 from ftweb.bridge.advice import Advice
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.security import AllowedHosts, App, Guard
+from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.files.archivist import Archivist
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
@@ -47,6 +48,7 @@ class Web:
         member: Member,
         links: LinkEndpoint,
         health: Health,
+        backups: BackupDownload,
         playground: Playground | None,
     ) -> None:
         self._relay = relay = member.relay
@@ -67,6 +69,7 @@ class Web:
                 Route("/healthz", health.answer, methods=["GET"]),
                 *Metrics(member, registry, health).routes(assets),
                 Route("/ftweb/advice", Advice(config, hosts, relay).answer, methods=["GET"]),
+                Route("/ftweb/backup", backups, methods=["GET", "POST"]),
                 Route("/ftweb/join", JoinCodes(config.identity).answer, methods=["POST"]),
                 WebSocketRoute("/ftweb/socket", self._sockets),
                 WebSocketRoute("/ftweb/socket/{attempt:int}", self._sockets),
