@@ -22,7 +22,7 @@ from tests.examples.conftest import ada, teacher
 PAGES = Path(__file__).resolve().parents[2] / "examples" / "voting" / "pages"
 FILES = sorted(path for path in PAGES.rglob("*") if path.is_file())
 VOTER = ["index.html", "voter.css", "voter.js", "icon.svg"]
-VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "quiz.js", "rich.js", "words.js"]
+VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "quiz.js", "rich.js", "timer.js", "words.js"]
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.js")]
 
@@ -197,22 +197,37 @@ def test_a_line_that_cannot_be_read_is_named(tmp_path: Path) -> None:
     assert run(tmp_path, READ, [list(file) for file in files]) == [1, 2, 3]
 
 
-def test_every_language_has_every_word(tmp_path: Path) -> None:
+def words_in(tmp_path: Path, files: list[Path]) -> list[dict[str, Any]]:
     script = """
-        const load = async name => [name, (await import(`./words/${name}.js`)).default];
-        console.log(JSON.stringify(Object.fromEntries(await Promise.all(given.map(load)))));
+        const load = async name => (await import(`./${name}`)).default;
+        console.log(JSON.stringify(await Promise.all(given.map(load))));
     """
-    gaps = {
-        name: {key: text.count("{}") for key, text in words.items() if not key.endswith("1")}
-        for name, words in run(tmp_path, script, LANGUAGES).items()
-    }
-    english = gaps.pop("en")
-    assert len(gaps) >= 4
-    for name, words in gaps.items():
-        assert f'"{name}"' in (PAGES / "lib" / "words.js").read_text()
-        assert words == gaps["de"] | english, name
-    source = "".join(path.read_text() for path in FILES)
-    assert set(re.findall(r'(?:\bt\(|data-t=)"(\w+)"', source)) <= set(english)
+    return run(tmp_path, script, [path.relative_to(PAGES).as_posix() for path in files])
+
+
+def phone_words(tmp_path: Path) -> dict[str, dict[str, str]]:
+    files = [PAGES / "words" / f"{name}.js" for name in LANGUAGES]
+    return dict(zip(LANGUAGES, words_in(tmp_path, files), strict=True))
+
+
+def test_every_language_has_every_word(tmp_path: Path) -> None:
+    phone = phone_words(tmp_path)
+    presenter = words_in(tmp_path, sorted((PAGES / "words" / "presenter").glob("*.js")))
+    assert len(LANGUAGES) >= 5
+    for part in (phone, *presenter):
+        assert sorted(part) == LANGUAGES
+        gaps = {
+            name: {key: text.count("{}") for key, text in words.items() if not key.endswith("1")}
+            for name, words in part.items()
+        }
+        english = gaps.pop("en")
+        for name, words in gaps.items():
+            assert f'"{name}"' in (PAGES / "lib" / "words.js").read_text()
+            assert words == gaps["de"] | english, name
+    for path in FILES:
+        parts = [phone, *presenter] if "presenter" in str(path.relative_to(PAGES)) else [phone]
+        used = set(re.findall(r'(?:\bt\(|data-t=)"(\w+)"', path.read_text()))
+        assert used <= {key for part in parts for key in part["en"]}, path.name
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

@@ -5,7 +5,8 @@ import { byId, setChildren, setText, showStatus } from "/ftweb/kit.js";
 import { createBallot } from "./lib/ballot.js";
 import { INPUTS, createKeys } from "./lib/inputs.js";
 import { describe, same } from "./lib/polls.js";
-import { createName, createTimer, createVerdict } from "./lib/quiz.js";
+import { createName, createVerdict } from "./lib/quiz.js";
+import { createTimer } from "./lib/timer.js";
 import { explain, t, words } from "./lib/words.js";
 
 /** The state may lag behind a reply. Trust the reply this long. */

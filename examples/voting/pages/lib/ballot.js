@@ -6,14 +6,14 @@ import { rich } from "./rich.js";
 import { t } from "./words.js";
 
 /** @param {Question} poll */
-export const heading = (poll) => h("h1", { id: "question", "data-testid": "poll-question", dir: "auto" }, ...rich(poll.question));
+export const heading = (poll) => h("h1", { class: "question", "data-testid": "poll-question", dir: "auto" }, ...rich(poll.question));
 
-/** @param {Question} poll */
-export const image = ({ picture }) => picture && h("img", { src: `/ftweb/files/${picture.id}`, alt: picture.alt });
+/** @param {Question} poll @param {string} [source] */
+export const image = ({ picture }, source) => (picture || source ? h("img", { src: source ?? `/ftweb/files/${picture?.id}`, alt: picture?.alt ?? "" }) : undefined);
 
 /** @param {Poll} poll @param {Inputs} inputs */
-export function createBallot(poll, inputs) {
-  const fields = h("fieldset", { "aria-labelledby": "question" }, ...inputs.elements);
+export function createBallot(poll, inputs, picture = image(poll)) {
+  const fields = h("fieldset", { "aria-label": poll.question }, ...inputs.elements);
   const count = h("p", { class: "soft" });
   const recorded = h("b", { "data-testid": "my-vote" });
   const sending = h("b", { "data-testid": "sending" }, t("sending"));
@@ -22,7 +22,7 @@ export function createBallot(poll, inputs) {
   const submit = h("button", { class: "primary", "data-testid": "submit-vote" }, t("send"));
   const receipt = h("div", { class: "receipt" }, words, submit);
   const kind = h("p", { class: "soft" }, t(poll.kind), poll.named ? ` · ${t("named")}` : "");
-  const element = h("form", { class: "ballot", "data-kind": poll.kind }, kind, heading(poll), image(poll), fields, count, receipt);
+  const element = h("form", { class: "ballot", "data-kind": poll.kind }, kind, heading(poll), picture, fields, count, receipt);
   element.onsubmit = (event) => {
     event.preventDefault();
     inputs.send?.();

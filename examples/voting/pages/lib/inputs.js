@@ -9,6 +9,19 @@ import { t } from "./words.js";
 export const INPUTS = {
   slide: () => ({ elements: [], update() {} }), single: choose, multiple: choose, rating: choose, ranking: rank, text: write, cloud: write, questions: ask };
 
+/** Okabe and Ito's palette, which colour-blind people can tell apart. With six shapes, no two options look alike. */
+const HUES = ["#0072b2", "#e69f00", "#009e73", "#cc79a7", "#56b4e9", "#d55e00", "#f0e442"];
+
+/** Gives an option its colour and shape, the same on phone and projector. @param {HTMLElement} element @param {number} index */
+export function dress(element, index) {
+  element.style.cssText = `--hue:${HUES[index % 7]};--on-hue:${index % 7 ? "#000" : "#fff"}`;
+  element.dataset["shape"] = String(index % 6);
+  return element;
+}
+
+/** @param {Poll} poll @param {string} text A question from the class. */
+export const isAnswered = (poll, text) => !!poll.answered?.includes(text.toLowerCase());
+
 /** @param {Row} row */
 const tally = (row) => h("b", { "data-testid": "tally", "data-option-id": row.id, "data-votes": row.votes }, row.votes);
 
@@ -56,7 +69,7 @@ function choose(poll, cast) {
 function write(poll, cast) {
   const cloud = poll.kind === "cloud";
   const fields = (cloud ? [30, 30, 30] : [200]).map((maxlength, index) =>
-    h("input", { class: "field", "data-testid": "text-answer", "aria-labelledby": "question", dir: "auto", maxlength, required: !index, value: listOf(poll.mine)[index] }),
+    h("input", { class: "field", "data-testid": "text-answer", "aria-label": t(poll.kind), dir: "auto", maxlength, required: !index, value: listOf(poll.mine)[index] }),
   );
   const list = h("ol", { class: "answers" });
   return {

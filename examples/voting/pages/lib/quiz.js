@@ -5,24 +5,6 @@ import { rich } from "./rich.js";
 import { describe, same } from "./polls.js";
 import { explain, t } from "./words.js";
 
-/** Counts down by the server's clock. The server closes the poll. @param {VotingConnection} connection */
-export function createTimer(connection) {
-  const element = h("p", { class: "timer", role: "timer", "data-testid": "timer", hidden: true });
-  let ticking = 0;
-
-  function tick() {
-    clearTimeout(ticking);
-    const { status, ends = 0, seconds = 0 } = connection.state?.polls[connection.state.current ?? ""] ?? {};
-    element.hidden = status !== "open" || !ends;
-    if (element.hidden) return;
-    setText(element, t("seconds", Math.max(0, Math.min(seconds, Math.ceil(ends - connection.time())))));
-    ticking = setTimeout(tick, 250);
-  }
-
-  connection.onState(tick);
-  return element;
-}
-
 /** Asks for a name where the class uses names. Nobody has to give one before voting. @param {VotingConnection} connection */
 export function createName(connection) {
   const field = h("input", { class: "field", "data-testid": "name", dir: "auto", maxlength: 30, required: true });

@@ -2,7 +2,7 @@
 
 import { translate, words } from "../lib/words.js";
 
-for (const part of ["prepare", "stage", "results", "import", "text"]) {
+for (const part of ["stage", "prepare", "results", "import", "text"]) {
   Object.assign(words, (await import(`../words/presenter/${part}.js`)).default[document.documentElement.lang]);
 }
 translate();
