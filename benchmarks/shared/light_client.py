@@ -27,12 +27,15 @@ class _Session(ClientSession):
 
 
 class Voter:
-    def __init__(self, token: str) -> None:
-        self._prover = Prover(device_key=secrets.token_hex(16))
+    def __init__(self, token: str, presenter_token: str = "") -> None:
+        self._prover = Prover(device_key=secrets.token_hex(16), presenter_token=presenter_token)
         self._session = _Session(prover=self._prover, token=token)
         self._replies: dict[int, asyncio.Future[ReplyReceived]] = {}
         self._hosting = b""
         self.votes = 0
+        self.has_state = asyncio.Event()
+        self.state_bytes = 0
+        """The size of the first state."""
 
     async def join(self, opened: socket.socket, address: str) -> None:
         """Join over a connected socket."""
@@ -66,15 +69,20 @@ class Voter:
     async def vote(self, payload: Any) -> None:
         """Vote, and check that the app has counted as many of this client's votes as it cast."""
         self.votes += 1
+        replied = await self.request(payload)
+        assert replied.payload == replied.serial, replied
+
+    async def request(self, payload: Any) -> ReplyReceived:
         serial = self._session.request(payload, time.monotonic())
         answer = self._replies[serial] = asyncio.get_running_loop().create_future()
         await self._flush()
-        replied = await asyncio.shield(answer)
-        assert replied.payload == serial, replied
+        return await asyncio.shield(answer)
 
     async def _receive(self) -> None:
         data = await self._socket.recv(decode=False)
         if data.startswith((b'{"type":"change"', b'{"type":"state"')):
+            self.state_bytes = self.state_bytes or len(data)
+            self.has_state.set()
             return
         if data.startswith(b'{"type":"status"'):
             before, self._hosting = self._hosting, data.partition(b'"successors"')[0]
