@@ -19,10 +19,12 @@ WRITTEN: Final = ("text", "cloud", "questions")
 
 OPTIONS: Final = 20
 """More options cannot be read from the back row."""
-QUESTION_CHARS: Final = 300
-OPTION_CHARS: Final = 120
-RAW_CHARS: Final = 2_000
+QUESTION_CHARS: Final = 2_000
+OPTION_CHARS: Final = 300
+RAW_CHARS: Final = 8_000
 """The longest raw text accepted. It may shrink when its spaces are collapsed."""
+BLANKS: Final = "\u115f\u1160\u2800\u3164\uffa0"
+"""Letters and symbols that look like nothing."""
 
 
 class Key(TypedDict):
@@ -48,7 +50,7 @@ def check(
     picture: Picture | None,
 ) -> dict[str, Any]:
     """Return the question as it is stored, or refuse it."""
-    asked = clean(text, QUESTION_CHARS)
+    asked = clean_lines(text, QUESTION_CHARS)
     if asked is None:
         raise Refusal("bad_question", f"Ask a question of up to {QUESTION_CHARS} characters.")
     question: dict[str, Any] = {"kind": kind, "question": asked}
@@ -71,7 +73,7 @@ def check_options(kind: Kind, options: list[str]) -> list[str]:
     """Return the options as they are stored. Case matters: AA, Aa and aa are three genotypes."""
     if len(options) > OPTIONS:
         raise Refusal("bad_options", f"There can be up to {OPTIONS} options.")
-    texts = [text for option in options if (text := clean(option, OPTION_CHARS)) is not None]
+    texts = [text for option in options if (text := clean_lines(option, OPTION_CHARS))]
     if len(texts) < len(options):
         raise Refusal("bad_options", f"Every option is a text of up to {OPTION_CHARS} characters.")
     if kind in (*WRITTEN, "slide"):
@@ -97,11 +99,28 @@ def clean(value: str, longest: int) -> str | None:
     """
     if len(value) > RAW_CHARS:
         return None
-    text = unicodedata.normalize("NFC", value)
-    text = " ".join("".join(one for one in text if one.isspace() or not unwanted(one)).split())
-    if len(text) > longest or not any(unicodedata.category(one)[0] not in "CMZ" for one in text):
+    return _if_fitting(" ".join(_printable(value).split()), longest)
+
+
+def clean_lines(value: str, longest: int) -> str | None:
+    """Like ``clean``, but keep the lines, and the spaces of whatever may be code."""
+    if len(value) > RAW_CHARS:
         return None
-    return text
+    lines = [_printable(line).rstrip() for line in value.splitlines()]
+    text = "\n".join(lines).strip("\n")
+    if "\n" not in text:
+        text = text.strip() if "`" in text else " ".join(text.split())
+    return _if_fitting(text, longest)
+
+
+def _printable(value: str) -> str:
+    text = unicodedata.normalize("NFC", value)
+    return "".join(one for one in text if one.isspace() or not unwanted(one))
+
+
+def _if_fitting(text: str, longest: int) -> str | None:
+    seen = any(unicodedata.category(one)[0] not in "CMZ" and one not in BLANKS for one in text)
+    return text if seen and len(text) <= longest else None
 
 
 def unwanted(character: str) -> bool:

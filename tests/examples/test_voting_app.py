@@ -99,7 +99,7 @@ def test_a_prepared_poll_waits(voting: Room) -> None:
 def test_texts_are_tidied(voting: Room) -> None:
     poll_id = create(
         voting,
-        question="  Cafe\u0301\n or\ttea?\u202e ",
+        question="\n  Cafe\u0301  or\ttea?\u202e ",
         options=["\x00Cafe\u0301 ", "\u2066tea\u2069", "👩\u200d🏫"],
     )
     poll = voting.state["polls"][poll_id]
@@ -112,7 +112,7 @@ def test_bad_kind(voting: Room, kind: Any) -> None:
     assert refused(teacher(voting), {**PLANETS, "kind": kind}) == "bad_message"
 
 
-@pytest.mark.parametrize("question", ["", " \n ", "\u200b", "\u202e", "x" * 301, "x" * 60_000])
+@pytest.mark.parametrize("question", ["", " \n ", "\u200b", "\u202e", "x" * 2_001, "x" * 60_000])
 def test_bad_question(voting: Room, question: Any) -> None:
     assert refused(teacher(voting), {**PLANETS, "question": question}) == "bad_question"
 
@@ -128,7 +128,7 @@ def test_bad_question(voting: Room, question: Any) -> None:
         ("single", ["A", "  "]),
         ("single", ["A", "A "]),
         ("multiple", ["A", "B", "A"]),
-        ("single", ["A", "x" * 121]),
+        ("single", ["A", "x" * 301]),
         ("single", [str(number) for number in range(21)]),
         ("single", [str(number) for number in range(5000)]),
         ("rating", ["low"]),

@@ -58,6 +58,7 @@ PUBLIC = (
     "page.css",
     "playground.css",
     "playground.js",
+    "text.js",
 )
 """Runtime files that also have a stable address directly below ``/ftweb/``."""
 

@@ -10,6 +10,7 @@
 import type { Directive } from "@alpinejs/csp";
 
 import type { Connection } from "../client/connection";
+import { guardClicks } from "../kit/clicks";
 import { h, setAttribute, setText } from "../kit/dom";
 import { errorInWords } from "../kit/words";
 import { forgetEdits, noteEdit } from "./edits";
@@ -21,14 +22,6 @@ export function guardPresses(): void {
   document.addEventListener("submit", (event) => {
     if ((event.target as Element).matches("[x-send]")) event.preventDefault();
   });
-  document.addEventListener("click", ignoreSecond, { capture: true });
-}
-
-function ignoreSecond(event: MouseEvent): void {
-  const button = (event.target as Element).closest("button, [type=submit]");
-  if (event.detail !== 2 || !button?.closest("[x-send]")) return;
-  event.preventDefault();
-  event.stopPropagation();
 }
 
 export function sendDirective(connection: Connection, replies: Record<string, unknown>): Directive {
@@ -39,6 +32,7 @@ export function sendDirective(connection: Connection, replies: Record<string, un
       report(element, written, "Only a <form> or a <button> can send.");
       return;
     }
+    guardClicks(element);
     const more = evaluateLater(element.getAttribute("x-with") ?? "{}");
     const problem = h("p", { class: "problem", role: "alert" });
     let busy = false;

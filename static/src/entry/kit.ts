@@ -20,6 +20,7 @@ import {
 import { loadPart } from "../kit/later";
 import type * as Awake from "./awake";
 
+export { guardClicks } from "../kit/clicks";
 export { byId, h, setAttribute, setChildren, setText } from "../kit/dom";
 export { createJoin } from "../kit/join";
 export { onPress } from "../kit/press";

@@ -10,9 +10,9 @@ declare const FTWEB_BUILD: string;
  *
  * @throws if the TeX has a mistake; the element stays as it was.
  */
-export function drawMath(element: HTMLElement, tex: string): void {
+export function drawMath(element: HTMLElement, tex: string, displayMode = false): void {
   const drawn = document.createElement("span");
-  temml.render(tex, drawn, { throwOnError: true, trust: false });
+  temml.render(tex, drawn, { displayMode, throwOnError: true, trust: false });
   element.replaceChildren(drawn);
 }
 

@@ -1,11 +1,12 @@
 /** Buttons that ask the server for something. */
 
+import { guardClicks } from "./clicks";
 import { h, setAttribute, setText } from "./dom";
 import { errorInWords } from "./words";
 
 /**
  * Run `act` when a button is pressed or a form is submitted. The button is busy and ignores presses
- * until `act` finishes. An error is shown next to it.
+ * until `act` finishes, and a double click acts once. An error is shown next to it.
  *
  * @param act - receives the form's data.
  */
@@ -14,6 +15,7 @@ export function onPress(target: HTMLElement, act: (data: FormData) => unknown): 
   const problem = h("p", { class: "problem", role: "alert" });
   if (form === undefined) target.after(problem);
   else form.append(problem);
+  guardClicks(target);
   target.addEventListener(form === undefined ? "click" : "submit", (event) => {
     event.preventDefault();
     const button = form?.querySelector("button") ?? target;

@@ -1,0 +1,5 @@
+/** `/ftweb/text.js`: takes and shows text as people type it; docs/javascript-api.md describes it. */
+
+export { drawText } from "../text/draw";
+export { isComposing, limitLength } from "../text/fields";
+export type { Mark } from "../text/marks";

@@ -1,0 +1,88 @@
+/** Draws typed text (marks.ts). It makes elements and text nodes only, so no text becomes markup. */
+
+import { h } from "../kit/dom";
+import { loadModule } from "../module";
+import type * as Maths from "../entry/math";
+import { parse, type Mark, type Piece } from "./marks";
+
+/** Fill an element with a text, keeping its lines and indentation. */
+export function drawText(
+  element: HTMLElement,
+  text: string,
+  marks: readonly Mark[] = ["code", "emphasis", "maths"],
+): void {
+  element.style.whiteSpace = "pre-wrap";
+  element.style.tabSize = "4";
+  element.replaceChildren(...draw(parse(text, marks)));
+}
+
+function draw(pieces: readonly Piece[]): (Node | string)[] {
+  const nodes: (Node | string)[] = [];
+  pieces.forEach((piece, index) => {
+    const last = nodes[nodes.length - 1];
+    if (typeof piece !== "string") {
+      nodes.push(drawMarked(piece));
+      return;
+    }
+    const next = pieces[index + 1];
+    // A block begins its own line.
+    let text =
+      typeof next === "object" && next.kind === "block" ? piece.replace(/\n+$/, "\n") : piece;
+    if (last instanceof HTMLElement && last.className === "formula") {
+      // No line may begin with the punctuation after a formula.
+      const rest = text.replace(/^[.,:;!?)]+/, "");
+      last.append(text.slice(0, text.length - rest.length));
+      text = rest;
+    }
+    nodes.push(text);
+  });
+  return nodes;
+}
+
+/** Styles are set here, so that they arrive with the elements. */
+const CODE =
+  "font-family:var(--mono,monospace);font-size:.85em;font-weight:400;font-style:normal;" +
+  "background:#8882;border-radius:.3em;";
+const STYLES = {
+  code: `${CODE}padding:.1em .25em`,
+  // Long lines wrap, since nobody can scroll a projector.
+  block: `${CODE}display:block;margin:.3em 0;padding:.4em .6em;line-height:1.35;text-align:left;white-space:pre-wrap;text-wrap:wrap;overflow-wrap:anywhere`,
+  formula: "display:inline-block",
+  // Headings are bold already.
+  strong: "font-weight:900",
+};
+
+function drawMarked(piece: Exclude<Piece, string>): HTMLElement {
+  switch (piece.kind) {
+    case "em":
+      return h("em", {}, ...draw(piece.inside));
+    case "strong":
+      return styled(h("strong", {}, ...draw(piece.inside)), STYLES.strong);
+    case "code":
+      return styled(h("code", { dir: "ltr" }, piece.text), STYLES.code);
+    case "block":
+      return styled(
+        h("pre", { dir: "ltr" }, styled(h("code", {}, piece.text), "font:inherit")),
+        STYLES.block,
+      );
+    case "link":
+      // The page's address may hold a token, so it is no referrer.
+      return h(
+        "a",
+        { href: piece.address, target: "_blank", rel: "noopener noreferrer", dir: "ltr" },
+        piece.text,
+      );
+    default: {
+      const place = h("span", { dir: "ltr" }, piece.source);
+      loadModule<typeof Maths>("math.js", import.meta.url)
+        .then(({ drawMath }) => drawMath(place, piece.text, piece.kind === "display"))
+        .catch(() => undefined); // the text stays as it was typed
+      return styled(h("span", { class: "formula" }, place), STYLES.formula);
+    }
+  }
+}
+
+function styled(element: HTMLElement, style: string): HTMLElement {
+  element.style.cssText = style;
+  return element;
+}
