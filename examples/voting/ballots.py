@@ -8,10 +8,13 @@
    results are shown, so that nobody can copy the majority.
 4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
    upvoting are the same thing.
+5. Written answers with the same ``fold`` are one answer: counted, hidden and marked together.
 """
 
 from __future__ import annotations
 
+import re
+import unicodedata
 from collections import Counter
 from typing import Any, Final
 
@@ -31,6 +34,25 @@ POLL_BYTES: Final = 300_000
 
 ANSWER: Final = "="
 """The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
+
+_IGNORED: Final = (
+    "([a-z\u03ac-\u03c9])[\u0300-\u0302\u0307\u0327]+|([ei])\u0308"
+    "|[¡¿\u064b-\u0652\u200b-\u200f\ufe0f]"
+)
+_ENDING: Final = "([a-z\xdf-\u2dff]{2}|[\u3040-\ud7ff])[ !,.?؟।…。]+$|([^ .])[.。]$"
+
+
+def fold(answer: str) -> str:
+    """Return what the spellings of one answer share. ``pages/lib/polls.js`` has the same steps.
+
+    Ignored are case, width, the kind of apostrophe, invisible characters, Arabic vowel signs, the
+    accents that people leave out, and the punctuation of a sentence. Signs that carry meaning stay
+    (``C++``, ``-1``, ``n!``, ``x²``), as do letters of their own (``ñ``, ``ö``, ``й``).
+    """
+    text = re.sub("[\uff01-\uff9f]+", lambda wide: unicodedata.normalize("NFKD", wide[0]), answer)
+    text = re.sub("[\u2018\u2019\u00b4]", "'", text).lower().upper().lower()
+    text = re.sub(_IGNORED, r"\1\2", unicodedata.normalize("NFD", text))
+    return unicodedata.normalize("NFC", re.sub(_ENDING, r"\1\2", text)) or answer
 
 
 def option_ids(poll: Any) -> list[str]:
@@ -55,7 +77,7 @@ def check_choice(poll: Any, choice: Choice) -> str | list[str]:
             if len(texts) > most:
                 raise Refusal("too_many_answers", f"You can give up to {most} answers.")
             checked = [check_text(text, chars) for text in texts]
-            return list({text.lower(): text for text in checked}.values())
+            return list({fold(text): text for text in checked}.values())
     raise Refusal("bad_choice", "That is not a possible answer to this question.")
 
 
@@ -108,27 +130,36 @@ def adopt(poll: Any, ballots: dict[str, Any]) -> None:
     recount(poll)
 
 
+def refold(poll: Any) -> None:
+    """Convert verdicts that ignore only case. Where two disagree, the answer stays hidden."""
+    if "_hidden" in poll:
+        hidden = dict.fromkeys(map(fold, poll["_hidden"]))
+        approved = dict.fromkeys(map(fold, poll["_approved"]))
+        poll.update(_hidden=list(hidden), _approved=[key for key in approved if key not in hidden])
+        recount(poll)
+
+
 def size(choice: str | list[str]) -> int:
     """Return how many bytes a written ballot has."""
     return len("".join(choice).encode())
 
 
 def judge(poll: Any, answer: str, *, show: bool) -> None:
-    """Approve or hide a written answer, ignoring case.
+    """Approve or hide a written answer, in all its spellings.
 
     If just one device wrote a hidden answer, its later answers wait for approval. Otherwise it
-    could send the same again with a full stop added.
+    could send the same again with a letter added.
     """
-    key = answer.lower()
+    key = fold(answer)
     approved, hidden = poll.setdefault("_approved", []), poll.setdefault("_hidden", [])
     for verdicts in (approved, hidden, [] if show else poll.get("answered", [])):
         if key in verdicts:
             verdicts.remove(key)
     (approved if show else hidden).append(key)
     texts = {device: listed(choice) for device, choice in poll["_of"].copy().items()}
-    authors = [device for device in texts if key in map(str.lower, texts[device])]
+    authors = [device for device in texts if key in map(fold, texts[device])]
     if not show and len(authors) == 1:
-        staying = [text.lower() for text in texts[authors[0]] if is_public(poll, authors[0], text)]
+        staying = [fold(text) for text in texts[authors[0]] if is_public(poll, authors[0], text)]
         approved.extend([text for text in staying if text not in approved])
         poll.setdefault("_held", {})[authors[0]] = True
     recount(poll)
@@ -136,10 +167,10 @@ def judge(poll: Any, answer: str, *, show: bool) -> None:
 
 def mark_answered(poll: Any, answer: str, *, answered: bool) -> None:
     """Mark a student's question as answered, or as open again. Phones see the mark."""
-    key, marked = answer.lower(), poll.setdefault("answered", [])
+    key, marked = fold(answer), poll.setdefault("answered", [])
     if key in marked:
         marked.remove(key)
-    if answered and any(name.lower() == ANSWER + key for name in poll["counts"]):
+    if answered and any(fold(name.removeprefix(ANSWER)) == key for name in poll["counts"]):
         marked.append(key)
 
 
@@ -175,8 +206,8 @@ def weigh(poll: Any, device_id: str, choice: Any) -> Counter[str]:
 def is_public(poll: Any, device_id: str, answer: str) -> bool:
     """Return whether the class may see a device's written answer."""
     if poll.get("moderated") or device_id in poll.get("_held", ()):
-        return answer.lower() in poll.get("_approved", ())
-    return answer.lower() not in poll.get("_hidden", ())
+        return fold(answer) in poll.get("_approved", ())
+    return "_hidden" not in poll or fold(answer) not in poll["_hidden"]
 
 
 def add(counts: Any, change: Counter[str]) -> None:
@@ -191,7 +222,7 @@ def add(counts: Any, change: Counter[str]) -> None:
 def count(poll: Any) -> dict[str, int]:
     """Return the votes by option, or by written answer with the most frequent first.
 
-    Answers that differ only in case count together, under their most frequent spelling. Ties are
+    The spellings of an answer count together, under the most frequent one. Ties are
     ordered as JavaScript orders strings, since ``pages/lib/polls.js`` must get the same result.
     """
     if poll["kind"] not in WRITTEN:
@@ -203,5 +234,6 @@ def count(poll: Any) -> dict[str, int]:
     spellings: dict[str, str] = {}
     totals: Counter[str] = Counter()
     for name, votes in ranked(poll["counts"]):
-        totals[spellings.setdefault(name.lower(), name.removeprefix(ANSWER))] += votes
+        answer = name.removeprefix(ANSWER)
+        totals[spellings.setdefault(fold(answer), answer)] += votes
     return dict(ranked(totals))

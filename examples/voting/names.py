@@ -6,6 +6,8 @@ one can *claim* the name. If the presenter agrees, it gets the name and the ball
 
 from __future__ import annotations
 
+import re
+import unicodedata
 from typing import Any, Final
 
 import ballots
@@ -27,7 +29,7 @@ def give(state: Any, device_id: str, name: str) -> None:
     if len(names["_of"]) >= NAMES:
         raise Refusal("too_many_names", "This lesson has no room for more names.")
     taken = [*names["_of"].copy().values(), *names.get("_removed", ())]
-    if wanted.casefold() in map(str.casefold, taken):
+    if _look(wanted) in map(_look, taken):
         raise Refusal("name_taken", "That name is taken.")
     names["_of"][device_id] = wanted
     _claims(state).pop(device_id, None)
@@ -48,7 +50,7 @@ def claim(state: Any, device_id: str, name: str) -> None:
     """Ask the presenter for a name that another device has, or had."""
     wanted = _checked(name)
     known = [*_names(state)["_of"].copy().values(), *_names(state).get("_removed", ())]
-    spelled = next((one for one in known if one.casefold() == wanted.casefold()), None)
+    spelled = next((one for one in known if _look(one) == _look(wanted)), None)
     if spelled is None or _names(state)["_of"].get(device_id) == spelled:
         raise Refusal("bad_name", "No other device has that name.")
     claims = _names(state).setdefault("claims", {"_of": {}})["_of"]
@@ -81,6 +83,12 @@ def _names(state: Any) -> Any:
 
 def _claims(state: Any) -> Any:
     return _names(state).get("claims", {}).get("_of", {})
+
+
+def _look(name: str) -> str:
+    """Names differ by more than case, width, apostrophes and invisible characters."""
+    plain = unicodedata.normalize("NFKC", name).replace("\u2019", "'").casefold()
+    return re.sub("[\xad\u1160\u200b-\u200f\u2060-\u2064\u2800\ufe0f\ufeff]", "", plain).strip()
 
 
 def _checked(name: str) -> str:

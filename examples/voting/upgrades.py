@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 import runs
-from ballots import adopt
+from ballots import adopt, refold
 
 
 def to_lessons(state: dict[str, Any]) -> None:
@@ -40,6 +40,8 @@ def to_runs(state: dict[str, Any]) -> None:
     """Each lesson's results become a run: in progress for the current lesson, or else paused."""
     if "run" in state:
         return
+    for poll in state["polls"].values():
+        refold(poll)
     state.update(_paused={}, _archive={}, _runs=len(state["lessons"]))
     for number, (lesson_id, lesson) in enumerate(state["lessons"].items(), 1):
         polls = {one: state["polls"][one] for one in lesson["_order"] if one in state["polls"]}

@@ -2,7 +2,7 @@
 
 import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { rich } from "./rich.js";
-import { byVotes, listOf, rows, same, share } from "./polls.js";
+import { byVotes, fold, listOf, rows, same, share } from "./polls.js";
 import { t } from "./words.js";
 
 /** @type {Record<Kind, MakeInputs>} */
@@ -136,7 +136,7 @@ function ask(_poll, cast) {
   /** @type {string[]} */
   let supported = [];
   /** @param {string} key */
-  const others = (key) => supported.filter((text) => text.toLowerCase() !== key);
+  const others = (key) => supported.filter((text) => fold(text) !== key);
 
   /** @param {string} key @param {string} text */
   function add(key, text) {
@@ -156,7 +156,7 @@ function ask(_poll, cast) {
     update(poll, choice) {
       supported = listOf(choice);
       const own = listOf(poll.mine).map((label) => ({ label, votes: 1 }));
-      const all = new Map([...own, ...rows(poll)].map((row) => [row.label.toLowerCase(), row]));
+      const all = new Map([...own, ...rows(poll)].map((row) => [fold(row.label), row]));
       for (const key of items.keys()) if (!all.has(key)) items.delete(key);
       for (const [key, { label, votes }] of all) {
         const { button } = items.get(key) ?? add(key, label);

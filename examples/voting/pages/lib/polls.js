@@ -12,15 +12,21 @@ export const listOf = (choice) => [choice ?? []].flat();
 /** @param {unknown} a @param {unknown} b */
 export const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
+/** What the spellings of one answer share, as in ballots.py. @param {string} text */
+export const fold = (text) => text.replace(/[\uff01-\uff9f]+/g, (text) => text.normalize("NFKD"))
+  .replace(/[‘’´]/g, "'").toLowerCase().toUpperCase().toLowerCase().normalize("NFD")
+  .replace(/([a-zά-ω])[\u0300-\u0302\u0307\u0327]+|([ei])\u0308|[¡¿\u064b-\u0652\u200b-\u200f\ufe0f]/g, "$1$2")
+  .replace(/([a-zß-\u2dff]{2}|[\u3040-\ud7ff])[ !,.?؟।…。]+$|([^ .])[.。]$/g, "$1$2").normalize() || text;
+
 /** Every option or answer with its votes, as ballots.py counts them. @param {Poll} poll @returns {Row[]} */
 export function rows({ kind, options, counts, _counts = counts }) {
   if (isWritten({ kind })) {
     const groups = new Map();
     const all = Object.entries(counts).map(([name, votes]) => ({ id: name.slice(1), votes }));
     for (const { id, votes } of all.sort(byVotes)) {
-      const row = groups.get(id.toLowerCase()) ?? { id, mark: "", label: id, votes: 0 };
+      const row = groups.get(fold(id)) ?? { id, mark: "", label: id, votes: 0 };
       row.votes += votes;
-      groups.set(id.toLowerCase(), row);
+      groups.set(fold(id), row);
     }
     return [...groups.values()].sort(byVotes);
   }

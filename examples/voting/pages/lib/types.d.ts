@@ -36,7 +36,7 @@ interface Poll extends Question {
   _hidden?: string[];
   /** By device, the share of the time that was left at its vote. */
   _left?: Record<string, number>;
-  /** The questions from the class that have been answered, in lower case. */
+  /** The questions from the class that have been answered, each as its `fold`. */
   answered?: string[];
 }
 

@@ -2,7 +2,7 @@
 
 import { qrSvg } from "/ftweb/client.js";
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
-import { isWritten, listOf } from "../lib/polls.js";
+import { fold, isWritten, listOf } from "../lib/polls.js";
 import { t } from "../lib/words.js";
 import { attempt, dialog, keyed, press, students } from "./ui.js";
 
@@ -59,7 +59,7 @@ export function createReview(connection) {
     const poll = polls[poll_id];
     byId("review").hidden = !poll || !isWritten(poll);
     if (!poll || !isWritten(poll)) return;
-    const texts = new Map(Object.values(poll._of ?? {}).flatMap(listOf).map((text) => [text.toLowerCase(), text]));
+    const texts = new Map(Object.values(poll._of ?? {}).flatMap(listOf).map((text) => [fold(text), text]));
     const answers = [...texts].map(([key, answer]) => ({
       id: `${poll_id} ${key}`,
       poll_id,
