@@ -114,6 +114,7 @@ const entries = await Promise.all([
   bundle("door.ts"),
   bundle("optimistic.ts"),
   bundle("text.ts"),
+  bundle("xlsx.ts"),
   bundle("kit.css"),
   bundle("page.css"),
   // Only `ftweb dev` uses these.

@@ -202,7 +202,8 @@ async def results(made: Classroom, tmp_path: Path) -> None:
     await made.presenter.page.get_by_label("Leaderboard").click()
     await expect(made.presenter.get("board")).to_be_hidden()
     table = (await saved(made, "export-students", tmp_path)).read_text("utf-8-sig")
-    assert table.splitlines()[2] == r"نور,1000,A · Mercury,B · $\sqrt{r^3}$"  # the quiz, no more
+    answers = r"نور,1000,A · Mercury,B · $\sqrt{r^3}$"  # the quiz, no more
+    assert table.splitlines()[2] == f"{answers},1,1,0,wrong,0,right,1000,"
 
 
 async def edit_and_reuse(made: Classroom, tmp_path: Path) -> None:

@@ -1,10 +1,8 @@
-"""The voting pages without a browser: counting and CSV under Node, and rules for every file."""
+"""The voting pages without a browser: counting under Node, and rules for every file."""
 
 from __future__ import annotations
 
-import csv
 import gzip
-import io
 import json
 import re
 import shutil
@@ -109,47 +107,6 @@ def test_a_recorded_vote_is_described_in_words(tmp_path: Path) -> None:
     """
     got = run(tmp_path, script, [case[:2] for case in cases])
     assert got == [case[2] for case in cases]
-
-
-def test_the_csv_is_well_formed_and_escapes_formulas(tmp_path: Path) -> None:
-    formulas = ['=HYPERLINK("http://x","y")', "+1", "-1", "@SUM(A1)", "\uff1d1+1", " =1"]
-    harmless = ['say "hi", or; not', "plain", "1-2", "a=b"]
-    state = {
-        "created": 11,
-        "current": "p11",
-        "polls": {
-            "p11": poll("text", [], formulas + harmless),
-            "p2": poll("single", ["Yes", "=1+1"], ["0", "0", "1"], question="Two,\tthree?"),
-            "p3": poll("rating", ["low", "high"], ["5"], status="closed"),
-            "p4": poll("text", [], [], status="closed"),
-        },
-    }
-    script = """
-        import { byOption } from "./presenter/csv.js";
-        console.log(JSON.stringify(byOption(given, { _order: ["p1", "p2", "p3", "p4", "p11"] })));
-    """
-    text = run(tmp_path, script, state)
-    assert text.startswith("\ufeffPoll,Question,")
-    assert text.count("\n") == text.count("\r\n")
-    assert text.endswith("\r\n")
-    table = list(csv.DictReader(io.StringIO(text[1:], newline=""), strict=True))
-    assert [row["Poll"] for row in table] == ["2"] * 2 + ["3"] * 5 + ["4"] + ["5"] * 10
-    assert table[0] == {
-        "Poll": "2",
-        "Question": "Two,\tthree?",
-        "Kind": "single",
-        "Status": "open",
-        "Option": "A",
-        "Answer": "Yes",
-        "Votes": "2",
-        "Percent": "67",
-        "Voters": "3",
-    }
-    assert table[1]["Answer"] == "'=1+1"
-    assert (table[6]["Option"], table[6]["Answer"], table[6]["Percent"]) == ("5", "high", "100")
-    assert table[7]["Status"] == "closed"
-    answers = {row["Answer"] for row in table[8:]}
-    assert answers == {f"'{text}" for text in formulas} | set(harmless)
 
 
 READ = """

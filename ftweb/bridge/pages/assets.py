@@ -59,6 +59,7 @@ PUBLIC = (
     "playground.css",
     "playground.js",
     "text.js",
+    "xlsx.js",
 )
 """Runtime files that also have a stable address directly below ``/ftweb/``."""
 

@@ -34,6 +34,8 @@ interface Poll extends Question {
   mine?: Choice;
   _of?: Record<string, Choice>;
   _hidden?: string[];
+  /** The size of all written answers. */
+  _bytes?: number;
   /** By device, the share of the time that was left at its vote. */
   _left?: Record<string, number>;
   /** The questions from the class that have been answered, each as its `fold`. */
@@ -110,6 +112,9 @@ interface Row {
   label: string;
   votes: number;
 }
+
+/** Rows of cells, the first with the headings. */
+type Table = (string | number)[][];
 
 /** This device's vote: what the class has acknowledged, what is on its way, and what went wrong. */
 interface Mine {

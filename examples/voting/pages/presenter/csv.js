@@ -1,45 +1,26 @@
-// Results as CSV files for spreadsheets: UTF-8 with a byte order mark (or Excel guesses another
+// Tables as CSV files for spreadsheets: UTF-8 with a byte order mark (or Excel guesses another
 // encoding), RFC 4180 quoting and line ends, and no cell that would run as a formula.
 
-import { describe, rows, share } from "../lib/polls.js";
+const FORMULA = /^[\s\u0000]*[=+\-@\t\r\n\uFF1D\uFF0B\uFF0D\uFF20]/u;
+/** Every spreadsheet shows such a number as it is written. A longer one gets an exponent. */
+const WHOLE_NUMBER = /^(0|-?[1-9]\d{0,10})$/;
+/** The words that a number, a time or a date may have, in the page's languages. */
+const NUMBER_WORDS = /^([etr]|[ap]m?|de|kr|chf|(jan|jän|ene|f[eé][bv]|m[aä]r|a[pbv]r|ma[iy]|ju[inl]|a[ugo]|sep|o[ck]t|nov|d[eéi][cz])\p{L}*)$/iu;
 
-const HEADER = ["Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes", "Percent", "Voters"];
-
-/** A row for each option of each question that was asked. @param {VotingState} state @param {Lesson} lesson */
-export function byOption({ polls }, lesson) {
-  return table(HEADER, lesson._order.flatMap((id, index) => {
-    const poll = polls[id];
-    if (!poll) return [];
-    const all = rows(poll);
-    if (all.length === 0) all.push({ id: "", mark: "", label: "", votes: 0 });
-    return all.map((row) => [index + 1, poll.question, poll.kind, poll.status, row.mark, row.label, row.votes, Math.round(100 * share(poll, row)), poll.voters]);
-  }));
-}
-
-/** A row for each named student. Anonymous polls are left out. @param {VotingState} state @param {Lesson} lesson */
-export function byStudent({ polls }, { _order, names, scores }) {
-  const named = _order.flatMap((id) => polls[id] ?? []).filter((poll) => poll.named);
-  const students = Object.entries(names._of).sort((a, b) => a[1].localeCompare(b[1]));
-  return table(
-    ["Name", "Points", ...named.map((poll) => poll.question)],
-    students.map(([device, name]) => [name, scores._of?.[device]?.points ?? 0, ...named.map((poll) => describe(poll, poll._of?.[device]))]),
-  );
-}
-
-/** @param {string[]} header @param {(string | number)[][]} lines */
-function table(header, lines) {
-  return `\uFEFF${[header, ...lines].map((line) => `${line.map(cell).join(",")}\r\n`).join("")}`;
-}
+/** @param {Table} table */
+export const toCsv = (table) => `\uFEFF${table.map((line) => `${line.map(cell).join(",")}\r\n`).join("")}`;
 
 /**
- * One cell. A text that begins like a formula gets an apostrophe in front, which spreadsheets
- * take as "this is text": anybody in the room can write an answer, and the teacher opens it.
+ * CSV cannot say that a cell is text, so two kinds of text are marked. What begins like a formula
+ * gets an apostrophe in front: anybody in the room can write an answer, and the teacher opens it.
+ * What would be read as a date or as another number, like 1/2 and 007, gets a tab behind it, which
+ * does not show.
  *
  * @param {string | number} value
- * @returns {string}
  */
 function cell(value) {
-  if (typeof value === "number") return String(value);
-  const safe = /^[\s\u0000]*[=+\-@\t\r\n\uFF1D\uFF0B\uFF0D\uFF20]/u.test(value) ? `'${value}` : value;
+  if (typeof value === "number" || WHOLE_NUMBER.test(value)) return String(value);
+  const numeric = /\p{Nd}/u.test(value) && (value.match(/\p{L}+/gu) ?? []).every((word) => NUMBER_WORDS.test(word));
+  const safe = FORMULA.test(value) ? `'${value}` : numeric ? `${value}\t` : value;
   return /[",\r\n;\t]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }

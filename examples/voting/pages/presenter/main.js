@@ -5,11 +5,13 @@ import { connect } from "/ftweb/client.js";
 import { byId, setText, showStatus } from "/ftweb/kit.js";
 import "./words.js";
 import { explain, t, words } from "../lib/words.js";
-import { createClass, createReview } from "./class.js";
+import { createClaims, createWarnings } from "./alerts.js";
+import { createClass } from "./class.js";
 import { createComposer } from "./composer.js";
 import { createControls } from "./controls.js";
 import { createImporting } from "./importing.js";
 import { createLessons, createList } from "./lessons.js";
+import { createReview } from "./review.js";
 import { createRuns } from "./runs.js";
 import { createStage } from "./stage.js";
 import { warn } from "./ui.js";
@@ -17,7 +19,7 @@ import { warn } from "./ui.js";
 /** @param {VotingConnection} connection */
 function start(connection) {
   const edit = createComposer(connection);
-  const parts = [createControls, createStage, createReview, createLessons, createImporting, createRuns, createClass].map((create) => create(connection));
+  const parts = [createControls, createStage, createReview, createLessons, createImporting, createRuns, createClass, createClaims, createWarnings].map((create) => create(connection));
   parts.push(createList(connection, edit));
 
   function render() {
