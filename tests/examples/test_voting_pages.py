@@ -20,7 +20,7 @@ from tests.examples.conftest import ada, teacher
 PAGES = Path(__file__).resolve().parents[2] / "examples" / "voting" / "pages"
 FILES = sorted(path for path in PAGES.rglob("*") if path.is_file())
 VOTER = ["index.html", "voter.css", "voter.js", "icon.svg"]
-VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "quiz.js", "rich.js", "timer.js", "words.js"]
+VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "rich.js", "timer.js", "words.js"]
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.js")]
 

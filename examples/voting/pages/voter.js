@@ -1,33 +1,38 @@
 // The phone's page. It calls a vote recorded only after the class has acknowledged it.
 
 import { connect } from "/ftweb/client.js";
-import { byId, setChildren, setText, showStatus } from "/ftweb/kit.js";
+import { byId, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
 import { createBallot } from "./lib/ballot.js";
-import { INPUTS, createKeys } from "./lib/inputs.js";
+import { INPUTS } from "./lib/inputs.js";
 import { describe, same } from "./lib/polls.js";
-import { createName, createVerdict } from "./lib/quiz.js";
 import { createTimer } from "./lib/timer.js";
 import { explain, t, words } from "./lib/words.js";
 
 /** The state may lag behind a reply. Trust the reply this long. */
 const REPLY_LEADS_MS = 3000;
 
-/** @type {{key: string, mine: Mine, ballot: ReturnType<typeof createBallot>} | undefined} */
+/** The current question's ballot, and that of the class's questions. @type {Map<string, ReturnType<typeof open>>} */
+let ballots = new Map();
+/** @type {ReturnType<typeof open> | undefined} */
 let shown;
-const stayAwake = byId("stay-awake");
+/** Whether the class's questions are shown instead of the lesson. */
+let aside = false;
+let step = "";
+let loaded = false;
+const [stayAwake, toggle] = [byId("stay-awake"), byId("toggle")];
 
-/** @param {string} poll_id @param {Poll} poll */
-function open(poll_id, poll) {
+/** @param {string} run @param {string} poll_id @param {Poll} poll @param {MakeInputs} make */
+function open(run, poll_id, poll, make) {
   /** @type {Mine} */
   const mine = { recorded: undefined, sending: undefined, problem: "" };
   let attempts = 0;
-  const inputs = INPUTS[poll.kind](poll, async (choice) => {
+  const inputs = make(poll, async (choice) => {
     const attempt = ++attempts;
     /** @param {Partial<Mine>} news */
     const note = (news) => attempt === attempts && Object.assign(mine, news) && render();
     note({ sending: choice, problem: "" });
     try {
-      await connection.send({ type: "vote", poll_id, choice });
+      await connection.send({ type: "vote", poll_id, choice, run });
       note({ sending: undefined, recorded: choice });
       setTimeout(() => note({ recorded: undefined }), REPLY_LEADS_MS);
       return true;
@@ -37,27 +42,56 @@ function open(poll_id, poll) {
       return false;
     }
   });
-  setText(byId("aloud"), poll.question);
-  scrollTo(0, 0);
   return { mine, ballot: createBallot(poll, inputs) };
 }
 
 function render() {
-  const id = connection.state?.current ?? "";
-  const poll = connection.state?.polls[id];
-  if (poll) {
-    // A server that was reset reuses ids.
-    const key = [id, poll.kind, poll.question, poll.options].join();
-    if (shown?.key !== key) shown = { key, ...open(id, poll) };
-    const { mine, ballot } = shown;
+  if (!connection.state) return;
+  const { run, current, polls, lessons, lesson, settings } = connection.state;
+  if (!loaded && (current || run.kept_open || settings.names || lessons[lesson]?.quiz)) loadRest();
+  const kept = run.kept_open !== current && run.kept_open;
+  // A new question calls everybody back, but for those who are writing.
+  if (!kept || (step !== run.id + current + run.finale && !shown?.ballot.element.querySelector("input")?.value)) aside = false;
+  step = run.id + current + run.finale;
+  const [before, earlier] = [shown, ballots];
+  [shown, ballots] = [undefined, new Map()];
+  for (const id of [current, kept]) {
+    const poll = id && polls[id];
+    const make = poll && INPUTS[poll.kind];
+    if (!make) continue;
+    // The next class reuses ids, and so does a server that was reset.
+    const key = [run.id, id, poll.kind, poll.question, poll.options].join();
+    const one = earlier.get(key) ?? open(run.id, id, poll, make);
+    ballots.set(key, one);
+    if (id !== (aside ? kept : current)) continue;
+    const { mine, ballot } = (shown = one);
     if (same(mine.recorded, poll.mine)) mine.recorded = undefined;
     ballot.update(poll, { ...mine, recorded: mine.recorded ?? poll.mine });
-  } else shown = undefined;
+    if (shown !== before) setText(byId("aloud"), poll.question);
+  }
+  if (shown !== before) scrollTo(0, 0);
+  toggle.hidden = !kept;
+  setText(toggle, t(aside ? "backToLesson" : "askTeacher"));
+  setAttribute(toggle, "data-testid", aside ? "to-lesson" : "to-questions");
+  byId("quiz").hidden = aside;
+  wait(t(run.finale ? "theEnd" : "joined"), t(run.finale ? "thanks" : "waiting"));
   setChildren(byId("place"), shown ? [shown.ballot.element] : []);
   byId("waiting").hidden = !!shown;
   // Above the receipt, so that the Send button does not move when the offer appears.
   const above = shown?.ballot.element.querySelector(".receipt")?.previousElementSibling ?? byId("waiting");
   if (above !== stayAwake && above.nextElementSibling !== stayAwake) above.after(stayAwake);
+}
+
+/** Loads the rest while the laptop is there. Browsers remember a failed import, so a retry has another address. @param {string} file @param {(module: any) => unknown} use */
+function load(file, use, again = "") {
+  import(`./lib/${file}.js${again}`).then(use, () => setTimeout(load, 5000, file, use, `?${Date.now()}`));
+}
+
+function loadRest() {
+  loaded = true;
+  load("lists", ({ LISTS }) => Object.assign(INPUTS, LISTS) && render());
+  load("quiz", async ({ createQuiz }) => byId("quiz").append(...(await createQuiz(connection))));
+  load("keys", ({ createKeys }) => document.body.append(createKeys()));
 }
 
 /** @param {string} text */
@@ -73,6 +107,10 @@ function wait(title, text) {
 }
 
 byId("notice-close").onclick = () => warn("");
+toggle.onclick = () => {
+  aside = !aside;
+  render();
+};
 /** @type {VotingConnection} */
 let connection;
 try {
@@ -81,12 +119,11 @@ try {
   connection.onState(render);
   connection.onStatus((status) => showStatus(status, words));
   connection.onOutcome(({ request, error }) => {
-    const { poll_id, choice, name } = Object(request);
-    const poll = connection.state?.polls[poll_id];
+    const { poll_id, choice, name, run } = Object(request);
+    const poll = run === connection.state?.run.id && connection.state?.polls[poll_id];
     if (choice ?? name) warn(t(error ? "lost" : "counts", poll ? describe(poll, choice) : (name ?? "…"), explain(error)));
   });
-  byId("quiz").append(createTimer(connection), createVerdict(connection), createName(connection));
-  document.body.append(createKeys());
+  toggle.before(createTimer(connection));
 } catch (error) {
   wait(t("notJoined"), (Object(error).code === "bad_token" && words.codeHow) || explain(error));
   setText(byId("status"), t("notJoined"));

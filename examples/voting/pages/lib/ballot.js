@@ -1,50 +1,76 @@
 // A question on a phone, with the receipt for its vote.
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { describe, isWritten, listOf } from "./polls.js";
+import { describe, isWritten, listOf, same } from "./polls.js";
 import { rich } from "./rich.js";
 import { t } from "./words.js";
 
-/** @param {Question} poll */
-export const heading = (poll) => h("h1", { class: "question", "data-testid": "poll-question", dir: "auto" }, ...rich(poll.question));
+/** The first paragraph is the headline. Code, lists and further paragraphs are not. @param {Question} poll */
+export function heading({ question }) {
+  const first = question.split(/\n(?=\s*(?:\n|```|\$\$|[-•*] |\d+[.)] ))/)[0] ?? "";
+  const head = /```|^\$\$/.test(first) ? "" : first;
+  const body = question.slice(head.length).replace(/^\s*\n/, "");
+  const headline = head ? h("h1", { dir: "auto", "data-long": head.length > 160 }, ...rich(head)) : null;
+  return h("div", { class: "question", "data-testid": "poll-question" }, headline, body && "\n", body && h("div", { dir: "auto" }, ...rich(body)));
+}
 
 /** @param {Question} poll @param {string} [source] */
 export const image = ({ picture }, source) => (picture || source ? h("img", { src: source ?? `/ftweb/files/${picture?.id}`, alt: picture?.alt ?? "" }) : undefined);
 
+/** Whether this device's answer to a revealed quiz question is right. @param {Poll} poll */
+export const isRight = ({ mine, right }) => (typeof mine === "string" ? !!right?.includes(mine) : same(mine, right));
+
+let ballots = 0;
+
 /** @param {Poll} poll @param {Inputs} inputs */
 export function createBallot(poll, inputs, picture = image(poll)) {
-  const fields = h("fieldset", { "aria-label": poll.question }, ...inputs.elements);
+  const question = Object.assign(heading(poll), { id: `ballot-${++ballots}` });
+  const fields = h("fieldset", { "aria-labelledby": question.id }, ...inputs.elements);
   const count = h("p", { class: "soft" });
   const recorded = h("b", { "data-testid": "my-vote" });
   const sending = h("b", { "data-testid": "sending" }, t("sending"));
   const hint = h("span");
   const words = h("p", { role: "status" });
   const submit = h("button", { class: "primary", "data-testid": "submit-vote" }, t("send"));
-  const receipt = h("div", { class: "receipt" }, words, submit);
-  const kind = h("p", { class: "soft" }, t(poll.kind), poll.named ? ` · ${t("named")}` : "");
-  const element = h("form", { class: "ballot", "data-kind": poll.kind }, kind, heading(poll), picture, fields, count, receipt);
+  const element = h("form", { class: "ballot", "data-kind": poll.kind }, question, picture);
+  if (poll.kind !== "slide") {
+    element.prepend(h("p", { class: "soft" }, t(poll.kind), poll.named ? ` · ${t("named")}` : ""));
+    element.append(fields, inputs.below ?? "", count, h("div", { class: "receipt" }, words, submit));
+  }
   element.onsubmit = (event) => {
     event.preventDefault();
     inputs.send?.();
   };
   let drawn = "";
-  return {
-    element,
-    /** @param {Poll} poll @param {Mine} mine */
-    update(poll, mine) {
-      fields.disabled = poll.status !== "open";
-      submit.hidden = fields.disabled || !inputs.send;
-      inputs.update(poll, mine.sending ?? mine.recorded);
-      const text = t("yourVote", describe(poll, mine.recorded));
-      if (text !== drawn) recorded.replaceChildren(...(isWritten(poll) ? [text] : rich(text)));
-      drawn = text;
-      const voted = listOf(mine.recorded).length > 0;
-      const next = fields.disabled ? "ended" : !voted ? "notVoted" : poll.moderated ? "toApprove" : "canChange";
-      setText(hint, mine.problem || t(next));
-      hint.className = mine.problem ? "problem" : "soft";
-      setChildren(words, mine.sending ? [sending] : voted ? [recorded, hint] : [hint]);
-      setAttribute(element, "data-recorded", voted && !mine.sending);
-      setText(count, t("votes", poll.voters));
-    },
-  };
+  let edited = false;
+  /** What was sent last. The class may have recorded it with other spaces. @type {Choice | undefined} */
+  let sent;
+
+  /** @param {Poll} poll @param {Mine} mine */
+  function update(poll, mine) {
+    element.oninput = () => {
+      edited = true;
+      update(poll, mine);
+    };
+    fields.disabled = poll.status !== "open";
+    submit.hidden = fields.disabled || !inputs.send;
+    inputs.update(poll, mine.sending ?? mine.recorded);
+    const text = t("yourVote", describe(poll, mine.recorded));
+    if (text !== drawn) recorded.replaceChildren(...(isWritten(poll) ? [text] : rich(text)));
+    drawn = text;
+    sent = mine.problem ? undefined : (mine.sending ?? sent);
+    const voted = listOf(mine.recorded).length > 0;
+    const draft = edited && !fields.disabled && inputs.draft?.();
+    const unsent = voted && draft !== false && draft !== undefined && !same(draft, mine.recorded) && !same(draft, sent);
+    const next = fields.disabled ? "ended" : !voted ? "notVoted" : unsent ? "unsent" : poll.moderated ? "toApprove" : "canChange";
+    setText(hint, mine.problem || t(next));
+    hint.className = mine.problem || unsent ? "problem" : "soft";
+    setAttribute(hint, "data-testid", unsent && "unsent");
+    setChildren(words, mine.sending ? [sending] : voted ? [recorded, hint] : [hint]);
+    // In a quiz a tick would be read as "right".
+    setAttribute(element, "data-recorded", voted && !mine.sending && !unsent && (poll.right ? (isRight(poll) ? "right" : "wrong") : poll.commitment ? "quiz" : true));
+    setText(count, t("votes", poll.voters));
+  }
+
+  return { element, update };
 }

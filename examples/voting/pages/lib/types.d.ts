@@ -126,6 +126,10 @@ interface Mine {
 /** The part of a ballot that depends on its kind. `choice` is the latest one that was sent. */
 interface Inputs {
   elements: Node[];
+  /** It can still be used after voting has closed. */
+  below?: Node;
+  /** What the Send button would send now. */
+  draft?: (() => Choice) | undefined;
   /** Called by the Send button. Kinds that are sent with one tap have none. */
   send?: (() => void) | undefined;
   update(poll: Poll, choice: Choice | undefined): void;

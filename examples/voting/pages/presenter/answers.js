@@ -1,7 +1,7 @@
 // Written answers on the projector: as cards, as a cloud, or as a list of the class's questions.
 
 import { h, setAttribute, setText } from "/ftweb/kit.js";
-import { isAnswered } from "../lib/inputs.js";
+import { isAnswered } from "../lib/lists.js";
 import { rows } from "../lib/polls.js";
 import { t } from "../lib/words.js";
 import { scatter } from "./layout.js";

@@ -5,6 +5,7 @@ import { download } from "/ftweb/files.js";
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
 import { createBallot, heading, image } from "../lib/ballot.js";
 import { INPUTS, dress } from "../lib/inputs.js";
+import { LISTS } from "../lib/lists.js";
 import { byVotes, isWritten, rows, share } from "../lib/polls.js";
 import { rich } from "../lib/rich.js";
 import { t } from "../lib/words.js";
@@ -65,7 +66,8 @@ export function createScreen({ element = h("div"), handles = false, connection }
 export function previewBallot(question, source) {
   /** @type {Poll} */
   const poll = { ...unasked(question), status: "open" };
-  const { element, update } = createBallot(poll, INPUTS[poll.kind](poll, async () => false), image(poll, source));
+  const make = /** @type {MakeInputs} */ ({ ...INPUTS, ...LISTS }[poll.kind]);
+  const { element, update } = createBallot(poll, make(poll, async () => false), image(poll, source));
   update(poll, { recorded: undefined, sending: undefined, problem: "" });
   for (const part of element.querySelectorAll("[data-testid]")) part.removeAttribute("data-testid");
   element.inert = true;

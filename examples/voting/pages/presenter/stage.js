@@ -1,7 +1,7 @@
 // What the class looks at: how to join, the current question with its results, or the finale.
 
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
-import { isAnswered } from "../lib/inputs.js";
+import { isAnswered } from "../lib/lists.js";
 import { isWritten, rows } from "../lib/polls.js";
 import { createTimer } from "../lib/timer.js";
 import { t } from "../lib/words.js";
@@ -9,14 +9,15 @@ import { standings } from "./layout.js";
 import { createLobby } from "./lobby.js";
 import { createBoard, createFinale } from "./podium.js";
 import { createScreen, startsCovered, unasked } from "./screen.js";
-import { students } from "./ui.js";
+import { attempt, students } from "./ui.js";
 
 /** @param {VotingConnection} connection @returns {Draw} */
 export function createStage(connection) {
   const screen = createScreen({ element: byId("stage"), handles: true, connection });
   const [lobby, board, finale] = [createLobby(connection), createBoard(), createFinale()];
   const inbox = h("button", { class: "plain inbox", "data-testid": "class-questions" });
-  byId("kicker").after(createTimer(connection), inbox);
+  const keeper = createKeeper(connection);
+  byId("kicker").after(createTimer(connection), inbox, keeper.element);
   /** The teacher's choice to hide or show results, by run and poll. @type {Map<string, boolean>} */
   const covers = new Map();
   /** What holds until the lesson moves on. `aside`: the class's questions are shown instead. */
@@ -53,12 +54,32 @@ export function createStage(connection) {
       else covers.delete(run.id + id);
       draw(state, lesson);
     };
+    keeper.update(poll?.kind === "questions" ? id : null, run.kept_open === id);
     inbox.hidden = !kept;
     if (kept) setText(inbox, moment.aside ? t("backToLesson") : t("openQuestions", rows(kept).filter((row) => !isAnswered(kept, row.label)).length));
     inbox.onclick = () => {
       moment.aside = !moment.aside;
       draw(state, lesson);
     };
+  };
+}
+
+/** The switch that lets the class go on asking during the whole lesson. @param {VotingConnection} connection */
+function createKeeper(connection) {
+  const box = h("input", { type: "checkbox", "data-testid": "keep-open" });
+  const element = h("label", { class: "switch keeper" }, box, t("keepAsking"));
+  return {
+    element,
+    /** @param {string | null} poll_id @param {boolean} kept */
+    update(poll_id, kept) {
+      element.hidden = !poll_id;
+      box.checked = kept;
+      // The box shows what the server has, so the click itself must not change it.
+      box.onclick = (event) => {
+        event.preventDefault();
+        void attempt(box, () => connection.send({ type: "keep_open", poll_id: kept ? null : poll_id }));
+      };
+    },
   };
 }
 

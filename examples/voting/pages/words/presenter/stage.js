@@ -11,8 +11,8 @@ export default {
     tied: "{} students, tied",
     finalScores: "Final scores",
     congratulations: "Congratulations!",
+    keepAsking: "Keep open all lesson",
     openQuestions: "Open questions: {}",
-    backToLesson: "Back to the lesson",
     state_too_large: "There is no room left. End this class, or delete a lesson.",
 
     joinPicture: "QR code to join",
@@ -97,8 +97,8 @@ export default {
     tied: "طلاب متعادلون: {}",
     finalScores: "النتائج النهائية",
     congratulations: "تهانينا!",
+    keepAsking: "إبقاء الأسئلة مفتوحة طوال الدرس",
     openQuestions: "أسئلة بلا إجابة: {}",
-    backToLesson: "العودة إلى الدرس",
     state_too_large: "لم تبقَ مساحة. أنهِ هذه الحصة أو احذف درسًا.",
 
     hostNone: "لا مضيف بعد",
@@ -204,8 +204,8 @@ export default {
     tied: "{} Personen gleichauf",
     finalScores: "Endstand",
     congratulations: "Herzlichen Glückwunsch!",
+    keepAsking: "Die ganze Stunde offen lassen",
     openQuestions: "Offene Fragen: {}",
-    backToLesson: "Zurück zur Stunde",
     state_too_large: "Kein Platz mehr. Beende diese Klasse oder lösche eine Stunde.",
 
     hostNone: "Noch kein Host",
@@ -312,8 +312,8 @@ export default {
     tied: "{} personas empatadas",
     finalScores: "Puntuación final",
     congratulations: "¡Enhorabuena!",
+    keepAsking: "Dejar abierto toda la clase",
     openQuestions: "Preguntas pendientes: {}",
-    backToLesson: "Volver a la clase",
     state_too_large: "No queda espacio. Termina esta clase o elimina una lección.",
 
     hostNone: "Aún no hay anfitrión",
@@ -420,8 +420,8 @@ export default {
     tied: "{} élèves ex æquo",
     finalScores: "Scores finaux",
     congratulations: "Félicitations !",
+    keepAsking: "Laisser ouvert tout le cours",
     openQuestions: "Questions en attente : {}",
-    backToLesson: "Retour au cours",
     state_too_large: "Il n’y a plus de place. Terminez cette classe ou supprimez une leçon.",
 
     hostNone: "Pas encore d’hôte",

@@ -1,0 +1,289 @@
+"""What a large class sees on the projector and on a phone.
+
+The bridge and the host run in this process, so a crowd costs little.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import re
+import secrets
+from collections.abc import AsyncIterator
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pytest
+from playwright.async_api import Browser, Page, async_playwright, expect
+
+from ftweb.app.loader import load_app
+from ftweb.bridge import BridgeConfig
+from tests.bridge.conftest import QUICK, Bridge, Client
+from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
+from tests.e2e.classroom import PATIENCE, VOTING
+from tests.lan.browsers import find_chromium
+
+KEY = "010:salt"
+QUIZ = {"sealed": "", "commitment": hashlib.sha256(KEY.encode()).hexdigest()}
+PLANETS = ["Mercury", "Venus", "Mars"]
+
+
+@dataclass
+class Hall:
+    bridge: Bridge
+    teacher: Client
+    browser: Browser
+    errors: list[str]
+
+    async def open(self, *, presenter: bool = False, locale: str = "en") -> Page:
+        """A new device. Like a phone in Lockdown Mode it has no WebAssembly, so it never hosts."""
+        context = await self.browser.new_context(
+            viewport=PROJECTOR if presenter else PHONE, locale=locale
+        )
+        await context.add_init_script("delete globalThis.WebAssembly")
+        page = await context.new_page()
+        page.on("pageerror", lambda error: self.errors.append(str(error.stack)))
+        identity = self.bridge.config.identity
+        await page.goto(
+            f"{self.bridge.origin}/presenter.html#presenter={identity.presenter_token}"
+            if presenter
+            else f"{self.bridge.origin}/#join={identity.join_token}"
+        )
+        await expect(page.get_by_test_id("status")).to_have_attribute("data-state", "connected")
+        return page
+
+    async def do(self, kind: str, /, **members: Any) -> Any:
+        return await send(self.teacher, {"type": kind, **members})
+
+    async def ask(self, kind: str, question: str, *options: str, **more: Any) -> str:
+        made = await self.do("create_poll", kind=kind, question=question, options=options, **more)
+        return made["poll_id"]
+
+    async def crowd(self, students: list[list[dict[str, Any]]]) -> None:
+        """Each student joins, sends some messages, and locks the phone."""
+
+        async def visit(messages: list[dict[str, Any]]) -> None:
+            client = await self.bridge.join(self.bridge.prover(device_key=secrets.token_hex(16)))
+            for message in messages:
+                await send(client, message)
+            await client.close()
+
+        for first in range(0, len(students), 10):
+            await asyncio.gather(*map(visit, students[first : first + 10]))
+
+
+async def send(client: Client, message: dict[str, Any]) -> Any:
+    reply = await client.request(message)
+    assert not reply.error, reply
+    return reply.payload
+
+
+def vote(poll_id: str, choice: Any) -> dict[str, Any]:
+    return {"type": "vote", "poll_id": poll_id, "choice": choice}
+
+
+def named(name: str) -> dict[str, Any]:
+    return {"type": "set_name", "name": name}
+
+
+@pytest.fixture
+async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
+    expect.set_options(timeout=PATIENCE * 1000)
+    server = load_app(VOTING)
+    config = BridgeConfig.create(
+        name="classroom-vote", app_dir=VOTING, data_dir=tmp_path / "data", host="127.0.0.1",
+        port=0, mdns=False, settings=QUICK, initial_state=server.initial_state, standbys=1,
+        version=server.version, on_quorum_loss="continue",
+    )  # fmt: skip
+    bridge = Bridge(config)
+    await bridge.start()
+    try:
+        await (await bridge.tab(server, bridge.prover(presenter=True))).hosts()
+        teacher = await bridge.join(bridge.prover(presenter=True))
+        async with async_playwright() as playwright:
+            browser = await playwright.chromium.launch(executable_path=find_chromium(playwright))
+            made = Hall(bridge, teacher, browser, [])
+            yield made
+            await browser.close()
+        assert made.errors == []
+    finally:
+        await bridge.stop()
+
+
+def option(page: Page, option_id: str) -> Any:
+    return page.locator(f'[data-testid="option"][data-option-id="{option_id}"]')
+
+
+async def write(page: Page, test_id: str, text: str) -> None:
+    await page.get_by_test_id(test_id).fill(text)
+    await page.get_by_test_id(test_id).press("Enter")
+
+
+LOOK = """mark => {
+    const { backgroundColor, clipPath } = getComputedStyle(mark);
+    return [backgroundColor, clipPath];
+}"""
+STATUS = "import('/ftweb/client.js').then(({ connect }) => connect()).then(one => one.status())"
+RECEIPT = "getComputedStyle(document.querySelector('.receipt'), '::before').content"
+OVERLAPS = """words => {
+    const boxes = words.map(word => word.getBoundingClientRect());
+    return boxes.flatMap((a, at) => boxes.slice(at + 1).filter(b =>
+        a.left + 1 < b.right && b.left + 1 < a.right && a.top + 1 < b.bottom && b.top + 1 < a.bottom
+    )).length;
+}"""
+
+
+async def test_a_large_class(hall: Hall) -> None:
+    stage, phone = await hall.open(presenter=True), await hall.open()
+    await stage.get_by_test_id("full-screen").click()
+    await quiz(hall, stage, phone)
+    phone = await another_browser(hall, phone)
+    await next_class(hall, phone)
+    await unsent_changes(hall, stage, phone)
+    await long_lists(hall, stage, phone)
+    await questions_beside_a_slide(hall, stage, phone)
+
+
+async def quiz(hall: Hall, stage: Page, phone: Page) -> None:
+    poll_id = await hall.ask("single", "Which spins backwards?", *PLANETS, key=QUIZ, open=False)
+    await write(phone, "name", "Ada")
+    await expect(stage.get_by_test_id("arrivals")).to_have_text("Ada")
+    await hall.do("open_poll", poll_id=poll_id)
+    await option(phone, "0").click()
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text("Mercury")
+    looks = [
+        await page.locator(where).evaluate_all(f"marks => marks.map({LOOK})")
+        for page, where in ((phone, ".option .shape"), (stage, "#stage .shape"))
+    ]
+    assert looks[0] == looks[1]
+    assert [len(set(values)) for values in zip(*looks[0], strict=True)] == [3, 3]
+    await hall.crowd([[named(f"Student {number}"), vote(poll_id, "1")] for number in range(12)])
+    await hall.do("reveal", poll_id=poll_id, key=KEY)
+    await expect(phone.get_by_test_id("verdict").locator("p")).to_have_text(
+        ["Wrong", "+0", "Right answer: B · Venus", "In all: 0 points · Rank 13"]
+    )
+    assert await phone.evaluate(RECEIPT) == '"✗"'
+    await expect(stage.get_by_test_id("board").locator("li")).to_contain_text(["12 students, tied"])
+    await check_page(phone, "stage-wrong")
+
+    poll_id = await hall.ask("single", "Which is hottest?", *PLANETS, key=QUIZ)
+    await expect(phone.get_by_test_id("poll-question")).to_contain_text("hottest")
+    await option(phone, "1").click()
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text("Venus")
+    await hall.do("reveal", poll_id=poll_id, key=KEY)
+    await expect(phone.get_by_test_id("verdict")).to_contain_text("Correct!+1,000")
+    await hall.do("show_finale")
+    await expect(phone.get_by_test_id("final-score")).to_contain_text("1,000 points · Rank 1")
+    await expect(stage.get_by_test_id("podium").locator("li")).to_contain_text(["13 students"])
+    await stage.get_by_test_id("next-page").click()
+    await expect(stage.get_by_test_id("board").locator(".place")).to_have_text(["1"] * 3)
+    await check_page(stage, "stage-finale", PROJECTOR)
+    await check_page(phone, "stage-final-score")
+    await hall.do("settings", board=False)
+    await expect(stage.get_by_test_id("finale")).to_have_text(re.compile(r"^That.s all!\D+$"))
+    await expect(phone.get_by_test_id("final-score")).to_have_text("Your final score1,000 points")
+
+
+async def another_browser(hall: Hall, first: Page) -> Page:
+    phone = await hall.open()
+    news = phone.get_by_test_id("claim-state")
+    for allow, words in ((False, "said no"), (True, "name and points back")):
+        await write(phone, "name", "ada")
+        await phone.get_by_test_id("claim-name").click()
+        await expect(news).to_contain_text("whether you are “Ada”")
+        state = await phone.evaluate(STATUS)
+        await hall.do("answer_claim", device_id=state["deviceId"], name="Ada", allow=allow)
+        await expect(news).to_contain_text(words)
+    await expect(phone.get_by_test_id("final-score")).to_contain_text("1,000 points")
+    await first.close()
+    return phone
+
+
+async def next_class(hall: Hall, phone: Page) -> None:
+    """The same question has the same id there, and a vote that waited must not count."""
+    poll_id = await hall.ask("single", "Again?", "Yes", "No")
+    await option(phone, "0").click()
+    await expect(phone.get_by_test_id("my-vote")).to_be_visible()
+    await hall.do("start_run", lesson_id="l0")
+    await hall.do("open_poll", poll_id=poll_id)
+    await expect(phone.get_by_text("You haven’t voted yet.")).to_be_visible()
+    await option(phone, "1").click()
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text("No")
+
+
+async def unsent_changes(hall: Hall, stage: Page, phone: Page) -> None:
+    unsent, submit = phone.get_by_test_id("unsent"), phone.get_by_test_id("submit-vote")
+    await hall.ask("multiple", "Which are rocky?", *PLANETS)
+    await expect(phone.get_by_test_id("poll-question")).to_contain_text("rocky")
+    await option(phone, "0").click()
+    await submit.click()
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text("Mercury")
+    await option(phone, "2").click()
+    await expect(unsent).to_be_visible()
+    assert await phone.evaluate(RECEIPT) == '""'
+    await check_page(phone, "stage-unsent")
+    await submit.click()
+    await expect(phone.get_by_test_id("my-vote")).to_contain_text("Mars")
+    await expect(unsent).to_have_count(0)
+
+    poll_id = await hall.ask("ranking", "Largest first", *PLANETS)
+    await expect(phone.get_by_test_id("poll-question")).to_contain_text("Largest")
+    await submit.click()
+    await expect(phone.get_by_test_id("my-vote")).to_be_visible()
+    await phone.get_by_role("button", name="Move up: Mars").click()
+    await expect(unsent).to_be_visible()
+    await hall.crowd([[vote(poll_id, ["1", "0", "2"])]])
+    await hall.do("reveal", poll_id=poll_id)
+    await expect(stage.locator("#stage .place")).to_have_text(["1", "1", "3"])
+    await expect(phone.get_by_test_id("tally")).to_have_text(["Rank 1", "Rank 1", "Rank 3"])
+
+
+async def long_lists(hall: Hall, stage: Page, phone: Page) -> None:
+    poll_id = await hall.ask("text", "Why?")
+    field = phone.get_by_test_id("text-answer")
+    await field.focus()
+    await phone.keyboard.insert_text("x" * 201)
+    await expect(phone.get_by_role("alert")).to_have_text("Too long: 201 of 200 characters.")
+    await field.fill("にほん")
+    session = await phone.context.new_cdp_session(phone)
+    enter = {"type": "keyDown", "key": "Enter", "text": "\r", "windowsVirtualKeyCode": 229}
+    await session.send("Input.dispatchKeyEvent", enter)  # as Safari confirms a word
+    await hall.crowd([[vote(poll_id, f"Answer {number}")] for number in range(35)])
+    await hall.do("reveal", poll_id=poll_id)
+    await expect(phone.get_by_test_id("tally")).to_have_count(30)
+    await phone.get_by_test_id("more-answers").click()
+    await expect(phone.get_by_test_id("tally")).to_have_count(35)
+    await expect(stage.get_by_test_id("page-range")).to_have_text("1\u201324 of 35")
+    await stage.get_by_test_id("next-page").click()
+    await expect(stage.get_by_test_id("tally")).to_have_count(11)
+
+    await stage.emulate_media(reduced_motion="reduce")
+    poll_id = await hall.ask("cloud", "Space?")
+    words = [["stars", f"moon {number % 3}", "w" * (number + 1)] for number in range(12)]
+    await hall.crowd([[vote(poll_id, three)] for three in words])
+    await expect(stage.get_by_test_id("tally")).to_have_count(16)
+    assert await stage.get_by_test_id("tally").evaluate_all(OVERLAPS) == 0
+    assert await stage.evaluate("document.getAnimations().length") == 0
+
+
+async def questions_beside_a_slide(hall: Hall, stage: Page, phone: Page) -> None:
+    await hall.ask("questions", "Any questions?")
+    await stage.get_by_test_id("keep-open").click()
+    await expect(stage.get_by_test_id("keep-open")).to_be_checked()
+    await hall.ask("slide", "A loop\n```\nfor x in xs:\n    print(x)\n```")
+    for page in (stage, phone):
+        question = page.get_by_test_id("poll-question")
+        await expect(question.get_by_role("heading")).to_have_text("A loop")
+        await expect(question.locator("pre")).to_contain_text("print(x)")
+    await expect(phone.locator(".receipt")).to_have_count(0)
+    await phone.get_by_test_id("to-questions").click()
+    await write(phone, "text-answer", "What is xs?")
+    await expect(stage.get_by_test_id("class-questions")).to_have_text("Open questions: 1")
+    await stage.get_by_test_id("class-questions").click()
+    await stage.get_by_test_id("mark-answered").click()
+    await expect(phone.get_by_text("✓ Answered")).to_be_visible()
+    await check_page(stage, "stage-questions", PROJECTOR)
+    await check_page(phone, "stage-questions-phone")
+    await phone.get_by_test_id("to-lesson").click()
+    await expect(phone.get_by_test_id("poll-question")).to_contain_text("A loop")
