@@ -435,6 +435,32 @@ async def test_pages_fit_and_differ_in_light_and_dark(
         assert (background < 0.3 < text) if scheme == "dark" else (text < 0.4 < background)
 
 
+@pytest.mark.parametrize("kind", ["on-top", "pop-up"])
+async def test_the_small_window_goes_on_while_its_tab_is_hidden(
+    classroom: Classroom, kind: str
+) -> None:
+    presenter, context = classroom.presenter, classroom.laptop.context
+    await create(classroom, f"Over the slides, as a {kind}?", ["Yes", "No"])
+    assert await presenter.evaluate("'documentPictureInPicture' in window")
+    if kind == "pop-up":
+        await presenter.evaluate("delete window.documentPictureInPicture")
+    async with context.expect_page() as opening:
+        await presenter.get("small-window").click()
+    small, slides = await opening.value, await context.new_page()
+    try:
+        await presenter.until("document.hidden")
+        await expect(small.get_by_text(classroom.bridge.info["join_code"])).to_be_visible()
+        await classroom.phone_tabs[0].option("1").click()
+        await expect(small.get_by_text("1 of 3 voted")).to_be_visible()
+        await small.get_by_role("button", name="Reveal").click()
+        await expect(small.get_by_text("100%")).to_be_visible()
+        await expect(small.locator("[data-testid]")).to_have_count(0)
+        await check_page(small, f"voting-{kind}", {"width": 480, "height": 400})
+    finally:
+        await asyncio.gather(small.close(), slides.close())
+        await presenter.page.bring_to_front()
+
+
 AN_HOUR_FAST = "() => { const real = Date.now; Date.now = () => real() + 3_600_000; }"
 
 

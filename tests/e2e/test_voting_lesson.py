@@ -69,7 +69,8 @@ async def saved(made: Classroom, test_id: str, tmp_path: Path) -> Path:
     await made.presenter.get(test_id).click()
 
     def done() -> list[Path]:
-        return [path for path in (*folder.glob("*.csv"), *folder.glob("*.md")) if path.read_bytes()]
+        whole = (".csv", ".md", ".zip")  # it has another suffix while it is being written
+        return [path for path in folder.glob("*") if path.suffix in whole and path.read_bytes()]
 
     await until(lambda: asyncio.to_thread(done))
     return done()[0]
@@ -218,7 +219,7 @@ async def edit_and_reuse(made: Classroom, tmp_path: Path) -> None:
     await teacher.get("delete-poll").first.click()
     await teacher.get("confirm-delete").click()
     await expect(teacher.get("select-poll")).to_have_count(5)
-    await expect(teacher.get("export-csv")).to_be_focused()
+    await expect(teacher.get("lessons")).to_be_focused()
 
     await teacher.get("select-poll").first.evaluate("one => one.classList.add('old')")
     await teacher.get("edit-poll").first.click()

@@ -1,192 +1,207 @@
-// The form for a question. It is made for a teacher who types while the class waits: Enter goes to
-// the next option, an empty option is always there, and a pasted list becomes options.
+// The editor: which draft is open, and saving it. Every change is kept at once (unsaved.js), so the
+// teacher can turn to anything else, and come back.
 
-import { byId, h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
-import { isWritten, letter } from "../lib/polls.js";
+import { byId, setAttribute, setText } from "/ftweb/kit.js";
+import { same } from "../lib/polls.js";
 import { t } from "../lib/words.js";
-import { dataUrl, toMessage } from "./drafts.js";
-import { attempt, dialog, field } from "./ui.js";
+import { newTag, toDraft, toMessage } from "./drafts.js";
+import { complain, createForm } from "./form.js";
+import { bringClass, hasVotes, isLive } from "./live.js";
+import { createPreview } from "./preview.js";
+import { attempt, dialog, redraw } from "./ui.js";
+import { view, viewedId } from "./viewed.js";
 
-/** @type {Kind[]} */
-const KINDS = ["single", "multiple", "rating", "ranking", "text", "cloud", "questions"];
-/** As in questions.py. */
-const OPTIONS = 20;
-const OPTION_CHARS = 120;
+/** A page that is opened this soon after a change goes on with that draft, in whichever lesson. */
+const RECENT_MS = 3_600_000;
 
 /**
- * Returns a function that opens a question for editing.
- *
- * @param {VotingConnection} connection
- * @returns {(id: string, draft: Draft) => void}
+ * @typedef {import("./unsaved.js").Unsaved} Unsaved
+ * @typedef {Unsaved & {original?: Draft}} Opened
+ * @typedef {ReturnType<typeof createComposer>} Composer
  */
-export function createComposer(connection) {
-  const form = createForm();
-  /** @type {string | null} */
-  let editing = null;
-  /** @param {string} text */
-  const complain = (text) => setText(byId("problem"), text);
 
-  /** @param {string | null} id @param {Draft} draft */
-  function load(id = null, draft = { kind: form.read().kind, question: "", options: [] }) {
-    editing = id;
-    form.fill(draft);
-    complain("");
-    setText(byId("composer-title"), t(id ? "edit" : "newQuestion"));
-    byId("cancel").hidden = !id;
-    byId("create").hidden = !!id;
+/** @param {VotingConnection} connection @param {import("./unsaved.js").Shelf} shelf */
+export function createComposer(connection, shelf) {
+  const editor = createEditor(shelf);
+  /** @type {string | undefined} */
+  let viewed;
+
+  /** Goes on with a lesson's new question. @param {string} lesson */
+  function turnTo(lesson) {
+    editor.open(shelf.all().find((one) => one.lesson === lesson && !connection.state?._questions[one.id]) ?? editor.blank(lesson));
   }
 
-  /** The form is cleared only once the question exists. @param {boolean} open */
-  async function submit(open) {
-    const replaces = editing && connection.state?._questions[editing] ? editing : null;
-    if (connection.state?.polls[replaces ?? ""] && !(await dialog(t("dropsVotes"), t("save")))) return;
-    const message = await toMessage(connection, form.read());
-    await connection.send({ ...message, open, replaces });
-    load();
+  /** @param {Opened} one */
+  function resume(one) {
+    const { state } = connection;
+    editor.open(!state || one.lesson in state.lessons ? one : { ...one, lesson: viewedId(state) });
+    view(editor.opened().lesson);
+  }
+
+  /** @param {Opened} one */
+  function open(one) {
+    resume(one);
+    byId("new-question").focus();
+  }
+
+  watchButtons(connection, shelf, editor, turnTo);
+  byId("add").onclick = () => open(editor.blank(editor.opened().lesson));
+  return {
+    turnTo,
+    open,
+    opened: editor.opened,
+    /** @param {string} id @param {string} lesson @param {Question} question */
+    async edit(id, lesson, question) {
+      const draft = shelf.get(id)?.draft ?? (await toDraft(connection, question));
+      open(shelf.get(id) ?? { id, lesson, at: 0, draft, original: draft });
+    },
+    /** @param {VotingState} state */
+    draw(state) {
+      const [before, now] = [viewed, (viewed = viewedId(state))];
+      const [newest] = shelf.all();
+      const { id, lesson } = editor.opened();
+      if (before === undefined && newest && Date.now() - newest.at < RECENT_MS) {
+        queueMicrotask(() => resume(newest)); // after this drawing, since it may change the lesson
+      } else if (before !== now && lesson !== now) {
+        // Another page may change the lesson. Nothing is taken from under the teacher's fingers.
+        const typing = before !== undefined && document.hasFocus() && byId("composer").contains(document.activeElement);
+        if (!typing) turnTo(now);
+        else if (!state._questions[id]) editor.moveTo(now);
+      }
+      label(state, editor.opened().id, shelf);
+    },
+  };
+}
+
+/** @param {VotingState} state @param {string} id @param {import("./unsaved.js").Shelf} shelf */
+function label(state, id, shelf) {
+  const editing = id in state._questions;
+  setText(byId("composer-title"), t(editing ? "edit" : "newQuestion"));
+  setText(byId("caution"), hasVotes(state, id) ? t(isLive(state, id) ? "editsLive" : "editsAsked") : isLive(state, id) ? t("isLive") : "");
+  byId("kept").hidden = !shelf.get(id);
+  byId("cancel").hidden = !editing && !shelf.get(id);
+  setText(byId("cancel"), t(shelf.get(id) ? "discardDraft" : "cancel"));
+  byId("create").hidden = editing;
+  byId("save").className = editing ? "primary" : "plain";
+}
+
+/** The form with its previews, and the draft that is in it. @param {import("./unsaved.js").Shelf} shelf */
+function createEditor(shelf) {
+  const form = createForm(changed);
+  const preview = createPreview();
+  /** @param {string} lesson @returns {Opened} */
+  const blank = (lesson) => ({ id: newTag(), lesson, at: 0, draft: { kind: form.read().kind, question: "", options: [] } });
+  let opened = blank("");
+
+  function changed() {
+    const { id, lesson, original } = opened;
+    const draft = form.read();
+    opened = { ...opened, draft };
+    const untouched = original ? isSame(original, draft) : !draft.question.trim() && !draft.options.length && !draft.picture;
+    if (untouched) shelf.forget(id);
+    else shelf.keep({ id, lesson, at: Date.now(), draft });
+    byId("undo").hidden = true;
+    preview(draft);
+    redraw();
+  }
+
+  /** @param {Opened} one */
+  function open(one) {
+    opened = one;
+    form.fill(one.draft);
+    lock(false);
+    byId("undo").hidden = true;
+    preview(one.draft);
+    redraw();
+  }
+
+  return {
+    blank,
+    open,
+    settled: form.settled,
+    opened: () => opened,
+    /** @param {string} lesson */
+    moveTo(lesson) {
+      opened = { ...opened, lesson };
+      changed();
+    },
+  };
+}
+
+/** A picture's text is long, so it is not turned into JSON. @param {Draft} a @param {Draft} b */
+const isSame = (a, b) => a.picture?.source === b.picture?.source && same({ ...a, picture: a.picture?.alt }, { ...b, picture: b.picture?.alt });
+
+/** What is typed while a question is being saved would not be part of it. @param {boolean} on */
+function lock(on) {
+  for (const one of byId("composer").querySelectorAll(".field")) setAttribute(one, "readonly", on);
+}
+
+/**
+ * @param {VotingConnection} connection
+ * @param {import("./unsaved.js").Shelf} shelf
+ * @param {ReturnType<typeof createEditor>} editor
+ * @param {(lesson: string) => void} turnTo
+ */
+function watchButtons(connection, shelf, editor, turnTo) {
+  /** Leaves a draft: after an edit for the new question that it interrupted. @param {Opened} one @param {boolean} edited */
+  function leave({ id, lesson }, edited) {
+    shelf.forget(id);
+    if (editor.opened().id !== id) redraw();
+    else if (edited) turnTo(lesson);
+    else editor.open(editor.blank(lesson));
+  }
+
+  /** A draft is dropped only once its question exists. @param {boolean} ask */
+  async function submit(ask) {
+    await editor.settled();
+    const one = editor.opened();
+    const edited = !!connection.state?._questions[one.id];
+    if (!(await save(connection, one, ask))) return;
+    const stayed = editor.opened().id === one.id;
+    leave(one, edited);
     // Not "Next": a second Enter would reveal the answer.
-    byId(open ? "stage" : "new-question").focus();
+    if (stayed) byId(ask ? "stage" : "new-question").focus();
   }
 
   byId("composer").onsubmit = async (event) => {
     event.preventDefault();
     if (byId("composer").querySelector("[aria-busy]")) return;
-    const button = event.submitter ?? byId("create");
-    const fields = byId("composer").querySelectorAll(".field");
-    for (const one of fields) setAttribute(one, "readonly", true);
+    const button = event.submitter ?? byId("save");
+    lock(true);
     await attempt(button, () => submit(button.id === "create"), complain);
-    for (const one of fields) setAttribute(one, "readonly", false);
-  };
-  byId("composer").onkeydown = (event) => {
-    if (event.key !== "Enter" || event.isComposing) return;
-    const fields = [...byId("composer").querySelectorAll("textarea, #choosing:not([hidden]) .field, #scale:not([hidden]) .field, #create:not([hidden]), #save")];
-    const at = fields.findIndex((one) => one === event.target);
-    if (event.ctrlKey || event.metaKey) byId(editing ? "save" : "create").click();
-    else if (document.activeElement?.matches("button, summary, [type=file]")) return;
-    else if (at >= 0) /** @type {HTMLElement} */ (fields[at + 1]).focus();
-    event.preventDefault();
+    lock(false);
   };
   byId("cancel").onclick = () => {
-    load();
+    const one = editor.opened();
+    const kept = shelf.get(one.id);
+    leave(one, !!connection.state?._questions[one.id]);
     byId("new-question").focus();
-  };
-  load();
-  return (id, draft) => {
-    load(id, draft);
-    byId("new-question").focus();
+    byId("undo").hidden = !kept;
+    byId("undo").onclick = () => {
+      if (kept) shelf.keep(kept);
+      editor.open(one);
+      byId("new-question").focus();
+    };
   };
 }
 
-/** The fields, read and filled as one draft. */
-function createForm() {
-  const options = createOptions();
-  /** @type {Kind} */
-  let kind = "single";
-  let source = "";
-  /** A file can label the three middle steps of a rating. The form keeps them. @type {Draft["options"]} */
-  let middle = [];
-  const canBeQuiz = () => kind === "single" || kind === "multiple";
-
-  for (const one of KINDS) {
-    const radio = h("input", { type: "radio", name: "kind", id: `kind-${one}`, onchange: () => arrange(one) });
-    byId("kinds").append(h("label", { "data-testid": "kind", "data-kind": one }, radio, h("span", {}, t(`${one}Kind`))));
-  }
-  for (const texts of [[t("yes"), t("no")], [t("true"), t("false")], [..."ABCD"]]) {
-    const onclick = () => options.fill(texts.map((text) => ({ text, right: false })));
-    byId("ready-made").append(h("button", { type: "button", class: "quiet", onclick }, texts.join(" / ")));
-  }
-  field("picture").onchange = async () => {
-    const file = field("picture").files?.[0];
-    setPicture(file && (await dataUrl(file)));
-  };
-  byId("no-picture").onclick = () => setPicture();
-
-  function setPicture(address = "") {
-    source = address;
-    byId("pictured").hidden = !source;
-    if (!source) field("picture").value = "";
-  }
-
-  /** @param {Kind} chosen */
-  function arrange(chosen) {
-    kind = chosen;
-    field(`kind-${kind}`).checked = true;
-    byId("choosing").hidden = kind === "rating" || isWritten({ kind });
-    byId("scale").hidden = kind !== "rating";
-    byId("free").hidden = !isWritten({ kind });
-    setAttribute(byId("choosing"), "data-quiz", canBeQuiz());
-  }
-
-  function readOptions() {
-    if (isWritten({ kind })) return [];
-    if (kind !== "rating") return options.read().map(({ text, right }) => ({ text, right: right && canBeQuiz() }));
-    const [low, high] = [field("low").value.trim(), field("high").value.trim()];
-    return low || high ? [{ text: low || "1", right: false }, ...middle, { text: high || "5", right: false }] : [];
-  }
-
-  return {
-    /** @returns {Draft} */
-    read: () => ({
-      kind,
-      question: field("new-question").value,
-      options: readOptions(),
-      seconds: field("seconds").valueAsNumber || undefined,
-      picture: source ? { source, alt: field("alt").value } : undefined,
-    }),
-    /** @param {Draft} draft */
-    fill({ kind, question, options: given, seconds, picture }) {
-      const steps = kind === "rating" ? given : [];
-      const values = { "new-question": question, low: steps[0]?.text, high: steps.at(-1)?.text, seconds, alt: picture?.alt };
-      for (const [id, value] of Object.entries(values)) field(id).value = String(value ?? "");
-      middle = steps.slice(1, -1);
-      options.fill(kind === "rating" ? [] : given);
-      setPicture(picture?.source);
-      if (seconds || picture) setAttribute(byId("more"), "open", true);
-      arrange(kind);
-    },
-  };
-}
-
-/** The list of options. Empty ones are left out of the question. */
-function createOptions() {
-  /** @type {{input: HTMLInputElement, box: HTMLInputElement, element: HTMLElement}[]} */
-  let lines = [];
-  const all = () => lines.map(({ input, box }) => ({ text: input.value.trim(), right: box.checked }));
-
-  function append({ text, right } = { text: "", right: false }) {
-    const at = lines.length;
-    const input = h("input", { class: "field", "data-testid": "new-option", "aria-label": t("option", letter(at)), maxlength: OPTION_CHARS, dir: "auto", value: text });
-    const box = h("input", { type: "checkbox", "data-testid": "new-right", "aria-label": `${t("rightAnswer")}: ${letter(at)}`, title: t("rightAnswer"), checked: right });
-    /** @param {string[]} texts replace this line */
-    const replace = (texts) => {
-      fill([...all().slice(0, at), ...texts.map((text) => ({ text, right: false })), ...all().slice(at + 1)]);
-      lines[Math.max(0, at + texts.length - 1)]?.input.focus();
-    };
-    input.oninput = grow;
-    input.onkeydown = (event) => {
-      if (event.key !== "Backspace" || input.value) return;
-      event.preventDefault();
-      replace([]);
-    };
-    input.onpaste = (event) => {
-      const texts = event.clipboardData?.getData("text").match(/\S.*/g) ?? [];
-      if (texts.length < 2) return;
-      event.preventDefault();
-      replace(texts);
-    };
-    lines.push({ input, box, element: h("li", {}, h("b", { class: "soft", "aria-hidden": "true" }, letter(at)), input, box) });
-  }
-
-  function grow() {
-    while (lines.length < 2 || (lines.length < OPTIONS && lines.at(-1)?.input.value)) append();
-    setChildren(byId("options"), lines.map((line) => line.element));
-  }
-
-  /** @param {Draft["options"]} options */
-  function fill(options) {
-    lines = [];
-    for (const option of options.slice(0, OPTIONS)) append(option);
-    grow();
-  }
-
-  return { fill, read: () => all().filter(({ text }) => text) };
+/**
+ * Resolves to false if the teacher thinks better of it.
+ *
+ * @param {VotingConnection} connection
+ * @param {Unsaved} one
+ * @param {boolean} open ask it at once.
+ */
+async function save(connection, { id, lesson: lesson_id, draft }, open) {
+  const { state } = connection;
+  const replaces = state?._questions[id] ? id : null;
+  if (state && replaces && hasVotes(state, id) && !(await dialog(t(isLive(state, id) ? "editsLive" : "dropsVotes"), t("save")))) return false;
+  const message = await toMessage(connection, draft);
+  if (open && !(await bringClass(connection, lesson_id))) return false;
+  const shown = connection.state?.current === id;
+  const slide = draft.kind === "slide" && !!connection.state?.polls[id];
+  const { poll_id } = Object(await connection.send({ ...message, open, replaces, lesson_id }));
+  // The class should not be left with the join screen because a word was corrected.
+  if (shown) await connection.send({ type: slide ? "open_poll" : "select_poll", poll_id });
+  return true;
 }

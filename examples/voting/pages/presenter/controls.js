@@ -3,69 +3,57 @@
 import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { t } from "../lib/words.js";
 import { newTag } from "./drafts.js";
-import { press } from "./ui.js";
+import { actionsFor } from "./steps.js";
+import { attempt, field, press } from "./ui.js";
 
-/** "Next" is locked this long after asking a question, so a double press reveals nothing. */
-const DOUBLE_PRESS_MS = 700;
+/** The kit guards clicks, but a clicker's key can bounce too, and would reveal what it has just asked. */
+const BOUNCE_MS = 700;
 
-/** @typedef {{label: string, type: string, poll_id: string | null, handle?: string}} Action */
-
-/**
- * What each button does now. "Next" alone steps through a lesson: ask, reveal, ask, reveal.
- *
- * @param {VotingState} state
- * @param {Lesson} lesson
- * @returns {Record<string, Action | undefined>}
- */
-function actionsFor({ current, polls }, { _order: order }) {
-  const poll = polls[current ?? ""];
-  const at = current === null ? order.length : order.indexOf(current);
-  /** @param {string} label @param {string} type */
-  const act = (label, type, poll_id = current) => ({ label, type, poll_id });
-  /** @param {string} label @param {string} type */
-  const toggle = (label, type) => ({ ...act(label, type), handle: type.replace("_", "-") });
-  /** @param {string | null} id */
-  const goTo = (id = null) => act("next", id === null || polls[id] ? "select_poll" : "open_poll", id);
-
-  // Going back never gives away a question that has not been asked.
-  const before = order.slice(0, at).filter((id) => polls[id]).pop() ?? null;
-  const previous = before === current ? undefined : act("previous", "select_poll", before);
-  if (!poll) {
-    const unasked = current ?? order.find((id) => !polls[id]);
-    return { previous, next: unasked ? act("start", "open_poll", unasked) : order[0] ? goTo(order[0]) : undefined };
-  }
-  const open = poll.status === "open";
-  const revealed = !open && (poll.commitment ? poll.right : poll.shown);
-  return {
-    previous,
-    next: revealed ? goTo(order[at + 1]) : act("reveal", "reveal"),
-    close: open ? toggle("closeVoting", "close_poll") : poll.right ? undefined : toggle("reopen", "reopen_poll"),
-    show: poll.kind === "questions" ? undefined : poll.shown ? toggle("hidePhones", "hide_results") : toggle("showPhones", "show_results"),
-  };
-}
+export const STEP_KEYS = ["ArrowLeft", "ArrowRight", "PageUp", "PageDown"];
 
 /** @param {VotingConnection} connection @returns {Draw} */
 export function createControls(connection) {
   addQuickPolls(connection);
   watchKeys();
-  watchFullScreen();
 
-  /** @param {Action} action */
-  async function run({ type, poll_id }) {
-    const sealed = type === "reveal" && connection.state?.polls[poll_id ?? ""]?._sealed;
-    await connection.send({ type, poll_id, ...(sealed && { key: await connection.open(sealed) }) });
-    if (type === "open_poll") await new Promise((resolve) => setTimeout(resolve, DOUBLE_PRESS_MS));
+  /** @param {import("./steps.js").Action} action @param {boolean} byKey */
+  async function run({ type, poll_id }, byKey) {
+    const question = connection.state?._questions[poll_id ?? ""];
+    const sealed = type === "reveal" && question?._sealed;
+    await connection.send({ type, ...(poll_id !== undefined && { poll_id }), ...(sealed && { key: await connection.open(sealed) }) });
+    if (byKey && type === "open_poll" && question?.kind !== "slide") await new Promise((resolve) => setTimeout(resolve, BOUNCE_MS));
   }
 
   return (state, lesson) => {
     const actions = actionsFor(state, lesson);
     for (const id of ["previous", "next", "close", "show"]) {
-      const action = actions[id];
-      const button = press(byId(id), () => action && run(action));
-      button.hidden = !action;
-      if (action) setText(button, t(action.label));
+      const [action, button] = [actions[id], field(id)];
+      button.onclick = ({ detail }) => attempt(button, () => action && run(action, detail === 0));
+      // "Next" stays in the finale, or "Back" would move under the pointer.
+      const stays = id === "next" && !action && !!state.run.finale;
+      if (stays && document.activeElement === button) byId("stage").focus();
+      button.disabled = stays;
+      button.hidden = !action && !stays;
+      setText(button, t(action?.label ?? id));
       setAttribute(button, "data-testid", action?.handle ?? id);
     }
+    drawKeepOpen(connection, state, lesson);
+  };
+}
+
+/** Keeps the lesson's Q&A open. A lesson without one gets one. @param {VotingConnection} connection @param {VotingState} state @param {Lesson} lesson */
+function drawKeepOpen(connection, { run, current, lesson: lesson_id, _questions: questions }, { _order: order }) {
+  const box = field("keep-open");
+  async function chosen() {
+    const found = [current ?? "", ...order].find((id) => questions[id]?.kind === "questions");
+    const made = { type: "create_poll", tag: newTag(), kind: "questions", question: t("anyQuestions"), open: false, lesson_id };
+    return found ?? Object(await connection.send(made)).poll_id;
+  }
+  box.checked = !!run.kept_open;
+  // The box shows what the server has, so the click itself must not change it.
+  box.onclick = (event) => {
+    event.preventDefault();
+    void attempt(box, async () => connection.send({ type: "keep_open", poll_id: run.kept_open ? null : await chosen() }));
   };
 }
 
@@ -82,28 +70,16 @@ function addQuickPolls(connection) {
   }
 }
 
-function watchKeys() {
+/** @param {Document} page this page, or the small window. */
+export function watchKeys(page = document) {
   const [left, right] = document.dir === "rtl" ? ["next", "previous"] : ["previous", "next"];
-  document.addEventListener("keydown", (event) => {
+  page.addEventListener("keydown", (event) => {
     const id = { ArrowLeft: left, ArrowRight: right, PageUp: "previous", PageDown: "next" }[event.key];
-    const busy = document.activeElement?.closest(event.key?.startsWith("Page") ? "dialog" : "dialog, .field, [type=radio]");
-    if (!id || busy || event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
+    if (!id || event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
+    // A clicker works with the cursor in an empty editor. In a draft the keys are for writing.
+    const writing = !byId("cancel").hidden ? "#editor" : "#importing textarea";
+    if (page.activeElement?.closest(`dialog, #notice-text, ${writing}${event.key.startsWith("Page") ? "" : ", .field, [type=radio]"}`)) return;
     event.preventDefault();
     byId(id).click();
   });
-}
-
-/** Full screen hides the rail. Where the browser refuses full screen, the rail is hidden anyway. */
-function watchFullScreen() {
-  /** @param {boolean} on */
-  function show(on) {
-    setAttribute(document.body, "data-stage-only", on);
-    setAttribute(byId("full-screen"), "aria-pressed", String(on));
-  }
-  byId("full-screen").onclick = () => {
-    const on = !document.body.hasAttribute("data-stage-only");
-    show(on);
-    (on ? document.documentElement.requestFullscreen?.() : document.exitFullscreen?.())?.catch(() => {});
-  };
-  document.onfullscreenchange = () => show(document.fullscreenElement !== null);
 }

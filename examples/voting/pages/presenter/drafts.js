@@ -8,6 +8,12 @@ import { t } from "../lib/words.js";
 
 /** The longer side of a picture: sharp on a projector, and light enough for a whole class to load. */
 const PICTURE_PIXELS = 1280;
+/** A moving picture cannot be made smaller here, and every phone loads it. */
+const MOVING_MB = 8;
+
+/** How the files of moving pictures begin. A canvas would keep only their first frame. */
+const MOVING = { gif: /^GIF8/, webp: /^RIFF.{4}WEBPVP8X.{12}.*?ANIM/s, png: /^\x89PNG(?:(?!IDAT).)*?acTL/s };
+const HEIC = /^.{4}ftyp(hei|hev|m[is]f1)/s;
 
 /** Eight random letters for the id of a new poll or lesson. */
 export const newTag = () => String.fromCharCode(...crypto.getRandomValues(new Uint8Array(8)).map((byte) => 97 + (byte % 26)));
@@ -52,12 +58,41 @@ export function dataUrl(blob, type = blob.type) {
   });
 }
 
-/** Redrawing also strips the camera's metadata, such as the location. @param {string} source */
-async function sharePicture(source) {
+/** The bytes of a `data:` address, one character each; none if it is damaged. @param {string} source */
+function bytesOf(source) {
+  try {
+    return atob(source.split(";base64,")[1] ?? "");
+  } catch {
+    return "";
+  }
+}
+
+/** @param {string} source */
+export const blobOf = (source) => new Blob([Uint8Array.from(bytesOf(source), (byte) => byte.charCodeAt(0))], { type: source.slice(5, source.indexOf(";")) });
+
+/** Loads a picture, or says why it cannot be used. @param {string} source */
+export async function loadPicture(source) {
   const image = h("img", { src: source });
-  await image.decode().catch(() => Promise.reject(new Error(t("badPicture"))));
+  const head = bytesOf(source).slice(0, 16_384);
+  await image.decode().catch(() => Promise.reject(new Error(t(HEIC.test(head) ? "heicPicture" : "badPicture"))));
+  const moving = Object.entries(MOVING).find(([, start]) => start.test(head))?.[0];
+  if (moving && source.length * 0.75 > MOVING_MB * 1e6) throw new Error(t("hugeMoving", MOVING_MB));
+  return { image, moving };
+}
+
+/** @param {string} source */
+async function sharePicture(source) {
+  const { image, moving } = await loadPicture(source);
+  const content = moving ? blobOf(source) : await redraw(image);
+  const sharing = share(new File([content], `picture.${moving ?? "jpg"}`, { type: `image/${moving ?? "jpeg"}` }));
+  await sharing.done;
+  return (await sharing.described).manifest;
+}
+
+/** Redrawing also strips the camera's metadata, such as the location. @param {HTMLImageElement} image */
+async function redraw(image) {
   const fitting = PICTURE_PIXELS / Math.max(image.width, image.height);
-  const scale = source.startsWith("data:image/svg") ? fitting : Math.min(1, fitting);
+  const scale = image.src.startsWith("data:image/svg") ? fitting : Math.min(1, fitting);
   const canvas = h("canvas", { width: Math.ceil(image.width * scale), height: Math.ceil(image.height * scale) });
   const context = canvas.getContext("2d");
   if (context) {
@@ -68,7 +103,5 @@ async function sharePicture(source) {
   /** @type {Blob | null} */
   const blob = await new Promise((resolve) => canvas.toBlob(resolve, "image/jpeg", 0.88));
   if (!blob) throw new Error(t("badPicture"));
-  const sharing = share(new File([blob], "picture.jpg", { type: blob.type }));
-  await sharing.done;
-  return (await sharing.described).manifest;
+  return blob;
 }

@@ -1,26 +1,32 @@
-// The presenter's page: a stage for the class, and a rail beside it for the teacher. On the
-// teacher's phone the same page is the remote.
+// The presenter's page, in two views: preparing, with the live stage in a small pane, and presenting,
+// with nothing else. On the teacher's phone the same page is the remote.
 
 import { connect } from "/ftweb/client.js";
-import { byId, setText, showStatus } from "/ftweb/kit.js";
+import { byId, guardClicks, setText, showStatus } from "/ftweb/kit.js";
 import "./words.js";
 import { explain, t, words } from "../lib/words.js";
 import { createClaims, createWarnings } from "./alerts.js";
+import { offerBackup } from "./backup.js";
 import { createClass } from "./class.js";
 import { createComposer } from "./composer.js";
 import { createControls } from "./controls.js";
+import { createFloating } from "./floating.js";
 import { createImporting } from "./importing.js";
-import { createLessons, createList } from "./lessons.js";
+import { createDraftList, createLessons, createList } from "./lessons.js";
+import { watchPresenting } from "./presenting.js";
 import { createReview } from "./review.js";
 import { createRuns } from "./runs.js";
 import { createStage } from "./stage.js";
 import { warn } from "./ui.js";
+import { openUnsaved } from "./unsaved.js";
 
-/** @param {VotingConnection} connection */
-function start(connection) {
-  const edit = createComposer(connection);
-  const parts = [createControls, createStage, createReview, createLessons, createImporting, createRuns, createClass, createClaims, createWarnings].map((create) => create(connection));
-  parts.push(createList(connection, edit));
+/** @param {VotingConnection} connection @param {import("./unsaved.js").Shelf} shelf */
+function start(connection, shelf) {
+  const composer = createComposer(connection, shelf);
+  const parts = [createControls, createStage, createReview, createImporting, createRuns, createClass, createClaims, createWarnings].map((create) => create(connection));
+  parts.push(createLessons(connection, composer), composer.draw, createList(connection, composer), createDraftList(shelf, composer), createFloating(connection));
+  offerBackup(connection);
+  watchPresenting();
 
   function render() {
     const { state } = connection;
@@ -46,13 +52,14 @@ function refuse(text) {
   setText(byId("waiting-text"), text);
 }
 
+guardClicks();
 byId("notice-close").onclick = () => warn("");
 /** @type {Promise<VotingConnection>} */
 const joining = connect("classroom-vote", { words });
 joining.then(
-  (connection) => {
+  async (connection) => {
     connection.onStatus((status) => showStatus(status, words));
-    if (connection.presenter) start(connection);
+    if (connection.presenter) start(connection, await openUnsaved());
     else refuse(t("presenters_only"));
   },
   (error) => refuse(error.code === "bad_token" ? t("presenters_only") : explain(error)),

@@ -6,6 +6,22 @@ import { explain, t } from "../lib/words.js";
 /** @param {string} id */
 export const field = (id) => /** @type {HTMLInputElement} */ (byId(id));
 
+/** Draws the page anew, after a change that is not in the state. */
+export const redraw = () => document.dispatchEvent(new Event("viewed"));
+
+/** Whether a key belongs to an input method. Safari ends the composition before it reports the key. @param {KeyboardEvent} event */
+export const isComposing = (event) => event.isComposing || event.keyCode === 229;
+
+/**
+ * Says so if a field has more characters than its `data-most`. `maxlength` would cut pasted text.
+ *
+ * @param {HTMLInputElement | HTMLTextAreaElement} input
+ */
+export function tooLong({ value, dataset }) {
+  const [length, most] = [[...value.trim().normalize()].length, Number(dataset["most"])];
+  return length > most ? t("textTooLong", length, most) : "";
+}
+
 /** The devices that are online, without the teacher's. @param {VotingConnection} connection */
 export function students(connection) {
   const { participants, presenters } = connection.status();

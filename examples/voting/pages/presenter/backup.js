@@ -1,0 +1,24 @@
+// Downloads a backup from the bridge that served this page. docs/data.md describes the exchange.
+
+import { sha256 } from "/ftweb/client.js";
+import { save } from "/ftweb/files.js";
+import { byId } from "/ftweb/kit.js";
+import { t } from "../lib/words.js";
+import { press } from "./ui.js";
+
+/** @param {VotingConnection} connection */
+export function offerBackup(connection) {
+  press(byId("backup"), async () => {
+    const token = new URLSearchParams(new URL(connection.presenterUrl).hash.slice(1)).get("presenter");
+    const { nonce } = await (await ask("GET", {})).json();
+    const answer = await ask("POST", { nonce, proof: await sha256(`ftweb backup ${nonce} ${token}`) });
+    save(await answer.blob(), `ftweb backup ${new Date().toLocaleDateString("sv")}.zip`);
+  });
+}
+
+/** @param {string} method @param {Record<string, string>} query */
+async function ask(method, query) {
+  const answer = await fetch(`/ftweb/backup?${new URLSearchParams(query)}`, { method }).catch(() => undefined);
+  if (answer?.ok) return answer;
+  throw new Error(answer?.status === 507 ? (await answer.json()).message : t("backupHere"));
+}
