@@ -101,6 +101,14 @@ A client that stays with one bridge leaves one range. The lowest is dropped firs
 HELPERS: Final = 16
 """Trusted devices plus pending offers: three times the member tabs, and few enough for a screen."""
 
+REMOVED_DEVICES: Final = 256
+"""Devices that a presenter has removed or let back in during one class; the oldest is forgotten.
+Every page is told of them, in 4 kB at most."""
+
+DEVICE_CHARS: Final = 12
+"""Devices are counted and removed by a prefix of their ids. Among 1,000, two collide once in 500
+million."""
+
 STANDBYS: Final = 12
 """Devices that load Python unless the app says otherwise: five tabs are members, and each can be
 replaced at once. That is 120 MB over the room's Wi-Fi; 400 phones would take 4 GB."""

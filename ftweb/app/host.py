@@ -33,7 +33,7 @@ from typing import Any, Final
 
 import msgspec
 
-from ftweb.app import archive, commands, patch, payload, results, trust
+from ftweb.app import archive, commands, door, patch, payload, results, trust
 from ftweb.app.agenda import Agenda
 from ftweb.app.arrivals import Arrivals
 from ftweb.app.calls import FOR_PRESENTERS, CallError, call
@@ -399,8 +399,11 @@ class Host:
         if (given := forward.refuse) is not None:
             raise results.error_of(given)
         asked = trust.read(forward.payload)
-        if asked is not None:
-            refusal = trust.refusal(asked, self._machine.helpers, forward.source)
+        if door.is_refused(forward.payload, forward.source):
+            raise CallError("presenters_only", CODES["presenters_only"])
+        if asked is not None or door.read(forward.payload) is not None:
+            helpers = self._machine.helpers
+            refusal = None if asked is None else trust.refusal(asked, helpers, forward.source)
             if refusal is not None:
                 raise CallError(refusal, CODES[refusal])
             transaction.close()

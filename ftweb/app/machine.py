@@ -19,6 +19,7 @@ import msgspec
 
 from ftweb.app import archive, commands, patch, payload, trust
 from ftweb.app.agenda import Agenda
+from ftweb.app.door import Door
 from ftweb.app.effects import Changed, ChangedReply, Effect, Ran, Replied, Sent, SessionOpened
 from ftweb.app.lineage import Lineage
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
@@ -32,8 +33,9 @@ _MISFIT: Final = Failure(code="bad_change", message=CODES["bad_change"])
 
 _READ = (1, 2, 3, 4)
 """Version 1 had no lineage, and sessions with one number and no holes. Before version 3 no request
-in the journal had a proof, so those are not replayed. Version 4 adds the agenda and the app's
-version, and is written only if there are any: ftweb 1.0 then refuses what it would lose."""
+in the journal had a proof, so those are not replayed. Version 4 adds the agenda, the door and
+the app's version, and is written only if there are any: ftweb 1.0 then refuses what it would
+lose."""
 
 
 class Machine:
@@ -52,6 +54,7 @@ class Machine:
         agenda: the jobs, and who is present.
         lineage: this history's ancestors and journal.
         helpers: who may host, and who offers to (:mod:`ftweb.app.trust`).
+        door: who gets in (:mod:`ftweb.app.door`).
     """
 
     def __init__(self, *, sessions: Sessions | None = None, lineage: Lineage | None = None) -> None:
@@ -65,6 +68,7 @@ class Machine:
         self.sessions = Sessions() if sessions is None else sessions
         self.lineage = Lineage() if lineage is None else lineage
         self.helpers: trust.Helpers = {}
+        self.door = Door()
 
     @property
     def clock(self) -> int:
@@ -160,6 +164,7 @@ class Machine:
         if status is RequestStatus.NEW:
             self.lineage.record(command)
             self.helpers = trust.after(self.helpers, command)
+            self.door = self.door.after(command)
         if command.outcome:
             effects.append(
                 ChangedReply(
@@ -291,6 +296,7 @@ class Machine:
                 agenda.load(content["agenda"])
                 version = msgspec.convert(content["app_version"], commands.Positive)
             helpers = msgspec.convert(content.get("helpers", []), list[Helper])
+            door = Door.load(content.get("door", []))
             state: Json = content["state"]
             index = int(content["applied_index"])
             if any(helper.number > index for helper in helpers):
@@ -305,6 +311,7 @@ class Machine:
         self.state, self.sessions, self.applied_index = state, sessions, index
         self.lineage, self.agenda, self.version = lineage, agenda, version
         self.helpers = {one.device_id: one for one in helpers}
+        self.door = door
 
     def empty(self) -> Machine:
         """Return a new one with the same limits."""
@@ -330,7 +337,9 @@ class Machine:
             "lineage": self.lineage.to_json(),
             "helpers": msgspec.to_builtins(list(self.helpers.values())),
         }
-        if self.agenda or self.version > 1:
+        if self.door.latest:
+            content["door"] = self.door.to_json()
+        if self.agenda or self.version > 1 or self.door.latest:
             content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
         return content
 

@@ -7,14 +7,14 @@
    address cannot be verified, so the log omits that.
 3. Tabs cannot verify proofs. So a bridge checks what they committed without it
    (:mod:`ftweb.relay.proof_filter`).
-4. Only presenters decide who may host. The host cannot decide for them.
+4. Only presenters decide who may host and who gets in. The host cannot decide for them.
 """
 
 from __future__ import annotations
 
 from typing import Any, Final, Protocol
 
-from ftweb.app import commands, trust
+from ftweb.app import commands, door, trust
 from ftweb.app.lineage import Replayable
 from ftweb.app.server import HTTP_CLIENT
 from ftweb.errors import FrameError
@@ -84,7 +84,7 @@ def check_forwarded(forward: Forward, verifier: ProofVerifier) -> None:
 def is_backed(command: commands.Request, verifier: ProofVerifier) -> bool:
     """Whether the sender made this request and, if it was granted, was entitled to it."""
     source = verified_sender(command, verifier)
-    if source is None:
+    if source is None or (command.error is None and door.is_refused(command.request, source)):
         return False
     asked = trust.read(command.request)
     return asked is None or command.error is not None or not trust.refusal(asked, {}, source)

@@ -35,7 +35,7 @@ REPORT_CHARS: Final = 600
 
 
 class Member(Listener):
-    """``on_news`` is called when the host or anything about the other bridges has changed.
+    """``on_news`` is called when the host, the door or the other bridges have changed.
 
     Attributes:
         archive_changed: set when a value may have come to the archive, or left it.

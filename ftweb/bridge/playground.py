@@ -168,6 +168,11 @@ class Playground:
         self._app, self._assets, self._machine = app, assets, machine
         return self
 
+    def join_at(self, path: str) -> None:
+        """Phones that are added from now on open this path: the join code may be new."""
+        self.room["join"] = path
+        self.broadcast({"event": "join", "path": path})
+
     # --- new versions ---------------------------------------------------------------------------
 
     def prepare(self, bundle: Bundle) -> Bundle:

@@ -17,11 +17,13 @@ import logging
 import signal
 import socket
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.private import make_private
 from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.base.started import Started, describe
@@ -67,7 +69,7 @@ async def serve(
     Args:
         config: see :class:`~ftweb.bridge.BridgeConfig`.
         on_ready: called once, when the bridge can be reached.
-        on_moved: called when this machine's addresses change.
+        on_moved: called when this machine's addresses, the join code or the lock change.
         playground: for ``ftweb dev``.
         stop: set it to stop the bridge. SIGINT and SIGTERM set it too.
 
@@ -87,16 +89,16 @@ async def serve(
         listener = stack.enter_context(listen(config.host, config.port))
         upgrade_saved(storage, config, bundle.sha256)
         port: int = listener.getsockname()[1]
-        started = describe(config, port, shown_addresses(config.host), home=_home(bundle))
         bridge = _Bridge(
             config=config,
-            started=started,
+            port=port,
+            on_moved=on_moved,
             assets=assets,
             bundle=bundle,
             storage=storage,
             playground=playground,
         )
-        await bridge.run(listener, on_ready, on_moved, stop or asyncio.Event())
+        await bridge.run(listener, on_ready, stop or asyncio.Event())
 
 
 class _Bridge:
@@ -106,15 +108,18 @@ class _Bridge:
         self,
         *,
         config: BridgeConfig,
-        started: Started,
+        port: int,
+        on_moved: Callable[[Started], None],
         assets: Assets,
         bundle: Bundle,
         storage: SqliteStorage,
         playground: Playground | None,
     ) -> None:
         self._config = config
-        self._started = started
+        self._on_moved = on_moved
         self._home = _home(bundle)
+        self._addresses = shown_addresses(config.host)
+        self._started = started = describe(config, port, self._addresses, home=self._home)
         self._storage = storage
         registry = Registry(raise_client_capacity())
         self._hosts = AllowedHosts(
@@ -156,6 +161,7 @@ class _Bridge:
             assets=assets,
             hosts=self._hosts,
             registry=registry,
+            gate=Gate(config.identity, lambda: self._member.relay.door),
             verifier=verifier,
             member=self._member,
             links=self._group.endpoint,
@@ -168,7 +174,6 @@ class _Bridge:
         self,
         listener: socket.socket,
         on_ready: Callable[[Started], None],
-        on_moved: Callable[[Started], None],
         stop: asyncio.Event,
     ) -> None:
         """Serve on a listening socket until told to stop."""
@@ -176,9 +181,9 @@ class _Bridge:
         async def follow_addresses() -> None:
             async for addresses in address_readings():
                 self._hosts.set_addresses(addresses)
-                if self._move(shown_addresses(config.host, addresses)):
-                    on_moved(self._started)
+                self._move(shown_addresses(config.host, addresses))
 
+        self._describe_again()  # the saved door may have another join code
         config = self._config
         tls = config.certificate.context if config.certificate else None
         server = HttpServer(uvicorn_config(self._web.app, config.proxy), listener, tls)
@@ -211,30 +216,43 @@ class _Bridge:
                         connection.transport.abort()  # downloads that outlasted STOP_SECONDS
                     self._member.close()
 
-    def _move(self, addresses: tuple[str, ...]) -> bool:
-        """Show these addresses from now on. False if nothing has changed."""
+    def _move(self, addresses: tuple[str, ...]) -> None:
+        """Show these addresses from now on."""
         if is_loopback(addresses[0]):
-            return False  # with the Wi-Fi off nobody could be told, and usually the address returns
-        config, before = self._config, self._started
+            return  # with the Wi-Fi off nobody could be told, and usually the address returns
+        before, self._addresses = self._started, addresses
+        if not self._describe_again():
+            return
+        _log.info("The addresses of this machine have changed: %s.", ", ".join(addresses))
+        self._hosts.keep_former(before.origins)
+        if self._started.join_url != before.join_url:
+            self._hosts.reached = False
+        self._on_moved(self._started)
+
+    def _describe_again(self) -> bool:
+        """Make the links anew, from the addresses and the door. False if nothing has changed."""
+        config, before, relay = self._config, self._started, self._member.relay
+        made = partial(
+            describe, port=before.port, addresses=self._addresses, home=self._home, door=relay.door
+        )
         try:
-            started = describe(config, before.port, addresses, home=self._home)
+            started = made(config)
         except FtwebError:  # the certificate is for the former address, but plain HTTP works
-            config = dataclasses.replace(config, certificate=None)
-            started = describe(config, before.port, addresses, home=self._home)
+            started = made(dataclasses.replace(config, certificate=None))
         if started == before:
             return False
         self._started = started
-        _log.info("The addresses of this machine have changed: %s.", ", ".join(addresses))
-        self._hosts.keep_former(before.origins)
-        if started.join_url != before.join_url:
-            self._hosts.reached = False
-        self._member.relay.move(urls=started.origins, join_url=started.join_url)
+        relay.move(urls=started.origins, join_url=started.join_url, join_code=started.join_code)
         return True
 
     def _on_news(self, news: News) -> None:
         if News.HOST in news:
             self._web.hosting_changed()
             self._group.hosting_changed(self._member.relay.hosting)
+        if News.DOOR in news:
+            self._web.door_changed()
+            if self._describe_again():
+                self._on_moved(self._started)
         if News.BRIDGES in news:
             self._group.links_changed()
 
@@ -283,6 +301,7 @@ def _relay_info(
         start=next_start(config.data_dir),
         sets_clock=config.app_dir is not None and config.checks is None,
         helpers=config.helpers,
+        door=config.door,
         standbys=config.standbys,
         ack=config.ack,
         continues=config.on_quorum_loss == "continue",

@@ -9,6 +9,7 @@ from starlette.routing import Mount, Route, WebSocketRoute
 
 from ftweb.bridge.advice import Advice
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import AllowedHosts, App, Guard
 from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.files.archivist import Archivist
@@ -44,6 +45,7 @@ class Web:
         assets: Assets,
         hosts: AllowedHosts,
         registry: Registry,
+        gate: Gate,
         verifier: Verifier,
         member: Member,
         links: LinkEndpoint,
@@ -53,24 +55,22 @@ class Web:
     ) -> None:
         self._relay = relay = member.relay
         self._sockets = Sockets(
-            registry=registry, relay=relay, config=config, verifier=verifier, hosts=hosts
+            registry=registry, relay=relay, config=config, gate=gate, verifier=verifier, hosts=hosts
         )
-        self._channels = Channels(
-            registry=registry, identity=config.identity, verifier=verifier, relay=relay
-        )
+        self._channels = Channels(registry=registry, gate=gate, verifier=verifier, relay=relay)
         self._files = Files(
-            config.data_dir / "files", identity=config.identity, hosts=hosts, replica=member.replica
+            config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica
         )
         presenters = KeyPair("presenter", config.identity.presenter_token)
         self._archivist = Archivist(member, self._files.store, config.data_dir, presenters.public)
-        self._page_servers = PageServers(config)
+        self._page_servers = PageServers(config, gate)
         own = Starlette(
             routes=[
                 Route("/healthz", health.answer, methods=["GET"]),
                 *Metrics(member, registry, health).routes(assets),
                 Route("/ftweb/advice", Advice(config, hosts, relay).answer, methods=["GET"]),
                 Route("/ftweb/backup", backups, methods=["GET", "POST"]),
-                Route("/ftweb/join", JoinCodes(config.identity).answer, methods=["POST"]),
+                Route("/ftweb/join", JoinCodes(gate).answer, methods=["POST"]),
                 WebSocketRoute("/ftweb/socket", self._sockets),
                 WebSocketRoute("/ftweb/socket/{attempt:int}", self._sockets),
                 WebSocketRoute("/ftweb/http", self._channels),
@@ -99,6 +99,9 @@ class Web:
         self._channels.close()
         self._page_servers.close()
         await self._sockets.close()
+
+    def door_changed(self) -> None:
+        self._page_servers.door_changed()
 
     def hosting_changed(self) -> None:
         self._channels.hosting_changed()

@@ -116,7 +116,8 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
 def _content(machine: Machine) -> bytes:
     """Encode the parts of the machine that a new epoch does not change."""
     sessions = {**machine.sessions.to_json(), "clock": 0}
-    return payload.encode([machine.state, sessions, machine.helpers, machine.agenda.to_json()])
+    ours = [machine.helpers, machine.agenda.to_json(), machine.door.to_json()]
+    return payload.encode([machine.state, sessions, *ours])
 
 
 def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:

@@ -19,6 +19,8 @@ from ftweb.cli.qr import qr_lines
 from ftweb.cli.terminal import has_colours
 from ftweb.mdns.addresses import is_loopback, is_public, url
 
+LOCKED = "The door is locked, so nobody new can join. Unlock it on the presenter's page."
+
 
 def as_json(started: Started, *, data_dir: str, nats: str = "") -> str:
     """The one line of ``--json``."""
@@ -96,7 +98,7 @@ def for_people(
         ]
         if any(server.user for server in parse(nats)):
             lines.append("  Add your NATS credentials, or leave out --nats and set FTWEB_NATS.")
-    lines += ["", _reach(started), "Press Ctrl-C to stop.", ""]
+    lines += ["", LOCKED if started.locked else _reach(started), "Press Ctrl-C to stop.", ""]
     return "\n".join(lines)
 
 

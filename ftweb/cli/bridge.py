@@ -16,6 +16,7 @@ from pathlib import Path
 
 import click
 
+from ftweb.app.door import Door
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.group.join import (
@@ -84,6 +85,7 @@ async def _run(options: BridgeOptions) -> None:
         standbys=joined.standbys,
         ack=joined.ack,
         helpers=joined.helpers,
+        door=Door.load(joined.door),
         **network | {"nats": nats},
     )
     await serve_and_print(

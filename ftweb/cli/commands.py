@@ -176,8 +176,8 @@ def run(
       BROWSER=none ftweb run my_app          like --no-browser
       ftweb run my_app --json                for scripts: name, guid, port, urls,
                                              join_url, presenter_url, join_token,
-                                             join_code, presenter_token, data,
-                                             bridge_command
+                                             join_code, presenter_token, locked,
+                                             data, bridge_command
     """
     from ftweb.cli.builtin import find_app
     from ftweb.cli.network import NetworkOptions

@@ -127,9 +127,14 @@ class _Run:
         def ready(started: Started) -> None:
             self._announce(started, first=start.first)
 
+        def moved(started: Started) -> None:
+            self._playground.join_at(_join_path(started))
+
         watching = asyncio.create_task(self._watch(facts, bundle))
         try:
-            await serve(config, on_ready=ready, playground=self._playground, stop=self._stop)
+            await serve(
+                config, on_ready=ready, on_moved=moved, playground=self._playground, stop=self._stop
+            )
         except AppLoadError as error:
             if error.code not in _VERSION_ERRORS or (self._options.as_json and start.first):
                 raise
@@ -156,7 +161,7 @@ class _Run:
 
     def _announce(self, started: Started, *, first: bool) -> None:
         presenter = f"{presenter_page(self._app_dir)}#{started.presenter_url.partition('#')[2]}"
-        join = started.join_url.removeprefix(started.urls[0].rstrip("/"))
+        join = _join_path(started)
         self._playground.room = {"name": started.name, "presenter": presenter, "join": join}
         page = f"{started.local_url.rstrip('/')}{PATH}"
         if self._options.as_json:
@@ -218,6 +223,10 @@ def clear_data(data_dir: Path) -> None:
             shutil.rmtree(path, ignore_errors=True)
         else:
             path.unlink()
+
+
+def _join_path(started: Started) -> str:
+    return started.join_url.removeprefix(started.urls[0].rstrip("/"))
 
 
 def _fixed(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:

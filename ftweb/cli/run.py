@@ -155,12 +155,15 @@ async def serve_and_print(
         )
 
     def moved(started: Started) -> None:
-        watcher.started = started
-        if not as_json:
-            text = (
-                f"This laptop's address has changed. From now on:\n{for_people(with_page(started))}"
-            )
-            loop.run_in_executor(None, click.echo, text)  # the terminal may block
+        before, watcher.started = watcher.started, started
+        if as_json:
+            return
+        if (before.urls, before.join_code) == (started.urls, started.join_code):
+            text = banner.LOCKED if started.locked else "The door is open again."
+        else:
+            what = "The join code" if before.urls == started.urls else "This laptop's address"
+            text = f"{what} has changed. From now on:\n{for_people(with_page(started))}"
+        loop.run_in_executor(None, click.echo, text)  # the terminal may block
 
     def ready(started: Started) -> None:
         started = with_page(started)

@@ -61,7 +61,8 @@ def connect(
     Raises:
         ConnectError: from this call, if the address is invalid or there is no token. On entering
             the block: ``server_not_found``, ``connect_failed``, ``bad_token``, ``version_mismatch``
-            and so on. The last two also end the block if a reconnect fails with them.
+            and so on. The last two also end the block if a reconnect fails with them, and so do
+            ``class_ended`` and ``device_removed``.
         ValueError: ``device_key`` is not 32 hex digits.
     """
     # Imported late, since the sans-I/O modules also run where there are no sockets.

@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import re
+import time
 from collections import deque
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any
@@ -51,6 +53,7 @@ class Connection:
         self._on_state: list[Callable[[Any], object]] = []
         self._on_status: list[Callable[[ConnectionStatus], object]] = []
         self._on_outcome: list[Callable[[events.Outcome], object]] = []
+        self._last_order = 0
         self._closed = False
         self._error: ConnectError | None = None
 
@@ -85,6 +88,44 @@ class Connection:
     def join_url(self) -> str:
         """What a phone opens; empty unless we are a presenter."""
         return self._welcome.join_url
+
+    @property
+    def join_code(self) -> str:
+        """What people can type instead; empty unless we are a presenter."""
+        return self._welcome.join_code
+
+    # --- the door: for presenters, else ``presenters_only`` -------------------------------
+
+    async def new_code(self, *, keep: bool = True) -> None:
+        """Replace ``join_url`` and ``join_code``.
+
+        Args:
+            keep: whether those who are inside stay. If not, the class ends for them: that also
+                unlocks the door, and forgets who was removed.
+        """
+        await self._order("code" if keep else "end")
+
+    async def lock(self, locked: bool = True) -> None:
+        """Keep newcomers out, or let them in again. Those who are inside can always come back."""
+        await self._order("lock" if locked else "unlock")
+
+    async def remove(self, device_id: str) -> None:
+        """Disconnect a device, and keep it out until the class ends.
+
+        Raises:
+            ValueError: that is not a device's id.
+        """
+        await self._order("remove", device_id=_checked_device(device_id))
+
+    async def readmit(self, device_id: str) -> None:
+        """Undo :meth:`remove`."""
+        await self._order("readmit", device_id=_checked_device(device_id))
+
+    async def _order(self, order: str, **more: str) -> None:
+        # The latest order wins, so this one must be later than all, even if the clock was put back.
+        door, now = self._welcome.door, int(time.time() * 1000)
+        self._last_order = max(now, self._last_order + 1, door.latest + 1 if door else 0)
+        await self.send({"ftweb": "door", "order": order, "at": self._last_order, **more})
 
     # --- requests and messages ------------------------------------------------------------
 
@@ -335,6 +376,12 @@ class Connection:
         finally:
             self._waiters.discard(future)
             end()
+
+
+def _checked_device(device_id: str) -> str:
+    if not re.fullmatch("[0-9a-f]{12,32}", device_id):
+        raise ValueError(f"{device_id!r} is not a device's id, which has 32 hex digits.")
+    return device_id
 
 
 def _closed_error() -> ConnectError:

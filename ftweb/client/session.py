@@ -52,7 +52,9 @@ from ftweb.errors import RequestError
 from ftweb.limits import PENDING_REQUESTS, PING_SECONDS
 from ftweb.protocol import frames
 
-FATAL_CODES = frozenset({"bad_token", "version_mismatch"})
+FATAL_CODES = frozenset(
+    {"bad_token", "class_ended", "door_locked", "device_removed", "version_mismatch"}
+)
 """Errors that reconnecting cannot fix."""
 
 MALFORMED_CODES = frozenset({"bad_frame", "bad_proof", "too_large", "too_deep"})
@@ -147,6 +149,7 @@ class ClientSession:
                 version=frames.PROTOCOL_VERSION,
                 proof=proof,
                 token=self._token,
+                ticket=self.welcome.ticket if self.welcome else "",
                 client="python",
                 epoch=self.state.epoch,
                 state_index=self.state.index,

@@ -32,6 +32,8 @@ class ConnectionStatus:
     """Tabs that could take over from the host."""
     pending: int = 0
     """The number of our unanswered requests."""
+    locked: bool = False
+    """The presenter keeps newcomers out."""
 
 
 def status_of(session: ClientSession) -> ConnectionStatus:
@@ -60,4 +62,5 @@ def status_of(session: ClientSession) -> ConnectionStatus:
         participants=status.participants if status else 0,
         standbys=status.standbys if status else 0,
         pending=session.pending,
+        locked=bool(welcome and welcome.door and welcome.door.locked),
     )

@@ -77,6 +77,7 @@ class HttpHello(msgspec.Struct, frozen=True, kw_only=True):
     proof: OwnProof
     """Made for this socket by the client whose main socket the node uses."""
     token: Annotated[str, msgspec.Meta(max_length=ID_CHARS)]
+    """The join token, or a ticket."""
 
 
 class _PackedPayload(msgspec.Struct, frozen=True, kw_only=True, array_like=True):

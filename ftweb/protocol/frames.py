@@ -91,6 +91,8 @@ class Hello(_Frame, frozen=True, tag="hello"):
     since it knows who owns the channel."""
     token: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
     """The join token; a presenter needs none."""
+    ticket: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
+    """From an earlier ``welcome``. It counts in place of the token until the class ends."""
     client: Literal["page", "python"] = "page"
     epoch: Count = 0
     state_index: Count = 0
@@ -111,7 +113,25 @@ class Limits(msgspec.Struct, frozen=True, kw_only=True):
     handler_seconds: float
 
 
+class Door(msgspec.Struct, frozen=True, kw_only=True):
+    """What presenters have ordered about who gets in. Times are in milliseconds since 1970."""
+
+    locked: bool
+    latest: Count
+    """The time of the latest order. The next must be later."""
+    began: Count
+    """When the present class began; 0 for the first."""
+    called: Count
+    """When phones were last asked to show their numbers."""
+    removed: list[str]
+    """The first 12 digits of each removed device's id."""
+    devices: list[str]
+    """The same for the devices that are here. Presenters only."""
+
+
 class Welcome(_Frame, frozen=True, tag="welcome"):
+    """Answers a hello, and is sent again whenever the door changes."""
+
     version: Count
     client_id: Id
     device_id: Id
@@ -135,6 +155,9 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     """The presenters' public key for sealed values, in hex digits. Only bridges know it."""
     time: Count = 0
     """The shared clock, in milliseconds since 1970."""
+    ticket: str = ""
+    """For this device's next hello. Only bridges give one, and not to presenters."""
+    door: Door | None = None
 
 
 class Error(_Frame, frozen=True, tag="error"):
@@ -559,6 +582,8 @@ class LinkWelcome(_Frame, frozen=True, tag="link_welcome"):
     """How many devices the app wants to stand by."""
     ack: Literal["quorum", "leader"] = "quorum"
     """Whether the app allows early replies."""
+    door: list[Any] = []
+    """The signed orders that make up the door (:mod:`ftweb.app.door`)."""
 
 
 class Neighbour(msgspec.Struct, frozen=True, kw_only=True):

@@ -26,7 +26,7 @@ from ftweb.app import Effect, Sent
 from ftweb.app.provenance import ProofVerifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
-from ftweb.limits import LINK_DEVICES, STATUS_PER_SECOND
+from ftweb.limits import DEVICE_CHARS, LINK_DEVICES, STATUS_PER_SECOND
 from ftweb.protocol import codec, frames
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.restart import Startup
@@ -35,7 +35,7 @@ from ftweb.relay.balance import Balance
 from ftweb.relay.connection import CLOSE_CODES, SILENT, Connection, Registry
 from ftweb.relay.disputes import Disputes
 from ftweb.relay.early import EarlyReplies
-from ftweb.relay.identity import DEVICE_CHARS, RelayInfo, bridges
+from ftweb.relay.identity import RelayInfo, bridges
 from ftweb.relay.invitations import Invitations
 from ftweb.relay.links import LinkListener, Links
 from ftweb.relay.news import News
@@ -54,7 +54,7 @@ and always with many bridges, it is done STATUS_PER_SECOND times a second. Losse
 
 
 class BridgeRelay(Relay, LinkListener):
-    """``on_news`` is called when the host or anything about the other bridges has changed."""
+    """``on_news`` is called when the host, the door or the other bridges have changed."""
 
     def __init__(
         self,
@@ -68,7 +68,14 @@ class BridgeRelay(Relay, LinkListener):
         on_news: Callable[[News], None],
     ) -> None:
         self.links = Links(bridge=info.bridge, start=info.start, loop=loop, listener=self)
-        super().__init__(info=info, replica=replica, registry=registry, loop=loop, links=self.links)
+        super().__init__(
+            info=info,
+            replica=replica,
+            registry=registry,
+            loop=loop,
+            links=self.links,
+            verifier=verifier,
+        )
         self._on_news = on_news
         self._proofs = ProofFilter(replica, verifier)
         self._held = HeldRequests()
@@ -115,9 +122,11 @@ class BridgeRelay(Relay, LinkListener):
         super().close()
         self.links.close()
 
-    def move(self, *, urls: tuple[str, ...], join_url: str) -> None:
+    def move(self, *, urls: tuple[str, ...], join_url: str, join_code: str) -> None:
         """Tell pages and bridges this machine's new addresses."""
-        self.info = dataclasses.replace(self.info, urls=urls, join_url=join_url)
+        self.info = dataclasses.replace(
+            self.info, urls=urls, join_url=join_url, join_code=join_code
+        )
         self.announce(News.NODES | News.URGENT | News.STATUS)
 
     # --- clients ------------------------------------------------------------------------------
@@ -230,6 +239,10 @@ class BridgeRelay(Relay, LinkListener):
             self._on_news(news)
         return news
 
+    def _door_changed(self) -> None:
+        self._on_news(News.DOOR)  # first: the bridge sets the new join URL
+        super()._door_changed()
+
     def _announce_bridges(self) -> None:
         self._count_alarm.cancel()
         self._registry.share_sessions(bridges=self.links.routes.size)
@@ -284,7 +297,7 @@ class BridgeRelay(Relay, LinkListener):
         self._stream.send_late(messages)
         for connection, request, text in self._held.take():
             # A client that has reconnected repeats its own.
-            if self._registry.client(connection.client_id) is connection:
+            if self._registry.client(connection.client_id) is connection and not connection.out:
                 self._request(connection, request, text)
 
     def withhold_state(self, behind: bool) -> None:
@@ -350,7 +363,7 @@ class BridgeRelay(Relay, LinkListener):
                 except FrameError as error:
                     _log.warning("Dropped a request that came over a link: %s", error)
                     return
-                self._nodes.see_request(frame.source, frame)
+                self._see_request(frame.source, frame)
                 if self._nodes.news:
                     self.announce()
                 self.reach.send_here(to, text)

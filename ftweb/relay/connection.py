@@ -41,6 +41,9 @@ CLOSE_CODES = {
     "node_id_in_use": 4400,
     "bad_proof": 4400,
     "bad_token": 4401,
+    "class_ended": 4401,
+    "door_locked": 4401,
+    "device_removed": 4401,
     "hello_timeout": 4408,
     "version_mismatch": 4409,
     "other_server": 4409,
@@ -108,6 +111,11 @@ class Connection:
     """The addresses at which other devices reach it, as far as this relay can tell."""
     stays: bool = False
     """It is never asked to move: it may be unable to reach another bridge."""
+    began: int | None = None
+    """The class into which a bridge has let it (:mod:`ftweb.app.door`)."""
+    ticket: str = ""
+    out: str | None = None
+    """Why it is shut out, as an error code (:mod:`ftweb.relay.door`)."""
     rtt: float = 0.0
     node: LocalNode | None = None
     renewing: str = ""

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Final
 
+from ftweb.app.door import Door
 from ftweb.limits import (
+    DEVICE_CHARS,
     FRAME_BYTES,
     HANDLER_SECONDS,
     JSON_DEPTH,
@@ -33,10 +35,6 @@ LIMITS: Final = frames.Limits(
 )
 
 
-DEVICE_CHARS: Final = 12
-"""Devices are counted by a prefix of their ids. Among 1,000, two collide once in 500 million."""
-
-
 @dataclass(frozen=True, kw_only=True, slots=True)
 class RelayInfo:
     """What a relay reports about itself. Its node id comes from its replica."""
@@ -60,6 +58,8 @@ class RelayInfo:
     """It corrects a wrong shared clock after its start (:mod:`ftweb.relay.directory`)."""
     helpers: Sequence[frames.Helper] | None = None
     """Who was allowed to host at the start (:mod:`ftweb.relay.trust`); None means any device."""
+    door: Door = field(default_factory=Door)
+    """The door of the bridge that this one has joined (:mod:`ftweb.relay.door`)."""
     ack: str = "quorum"
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
     continues: bool = False
@@ -78,7 +78,9 @@ class Hosting(Record, frozen=True, kw_only=True):
     quorum: bool
 
 
-def welcome(info: RelayInfo, connection: Connection, *, node_id: str, time: int) -> frames.Welcome:
+def welcome(
+    info: RelayInfo, connection: Connection, *, node_id: str, time: int, door: frames.Door | None
+) -> frames.Welcome:
     """The answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
         version=frames.PROTOCOL_VERSION,
@@ -96,6 +98,8 @@ def welcome(info: RelayInfo, connection: Connection, *, node_id: str, time: int)
         local=connection.local,
         limits=LIMITS,
         time=time,
+        ticket=connection.ticket,
+        door=door,
     )
 
 

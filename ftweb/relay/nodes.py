@@ -8,6 +8,7 @@
   client. If its node is a member, the leader first gives its place to another, since a presenter
   may remove several phones at once. After LEAVE_SECONDS the node goes in any case: it may be the
   leader, and refuse. So the time starts when this relay sees the presenter's request.
+  The node of a client that is shut out (:mod:`ftweb.relay.door`) goes in the same way.
 """
 
 from __future__ import annotations
@@ -233,9 +234,9 @@ class Nodes:
         if new and self.trust.decides(request.payload):
             self.news |= News.TRUST
 
-    def review_trust(self) -> float | None:
+    def review_trust(self, *, any_out: bool = False) -> float | None:
         """Remove the nodes that may not stay. Returns when the next of them is due, if any."""
-        if self.trust.helpers is None:
+        if self.trust.helpers is None and not any_out:
             return None
         now, deadlines = self._loop.time(), []
         for connection in self._registry.nodes():
@@ -260,5 +261,6 @@ class Nodes:
             self._registry.remove_node(connection)
             self.gone(node.node_id, died=False)
             self.news |= News.STATUS
-        code = "not_trusted"
-        connection.send(frames.Error(code=code, message=CODES[code], fatal=False))
+        if not connection.out:
+            code = "not_trusted"
+            connection.send(frames.Error(code=code, message=CODES[code], fatal=False))

@@ -18,10 +18,15 @@ from collections.abc import Callable
 from typing import Final
 
 from ftweb.alarm import Alarm
-from ftweb.limits import LINK_DEVICES, OPEN_EPOCH_SECONDS, PING_SECONDS, PRESENCE_REPORT
+from ftweb.limits import (
+    DEVICE_CHARS,
+    LINK_DEVICES,
+    OPEN_EPOCH_SECONDS,
+    PING_SECONDS,
+    PRESENCE_REPORT,
+)
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Registry
-from ftweb.relay.identity import DEVICE_CHARS
 from ftweb.relay.reach import Reach
 from ftweb.relay.requests import Requests
 from ftweb.replica.replica import Replica

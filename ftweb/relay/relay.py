@@ -8,6 +8,8 @@ This is what a bridge (:mod:`ftweb.relay.bridge_relay`) shares with a tab that s
   (:mod:`ftweb.raft.membership`).
 - **Requests** go to the host, wherever it is (:mod:`ftweb.relay.requests`).
 - **Signals** go from client to client (:mod:`ftweb.relay.signaling`).
+- The **door** decides who may stay (:mod:`ftweb.relay.door`). When it changes, those who do get
+  their welcome again.
 - The host is told who **comes and goes**, if the app asks (:mod:`ftweb.relay.presence`).
 - Clients are told what the replica has applied (:mod:`ftweb.relay.stream`) and which host it knows.
   A host that cannot be reached does not count.
@@ -22,6 +24,8 @@ from typing import Final
 
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Replied
+from ftweb.app.door import Door
+from ftweb.app.provenance import ProofVerifier
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
@@ -29,10 +33,11 @@ from ftweb.rejoin import tab_epochs
 from ftweb.relay import cover, signaling
 from ftweb.relay.connection import REPLACED, Connection, Registry
 from ftweb.relay.directory import NodeDirectory
+from ftweb.relay.door import DoorWatch
 from ftweb.relay.identity import Hosting, RelayInfo, participants, welcome
 from ftweb.relay.links import Links
 from ftweb.relay.news import News
-from ftweb.relay.nodes import Nodes
+from ftweb.relay.nodes import NODE_FRAMES, Nodes
 from ftweb.relay.presence import PresenceWatch
 from ftweb.relay.reach import Reach
 from ftweb.relay.requests import Requests
@@ -43,12 +48,16 @@ from ftweb.replica.replica import Replica
 LEADER_MESSAGES: Final = ("append_entries", "install_snapshot")
 """Consensus messages that a newcomer must take on trust, since it does not know the members."""
 
+_WHILE_LEAVING: Final = NODE_FRAMES | {frames.Ping, frames.Bye}
+"""What a client that is shut out may still send."""
+
 
 class Relay(Listener):
     """Routes frames, and listens to its own replica.
 
     Args:
         links: to other bridges, if any.
+        verifier: checks the proofs of the door's orders.
         provisional: mark every reply so, since only memory holds it.
     """
 
@@ -60,6 +69,7 @@ class Relay(Listener):
         registry: Registry,
         loop: asyncio.AbstractEventLoop,
         links: Links | None = None,
+        verifier: ProofVerifier | None = None,
         provisional: bool = False,
     ) -> None:
         self.info = info
@@ -84,6 +94,9 @@ class Relay(Listener):
             inflight=self.inflight,
         )
         self.departures, self.trust = self._nodes.departures, self._nodes.trust
+        self._door = DoorWatch(
+            known=info.door, replica=replica, registry=registry, verifier=verifier
+        )
         self._presence = PresenceWatch(
             replica=replica,
             registry=registry,
@@ -101,6 +114,11 @@ class Relay(Listener):
         self._stream.restored(replica.epoch, replica.machine)
         self._directory_alarm.set(0.0)
 
+    @property
+    def door(self) -> Door:
+        """Who gets in, as far as this relay knows."""
+        return self._door.door
+
     def close(self) -> None:
         """Stop the timers."""
         self._directory_alarm.cancel()
@@ -116,13 +134,15 @@ class Relay(Listener):
         older = self._registry.add(connection)
         if older is not None:
             older.wire.close(REPLACED, "replaced by a newer connection")
-        replica = self._replica
-        connection.send(
-            welcome(self.info, connection, node_id=replica.node_id, time=replica.time.for_clients())
-        )
+        self._welcome(connection)
         self._stream.join(connection, hello)
         self._presence.review_soon()
         self._came_or_went(connection)
+
+    def _welcome(self, connection: Connection) -> None:
+        node_id, time = self._replica.node_id, self._replica.time.for_clients()
+        door = self._door.describe(connection, self.reach.routes)
+        connection.send(welcome(self.info, connection, node_id=node_id, time=time, door=door))
 
     def leave(self, connection: Connection) -> None:
         """A client's connection has ended."""
@@ -143,6 +163,8 @@ class Relay(Listener):
         Raises:
             FrameError: it may not send that.
         """
+        if connection.out and type(frame) not in _WHILE_LEAVING:
+            return
         try:
             if not self._nodes.refuse(connection, frame):
                 self._handle(connection, frame, text)
@@ -158,7 +180,7 @@ class Relay(Listener):
             case frames.Request():
                 if self._requests.is_valid(connection, frame):
                     self._request(connection, frame, text)
-                self._nodes.see_request(connection.source, frame)
+                self._see_request(connection.source, frame)
             case frames.OpenSession():
                 self._requests.open_session(connection)
             case frames.Ping():
@@ -183,6 +205,11 @@ class Relay(Listener):
 
     def _request(self, connection: Connection, request: frames.Request, text: str) -> None:
         self._requests.forward(connection, request)
+
+    def _see_request(self, source: frames.Source, request: frames.Request | frames.Forward) -> None:
+        self._nodes.see_request(source, request)
+        if self._door.see(source, request):
+            self.announce(News.DOOR)
 
     def moved(self, node_id: str) -> None:
         """A node has appeared at another relay, so any socket that it has here is stale."""
@@ -229,6 +256,8 @@ class Relay(Listener):
             if type(effect) is Replied:
                 self._requests.answered(effect)
         self._presence.keep_running()
+        if self._door.follow_replica():
+            self.announce(News.DOOR)
         machine = self._replica.machine
         if machine.helpers is not self._helpers:
             self.announce(News.TRUST | News.STATUS)
@@ -236,6 +265,8 @@ class Relay(Listener):
             self.announce(News.STATUS)
 
     def restored(self) -> None:
+        if self._door.follow_replica():  # first, so that nobody who is shut out gets the state
+            self.announce(News.DOOR)
         self._stream.restored(self._replica.epoch, self._replica.machine)
         for replied in self._requests.answered_in_snapshot():
             if not self._holds(replied.client_id):
@@ -270,14 +301,27 @@ class Relay(Listener):
         Returns:
             All that has changed, with its consequences.
         """
-        if News.TRUST in news | self._nodes.news and (due := self._nodes.review_trust()):
+        if News.DOOR in news:
+            self._door_changed()
+            news |= News.TRUST
+        any_out = bool(self._door.leaving)
+        reviews = News.TRUST in news | self._nodes.news
+        if reviews and (due := self._nodes.review_trust(any_out=any_out)):
             self._deadline_alarm.set_by(due)
+        if any_out:
+            self._door.disconnect()
         news |= self._nodes.take_news()
         if news & (News.NODES | News.BRIDGES):
             self._directory_alarm.set_if_idle(self._directory.wait())
         if News.STATUS in news:
             news |= self._send_status()
         return news
+
+    def _door_changed(self) -> None:
+        self._door.shut_out()
+        for connection in self._registry:
+            if not connection.out:
+                self._welcome(connection)
 
     @abstractmethod
     def _send_directory(self) -> None:

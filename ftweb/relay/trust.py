@@ -49,6 +49,8 @@ class Trust:
 
     def admits(self, connection: Connection) -> bool:
         """Whether this client may run a node."""
+        if connection.out:
+            return False
         if self._helpers is None or connection.presenter:
             return True
         device_id, helpers = connection.device_id, self.helpers or ()

@@ -24,6 +24,7 @@ from typing import Final
 
 import msgspec
 
+from ftweb.app.door import REFUSALS
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import FrameRate
@@ -239,6 +240,8 @@ class TabRelay(Relay):
     def _join(self, opened: messages.WireOpen, frame: frames.Frame) -> None:
         if not isinstance(frame, frames.Hello):
             raise FrameError("The first frame must be a hello.")
+        if not opened.presenter and (code := self.door.refusal(opened.device_id, None)):
+            raise FrameError(REFUSALS[code], code=code)
         connection = Connection(
             wire=TabWire(opened.link, self),
             client_id=opened.client_id,

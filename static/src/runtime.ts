@@ -82,6 +82,10 @@ export class Runtime {
     this.#socket = new ReconnectingSocket(this.#bridges, clock, {
       hello: (target, challenge) => this.#hello(target, challenge),
       welcomed: (welcome, target) => this.#handleWelcome(welcome, target),
+      welcomedAgain: ({ door, join_url, join_code }) =>
+        this.#updateWelcome(
+          isTab(this.#status.facts.via) ? { door } : { door, join_url, join_code },
+        ),
       received: (frame) => this.#handleFrame(frame),
       clockMeasured: () => {
         deps.toPage({ kind: "clock", ahead: this.#socket.ahead });
@@ -210,7 +214,9 @@ export class Runtime {
     nonce: string,
     page = this.start.page,
   ): HttpAccess {
-    return { proof: this.#prover.hello(page, endpoint, origin, nonce), token: this.#joinToken };
+    const ticket = this.#status.facts.welcome?.ticket ?? this.start.ticket;
+    const proof = this.#prover.hello(page, endpoint, origin, nonce);
+    return { proof, token: this.#joinToken, ...(ticket ? { ticket } : {}) };
   }
 
   /** The page may have been given the presenter token in place of the join token. */
@@ -245,8 +251,8 @@ export class Runtime {
     this.#standby?.beforeWelcome(target);
     if (isTab(target.name) && before !== undefined) {
       // Keep the fields that only a bridge can supply.
-      const { join_url, join_code, runtime, local } = before;
-      welcome = { ...welcome, join_url, join_code, runtime, local };
+      const { join_url, join_code, runtime, local, ticket } = before;
+      welcome = { ...welcome, join_url, join_code, runtime, local, ticket };
     }
     welcome = { ...welcome, sealing_key: this.#sealingKey(welcome, target) };
     this.#status.update({
@@ -362,9 +368,14 @@ export class Runtime {
     const { origin } = new URL(welcome.join_url);
     const [best] = own.urls;
     if (best === undefined || own.urls.includes(origin)) return;
-    const moved = { ...welcome, join_url: best + welcome.join_url.slice(origin.length) };
-    this.#status.update({ welcome: moved });
-    this.deps.toPage({ kind: "welcome", welcome: moved, another: false });
+    this.#updateWelcome({ join_url: best + welcome.join_url.slice(origin.length) });
+  }
+
+  #updateWelcome(news: Partial<Welcome>): void {
+    const welcome = { ...this.#status.facts.welcome, ...news } as Welcome;
+    this.#status.update({ welcome });
+    this.deps.toPage({ kind: "welcome", welcome, another: false });
+    this.#standby?.followDoor();
   }
 
   #deliverMessage(frame: Message): void {
@@ -430,7 +441,13 @@ export class Runtime {
     const { nodeId, welcome } = this.#status.facts;
     if (welcome === undefined || this.#session.size === 0) return undefined;
     const { page } = this.start;
-    return { page, guid: welcome.guid, nodeId, ...this.#session.unanswered };
+    return {
+      page,
+      guid: welcome.guid,
+      ticket: welcome.ticket,
+      nodeId,
+      ...this.#session.unanswered,
+    };
   }
 
   /** Send requests to the host of the last status, unless an earlier page load's come first. */

@@ -382,6 +382,23 @@ test("the presenter's join address follows the laptop's new address", async (t) 
   assert.equal(after?.another, false);
 });
 
+test("a page follows the door, and comes back with its ticket", async (t) => {
+  const { bridge, page, peer } = await joined(t, {}, { ticket: "0.ticket" });
+  const door = { locked: true, latest: 1, began: 0, called: 0, removed: [], devices: [] };
+  peer.say({ ...WELCOME, door, join_code: "NEW", sealing_key: "another" });
+  await until(() => page.of("welcome").length === 2, "the second welcome");
+  const { join_code, sealing_key } = page.of("welcome")[1]?.welcome ?? {};
+  assert.deepEqual(
+    [page.status?.locked, join_code, sealing_key],
+    [true, "NEW", WELCOME.sealing_key],
+  );
+  peer.socket.close();
+  const again = await bridge.accept();
+  assert.equal((await again.expect("hello"))["ticket"], "0.ticket");
+  again.say({ type: "error", code: "class_ended", message: "This class has ended." });
+  await until(() => page.of("refused").length === 1, "the refusal");
+});
+
 test("leaving: the node goes down, goodbye, closed; coming back joins with the same client", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
   runtime.handlePageMessage({ kind: "painted" });

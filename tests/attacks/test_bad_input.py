@@ -30,6 +30,7 @@ from zeroconf import (  # type: ignore[attr-defined]  # exported, but not in its
 from zeroconf.asyncio import AsyncServiceInfo
 
 from ftweb.app import Machine, commands, patch
+from ftweb.bridge.base.gate import Admission, Gate
 from ftweb.bridge.files.keepers import FileReport
 from ftweb.epochs import SALTS
 from ftweb.errors import CODES, FtwebError
@@ -43,6 +44,7 @@ from ftweb.protocol import codec, frames
 from ftweb.raft import Configuration, Entry, EntryKind, NodeId
 from ftweb.raft.snapshot import build
 from ftweb.replica.admission import check_snapshot, read_entries
+from tests.bridge.base.test_security import IDENTITY
 from tests.bridge.conftest import PATIENCE, Bridge
 from tests.protocol.test_codec_properties import FRAMES, MESSAGES, framed, of
 
@@ -110,6 +112,11 @@ GENESIS: Final = commands.genesis(
 OPENED: Final = commands.to_json(commands.Open(client_id="ada", at=1))
 
 
+REMOVAL: Final = {"ftweb": "door", "order": "remove", "at": 1, "device_id": "d" * 32}
+ORDER: Final = request(1) | {"request": REMOVAL}
+TICKET: Final = Gate(IDENTITY).ticket(Admission(began=0, device_id="d" * 32))
+
+
 def started() -> Machine:
     machine = Machine()
     machine.apply(1, GENESIS)
@@ -141,6 +148,13 @@ def read_snapshot(data: bytes) -> None:
     machine.apply(10, request(1))
     machine.apply(11, OPENED)
     machine.snapshot()
+
+
+def read_ticket(data: bytes) -> None:
+    """Only the ticket itself lets its device in."""
+    shown = data.decode(errors="surrogateescape")
+    Gate(IDENTITY).admit([shown], "d" * 32)
+    assert shown == TICKET
 
 
 def read_http(data: bytes) -> None:
@@ -209,7 +223,9 @@ def snapshots() -> st.SearchStrategy[bytes]:
     machine = started()
     empty = machine.snapshot()
     machine.apply(3, request(1))
-    return st.sampled_from([empty.encode(), machine.snapshot().encode()])
+    ordered = started()
+    ordered.apply(3, ORDER)
+    return st.sampled_from([empty, machine.snapshot(), ordered.snapshot()]).map(str.encode)
 
 
 ALL_FRAMES: Final = st.sampled_from(FRAMES).flatmap(of).map(codec.encode) | st.sampled_from(
@@ -221,7 +237,8 @@ MANIFEST: Final = describe("a.txt", "text/plain", [b"abc"], chunk_bytes=65536).t
 type Case = tuple[Callable[[bytes], None], st.SearchStrategy[bytes]]
 CASES: Final[list[Case]] = [
     (read_frame, ALL_FRAMES.map(str.encode)),
-    (read_entry, encoded(OPENED, request(1))),
+    (read_entry, encoded(OPENED, request(1), ORDER)),
+    (read_ticket, st.just(TICKET.encode())),
     (read_snapshot, snapshots()),
     (read_http, st.just(http_frames())),
     (read_manifest, encoded(MANIFEST)),

@@ -106,6 +106,28 @@ async def test_a_guest_joins_votes_and_sees_the_change(tmp_path: Path, server: S
         assert any('"change"' in post["text"] for post in both)
 
 
+async def test_a_removed_guest_is_sent_away_and_gets_nothing(
+    tmp_path: Path, server: Server
+) -> None:
+    async with together(Bridge(tmp_path, state={"sum": 0}), server) as (node, posts):
+        teacher, guest = Guest(node, posts, "teacher"), Guest(node, posts, "prankster")
+        for one in (teacher, guest):
+            one.open(presenter=one is teacher)
+            one.say(HELLO)
+        await teacher.wait(frames.Status, lambda status: status.participants == 3)
+        teacher.say(frames.OpenSession())
+        session = (await teacher.wait(frames.Session)).session
+        order = {"ftweb": "door", "order": "remove", "at": 1, "device_id": "device prankster"}
+        teacher.say(frames.Request(session=session, serial=1, acknowledged=0, payload=order))
+        assert (await teacher.wait(frames.Reply)).error is None
+        assert ((await guest.wait(frames.Error)).code, guest.closed) == ("device_removed", 4401)
+        again = Guest(node, posts, "prankster again")  # the same first twelve characters
+        again.open()
+        again.say(HELLO)
+        await again.wait(frames.Error)
+        assert [frame.code for frame in again.frames] == ["device_removed"]
+
+
 async def test_guests_see_no_more_than_at_a_bridge(tmp_path: Path, server: Server) -> None:
     state = {"sum": 0, "_key": "secret", "_of": {"device a": "A"}}
     async with together(Bridge(tmp_path, state=state), server) as (node, posts):

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any, Literal
 
 from ftweb.app import Server
+from ftweb.app.door import Door
 from ftweb.bridge.base.bundle import Bundle
 from ftweb.bridge.base.certificate import Certificate
 from ftweb.bridge.base.disk import unusable
@@ -43,7 +44,7 @@ class Identity:
 
     guid: str
     join_token: str
-    """128 random bits that let a client join."""
+    """128 random bits that let a client join, until a presenter replaces them (:mod:`.gate`)."""
     presenter_token: str
     """Lets a client join as a presenter."""
 
@@ -92,6 +93,8 @@ class BridgeConfig:
     """How many devices the app wants to stand by (:mod:`ftweb.relay.invitations`)."""
     helpers: Sequence[Helper] | None = None
     """Who may host besides presenters (:mod:`ftweb.relay.trust`); None means any device."""
+    door: Door = field(default_factory=Door, compare=False)
+    """The door of the bridge that this one has joined, until its own replica has caught up."""
     serves_http: bool = False
     """The app answers HTTP (:mod:`ftweb.flyweb`). Otherwise no tab is asked for anything."""
     checks: Server | None = None

@@ -17,10 +17,8 @@
   (``head_too_large``), and takes only targets that begin with a slash, or answers 400
   (``bad_target``). Targets are appended to the origins of other bridges, where a leading ``@``
   would change the host.
-- **The join token** is compared in constant time. A presenter needs none: it proves that it has
-  the presenter token, which is never sent (:mod:`ftweb.protocol.proof`). A page that cannot tell
-  which token it has sends a fingerprint (:mod:`ftweb.protocol.tokens`), which admits it as the
-  join token does.
+- **The join token** and tickets are checked by :mod:`.gate`. A presenter needs neither: it proves
+  that it has the presenter token, which is never sent (:mod:`ftweb.protocol.proof`).
 - A **hello** proves who is joining. The proof covers the endpoint, the Host, and a nonce that the
   bridge sent on that socket. So an eavesdropper cannot replay it, and another bridge cannot
   forward it.
@@ -28,24 +26,22 @@
 
 from __future__ import annotations
 
-import hmac
 import ipaddress
 import secrets
 import socket
 from collections import deque
-from collections.abc import Awaitable, Callable, Iterable, MutableMapping
+from collections.abc import Awaitable, Callable, Iterable, MutableMapping, Sequence
 from typing import Any
 
-from ftweb.bridge.base.config import Identity
+from ftweb.bridge.base.gate import Admission, Gate
 from ftweb.bridge.base.proxy import PROXIED, Proxy
-from ftweb.errors import FrameError
 from ftweb.limits import HTTP_HEADER_BYTES
 from ftweb.mdns.address_watch import address_readings
 from ftweb.mdns.addresses import Address, machine_addresses
 from ftweb.protocol import codec
 from ftweb.protocol.frames import Challenge, Source
 from ftweb.protocol.proof import Verifier
-from ftweb.protocol.tokens import BEARER, fingerprint
+from ftweb.protocol.tokens import fingerprint
 from ftweb.relay.wire import Prepared, Wire
 
 type Scope = MutableMapping[str, Any]
@@ -252,21 +248,13 @@ async def _refuse(scope: Scope, send: Send, status: int, code: str, text: str) -
 # --- who joins ------------------------------------------------------------------------------
 
 
-def may_join(token: str, identity: Identity) -> bool:
-    """Whether this is the join token, or the fingerprint of either token."""
-    given = token.encode("utf-8", "surrogatepass")
-    join, presenter = identity.join_token, identity.presenter_token
-    right = join, fingerprint(join, BEARER), fingerprint(presenter, BEARER)
-    return any(hmac.compare_digest(given, one.encode()) for one in right)
-
-
-def challenge(wire: Wire, identity: Identity) -> str:
+def challenge(wire: Wire, gate: Gate) -> str:
     """Send a socket's first frame. Returns the nonce that the hello must sign."""
     nonce = secrets.token_hex(16)
     frame = Challenge(
         nonce=nonce,
-        join=fingerprint(identity.join_token, nonce),
-        presenter=fingerprint(identity.presenter_token, nonce),
+        join=fingerprint(gate.join_token, nonce),
+        presenter=fingerprint(gate.identity.presenter_token, nonce),
     )
     wire.write(Prepared(codec.encode(frame)))
     return nonce
@@ -278,24 +266,18 @@ def who_joins(
     endpoint: str,
     nonce: str,
     proof: str,
-    token: str,
-    identity: Identity,
+    shown: Sequence[str],
+    gate: Gate,
     verifier: Verifier,
-) -> Source:
-    """Authenticate a hello's ``proof`` and ``token``, behind :class:`Guard`.
+) -> tuple[Source, Admission]:
+    """Authenticate a hello's ``proof``, and its token or ticket, behind :class:`Guard`.
 
     Raises:
-        FrameError: ``bad_proof`` or ``bad_token``.
+        FrameError: ``bad_proof``, or one of :meth:`Gate.admit`.
     """
     host = next(value for name, value in scope["headers"] if name == b"host")
     source = verifier.hello(proof, endpoint, host.decode("ascii").lower(), nonce)
-    if not (source.presenter or may_join(token, identity)):
-        raise FrameError(
-            "The join token is missing or wrong. Scan the QR code again, or open the full address"
-            " that the presenter shows.",
-            code="bad_token",
-        )
-    return source
+    return source, Admission() if source.presenter else gate.admit(shown, source.device_id)
 
 
 # --- parsing --------------------------------------------------------------------------------

@@ -6,8 +6,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
+from ftweb.app.door import Door
 from ftweb.bridge.base.certificate import refusal
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.gate import Gate
 from ftweb.mdns.addresses import EVERYWHERE, url
 from ftweb.protocol.tokens import code_of
 
@@ -31,6 +33,8 @@ class Started:
     join_code: str
     """What can be typed at ``urls`` instead of the token."""
     presenter_token: str
+    locked: bool = False
+    """The door keeps newcomers out."""
 
     @property
     def origins(self) -> tuple[str, ...]:
@@ -39,7 +43,14 @@ class Started:
         return tuple(address.rstrip("/") for address in ordered)
 
 
-def describe(config: BridgeConfig, port: int, addresses: Sequence[str], *, home: str) -> Started:
+def describe(
+    config: BridgeConfig,
+    port: int,
+    addresses: Sequence[str],
+    *,
+    home: str,
+    door: Door | None = None,
+) -> Started:
     """The links of a bridge at these addresses. ``home`` is the path at which phones join.
 
     Raises:
@@ -50,7 +61,9 @@ def describe(config: BridgeConfig, port: int, addresses: Sequence[str], *, home:
     if (public := _public_origin(config, port, addresses)) is not None:
         origins = list(dict.fromkeys([public, *origins]))
     local = "localhost" if config.host in (*EVERYWHERE, "127.0.0.1") else config.host
-    join = f"join={identity.join_token}"
+    present = door or Door()
+    token = Gate(identity, lambda: present).join_token
+    join = f"join={token}"
     return Started(
         name=config.name,
         guid=config.guid,
@@ -61,9 +74,10 @@ def describe(config: BridgeConfig, port: int, addresses: Sequence[str], *, home:
         presenter_url=url(
             local, port, f"/presenter.html#presenter={identity.presenter_token}&{join}"
         ),
-        join_token=identity.join_token,
-        join_code=code_of(identity.join_token),
+        join_token=token,
+        join_code=code_of(token),
         presenter_token=identity.presenter_token,
+        locked=present.locked,
     )
 
 

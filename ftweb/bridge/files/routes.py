@@ -24,14 +24,14 @@ from typing import Any, Final
 from urllib.parse import quote
 
 from ftweb.app import archive, view
-from ftweb.bridge.base.config import Identity
-from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, may_join
+from ftweb.bridge.base.gate import Gate
+from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.files.keepers import FileReport, Keepers
 from ftweb.bridge.files.ranges import Span, decide, parts_of
 from ftweb.bridge.files.request import FileRequest, Headers
 from ftweb.bridge.files.store import READ_BYTES, FileStore
-from ftweb.errors import FileError
+from ftweb.errors import FileError, FrameError
 from ftweb.files import Manifest, find_manifests, parse_manifest
 from ftweb.limits import FILE_DOWNLOADS, FILE_UPLOAD_SECONDS, FILE_UPLOADS
 from ftweb.replica.replica import Replica
@@ -72,12 +72,12 @@ class Files:
         self,
         folder: Path,
         *,
-        identity: Identity,
+        gate: Gate,
         hosts: AllowedHosts,
         replica: Replica,
     ) -> None:
         self.store = FileStore(folder)
-        self._identity = identity
+        self._gate = gate
         self._hosts = hosts
         self._replica = replica
         self.keepers = Keepers(self.store)
@@ -208,9 +208,11 @@ class Files:
         }
 
     def _check_token(self, request: FileRequest) -> None:
-        scheme, _, token = request.headers.get("authorization", "").partition(" ")
-        if scheme.lower() != "bearer" or not may_join(token.strip(), self._identity):
-            raise FileError("This needs the join token: scan the code again.", code="bad_token")
+        scheme, _, shown = request.headers.get("authorization", "").partition(" ")
+        try:
+            self._gate.admit_bearer(shown.split()[:2] if scheme.lower() == "bearer" else ())
+        except FrameError as refused:
+            raise FileError(refused.message, code="bad_token") from None
 
     # --- uploads ----------------------------------------------------------------------------
 

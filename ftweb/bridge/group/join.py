@@ -19,11 +19,12 @@ import secrets
 import urllib.request
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Final, Literal
+from typing import Any, Final, Literal
 from urllib.parse import parse_qs, urlsplit
 
 import msgspec
 
+from ftweb.app.door import Door
 from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import IDENTITY_FILE, Identity, keep_identity, load_identity
 from ftweb.bridge.base.disk import unusable
@@ -78,6 +79,8 @@ class Joined:
     standbys: int = STANDBYS
     helpers: list[frames.Helper] | None = None
     """Who was allowed to host then (:mod:`ftweb.relay.trust`); None means any device."""
+    door: list[Any] = field(default_factory=list)
+    """Who got in then (:mod:`ftweb.app.door`)."""
 
 
 def parse_presenter(address: str, *, token: str | None = None) -> Presenter:
@@ -165,6 +168,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
         ack=welcome.ack,
         standbys=welcome.standbys,
         helpers=welcome.helpers,
+        door=welcome.door,
     )
     _write(data_dir / SERVER_FILE, msgspec.json.format(msgspec.json.encode(joined)) + b"\n")
     return bundle
@@ -182,6 +186,7 @@ def load_joined(data_dir: Path) -> tuple[Joined, Bundle] | None:
         return None
     try:
         joined = msgspec.json.decode(path.read_bytes(), type=Joined)
+        Door.load(joined.door)
     except (OSError, msgspec.MsgspecError) as error:
         raise StorageError(
             f"{path} is damaged. Delete it and join again with the first bridge's address.",

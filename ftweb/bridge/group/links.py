@@ -157,6 +157,7 @@ class LinkEndpoint:
             ack=config.ack,
             serves_http=config.serves_http,
             helpers=None if helpers is None else list(helpers),
+            door=self._relay.door.to_json(),
             epoch=self._relay.hosting.epoch,
         )
 

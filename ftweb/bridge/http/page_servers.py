@@ -37,7 +37,8 @@ from ftweb.alarm import Alarm
 from ftweb.app import payload
 from ftweb.app.server import check_name
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.security import AllowedHosts, App, Guard, Receive, Scope, Send, may_join
+from ftweb.bridge.base.gate import Admission, Gate
+from ftweb.bridge.base.security import AllowedHosts, App, Guard, Receive, Scope, Send
 from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channel, TabStream
@@ -75,6 +76,7 @@ class Publish(msgspec.Struct, frozen=True, kw_only=True, rename="camel"):
     name: Annotated[str, msgspec.Meta(max_length=255)]
     ui_url: Annotated[str, msgspec.Meta(max_length=1024)] = ""
     state: Any = None
+    ticket: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
 
 
 class PageMessage(msgspec.Struct, frozen=True):
@@ -193,8 +195,10 @@ class _Refused(Exception):  # noqa: N818 - carries what the page is told
 class PageServers:
     """ASGI application for the WebSocket ``/ftweb/publish``."""
 
-    def __init__(self, config: BridgeConfig) -> None:
+    def __init__(self, config: BridgeConfig, gate: Gate) -> None:
         self._config = config
+        self._gate = gate
+        self._admitted: dict[SocketWire, Admission] = {}
         self._servers: dict[str, _Pages] = {}
         self._slots = Slots(PAGE_SERVERS, seconds=math.inf)
         self._standbys = Slots(PAGE_STANDBYS, seconds=math.inf)
@@ -208,6 +212,7 @@ class PageServers:
             wanted = await self._hello(receive)
             if wanted is None:
                 return
+            self._admitted[wire] = self._admit(wanted)
             page = Channel(wanted.name, wire)
             address = str((scope["client"] or ("", 0))[0])
             pages = self._servers.get(wanted.name)
@@ -218,6 +223,20 @@ class PageServers:
         except _Refused as refused:
             _send_json(wire, {"type": "refused", "code": refused.code, "message": refused.message})
             wire.close(REFUSED, refused.code)
+        finally:
+            self._admitted.pop(wire, None)
+
+    def _admit(self, wanted: Publish) -> Admission:
+        try:
+            return self._gate.admit_bearer((wanted.token, wanted.ticket))
+        except FrameError as refused:
+            raise _Refused("bad_token", refused.message) from None
+
+    def door_changed(self) -> None:
+        """Disconnect the pages that may not stay."""
+        for wire, admission in list(self._admitted.items()):
+            if (code := self._gate.refusal(admission)) is not None:
+                wire.close(REFUSED, code)
 
     async def _publish(
         self, wanted: Publish, page: Channel, address: str, receive: Receive
@@ -283,8 +302,6 @@ class PageServers:
             payload.check(wanted.state, what="The state", limit=PAGE_STATE_BYTES)
         except (msgspec.MsgspecError, RecursionError, ValueError, LimitError) as error:
             raise _Refused("bad_frame", str(error)) from None
-        if not may_join(wanted.token, self._config.identity):
-            raise _Refused("bad_token", "This page has not joined: its token is missing or wrong.")
         return msgspec.structs.replace(wanted, name=name)
 
     @contextlib.asynccontextmanager

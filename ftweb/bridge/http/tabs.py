@@ -16,7 +16,7 @@ import asyncio
 import logging
 from typing import Final, Protocol
 
-from ftweb.bridge.base.config import Identity
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import Receive, Scope, Send, challenge, who_joins
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
@@ -180,11 +180,9 @@ class Channel:
 class Channels:
     """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts."""
 
-    def __init__(
-        self, *, registry: Registry, identity: Identity, verifier: Verifier, relay: Relay
-    ) -> None:
+    def __init__(self, *, registry: Registry, gate: Gate, verifier: Verifier, relay: Relay) -> None:
         self._registry = registry
-        self._identity = identity
+        self._gate = gate
         self._verifier = verifier
         self._relay = relay
         self._channels: dict[str, Channel] = {}
@@ -259,7 +257,7 @@ class Channels:
             self._changed.set()
 
     async def _hello(self, socket: SocketWire, scope: Scope, receive: Receive) -> Channel | None:
-        nonce = challenge(socket, self._identity)
+        nonce = challenge(socket, self._gate)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
                 message = await receive()
@@ -270,13 +268,13 @@ class Channels:
             return None
         try:
             hello = wire.decode_hello(message.get("text") or "")
-            source = who_joins(
+            source, _ = who_joins(
                 scope,
                 endpoint="http",
                 nonce=nonce,
                 proof=hello.proof,
-                token=hello.token,
-                identity=self._identity,
+                shown=[hello.token],
+                gate=self._gate,
                 verifier=self._verifier,
             )
         except FrameError as error:

@@ -19,7 +19,7 @@ from typing import Final
 from starlette.requests import ClientDisconnect, Request
 from starlette.responses import JSONResponse, Response
 
-from ftweb.bridge.base.config import Identity
+from ftweb.bridge.base.gate import Gate
 from ftweb.limits import BUCKETS_KEPT, JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_CODE_SECONDS
 from ftweb.protocol.tokens import code_of
 from ftweb.relay.bucket import TokenBucket, TokenBuckets
@@ -33,9 +33,8 @@ _SAYS: Final = {
 class JoinCodes:
     """The endpoint ``/ftweb/join``."""
 
-    def __init__(self, identity: Identity) -> None:
-        self._token = identity.join_token
-        self._code = code_of(identity.join_token)
+    def __init__(self, gate: Gate) -> None:
+        self._gate = gate
         rate = 1 / JOIN_CODE_SECONDS
         self._each = TokenBuckets(rate=rate, burst=JOIN_CODE_GUESSES)
         self._all = TokenBucket(rate=10 * rate, burst=10 * JOIN_CODE_GUESSES, now=time.monotonic())
@@ -54,13 +53,14 @@ class JoinCodes:
             return Response(status_code=400)
         letters = typed.decode("ascii", "replace").upper()
         code = "".join(letter for letter in letters if letter.isalnum())
-        right = hmac.compare_digest(code.encode(), self._code.encode())
+        token = self._gate.join_token
+        right = hmac.compare_digest(code.encode(), code_of(token).encode())
         address = "" if request.client is None else request.client.host
         if not self._may_guess(address, cost=0 if right else 1):
             return _refusal(429, "too_many_guesses")
         if not right:
             return _refusal(403, "wrong_code")
-        return JSONResponse({"token": self._token}, headers={"cache-control": "no-store"})
+        return JSONResponse({"token": token}, headers={"cache-control": "no-store"})
 
     def _may_guess(self, address: str, *, cost: int) -> bool:
         used = self._first.get(address, 0)

@@ -22,6 +22,7 @@ from urllib.parse import urlsplit
 import msgspec
 
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.proxy import PROXIED
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
 from ftweb.bridge.sockets.batches import BatchingWire
@@ -55,12 +56,14 @@ class Sockets:
         registry: Registry,
         relay: BridgeRelay,
         config: BridgeConfig,
+        gate: Gate,
         verifier: Verifier,
         hosts: AllowedHosts,
     ) -> None:
         self._registry = registry
         self._relay = relay
         self._config = config
+        self._gate = gate
         self._verifier = verifier
         self._hosts = hosts
         self._wires: set[Wire] = set()
@@ -103,7 +106,7 @@ class Sockets:
     async def _join(
         self, wire: SocketWire, scope: Scope, address: str, receive: Receive
     ) -> tuple[Connection, frames.Hello] | None:
-        nonce = challenge(wire, self._config.identity)
+        nonce = challenge(wire, self._gate)
         try:
             async with asyncio.timeout(HELLO_SECONDS):
                 message = await receive()
@@ -114,13 +117,13 @@ class Sockets:
             return None
         try:
             hello = _read_hello(message.get("text"))
-            source = who_joins(
+            source, admission = who_joins(
                 scope,
                 endpoint="socket",
                 nonce=nonce,
                 proof=hello.proof,
-                token=hello.token,
-                identity=self._config.identity,
+                shown=(hello.token, hello.ticket),
+                gate=self._gate,
                 verifier=self._verifier,
             )
         except FrameError as error:
@@ -139,6 +142,8 @@ class Sockets:
             address=address,
             addresses=tuple(filter(self._hosts.owns_ip, own)) if local else (address,),
             stays=PROXIED in scope or scope["scheme"] == "wss",
+            began=admission.began,
+            ticket=self._gate.ticket(admission),
         )
         return connection, hello
 

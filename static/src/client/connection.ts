@@ -95,7 +95,7 @@ interface PendingReply {
 /** What the connections of a page share. */
 class SharedConnection {
   readonly connections = new Set<object>();
-  readonly state = new StateCopy();
+  state = new StateCopy();
   readonly waiting = new Map<number, PendingReply>();
   readonly receivers = new Subscribers<Json>();
   readonly stateWatchers = new Subscribers<Json>();
@@ -180,6 +180,7 @@ class SharedConnection {
       }
       case "refused":
         this.connections.clear();
+        if (["class_ended", "device_removed"].includes(message.code)) this.state = new StateCopy();
         break;
       case "bridges":
       case "unanswered":
@@ -229,11 +230,6 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
   /** The code that people can type instead of the token. Empty unless this is a presenter. */
   get joinCode(): string {
     return this.shared.welcome.join_code;
-  }
-
-  /** @internal */
-  get door(): Welcome["door"] {
-    return this.shared.welcome.door;
   }
 
   /** This page with the presenter's token, for the presenter's own phone; empty for all others. */

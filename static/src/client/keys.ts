@@ -10,12 +10,16 @@
  *   stored for the origin, so that a reload or the bare address works. A presenter token is stored
  *   only for its own page, so that the voters' page in the same browser has no more rights than
  *   others.
+ * - A bridge gives a ticket, with which the device comes back after the join token was replaced, or
+ *   the door locked (docs/door.md). It is stored for the origin too.
  * - Without storage (storage.ts) the secrets last as long as the page.
  */
 
 import type { Store } from "./storage";
 
 const HEX_DIGITS = 32;
+
+export const TICKET = "ftweb.ticket";
 
 /** 128 random bits. `crypto.randomUUID` does not exist on an insecure origin. */
 export function randomKey(): string {

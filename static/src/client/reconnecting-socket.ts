@@ -18,8 +18,8 @@
  * - A socket that was given up is dropped at once, since its close handshake may never end.
  * - Retries have full jitter, since everybody notices the end of a bridge at the same moment. If
  *   there is another bridge, the first retry does not wait.
- * - `bad_token` and `version_mismatch` end the connection for good, since trying again cannot
- *   help. With the close code MOVE a bridge asks the page to go to another one.
+ * - The door's refusals and `version_mismatch` end the connection for good, since trying again
+ *   cannot help. With the close code MOVE a bridge asks the page to go to another one.
  */
 
 import { nothing, type Cancel, type Clock } from "../clock";
@@ -65,6 +65,8 @@ export interface ReconnectingEvents {
   /** Build the hello for a new socket. A tab sends no challenge. */
   hello(target: Target, challenge?: Challenge): Hello;
   welcomed(welcome: Welcome, target: Target): void;
+  /** The door has changed. */
+  welcomedAgain?(welcome: Welcome): void;
   received(frame: AppFrame): void;
   /** `ahead` was confirmed or corrected. */
   clockMeasured?(): void;
@@ -76,7 +78,13 @@ export interface ReconnectingEvents {
   refused(error: ErrorFrame, final: boolean): void;
 }
 
-const FINAL: ReadonlySet<string> = new Set(["bad_token", "version_mismatch"]);
+const FINAL: ReadonlySet<string> = new Set([
+  "bad_token",
+  "class_ended",
+  "door_locked",
+  "device_removed",
+  "version_mismatch",
+]);
 const BUSY: ReadonlySet<string> = new Set(["rate_limited", "too_many_connections", "slow_reader"]);
 
 export class ReconnectingSocket {
@@ -231,7 +239,8 @@ export class ReconnectingSocket {
         }
         break;
       case "welcome":
-        this.#welcomed(frame);
+        if (this.connected) this.events.welcomedAgain?.(frame);
+        else this.#welcomed(frame);
         break;
       case "error":
         this.#refused(frame);
@@ -262,7 +271,6 @@ export class ReconnectingSocket {
   }
 
   #welcomed(welcome: Welcome): void {
-    if (this.connected) return;
     this.#welcome = welcome;
     if (this.#pings === 0) this.#setTime(welcome.time, 0);
     this.#openedAt = this.clock.now();

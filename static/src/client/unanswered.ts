@@ -12,7 +12,7 @@
  * - A bridge keeps the replica of a client that reconnects. The replica of the earlier load is
  *   gone, so the bridge is told at once. Otherwise a dead host would seem alive.
  * - If another server answers at the same address, it does not know that session, and the requests
- *   are dropped.
+ *   are dropped. So they are if the device has another ticket by now: they were for another class.
  */
 
 import * as v from "valibot";
@@ -35,6 +35,7 @@ import { SAVE_REQUEST_MS, EARLIER_REQUESTS_MS } from "../timing";
 const StoredRequests = v.object({
   page: v.string(),
   guid: v.string(),
+  ticket: v.optional(v.string()),
   nodeId: v.optional(v.string()),
   session: v.nullable(count),
   requests: v.array(v.tuple([count, json])),
@@ -46,6 +47,7 @@ export interface StoredRequests extends PendingRequests {
   readonly page: string;
   /** The server's GUID. */
   readonly guid: string;
+  readonly ticket?: string | undefined;
   /** The id of its node, if it had one. */
   readonly nodeId?: string | undefined;
 }
@@ -92,10 +94,13 @@ export class UnansweredRequests {
     });
     this.#socket = new ReconnectingSocket(bridges, clock, {
       hello: (target, challenge) => events.hello(target, challenge, this.#loads[0]?.page ?? page),
-      welcomed: ({ guid }) => {
-        const node_id = this.#loads[0]?.nodeId;
-        if (guid !== this.#loads[0]?.guid) this.#finishLoad();
-        else if (node_id !== undefined) {
+      welcomed: ({ guid, ticket }) => {
+        const [load] = this.#loads;
+        const node_id = load?.nodeId;
+        if (guid !== load?.guid || ticket !== load.ticket) {
+          this.#session = new Session(); // now: the socket stays open for a moment
+          this.#finishLoad();
+        } else if (node_id !== undefined) {
           // Otherwise the bridge would take this socket for a sign that the node is alive.
           this.#socket.send({ type: "node_down", node_id, reason: "crashed" });
         }

@@ -15,6 +15,8 @@ const Frame = v.object({
 const News = v.variant("event", [
   /** Which run of the bridge this is. */
   v.object({ event: v.literal("run"), run: v.string() }),
+  /** Where phones join, since the join code was replaced. */
+  v.object({ event: v.literal("join"), path: v.string() }),
   /** Why the last saved version cannot run; empty if it can. */
   v.object({ event: v.literal("mistake"), message: v.string() }),
   v.object({ event: v.literal("version"), saved: v.string(), pages: v.array(v.string()) }),

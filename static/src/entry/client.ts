@@ -20,6 +20,7 @@ import {
   forgetToken,
   keepJoinToken,
   randomKey,
+  TICKET,
   withoutToken,
   type TokenSources,
   type Tokens,
@@ -97,7 +98,7 @@ function watchStatus(watcher: (status: FtwebStatus) => void): Unsubscribe {
  * page leaves when all of them are closed.
  *
  * @param _name the server's name, as documentation only: the page's address selects the server.
- * @throws ConnectError - the token was refused, or page and bridge are of different versions.
+ * @throws ConnectError - the token was refused, the door keeps it out, or page and bridge are of different versions.
  */
 export function connect<State = Json, Requests = unknown, Message = Json>(
   _name?: string,
@@ -132,6 +133,8 @@ class PageClient {
   #sealing: Promise<Sealing.Sealer> | undefined;
   /** The worker has sent a message, so its script has loaded. */
   #workerLoaded = false;
+  /** When phones were last asked to show their numbers, as of the last welcome. */
+  #called = Infinity;
   /** Aborted by the first welcome, or by the end. */
   readonly #joining = new AbortController();
 
@@ -160,6 +163,7 @@ class PageClient {
       page: randomKey(),
       secrets: this.#secrets,
       token: this.#tokens.join ?? "",
+      ticket: browserStorage.getItem(TICKET),
       visible: isVisible(),
       runtime: RUNTIME.href,
       bridges: tabStorage.getItem(BRIDGES) ?? "",
@@ -180,8 +184,14 @@ class PageClient {
     return { deviceKey: DEVICE_KEY, presenterToken: this.#tokens.presenter ?? "" };
   }
 
-  #handleWelcome({ presenter, join_url: joinUrl }: Welcome): void {
+  #handleWelcome({ presenter, join_url: joinUrl, device_id, ticket, door }: Welcome): void {
     performance.mark("ftweb:welcome");
+    if (ticket !== undefined) browserStorage.setItem(TICKET, ticket);
+    const called = door?.called ?? 0;
+    if (called > this.#called && !presenter) {
+      withDialogs(({ showNumber }) => showNumber(device_id, this.options.words));
+    }
+    this.#called = called;
     // Only secure pages have Wake Lock, such as those at localhost.
     if (presenter && !this.#joining.signal.aborted && "wakeLock" in navigator) {
       loadModule<typeof Awake>("awake.js", RUNTIME).then(
@@ -251,18 +261,18 @@ class PageClient {
       case "positions":
         remember(POSITIONS, message.positions);
         break;
-      case "refused":
+      case "refused": {
         this.#end();
-        if (message.code === "bad_token") {
-          const { join, presenter } = this.#tokens;
-          forgetToken(this.#place, presenter ?? join ?? "");
-          // If the dialog cannot be loaded, the status says what to do.
-          loadModule<typeof Code>("code.js", RUNTIME).then(
-            ({ askForCode }) => askForCode(this.options.words),
-            () => undefined,
+        const { code } = message;
+        const token = this.#tokens.presenter ?? this.#tokens.join ?? "";
+        if (code === "bad_token") forgetToken(this.#place, token);
+        if (code !== "version_mismatch" && code !== "connect_failed") {
+          withDialogs(({ explainRefusal }) =>
+            explainRefusal(code, token !== "", this.options.words),
           );
         }
         break;
+      }
       case "status":
         // Ignore the old worker's last status if the page has joined again.
         if (pageClient !== undefined && pageClient !== this) return;
@@ -296,6 +306,11 @@ class PageClient {
     if (this.#workerLoaded) remember(UNANSWERED, ""); // their promises have been rejected
     setTimeout(() => this.#worker.terminate(), LAST_WORDS_MS);
   }
+}
+
+/** If the dialogs cannot be loaded, the status says what to do. */
+function withDialogs(show: (dialogs: typeof Code) => void): void {
+  loadModule<typeof Code>("code.js", RUNTIME).then(show, () => undefined);
 }
 
 /** Take a token out of the address bar, which is often on a projector. */

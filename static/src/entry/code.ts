@@ -1,7 +1,11 @@
 /**
- * The dialogs of a page that cannot join: it has no token, or its socket is blocked. A shadow root
- * isolates their styles.
+ * The dialogs of a page that cannot join: it has no token, the door keeps it out, or its socket is
+ * blocked. Another shows the device's number. A shadow root isolates their styles.
  */
+
+import { deviceNumber } from "../client/device-number";
+import { inPageLanguage } from "../client/language";
+import { REFUSAL_WORDS, type RefusalWords } from "../client/refusal-words";
 
 const OFFLINE = "The laptop does not answer. Are you on the same Wi-Fi?";
 
@@ -10,6 +14,7 @@ export type CodeWords = Partial<
   Record<
     | `code${"Title" | "How" | "Label" | "Join" | "Wrong" | "Offline"}`
     | `blocked${"Title" | "How" | "Try"}`
+    | keyof RefusalWords
     | "close",
     string
   >
@@ -20,13 +25,66 @@ const BLOCKED =
   "content blocker, or try another browser. The page keeps trying.";
 
 const ASK_AGAIN_MS = 5000;
+const NUMBER_MS = 60_000;
 
 let asking = false;
 
-/** Ask until the code is right, then reload the page with the join token. */
-export function askForCode(own: CodeWords = {}): void {
+/** Say why the bridge has refused this page, by the error's code, and offer the way in. */
+export function explainRefusal(code: string, hadToken: boolean, own: CodeWords = {}): void {
   if (asking) return;
   asking = true;
+  shownNumber?.remove();
+  const words = { ...inPageLanguage(REFUSAL_WORDS), ...own };
+  // A scanned link may open in this tab, where a new fragment alone loads nothing.
+  addEventListener("hashchange", () => location.reload());
+  if (code === "door_locked") sayNo(words.lockedTitle, words.lockedHow, words.tryAgain);
+  else if (code === "device_removed") sayNo(words.removedTitle, words.removedHow, words.tryAgain);
+  else if (code === "class_ended") askForCode(words.codeEnded, own);
+  else askForCode(hadToken ? words.codeOld : "", own);
+}
+
+function sayNo(heading: string, how: string, again: string): void {
+  const title = made("h1", { textContent: heading });
+  const form = made("form", {});
+  form.append(title, made("p", { textContent: how }), made("button", { textContent: again }));
+  form.addEventListener("submit", (event) => {
+    event.preventDefault();
+    location.reload();
+  });
+  showForGood(title, form);
+}
+
+function showForGood(title: HTMLElement, form: HTMLFormElement): void {
+  form.setAttribute("data-testid", "refused");
+  const { dialog } = showDialog(title, form);
+  dialog.className = "refused";
+  // There is nothing to go back to.
+  dialog.addEventListener("close", () => dialog.showModal());
+}
+
+let shownNumber: HTMLElement | undefined;
+
+/** Show the number by which the presenter's list names this device, for a while. */
+export function showNumber(deviceId: string, own: CodeWords = {}): void {
+  const words = { ...inPageLanguage(REFUSAL_WORDS), ...own };
+  const title = made("h1", { textContent: words.numberTitle });
+  const number = made("p", {
+    textContent: deviceNumber(deviceId),
+    className: "number",
+    dir: "ltr",
+  });
+  number.setAttribute("data-testid", "device-number");
+  const form = made("form", { method: "dialog" });
+  const close = made("button", { textContent: own.close ?? "Close" });
+  form.append(title, number, made("p", { textContent: words.numberHow }), close);
+  shownNumber?.remove();
+  const { holder } = showDialog(title, form);
+  shownNumber = holder;
+  setTimeout(() => holder.remove(), NUMBER_MS);
+}
+
+/** Ask until the code is right, then reload the page with the join token. */
+function askForCode(why: string, own: CodeWords): void {
   const title = made("h1", {
     textContent: own.codeTitle ?? `Join ${document.title || "this class"}`,
   });
@@ -44,10 +102,8 @@ export function askForCode(own: CodeWords = {}): void {
   field.setAttribute("aria-describedby", wrong.id);
   const join = made("button", { textContent: own.codeJoin ?? "Join" });
   const form = made("form", {});
-  form.append(title, how, label, wrong, join);
-  const { dialog } = showDialog(title, form);
-  // There is nothing to go back to.
-  dialog.addEventListener("close", () => dialog.showModal());
+  form.append(title, made("p", { textContent: why }), how, label, wrong, join);
+  showForGood(title, form);
 
   const submit = async (): Promise<void> => {
     join.disabled = true;

@@ -4,7 +4,8 @@
  * `presenters_only`.
  */
 
-import type { AnyConnection } from "../client/connection";
+import type { AnyConnection, Connection } from "../client/connection";
+import type { Welcome } from "../protocol/frames";
 
 export { deviceNumber } from "../client/device-number";
 
@@ -21,9 +22,10 @@ const DEVICE_ID = /^[0-9a-f]{12,32}$/;
 let stamp = 0;
 
 async function order(connection: AnyConnection, name: string, more = {}): Promise<void> {
-  // The latest order wins, so this one must be later than all, even if the clock was put back.
-  stamp = Math.max(Math.round(connection.time() * 1000), stamp + 1);
-  const at = (stamp = Math.max(stamp, (connection.door?.latest ?? 0) + 1));
+  // The latest order wins, so this one must be later than all. Only a bridge is believed: a tab
+  // could name the last possible time, after which no order would count.
+  const latest = connection.status().bridge === null ? 0 : (doorOf(connection)?.latest ?? 0);
+  const at = (stamp = Math.max(Date.now(), stamp + 1, latest + 1));
   await connection.send({ ftweb: "door", order: name, at, ...more });
 }
 
@@ -74,11 +76,16 @@ export async function readmit(connection: AnyConnection, deviceId: string): Prom
  */
 export async function rollCall(connection: AnyConnection): Promise<Device[]> {
   await order(connection, "call");
-  const { devices = [], removed = [] } = connection.door ?? {};
+  const { devices = [], removed = [] } = doorOf(connection) ?? {};
   return [...new Set([...devices, ...removed])].map((deviceId) => ({
     deviceId,
     removed: removed.includes(deviceId),
   }));
+}
+
+/** Read past the connection's public side, which phones load. */
+function doorOf(connection: AnyConnection): Welcome["door"] {
+  return (connection as Connection)["shared"].welcome.door;
 }
 
 function named(deviceId: string): object {

@@ -84,7 +84,7 @@ class Files {
   hear(message: PageToFiles): void {
     switch (message.kind) {
       case "setup":
-        this.token = bearer(message.token);
+        this.token = `${bearer(message.token)} ${message.ticket ?? ""}`.trim();
         this.browser = message.browser;
         this.origins = message.origins;
         for (const holders of this.holders) {

@@ -14,7 +14,7 @@ import type {
   FilesToPage,
   PageToFiles,
 } from "../files/messages";
-import { browserKey, findTokens } from "../client/keys";
+import { browserKey, findTokens, TICKET } from "../client/keys";
 import { browserStorage, tabStorage } from "../client/storage";
 import type { Manifest } from "../files/manifest";
 
@@ -126,7 +126,8 @@ function startLater(): void {
 /** Send the bridges and the credentials to the worker. */
 function setUp(always: boolean): void {
   if (worker === undefined) return;
-  const setup = { kind: "setup", token: token(), origins: origins(), browser } as const;
+  const ticket = browserStorage.getItem(TICKET) ?? "";
+  const setup = { kind: "setup", token: token(), ticket, origins: origins(), browser } as const;
   const text = JSON.stringify(setup);
   if (always || text !== toldSetup) worker.postMessage(setup satisfies PageToFiles);
   toldSetup = text;
@@ -271,7 +272,7 @@ function token(): string {
   const stores = [tabStorage, browserStorage];
   const place = { fragment: "", path: location.pathname, stores };
   const { join, presenter } = findTokens(place, {});
-  return join ?? presenter ?? "";
+  return presenter ?? join ?? "";
 }
 
 /** The page's own bridge, and those that client.js knows of. */

@@ -17,7 +17,7 @@ import { Streams, type Server } from "../flyweb/streams";
 import { ask } from "../flyweb/ask";
 import { json } from "../protocol/frames";
 import { toPayload, type Json } from "../protocol/json";
-import { findTokens } from "../client/keys";
+import { findTokens, TICKET } from "../client/keys";
 import { bearer } from "../protocol/tokens";
 import { browserStorage, tabStorage } from "../client/storage";
 
@@ -151,14 +151,15 @@ function open(name: string, uiUrl: string | null, state: Json): Promise<FlyWebPu
   const stores = [tabStorage, browserStorage];
   const place = { fragment: location.hash, path: location.pathname, stores };
   const { join, presenter } = findTokens(place, {});
-  const token = bearer(join ?? presenter ?? "");
+  const token = bearer(presenter ?? join ?? "");
+  const ticket = browserStorage.getItem(TICKET) ?? undefined;
   const socket = new WebSocket(url.href);
   socket.binaryType = "arraybuffer";
   return new Promise((resolve, reject) => {
     const fail = (message: string, kind = "NetworkError"): void =>
       reject(new DOMException(message, kind));
     socket.onopen = () => {
-      socket.send(JSON.stringify({ token, name, uiUrl: uiUrl ?? "", state }));
+      socket.send(JSON.stringify({ token, ticket, name, uiUrl: uiUrl ?? "", state }));
     };
     socket.onclose = () => fail("The bridge cannot be reached.");
     socket.onmessage = (event: MessageEvent<string>) => {

@@ -2,8 +2,7 @@
 
 import { h } from "../kit/dom";
 
-export { createAdvice } from "../kit/advice";
-export { createWifi } from "../kit/wifi";
+export { createPanel } from "../kit/join-panel";
 
 const { href } = new URL("join-help.css", import.meta.url);
 document.head.append(h("link", { rel: "stylesheet", href }));

@@ -75,6 +75,9 @@ listen((news) => {
       if (run !== undefined && run !== news.run) location.reload();
       run = news.run;
       break;
+    case "join":
+      room.join = news.path;
+      break;
     case "mistake":
       setText(mistake, news.message);
       setAttribute(mistake, "hidden", news.message === "");

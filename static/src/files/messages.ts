@@ -34,6 +34,7 @@ export type PageToFiles =
   | {
       readonly kind: "setup";
       readonly token: string;
+      readonly ticket?: string;
       readonly origins: readonly string[];
       /** The same for all tabs of this browser. */
       readonly browser: string;

@@ -3,6 +3,7 @@
 import { shownState } from "../client/status-line";
 import type { RequestError } from "../protocol/errors";
 import type { Condition, FtwebStatus } from "../protocol/page-status";
+import type { DoorWords } from "./door-words";
 
 /** An app's replacements for the kit's texts; docs/javascript-api.md lists them. */
 export type OwnWords = Partial<
@@ -19,6 +20,7 @@ export type OwnWords = Partial<
     | `host${"None" | "Other" | "Alone" | "Safe"}`
     | `join${"How" | "Anywhere" | "Closed" | "Other" | "Picture" | "Android" | "Nobody"}`
     | `wifi${"Title" | "Name" | "Password" | "How" | "Save" | "First" | "Then"}`
+    | keyof DoorWords
     | "close",
     string
   >
@@ -46,7 +48,14 @@ const ERRORS: Readonly<Record<string, string>> = {
 };
 
 /** The connection has ended for good: no "trying again". */
-const FINAL: ReadonlySet<string> = new Set(["bad_token", "version_mismatch", "connect_failed"]);
+const FINAL: ReadonlySet<string> = new Set([
+  "bad_token",
+  "class_ended",
+  "door_locked",
+  "device_removed",
+  "version_mismatch",
+  "connect_failed",
+]);
 
 function cannotSave(status: FtwebStatus): boolean {
   return status.error?.code === "storage_failed";

@@ -276,6 +276,14 @@ export class Peers {
     this.redials.clear();
   }
 
+  /** Close the channels to these clients, and their spares. */
+  closeTo(isOut: (source: Source) => boolean): void {
+    for (const link of this.links.values()) {
+      if (link.source !== undefined && isOut(link.source)) this.closeLink(link, false);
+    }
+    this.spares.endAll(isOut);
+  }
+
   private addLink(more: Omit<Link, "since" | "peer">): void {
     this.links.set(more.id, { ...more, since: this.clock.now(), peer: undefined });
     this.tickSoon();

@@ -132,8 +132,8 @@ export class Spares {
     return next;
   }
 
-  endAll(): void {
-    for (const spare of this.all.values()) this.end(spare);
+  endAll(to: (source: Call["source"]) => boolean = () => true): void {
+    for (const spare of this.all.values()) if (to(spare.call.source)) this.end(spare);
   }
 
   private withoutChannel(): Spare[] {

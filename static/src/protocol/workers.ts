@@ -28,6 +28,8 @@ export type PageToNet =
       readonly secrets: Secrets;
       /** What the page takes for the join token, or empty: a presenter needs none. */
       readonly token: string;
+      /** From a welcome to an earlier page of this browser. */
+      readonly ticket?: string | null;
       readonly visible: boolean;
       /** The absolute URL of this build's workers, ending in a slash. */
       readonly runtime: string;
@@ -140,6 +142,7 @@ export type NetToPage =
 export interface HttpAccess {
   readonly proof: string;
   readonly token: string;
+  readonly ticket?: string;
 }
 
 /** To the node worker, as JSON text. */

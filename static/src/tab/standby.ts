@@ -76,6 +76,8 @@ export class Standby {
   private readonly invitation: Invitation;
   private readonly silenceAlarm: Alarm;
   private bridgeSilent = false;
+  /** When the present class began, according to bridges. */
+  private began = 0;
 
   constructor(private readonly deps: StandbyDependencies) {
     const { clock, socket, status } = deps;
@@ -84,7 +86,10 @@ export class Standby {
       deps.toPage({ kind: "replica", running: true });
       return worker;
     };
-    const access = (origin: string, nonce: string): HttpAccess => deps.credentials(origin, nonce);
+    const access = (origin: string, nonce: string): HttpAccess => {
+      const { proof, token, ticket } = deps.credentials(origin, nonce);
+      return { proof, token: ticket ?? token };
+    };
     const events: NodeEvents = {
       send: (frame) => socket.send(frame),
       sendText: (text) => this.fromNode(text),
@@ -198,12 +203,29 @@ export class Standby {
 
   handleWelcome(welcome: Welcome, via: string): void {
     const bridge = !isTab(via);
+    this.followDoor();
     this.relayChannels.identity = welcome;
     this.supervisor.connect(welcome, via);
     this.peers.update({ connected: true, viaBridge: bridge });
     this.supervisor.postIfUp({ kind: "linked", bridge });
     const { barred, runtime } = this.deps;
     if (bridge && !barred) this.invitation.connect(welcome.bridge, via !== new URL(runtime).origin);
+  }
+
+  /**
+   * Close the channels to devices that are shut out. Tabs cannot check tickets, so when a class has
+   * ended, only the channels to presenters stay.
+   */
+  followDoor(): void {
+    const { welcome, via } = this.deps.status.facts;
+    if (welcome?.door === undefined) return;
+    const { began, removed } = welcome.door;
+    const ended = !isTab(via) && began > this.began;
+    if (ended) this.began = began;
+    this.peers.closeTo(
+      ({ presenter, device_id }) =>
+        !presenter && (ended || removed.some((start) => device_id.startsWith(start))),
+    );
   }
 
   /** Only a bridge can invite: a tab that relays may be anybody's. */

@@ -16,6 +16,7 @@ const [OLD, OWN, ANOTHER] = ["0".repeat(32), "1".repeat(32), "2".repeat(32)] as 
 /** A bridge's end: it lets everybody in and answers pings. */
 class Answering extends FakeSocket {
   mute = false;
+  knowsHost = false;
 
   constructor(
     readonly url: string,
@@ -30,6 +31,7 @@ class Answering extends FakeSocket {
     this.clock.after(1, () => {
       if (this.mute) return;
       if (frame.type === "hello") this.say(WELCOME);
+      if (frame.type === "hello" && this.knowsHost) this.say(STATUS);
       if (frame.type === "ping") this.say({ type: "pong", n: frame.n });
     });
   }
@@ -57,17 +59,18 @@ interface Loaded {
 }
 
 /** Load a page whose predecessor left an unanswered vote. */
-function loaded(): Loaded {
+function loaded(ticket?: string): Loaded {
   const clock = new ManualClock();
   const sockets: Answering[] = [];
   const gone = new Set<string>();
   const requests = [[1, "older"]];
-  const left = [{ page: OLD, guid: WELCOME.guid, nodeId: "n0", session: 7, requests }];
+  const left = [{ page: OLD, guid: WELCOME.guid, ticket, nodeId: "n0", session: 7, requests }];
   const runtime = new Runtime(
     {
       clock,
       openSocket(url) {
         const socket = new Answering(url, clock);
+        socket.knowsHost = ticket !== undefined;
         sockets.unshift(socket);
         const { host } = new URL(url);
         clock.after(1, () => (gone.has(`http://${host}`) ? socket.onclose?.() : socket.open()));
@@ -111,6 +114,16 @@ test("a newer vote waits for the older one, even across a change of host", () =>
   old().say(back);
   assert.ok(old().has("request"));
   old().say({ type: "reply", serial: 1, payload: "A" });
+  clock.pass(1);
+  assert.ok(own().has("open_session"));
+});
+
+test("a vote for an earlier class is not repeated in this one", () => {
+  const { clock, runtime, old, own } = loaded("0.of-the-class-before");
+  assert.ok(old().sent.length > 0);
+  assert.ok(!old().has("request"), "though a host was named right behind the welcome");
+  own().say(STATUS);
+  runtime.handlePageMessage({ kind: "request", id: 1, payload: "newer" });
   clock.pass(1);
   assert.ok(own().has("open_session"));
 });

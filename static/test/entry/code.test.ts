@@ -3,12 +3,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { askForCode } from "../../src/entry/code";
+import { explainRefusal } from "../../src/entry/code";
 import { fakeDocument } from "../support/elements";
 
 test("the code can be typed in an old Safari", () => {
   const body = fakeDocument();
-  askForCode();
+  Object.assign(globalThis, { addEventListener: () => undefined });
+  explainRefusal("bad_token", false);
   assert.equal(body.all("input").length, 1);
   const [style] = body.all("link") as unknown as readonly HTMLLinkElement[];
   assert.match(style?.href ?? "", /\/code\.css$/);

@@ -519,6 +519,14 @@ test("a member that was cut off gets its channels back, though the others notice
   assert.deepEqual(c.open, ["a", "b"]);
 });
 
+test("a device that is shut out loses its channel, and its spare brings none back", () => {
+  const { room, a } = served();
+  a.update({ connected: false, viaBridge: false });
+  a.peers.closeTo(({ client_id }) => client_id === "c");
+  room.pass(10 * REDIAL_BASE_MS);
+  assert.deepEqual(a.open, ["b"]);
+});
+
 test("a tab that says goodbye is gone at once", () => {
   const { room, a, c } = members();
   c.peers.closeAll();

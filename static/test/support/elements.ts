@@ -51,7 +51,12 @@ export class FakeElement extends EventTarget {
 /** Install a fake document, and return its body. */
 export function fakeDocument(): FakeElement {
   const body = new FakeElement("body");
-  const value = { title: "", body, createElement: (tag: string) => new FakeElement(tag) };
+  const value = {
+    title: "",
+    body,
+    documentElement: { lang: "" },
+    createElement: (tag: string) => new FakeElement(tag),
+  };
   Object.defineProperty(globalThis, "document", { value, configurable: true });
   return body;
 }

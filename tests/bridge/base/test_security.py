@@ -11,6 +11,7 @@ from starlette.responses import PlainTextResponse
 
 from ftweb.bridge.base import security
 from ftweb.bridge.base.config import Identity
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import (
     AllowedHosts,
     Guard,
@@ -209,10 +210,10 @@ def join(prover: Prover, token: str = "", **said: str) -> Source:
         endpoint=here["endpoint"],
         nonce=here["nonce"],
         proof=prover.hello(**{**here, **said}),
-        token=token,
-        identity=IDENTITY,
+        shown=[token],
+        gate=Gate(IDENTITY),
         verifier=VERIFIER,
-    )
+    )[0]
 
 
 def test_a_hello_identifies_the_device_and_the_presenter() -> None:

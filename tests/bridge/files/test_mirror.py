@@ -10,6 +10,7 @@ import pytest
 
 from ftweb.app.server import Server, init_server
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
@@ -33,7 +34,7 @@ async def remote(bridge: Bridge) -> AsyncIterator[Remote]:
 def mirroring(config: BridgeConfig, state: Any = STATE) -> tuple[Files, Mirror]:
     files = Files(
         config.data_dir / "mirrored",
-        identity=config.identity,
+        gate=Gate(config.identity),
         hosts=AllowedHosts(port=80),
         replica=replica_with(state),
     )

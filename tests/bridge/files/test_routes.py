@@ -15,6 +15,7 @@ import httpx
 import pytest
 
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.files import request
@@ -398,7 +399,7 @@ async def test_a_file_can_be_fetched_by_its_path_in_the_state(config: BridgeConf
     }
     files = files_module.Files(
         config.data_dir / "files",
-        identity=config.identity,
+        gate=Gate(config.identity),
         hosts=AllowedHosts(port=80),
         replica=replica_with(state),
     )
@@ -446,7 +447,7 @@ async def test_a_tab_reports_its_files_and_is_counted(config: BridgeConfig) -> N
     hidden = describe("key.txt", "text/plain", [b"42"], chunk_bytes=65536)
     files = files_module.Files(
         config.data_dir / "files",
-        identity=config.identity,
+        gate=Gate(config.identity),
         hosts=AllowedHosts(port=80),
         replica=replica_with({"files": [MANIFEST.to_dict()], "_key": hidden.to_dict()}),
     )

@@ -9,6 +9,7 @@ import pytest
 from starlette.applications import Starlette
 from starlette.routing import Route
 
+from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.limits import JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_CODE_SECONDS
 from ftweb.protocol.tokens import CODE_ALPHABET, CODE_LENGTH, code_of
@@ -53,7 +54,7 @@ class Guessers:
         self.time = 0.0
         clock = SimpleNamespace(monotonic=lambda: self.time)
         monkeypatch.setattr("ftweb.bridge.pages.join_code.time", clock)
-        codes = JoinCodes(IDENTITY)
+        codes = JoinCodes(Gate(IDENTITY))
         self._app = Starlette(routes=[Route("/", codes.answer, methods=["POST"])])
 
     async def guess(self, code: str, address: str = "192.0.2.1") -> httpx.Response:

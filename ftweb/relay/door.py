@@ -1,0 +1,124 @@
+"""Keeps a relay's own copy of the door (:mod:`ftweb.app.door`), and shuts out whom it must.
+
+- The copy only gains orders. So it holds while the replica is empty or in another epoch, and
+  whatever a host leaves out of a snapshot.
+- An order counts as soon as this relay sees the presenter's request. Waiting for the log would not
+  do: the order may be aimed at the host, which writes the log.
+- A client that is shut out is disconnected at once, unless its node is a member. That one is heard
+  only as a node, until the leader has given its place to another (:mod:`ftweb.relay.nodes`).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from ftweb.app import commands
+from ftweb.app.door import REFUSALS, Door, read
+from ftweb.app.lineage import Replayable
+from ftweb.app.provenance import ProofVerifier, verified_sender
+from ftweb.limits import DEVICE_CHARS
+from ftweb.protocol import frames
+from ftweb.raft import EntryKind
+from ftweb.relay.connection import Connection, Registry
+from ftweb.relay.routes import Routes
+from ftweb.replica.replica import Replica
+
+
+class DoorWatch:
+    """Holds ``door``, the latest that this relay knows.
+
+    Args:
+        known: orders that another bridge has passed on.
+        verifier: None in a tab, which cannot check proofs.
+
+    Attributes:
+        leaving: clients that are shut out, and still connected.
+    """
+
+    def __init__(
+        self,
+        *,
+        known: Door,
+        replica: Replica,
+        registry: Registry,
+        verifier: ProofVerifier | None,
+    ) -> None:
+        self._replica = replica
+        self._registry = registry
+        self._verifier = verifier
+        self._applied = saved = replica.machine.door
+        self.door = Door()
+        self.leaving: list[Connection] = []
+        # A bridge that has just started may have applied little of its log.
+        for entry in replica.node.entries_after(replica.node.applied_index):
+            command = commands.parse(entry.data) if entry.kind is EntryKind.COMMAND else None
+            if type(command) is commands.Request:
+                saved = saved.after(command)
+        self._take([*known.requests, *saved.requests])
+
+    def follow_replica(self) -> bool:
+        """Take the orders that the replica has applied. Returns whether the door has changed."""
+        before, self._applied = self._applied, self._replica.machine.door
+        return self._applied is not before and self._take(self._applied.requests)
+
+    def see(self, source: frames.Source, request: frames.Request | frames.Forward) -> bool:
+        """Take a request on its way to the host. Returns whether the door has changed."""
+        if not source.presenter or read(request.payload) is None or request.serial < 1:
+            return False
+        signed = Replayable(
+            client_id=source.client_id,
+            session=request.session,
+            serial=request.serial,
+            request=request.payload,
+            proof=request.proof,
+        )
+        return self._take([signed])
+
+    def _take(self, requests: Iterable[Replayable]) -> bool:
+        before = self.door
+        self.door = before.including(filter(self._is_new_and_genuine, requests))
+        return self.door is not before
+
+    def _is_new_and_genuine(self, signed: Replayable) -> bool:
+        order = read(signed.request)
+        if order is None or not self.door.is_news(order):
+            return False
+        if self._verifier is None:
+            return True
+        sender = verified_sender(signed, self._verifier)
+        return sender is not None and sender.presenter
+
+    def shut_out(self) -> None:
+        """Mark the clients that may not stay."""
+        for client in self._registry:
+            is_own_node = client.node is not None and client.node.node_id == self._replica.node_id
+            if not (client.presenter or client.out or is_own_node):
+                client.out = self.door.refusal(client.device_id, client.began)
+                if client.out:
+                    self.leaving.append(client)
+
+    def disconnect(self) -> None:
+        """Disconnect those who are shut out and have no node any more."""
+        leaving, self.leaving = self.leaving, []
+        for client in leaving:
+            if client.node is not None and self._registry.client(client.client_id) is client:
+                self.leaving.append(client)
+            elif client.out is not None:
+                client.fail(client.out, REFUSALS[client.out])
+
+    def describe(self, client: Connection, routes: Routes) -> frames.Door | None:
+        """What a client is told; None if no order was ever given."""
+        door, devices = self.door, set[str]()
+        if not door.latest:
+            return None
+        if client.presenter:
+            devices.update(device for state in routes.bridges for device in state.devices)
+            devices.update(c.device_id[:DEVICE_CHARS] for c in self._registry if not c.presenter)
+        return frames.Door(
+            locked=door.locked,
+            latest=door.latest,
+            began=door.began,
+            called=door.called,
+            removed=sorted(door.removed),
+            devices=sorted(devices - door.removed),
+        )
