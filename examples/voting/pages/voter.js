@@ -1,7 +1,7 @@
 // The phone's page. It calls a vote recorded only after the class has acknowledged it.
 
 import { connect } from "/ftweb/client.js";
-import { byId, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
+import { byId, guardClicks, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
 import { createBallot } from "./lib/ballot.js";
 import { INPUTS } from "./lib/inputs.js";
 import { describe, same } from "./lib/polls.js";
@@ -106,6 +106,7 @@ function wait(title, text) {
   setText(byId("waiting-text"), text);
 }
 
+guardClicks();
 byId("notice-close").onclick = () => warn("");
 toggle.onclick = () => {
   aside = !aside;
