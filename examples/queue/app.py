@@ -9,7 +9,7 @@ import ftweb
 EMPTY = {"open": True, "queue": [], "called": None}
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("office-hours", state=EMPTY, on_quorum_loss="continue")
+server = ftweb.init_server("office-hours", state=EMPTY, version=2, on_quorum_loss="continue")
 
 type Sealed = Annotated[str, Meta(min_length=1, max_length=1_500)]
 
@@ -31,6 +31,7 @@ def join(source, who: Sealed):
         if len(state["queue"]) >= 200:
             raise ftweb.Refusal("queue_full", "The queue is full.")
         place = {"device": source.device_id, "who": who, "since": server.time(), "away": False}
+        place["number"] = state["issued"] = state.get("issued", 0) + 1  # for the projector
         state["queue"].append(place)
 
 
@@ -65,3 +66,10 @@ def open_queue(is_open: bool):
 def clear():
     with server.change() as state:
         state.update(queue=[], called=None)
+        state.pop("issued", None)
+
+
+@server.upgrade(2)
+def give_numbers(state):
+    for number, place in enumerate(filter(None, [state["called"], *state["queue"]]), 1):
+        place["number"] = state["issued"] = number

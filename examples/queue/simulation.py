@@ -20,6 +20,7 @@ def first_come_first_served(state):
     # The clock goes back only when it is corrected, by five minutes or more.
     assert all(later >= earlier or later < earlier - 300 for earlier, later in pairwise(times))
     assert len({one["device"] for one in state["queue"]}) == len(times), "somebody waits twice"
+    assert len({one["number"] for one in state["queue"]}) == len(times), "a number is used twice"
 
 
 @invariant

@@ -54,6 +54,14 @@ def test_leaving_gives_up_the_place(room: Room) -> None:
     assert waiting(room) == ["bob", "ada"]
 
 
+def test_no_number_is_given_twice_and_a_saved_queue_gets_numbers() -> None:
+    places = [{"device": one, "who": one, "since": 0, "away": False} for one in "ab"]
+    with play(QUEUE, state={"open": True, "queue": places[1:], "called": places[0]}) as room:
+        for message in (JOIN, {"type": "leave"}, JOIN):
+            ada(room).send(message)
+        assert [one["number"] for one in (room.state["called"], *room.state["queue"])] == [1, 2, 4]
+
+
 def test_closing_keeps_only_newcomers_out(room: Room) -> None:
     teacher(room).send({"type": "open", "is_open": False})
     assert refused(room.join("eve"), JOIN) == "queue_closed"

@@ -1,7 +1,8 @@
 import { connect } from "/ftweb/client.js";
 import { byId, onPress, setText } from "/ftweb/kit.js";
+import { limitLength } from "/ftweb/text.js";
 
-/** @typedef {{ device: string, away: boolean }} Place */
+/** @typedef {{ device: string, number: number, away: boolean }} Place */
 /** @typedef {{ open: boolean, queue: Place[], called: Place | null }} State */
 
 const connection = await connect();
@@ -12,6 +13,8 @@ let away = false;
 let turn = false;
 
 addEventListener("click", () => (sound ??= new AudioContext())); // phones allow sound only after a tap
+limitLength(/** @type {HTMLInputElement} */ (byId("name")), 60);
+limitLength(/** @type {HTMLInputElement} */ (byId("topic")), 120);
 onPress(byId("join"), async (form) => {
   const text = [form.get("name"), form.get("topic")].filter(Boolean).join(": ");
   const who = await connection.seal({ text, device: connection.deviceId });
@@ -26,6 +29,9 @@ connection.onState((state) => {
   const isMyTurn = called?.device === connection.deviceId && place < 0;
   away = queue[place]?.away ?? false;
   byId("join").hidden = place >= 0 || isMyTurn || !open;
+  const number = (isMyTurn ? called : queue[place])?.number;
+  byId("number").hidden = !number;
+  setText(byId("number"), `Your number: ${number}`);
   byId("waiting").hidden = place < 0;
   setText(byId("step"), away ? "I’m back" : "Let others go first");
   const before = queue.slice(0, Math.max(place, 0)).filter((one) => !one.away).length;

@@ -1,7 +1,7 @@
 import { connect, qrSvg } from "/ftweb/client.js";
 import { byId, h, onPress, setChildren, setText } from "/ftweb/kit.js";
 
-/** @typedef {{ device: string, who: string, since: number, away: boolean }} Place */
+/** @typedef {{ device: string, number: number, who: string, since: number, away: boolean }} Place */
 /** @typedef {{ open: boolean, queue: Place[], called: Place | null }} State */
 
 const connection = await connect();
@@ -15,6 +15,7 @@ onPress(byId("clear"), () => confirm("Remove everybody?") && connection.send({ t
 byId("phone").addEventListener("toggle", async () => {
   setChildren(byId("key"), [await qrSvg(connection.presenterUrl)]);
 });
+byId("projector").setAttribute("href", `/projector.html${new URL(connection.presenterUrl, location.href).hash}`);
 connection.onState(show);
 setInterval(show, 10_000); // waiting times grow
 
@@ -48,7 +49,7 @@ function showRow(place) {
 function createRow(place) {
   const name = h("button", { class: "quiet", dir: "auto", title: "Call this student" });
   const note = h("span", { class: "soft" });
-  const item = h("li", {}, name, note);
+  const item = h("li", {}, h("span", {}, h("b", {}, `${place.number}. `), name), note);
   onPress(name, () => call(place));
   void read(place).then((text) => setText(name, text));
   return { item, note };
