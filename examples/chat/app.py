@@ -37,16 +37,19 @@ BURST: Final = 64
 FILE_BYTES: Final = 64 * 1024 * 1024
 """Browsers keep copies of files up to this size."""
 
-PUNCTUATION: Final = " .-_'’\u200c"
+LABEL: Final = re.compile(r"[(\[{<]\W*(moderator|formerly|unknown|you)\b")
+"""What pages put beside a name."""
 INVISIBLE: Final = re.compile(
-    "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\ufe00-\ufe0f\U000e0100-\U000e01ef]"
+    "[\u034f\u115f\u1160\u17b4\u17b5\u180b-\u180f\u2800\ufe00-\ufe0f\U000e0100-\U000e01ef]"
 )
-"""Unicode counts these as letters or marks, but they draw nothing."""
+"""Unicode counts these as letters, marks or symbols, but they draw nothing."""
+STEERING: Final = re.compile("[\x00-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
+"""Control characters, line breaks, and what reverses the text around it."""
 
 type Id = Annotated[str, Meta(max_length=48)]
 type Nonce = Annotated[str, Meta(pattern="^[0-9a-z]+$", max_length=12)]
 type Time = Annotated[float, Meta(ge=0, le=1e11)]
-type Sealed = Annotated[str, Meta(pattern="^[0-9a-f]+$", max_length=4096)]
+type Sealed = Annotated[str, Meta(pattern="^[0-9a-f]+$", max_length=17_000)]
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
 server = ftweb.init_server(
@@ -71,7 +74,7 @@ server = ftweb.init_server(
 @server.on("register")
 def register(
     source: Source,
-    name: Annotated[str, Meta(max_length=24)],
+    name: Annotated[str, Meta(max_length=40)],
     key: Annotated[str, Meta(pattern="^[0-9a-f]{64}$")],
     at: Time,
 ) -> None:
@@ -98,9 +101,15 @@ def register(
 def fold(name: str) -> str:
     """Return the form in which names are compared: without case, spacing or punctuation."""
     plain = INVISIBLE.sub("", unicodedata.normalize("NFKC", name).casefold())
-    folded = "".join(one for one in plain if one not in PUNCTUATION)
-    if not 0 < len(folded) <= 48 or any(unicodedata.category(c)[0] not in "LMN" for c in folded):
-        raise Refusal("bad_name", "Use letters, digits and spaces in your name.")
+    folded = "".join(
+        one for one in plain if (kind := unicodedata.category(one))[0] not in "PZ" and kind != "Cf"
+    )
+    if not 0 < len(folded) <= 80:
+        raise Refusal("bad_name", "Use some letters or digits in your name.")
+    if STEERING.search(name):
+        raise Refusal("bad_name", "A name is one line, without control characters.")
+    if LABEL.search("".join(one for one in plain if unicodedata.category(one) != "Cf")):
+        raise Refusal("bad_name", "That looks like one of the chat's own labels.")
     return folded
 
 
@@ -136,13 +145,15 @@ def post(
     source: Source,
     nonce: Nonce,
     at: Time,
-    text: Annotated[str, Meta(max_length=500)] = "",
+    text: Annotated[str, Meta(max_length=2_000)] = "",
     file: dict[str, Any] | None = None,
 ) -> None:
     """Say something to the room, or share a file with it."""
     with server.change() as state:
         key, message = begin(state, source, nonce, at)
-        message["text"] = text.strip()
+        # The first line of code keeps its indentation.
+        lines = re.sub(r"\A\s*\n", "", text.rstrip())
+        message["text"] = lines if "\n" in lines else lines.strip()
         if file is not None:
             message["file"] = check_manifest(file).to_dict()
             if message["file"]["size"] > FILE_BYTES:

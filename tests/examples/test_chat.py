@@ -96,13 +96,29 @@ def test_a_backdated_registration_steals_no_name(room: Room, name: str) -> None:
     assert refused(room.join("Ada"), claim("Eve")) == "already_named"
 
 
-@pytest.mark.parametrize("name", ["", " .", "\u3164", "a\nb", "\u202eadA", "Bo (moderator)"])
+@pytest.mark.parametrize(
+    "name", ["", " .", "\u3164", "a\nb", "\u202eadA", "Bo (moderator)", "Bo （ Mode\u200brator）"]
+)
 def test_names_that_mislead_are_refused(room: Room, name: str) -> None:
     assert refused(room.join("prankster"), claim(name)) == "bad_name"
 
 
 def test_names_in_other_scripts(room: Room) -> None:
     assert all(person(page)["named"] for page in join(room, "ليلى", "प्रिया", "李明", "Zoë O’Neil"))
+
+
+@pytest.mark.parametrize(
+    "name", ["ジョン・スミス", "Gal·la", "ශ්\u200dරී", "Doe, Sam", "Sam (Group 2)", "Zoë 🙂"]
+)
+def test_a_name_stays_as_typed(room: Room, name: str) -> None:
+    assert person(*join(room, name))["name"] == name
+    assert refused(room.join("prankster"), claim(name + "\u200b!")) == "name_taken"
+
+
+def test_code_keeps_its_indentation(room: Room) -> None:
+    (ada,) = join(room, "Ada")
+    ada.send(post("\n    a()\nb()\n"))
+    assert texts(ada) == ["    a()\nb()"]
 
 
 @pytest.mark.parametrize("later", [100, 101])

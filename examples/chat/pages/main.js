@@ -1,9 +1,11 @@
 /** The chat's page: one conversation at a time, and the forms below it. */
 
-import { byId, h, onPress, setAttribute, setText, showStatus } from "/ftweb/kit.js";
+import { byId, guardClicks, h, onPress, setAttribute, setText, showStatus } from "/ftweb/kit.js";
+import { limitLength } from "/ftweb/text.js";
 
 import { startBoard } from "./lib/board.js";
 import { connection, conversationOf, keyedList, me, nameOf, ROOM } from "./lib/chat.js";
+import { createComposer } from "./lib/composer.js";
 import { createMessage } from "./lib/message.js";
 import { startModeration } from "./lib/moderation.js";
 import { createOutbox } from "./lib/outbox.js";
@@ -14,9 +16,10 @@ import { keepSendingReceipts, markSeen } from "./lib/receipts.js";
 /** Messages that are drawn at first, and with each "Show earlier messages". */
 const PAGE = 100;
 const NEARLY_FULL_BYTES = 300_000;
+/** As in app.py. */
+const NAME_CHARS = 40;
 
-const text = /** @type {HTMLInputElement} */ (byId("text"));
-const file = /** @type {HTMLInputElement} */ (byId("file"));
+const { box: text, write } = createComposer(say, attach);
 const scroller = byId("scroller");
 const wide = matchMedia("(min-width: 60rem)");
 const outbox = createOutbox(draw);
@@ -34,7 +37,7 @@ let scrolledTo = 0;
 /** @param {string} next */
 function talkTo(next) {
   drafts.set(conversation, text.value);
-  text.value = drafts.get(next) ?? "";
+  write(drafts.get(next) ?? "");
   conversation = next;
   limit = PAGE;
   following = true;
@@ -125,23 +128,27 @@ function hint({ people, rules, free }) {
   return rules.approval ? "The moderator approves posts before others see them." : "";
 }
 
+/** @param {string} words */
+function say(words) {
+  following = true;
+  void outbox.say(conversation, words);
+}
+
+/** @param {File} file */
+function attach(file) {
+  if (byId("compose").hidden) throw new Error("Choose a name first.");
+  if (conversation !== ROOM) throw new Error("Files can only be shared with everybody.");
+  following = true;
+  void outbox.attach(file);
+}
+
+guardClicks();
+limitLength(/** @type {HTMLInputElement} */ (byId("name")), NAME_CHARS);
 onPress(byId("register"), async (data) => {
   const at = connection.time();
   const key = await connection.sealingKey();
   await connection.send({ type: "register", name: data.get("name"), key, at });
 });
-byId("compose").onsubmit = (event) => {
-  event.preventDefault();
-  following = true;
-  if (text.value.trim()) void outbox.say(conversation, text.value.trim());
-  text.value = "";
-  text.focus();
-};
-byId("attach").onclick = () => file.click();
-file.onchange = () => {
-  for (const one of file.files ?? []) void outbox.attach(one);
-  file.value = "";
-};
 byId("earlier").onclick = () => {
   const top = byId("messages").firstElementChild;
   limit += PAGE;

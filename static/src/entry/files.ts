@@ -18,6 +18,7 @@ import { browserKey, findTokens, TICKET } from "../client/keys";
 import { browserStorage, tabStorage } from "../client/storage";
 import type { Manifest } from "../files/manifest";
 
+export { filesFrom } from "../files/brought";
 export type { FileProgress, Manifest };
 
 /** Defined by the build, as in client.ts. */

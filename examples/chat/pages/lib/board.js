@@ -44,6 +44,7 @@ function createPerson(device, talkTo) {
     /** @param {Person} person */
     update(person) {
       setText(name, nameOf(device));
+      setAttribute(name, "class", person.presenter && "tag");
       setText(status, person.status ? STATUSES[person.status] : "");
       setAttribute(status, "data-status", person.status);
       setText(since, person.status_at ? `Since ${timeOf(person.status_at)}` : "No status");

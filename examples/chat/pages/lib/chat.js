@@ -40,7 +40,7 @@ export function conversationOf({ by, to }) {
   return to === me ? by : (to ?? ROOM);
 }
 
-/** Names have no brackets, so nobody can fake these labels. @param {string} device */
+/** app.py refuses names with these labels. @param {string} device */
 export function nameOf(device) {
   const person = connection.state?.people[device];
   if (!person) return "(unknown)";

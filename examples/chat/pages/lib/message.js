@@ -1,7 +1,8 @@
 /** One message on the screen. */
 
 import { download, save } from "/ftweb/files.js";
-import { byId, h, onPress, setText } from "/ftweb/kit.js";
+import { byId, h, onPress, setAttribute, setText } from "/ftweb/kit.js";
+import { drawText } from "/ftweb/text.js";
 
 import { ask, connection, me, nameOf, tag, timeOf } from "./chat.js";
 import { openWhisper, progressInWords } from "./outbox.js";
@@ -62,7 +63,7 @@ export function createMessage(id, first) {
   const decline = action("Decline", { type: "review", approved: false }, "held-count");
   const name = h("bdi");
   const time = h("span", { class: "soft" });
-  const text = h("p", { class: "text", dir: "auto" }, first.status ? tag(first.status) : null);
+  const text = h("div", { class: "text", dir: "auto" }, first.status ? tag(first.status) : null);
   const state = h("span", { class: "state soft" });
   const element = h(
     "li",
@@ -71,9 +72,15 @@ export function createMessage(id, first) {
     text,
     h("small", { class: "row", "aria-live": "off" }, state, withdraw, approve, decline),
   );
+  /** @type {string | undefined} */
+  let drawn;
+  /** @param {string} words */
+  function draw(words) {
+    if (words !== drawn) drawText(text, (drawn = words), ["code", "links"]);
+  }
   if (first.sealed) {
     void openWhisper(id, first.sealed).then((opened) =>
-      text.append(opened ?? h("i", { class: "soft" }, "This message cannot be opened.")),
+      opened === null ? text.append(h("i", { class: "soft" }, "This message cannot be opened.")) : draw(opened),
     );
   }
   /** @type {HTMLElement | undefined} */
@@ -83,8 +90,9 @@ export function createMessage(id, first) {
     /** @param {Message} message */
     update(message) {
       setText(name, nameOf(message.by));
+      setAttribute(name, "class", connection.state?.people[message.by]?.presenter && "tag");
       setText(time, timeOf(message.at) + (message.late ? ", written while cut off" : ""));
-      if (message.text !== undefined) setText(text, message.text);
+      if (message.text !== undefined) draw(message.text);
       if (message.file && !file) text.after((file = createDownload(message.file)));
       if (own) setText(state, stateInWords(message));
       discard = message.discard;
