@@ -51,7 +51,8 @@ PAGE = Template("""<!doctype html>
 <main>
   <h1>Notice board</h1>
   <form method="post" action="/notes">
-    <label>Note <input name="text" dir="auto" maxlength="200" required autofocus></label>
+    <label>Note <input name="text" dir="auto" required autofocus
+      pattern=".{1,200}" title="Up to 200 characters"></label>
     <button>Pin it</button>
   </form>
   <p role="status"></p>

@@ -27,8 +27,11 @@ def lower_hand(source) -> None:
 
 
 @server.on("next", presenter=True)
-def call_next() -> str:
+def call_next(device: str | None = None) -> str:
+    """A page names the device that it shows first, so two presses at once skip nobody."""
     with server.change() as state:
         if not state["hands"]:
             raise ftweb.Refusal("nobody_waits", "Nobody is waiting.")
+        if device not in (None, state["hands"][0]["device"]):
+            raise ftweb.Refusal("not_next", "That hand is down already.")
         return state["hands"].pop(0)["name"]

@@ -41,7 +41,7 @@ server = ftweb.init_server("classroom-quiz", state={"quiz": None}, on_quorum_los
 class Question(TypedDict):
     """A text and the options to choose from, of which one is right."""
 
-    question: Text
+    question: Annotated[str, Meta(pattern=r"\S", max_length=2_000)]
     options: Annotated[list[Text], Meta(min_length=2, max_length=6)]
 
 

@@ -1,5 +1,6 @@
 import { connect } from "/ftweb/client.js";
 import { byId, h, onPress, setChildren, setText } from "/ftweb/kit.js";
+import { limitLength } from "/ftweb/text.js";
 
 /** @typedef {{ id: number, text: string, votes: number }} Suggestion */
 
@@ -12,6 +13,7 @@ async function post(path, body = {}) {
 }
 
 const form = /** @type {HTMLFormElement} */ (byId("suggest"));
+limitLength(/** @type {HTMLInputElement} */ (byId("text")), 200);
 onPress(form, async (data) => {
   await post("/suggestions", { text: data.get("text") });
   form.reset();

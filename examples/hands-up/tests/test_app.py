@@ -19,6 +19,8 @@ def test_first_come_first_served():
         with pytest.raises(RequestError, match="raised already"):
             ada.send({"type": "raise", "name": "Ada again"})
         room.change_host()
+        with pytest.raises(RequestError, match="down already"):
+            teacher.send({"type": "next", "device": "somebody who has left"})
         assert [teacher.send({"type": "next"}) for _ in range(2)] == ["Ada", "Bob"]
 
 

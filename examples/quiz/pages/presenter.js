@@ -5,7 +5,7 @@
  */
 
 import { connect, sha256 } from "/ftweb/client.js";
-import { byId, createJoin, errorInWords, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
+import { byId, createJoin, errorInWords, guardClicks, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
 import { createComposer } from "./lib/composer.js";
 import { createQuestion, rightOptions, writeKey } from "./lib/quiz.js";
 
@@ -84,6 +84,7 @@ function render() {
   setAttribute(byId("again"), "hidden", right === null);
 }
 
+guardClicks();
 byId("reveal").addEventListener("click", () => void attempt(reveal));
 byId("again").addEventListener("click", () => {
   done = quiz?.commitment ?? "";

@@ -4,6 +4,7 @@
  * - Its members are the form's fields, the pressed button's value, and the object in `x-with`.
  * - Until the reply the button is busy, and presses are ignored. So is the second click of a double
  *   click, since a reply can be faster than a finger.
+ * - A field's `maxlength` cuts nothing. A text that is too long is named, and is not sent.
  * - A reply resets the form, unless somebody has typed meanwhile. An error is shown, and keeps it.
  */
 
@@ -13,6 +14,7 @@ import type { Connection } from "../client/connection";
 import { guardClicks } from "../kit/clicks";
 import { h, setAttribute, setText } from "../kit/dom";
 import { errorInWords } from "../kit/words";
+import { limitLength } from "../text/fields";
 import { forgetEdits, noteEdit } from "./edits";
 import { fieldsOf, membersOf, type Field } from "./fields";
 import { report } from "./mistakes";
@@ -22,6 +24,11 @@ export function guardPresses(): void {
   document.addEventListener("submit", (event) => {
     if ((event.target as Element).matches("[x-send]")) event.preventDefault();
   });
+}
+
+function keepWhole({ target }: Event): void {
+  const typed = target instanceof HTMLInputElement || target instanceof HTMLTextAreaElement;
+  if (typed && target.maxLength >= 0) limitLength(target, target.maxLength);
 }
 
 export function sendDirective(connection: Connection, replies: Record<string, unknown>): Directive {
@@ -83,6 +90,8 @@ export function sendDirective(connection: Connection, replies: Record<string, un
       void send(form === undefined ? element : ((event as SubmitEvent).submitter ?? null));
     });
     if (form !== undefined) {
+      listen("beforeinput", keepWhole);
+      listen("focusin", keepWhole);
       listen("input", ({ target }) => {
         edits += 1;
         noteEdit(form, target as Field);

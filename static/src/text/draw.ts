@@ -14,6 +14,10 @@ export function drawText(
   element.style.whiteSpace = "pre-wrap";
   element.style.tabSize = "4";
   element.replaceChildren(...draw(parse(text, marks)));
+  // In a heading, which is bold already, weight alone would not show.
+  element.querySelectorAll("strong").forEach(({ style }) => {
+    if (Number(getComputedStyle(element).fontWeight) >= 600) style.textDecoration = "underline";
+  });
 }
 
 function draw(pieces: readonly Piece[]): (Node | string)[] {
@@ -48,8 +52,6 @@ const STYLES = {
   // Long lines wrap, since nobody can scroll a projector.
   block: `${CODE}display:block;margin:.3em 0;padding:.4em .6em;line-height:1.35;text-align:left;white-space:pre-wrap;text-wrap:wrap;overflow-wrap:anywhere`,
   formula: "display:inline-block",
-  // Headings are bold already.
-  strong: "font-weight:900",
 };
 
 function drawMarked(piece: Exclude<Piece, string>): HTMLElement {
@@ -57,7 +59,7 @@ function drawMarked(piece: Exclude<Piece, string>): HTMLElement {
     case "em":
       return h("em", {}, ...draw(piece.inside));
     case "strong":
-      return styled(h("strong", {}, ...draw(piece.inside)), STYLES.strong);
+      return h("strong", {}, ...draw(piece.inside));
     case "code":
       return styled(h("code", { dir: "ltr" }, piece.text), STYLES.code);
     case "block":

@@ -2,6 +2,8 @@
 
 import { h, setAttribute, setText } from "../kit/dom";
 
+type Field = HTMLInputElement | HTMLTextAreaElement;
+
 /** Safari ends a composition before the key that confirms it, and marks that key only by this. */
 const IME_KEY = 229;
 
@@ -10,35 +12,33 @@ export function isComposing(event: KeyboardEvent): boolean {
   return event.isComposing || event.keyCode === IME_KEY;
 }
 
-const notes = new WeakMap<Element, HTMLElement>();
+const limited = new WeakSet<Field>();
 
 /**
  * Limit a field's length. Unlike `maxlength` it cuts nothing: a note after the field says how much
  * is too much, and the form cannot be submitted. It counts code points, as Python does.
+ *
+ * A field keeps its first limit, so a framework may call this each time that it draws.
  */
 export function limitLength(
-  field: HTMLInputElement | HTMLTextAreaElement,
+  field: Field,
   most: number,
   words = (length: number): string => `Too long: ${length} of ${most} characters.`,
 ): void {
-  const check = (): void => checkLength(field, most, words);
+  if (limited.has(field)) return;
+  limited.add(field);
+  field.removeAttribute("maxlength");
+  const note = h("p", { class: "problem too-long", role: "alert" });
+  const check = (): void => {
+    const { length } = Array.from(field.value);
+    const problem = length > most ? words(length) : "";
+    field.setCustomValidity(problem);
+    setAttribute(field, "aria-invalid", problem !== "" && "true");
+    if (problem === "") note.remove();
+    else if (!note.isConnected) (field.closest("label") ?? field).after(note);
+    setText(note, problem);
+  };
   field.addEventListener("input", check);
   // The fields are reset only after the event.
   field.form?.addEventListener("reset", () => setTimeout(check));
-}
-
-function checkLength(
-  field: HTMLInputElement | HTMLTextAreaElement,
-  most: number,
-  words: (length: number) => string,
-): void {
-  const { length } = Array.from(field.value.trim());
-  const problem = length > most ? words(length) : "";
-  const note = notes.get(field) ?? h("p", { class: "problem too-long", role: "alert" });
-  notes.set(field, note);
-  field.setCustomValidity(problem);
-  setAttribute(field, "aria-invalid", problem !== "" && "true");
-  if (problem === "") note.remove();
-  else if (!note.isConnected) (field.closest("label") ?? field).after(note);
-  setText(note, problem);
 }

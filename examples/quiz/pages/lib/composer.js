@@ -8,11 +8,13 @@
  */
 
 import { h, setAttribute, setChildren, setText } from "/ftweb/kit.js";
+import { limitLength } from "/ftweb/text.js";
 
 const LETTERS = ["A", "B", "C", "D"];
 /** As in `app.py`. */
 const QUESTIONS = 30;
-const TEXT_CHARS = 300;
+const QUESTION_CHARS = 2000;
+const OPTION_CHARS = 300;
 /** Drafts survive a reload and the quiz itself, so the next class can reuse them. */
 const STORED = "quiz.drafts";
 
@@ -22,13 +24,12 @@ export function createComposer(start) {
   let drafts = stored();
   /** The draft that the form replaces. It stays in the list meanwhile, so a reload cannot lose it. */
   let edited = /** @type {Draft | undefined} */ (undefined);
-  const question = h("textarea", { id: "new-question", "data-testid": "new-question", rows: 2, maxlength: TEXT_CHARS, dir: "auto" });
+  const question = h("textarea", { id: "new-question", "data-testid": "new-question", rows: 3, dir: "auto" });
   const options = LETTERS.map((letter, index) => ({
     text: h("input", {
       type: "text",
       "data-testid": "new-option",
       "aria-label": `Answer ${letter}`,
-      maxlength: TEXT_CHARS,
       dir: "auto",
       autocomplete: "off",
     }),
@@ -61,8 +62,12 @@ export function createComposer(start) {
     save,
   );
 
+  limitLength(question, QUESTION_CHARS);
+  for (const { text } of options) limitLength(text, OPTION_CHARS);
+
   /** Adds the question in the form, or says what it lacks. */
   function add() {
+    if (!form.reportValidity()) return false;
     const draft = read();
     setText(problem, typeof draft === "string" ? draft : "");
     setAttribute(problem, "hidden", typeof draft !== "string");

@@ -37,6 +37,18 @@ export function rightOptions({ key }) {
 }
 
 /**
+ * Fills an element. The code that draws code, emphasis and maths loads only if there may be some.
+ *
+ * @param {HTMLElement} element
+ * @param {string} text
+ */
+function typed(element, text) {
+  element.append(text);
+  if (/[$*`]/.test(text)) import("/ftweb/text.js").then(({ drawText }) => drawText(element, text), () => {});
+  return element;
+}
+
+/**
  * One question. With `choose` its options are radio buttons.
  *
  * @param {Question} question
@@ -51,12 +63,12 @@ export function createQuestion({ question, options }, index, choose) {
       choose ? "label" : "div",
       { class: "option", "data-testid": "option", "data-question": index, "data-option": option },
       button,
-      h("span", { class: "text", dir: "auto" }, text),
+      typed(h("span", { class: "text", dir: "auto" }), text),
       note,
     );
     return { element, button, note };
   });
-  const title = h("legend", { class: "question", dir: "auto", "data-testid": "question" }, `${index + 1}. ${question}`);
+  const title = h("legend", { class: "question", dir: "auto", "data-testid": "question" }, `${index + 1}. `, typed(h("span"), question));
   return {
     element: h("li", {}, h("fieldset", {}, title, ...rows.map(({ element }) => element))),
     /**

@@ -1,6 +1,8 @@
-import { errorInWords } from "ftweb/kit";
+import { errorInWords, guardClicks } from "ftweb/kit";
 import type { ComponentChildren, TargetedSubmitEvent } from "preact";
 import { useState } from "preact/hooks";
+
+guardClicks(); // a reply can be faster than the second click of a double click
 
 interface Props {
   /** What the button says. */

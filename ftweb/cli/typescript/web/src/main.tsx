@@ -1,3 +1,4 @@
+import { limitLength } from "ftweb/text";
 import { render } from "preact";
 
 import { Ask } from "./ask";
@@ -18,7 +19,7 @@ function Phone({ hands }: State) {
           id="name"
           name="name"
           required
-          maxLength={40}
+          ref={(field) => void (field && limitLength(field, 40))}
           autocomplete="given-name"
         />
       </Ask>

@@ -6,7 +6,10 @@ import { connection, type State } from "./server";
 
 function Queue({ hands }: State) {
   const [called, setCalled] = useState("Nobody has been called yet.");
-  const callNext = async () => setCalled(`${await connection.send({ type: "next" })}, please!`);
+  const callNext = async () => {
+    const name = await connection.send({ type: "next", device: hands[0]?.device ?? null });
+    setCalled(`${name}, please!`);
+  };
   return (
     <>
       <p class="big" role="status">

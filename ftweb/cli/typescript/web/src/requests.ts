@@ -3,7 +3,8 @@
 export interface Requests {
   raise(sent: { name: Name }): null;
   lower(): null;
-  next(): string;
+  /** A page names the device that it shows first, so two presses at once skip nobody. */
+  next(sent: { device?: string | null }): string;
 }
 
 export type Name = string;
