@@ -1,6 +1,6 @@
 """What a large class sees on the projector and on a phone.
 
-The bridge and the host run in this process, so a crowd costs little.
+The bridge and the crowd run in this process, which costs far less than a classroom.
 """
 
 from __future__ import annotations
@@ -37,11 +37,10 @@ class Hall:
     errors: list[str]
 
     async def open(self, *, presenter: bool = False, locale: str = "en") -> Page:
-        """A new device. Like a phone in Lockdown Mode it has no WebAssembly, so it never hosts."""
+        """A new device."""
         context = await self.browser.new_context(
             viewport=PROJECTOR if presenter else PHONE, locale=locale
         )
-        await context.add_init_script("delete globalThis.WebAssembly")
         page = await context.new_page()
         page.on("pageerror", lambda error: self.errors.append(str(error.stack)))
         identity = self.bridge.config.identity
@@ -205,9 +204,16 @@ async def next_class(hall: Hall, phone: Page) -> None:
     poll_id = await hall.ask("single", "Again?", "Yes", "No")
     await option(phone, "0").click()
     await expect(phone.get_by_test_id("my-vote")).to_be_visible()
+    await phone.context.set_offline(True)
+    await option(phone, "1").click()
+    await expect(phone.get_by_test_id("sending")).to_be_visible()
     await hall.do("start_run", lesson_id="l0")
     await hall.do("open_poll", poll_id=poll_id)
-    await expect(phone.get_by_text("You haven’t voted yet.")).to_be_visible()
+    await phone.context.set_offline(False)
+    await expect(phone.get_by_test_id("notice")).to_contain_text("Voting closed before")
+    assert (await hall.do("tally", poll_id=poll_id))["voters"] == 0
+    await phone.get_by_test_id("notice").get_by_role("button").click()
+    await expect(phone.locator(".option :checked")).to_have_count(0)
     await option(phone, "1").click()
     await expect(phone.get_by_test_id("my-vote")).to_contain_text("No")
 

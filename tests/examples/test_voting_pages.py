@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gzip
+import hashlib
 import json
 import re
 import shutil
@@ -185,6 +186,43 @@ def test_every_language_has_every_word(tmp_path: Path) -> None:
         parts = [phone, *presenter] if "presenter" in str(path.relative_to(PAGES)) else [phone]
         used = set(re.findall(r'(?:\bt\(|data-t=)"(\w+)"', path.read_text()))
         assert used <= {key for part in parts for key in part["en"]}, path.name
+
+
+def test_a_student_is_never_told_to_delete_anything(tmp_path: Path) -> None:
+    for name, words in phone_words(tmp_path).items():
+        full = [words.get(code, "") for code in ("state_too_large", "poll_full", "too_many_names")]
+        assert full[0] if name == "en" else all(full), name
+        assert not re.search("delete|lösch|elimin|borr|supprim|حذف", " ".join(full).lower()), name
+
+
+def test_pages_of_a_list_leave_nothing_out(tmp_path: Path) -> None:
+    script = """
+        import { paginate } from "./presenter/layout.js";
+        console.log(JSON.stringify(given.map(lengths => {
+            const items = lengths.map(length => ({ label: "x".repeat(length) }));
+            return paginate(items, 24, 900).map(page => page.length);
+        })));
+    """
+    got = run(tmp_path, script, [[], [5] * 271, [200] * 9, [1000, 1]])
+    assert got == [[], [24] * 11 + [7], [4, 4, 1], [1, 1]]
+
+
+def test_two_hundred_students_can_share_the_first_place(voting: Room, tmp_path: Path) -> None:
+    key = {"sealed": "", "commitment": hashlib.sha256(b"10:salt").hexdigest()}
+    question = {"type": "create_poll", "kind": "single", "question": "Why?", "options": ["A", "B"]}
+    poll_id = teacher(voting).send({**question, "key": key})["poll_id"]
+    for number in range(201):
+        page = voting.join(f"device {number}")
+        page.send({"type": "set_name", "name": f"Student {number}"})
+        page.send({"type": "vote", "poll_id": poll_id, "choice": "0" if number < 200 else "1"})
+    teacher(voting).send({"type": "reveal", "poll_id": poll_id, "key": "10:salt"})
+    script = """
+        import { standings } from "./presenter/layout.js";
+        console.log(JSON.stringify(standings(given.lessons[given.lesson])));
+    """
+    names = [f"Student {number}" for number in range(200)]
+    got = run(tmp_path, script, teacher(voting).state)
+    assert got == [{"place": 1, "points": 1000, "names": names}]
 
 
 @pytest.mark.parametrize("language", LANGUAGES)

@@ -41,13 +41,13 @@ function createAnswer({ id: answer, label }, kind, { id: poll_id, handles, conne
     ? press(h("button", { dir: "auto", title: t("hide") }, label), () => connection.send({ type: "moderate", poll_id, answer, show: false }))
     : h("span", { dir: "auto" }, label);
   const element = h("li", { "data-testid": handles && "tally", "data-option-id": answer }, text, votes);
-  const box = h("input", { type: "checkbox", title: t("answered"), "aria-label": `${t("answered")}: ${label}`, "data-testid": handles && "mark-answered", disabled: !connection });
+  const box = h("input", { type: "checkbox", title: t("answered"), "aria-label": `${t("answered")}: ${label}`, "data-testid": handles && "mark-answered" });
   // The box shows what the server has, so the click itself must not change it.
   box.onclick = (event) => {
     event.preventDefault();
     void attempt(box, () => connection?.send({ type: "mark_answered", poll_id, answer, answered: box.checked }));
   };
-  if (kind === "questions") element.append(box);
+  if (kind === "questions" && connection) element.append(box);
   element.dataset["tone"] = String([...label].reduce((sum, one) => sum + (one.codePointAt(0) ?? 0), 0) % 5);
   return {
     element,

@@ -61,7 +61,7 @@ export default {
   points: "{} Punkte",
   place: "Platz {}",
   seconds: "{} s",
-  unsent: "Deine Änderung ist noch nicht gesendet.",
+  unsent: "Änderung nicht gesendet.",
   tooLong: "Zu lang: {} von {} Zeichen.",
   showMore: "{} von {} · Mehr zeigen",
   askTeacher: "Frage stellen",

@@ -51,7 +51,7 @@ export default {
   points: "{} points",
   place: "Rank {}",
   seconds: "{} s",
-  unsent: "Your changes are not sent yet.",
+  unsent: "Changes not sent yet.",
   tooLong: "Too long: {} of {} characters.",
   showMore: "{} of {} · Show more",
   askTeacher: "Ask a question",

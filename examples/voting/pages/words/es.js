@@ -61,7 +61,7 @@ export default {
   points: "{} puntos",
   place: "Puesto {}",
   seconds: "{} s",
-  unsent: "Aún no has enviado los cambios.",
+  unsent: "Cambios sin enviar.",
   tooLong: "Demasiado largo: {} de {} caracteres.",
   showMore: "{} de {} · Ver más",
   askTeacher: "Hacer una pregunta",

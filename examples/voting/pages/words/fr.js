@@ -60,7 +60,7 @@ export default {
   points: "Points : {}",
   place: "Rang {}",
   seconds: "{} s",
-  unsent: "Vos changements ne sont pas encore envoyés.",
+  unsent: "Changements non envoyés.",
   tooLong: "Trop long : {} caractères sur {}.",
   showMore: "{} sur {} · Voir plus",
   askTeacher: "Poser une question",
