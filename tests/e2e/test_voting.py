@@ -440,7 +440,7 @@ async def test_the_small_window_goes_on_while_its_tab_is_hidden(
     classroom: Classroom, kind: str
 ) -> None:
     presenter, context = classroom.presenter, classroom.laptop.context
-    await create(classroom, f"Over the slides, as a {kind}?", ["Yes", "No"])
+    await create(classroom, f"Over the slides, {kind}?", ["Yes", "No"])
     assert await presenter.evaluate("'documentPictureInPicture' in window")
     if kind == "pop-up":
         await presenter.evaluate("delete window.documentPictureInPicture")
@@ -452,8 +452,11 @@ async def test_the_small_window_goes_on_while_its_tab_is_hidden(
         await expect(small.get_by_text(classroom.bridge.info["join_code"])).to_be_visible()
         await classroom.phone_tabs[0].option("1").click()
         await expect(small.get_by_text("1 of 3 voted")).to_be_visible()
-        await small.get_by_role("button", name="Reveal").click()
+        await expect(small.get_by_text("100%")).to_be_hidden()
+        await small.get_by_role("button", name="Show results").click()
         await expect(small.get_by_text("100%")).to_be_visible()
+        await small.get_by_role("button", name="Reveal").click()
+        await expect(classroom.phone_tabs[0].tally("1", 1)).to_be_visible()
         await expect(small.locator("[data-testid]")).to_have_count(0)
         await check_page(small, f"voting-{kind}", {"width": 480, "height": 400})
     finally:

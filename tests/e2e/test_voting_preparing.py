@@ -183,8 +183,8 @@ async def presenting(made):
     await teacher.get("code-choice").last.check()  # a new class, with the same code
     await teacher.get("confirm-delete").click()
     await expect(teacher.get("poll-question")).to_have_text("Next week")
-    await teacher.get("keep-open").click()
-    await expect(teacher.get("keep-open")).to_be_checked()
+    await teacher.get("take-questions").click()
+    await expect(teacher.get("take-questions")).to_be_checked()
 
     await toggle_full_screen(teacher)
     steps, tools = teacher.page.locator(".steps"), teacher.page.locator("#tools")
@@ -210,7 +210,7 @@ async def presenting(made):
     await expect(teacher.get("poll-question")).to_contain_text("like to ask")
     await expect(teacher.get("new-question")).to_be_hidden()  # still presenting
     await teacher.page.keyboard.press("Escape")
-    await expect(teacher.get("keep-open")).to_be_checked()
+    await expect(teacher.get("take-questions")).to_be_checked()
 
 
 async def backup(made):

@@ -43,7 +43,7 @@ export function createControls(connection) {
 
 /** Keeps the lesson's Q&A open. A lesson without one gets one. @param {VotingConnection} connection @param {VotingState} state @param {Lesson} lesson */
 function drawKeepOpen(connection, { run, current, lesson: lesson_id, _questions: questions }, { _order: order }) {
-  const box = field("keep-open");
+  const box = field("take-questions");
   async function chosen() {
     const found = [current ?? "", ...order].find((id) => questions[id]?.kind === "questions");
     const made = { type: "create_poll", tag: newTag(), kind: "questions", question: t("anyQuestions"), open: false, lesson_id };
@@ -77,8 +77,8 @@ export function watchKeys(page = document) {
     const id = { ArrowLeft: left, ArrowRight: right, PageUp: "previous", PageDown: "next" }[event.key];
     if (!id || event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
     // A clicker works with the cursor in an empty editor. In a draft the keys are for writing.
-    const writing = !byId("cancel").hidden ? "#editor" : "#importing textarea";
-    if (page.activeElement?.closest(`dialog, #notice-text, ${writing}${event.key.startsWith("Page") ? "" : ", .field, [type=radio]"}`)) return;
+    const busy = ["dialog, #notice-text, #importing textarea", byId("cancel").hidden ? [] : "#editor", event.key.startsWith("Page") ? [] : ".field, [type=radio]"];
+    if (page.activeElement?.closest(busy.flat().join())) return;
     event.preventDefault();
     byId(id).click();
   });

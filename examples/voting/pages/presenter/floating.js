@@ -9,7 +9,7 @@ import { t } from "../lib/words.js";
 import { watchKeys } from "./controls.js";
 import { standings } from "./layout.js";
 import { createFinale } from "./podium.js";
-import { createScreen, unasked } from "./screen.js";
+import { createScreen, startsCovered, unasked } from "./screen.js";
 import { press } from "./ui.js";
 
 const SIZE = { width: 480, height: 400 };
@@ -60,9 +60,12 @@ function furnish(view, connection) {
   const [turnout, timer, trouble] = [h("p", { class: "turnout" }), h("p", { class: "timer", role: "timer" }), h("p", { class: "problem", role: "status" })];
   const buttons = ["previous", "next"].map((id) => ({ id, button: h("button", { class: byId(id).className, onclick: () => byId(id).click() }) }));
   const controls = h("div", { class: "row" }, turnout, timer, ...buttons.map(({ button }) => button));
+  const cover = h("button", { class: "quiet" });
+  /** The poll whose results the teacher wants to see while they would be hidden. */
+  let uncovered = "";
   Object.assign(page.documentElement, { lang: document.documentElement.lang, dir: document.dir });
   page.title = document.title;
-  page.body.replaceChildren(h("main", { class: "floating" }, join.line, screen.element, trouble, controls));
+  page.body.replaceChildren(h("main", { class: "floating" }, join.line, screen.element, cover, trouble, controls));
   shareStyles(view);
   guardClicks(page);
   watchKeys(page);
@@ -82,7 +85,7 @@ function furnish(view, connection) {
   }
 
   view.setInterval(tick, TICK_MS);
-  return () => {
+  return function draw() {
     const { state } = connection;
     const lesson = state?.lessons[state.lesson];
     if (!lesson) return;
@@ -91,7 +94,15 @@ function furnish(view, connection) {
     const poll = state.polls[id] ?? (question && unasked(question));
     if (state.run.finale) finale.update(standings(lesson));
     join.update();
-    screen.update({ poll, id, beside: poll ? [] : [state.run.finale ? finale.element : join.code] });
+    const hides = !!poll && poll.kind !== "slide" && startsCovered(poll);
+    const covered = hides && uncovered !== state.run.id + id;
+    cover.hidden = !hides;
+    setText(cover, t(covered ? "uncover" : "cover"));
+    cover.onclick = () => {
+      uncovered = covered ? state.run.id + id : "";
+      draw();
+    };
+    screen.update({ poll, id, covered, beside: poll ? [] : [state.run.finale ? finale.element : join.code] });
     for (const part of page.querySelectorAll("[data-testid]")) part.removeAttribute("data-testid");
     tick();
   };
