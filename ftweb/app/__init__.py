@@ -30,12 +30,14 @@ module                        concept
 :mod:`~ftweb.app.agenda`      what is scheduled, and who is present
 :mod:`~ftweb.app.provenance`  verifying the senders of logged requests
 :mod:`~ftweb.app.trust`       which devices may host
+:mod:`~ftweb.app.archive`     values on their way out of the state
 :mod:`~ftweb.app.lineage`     a history's ancestors, and its journal
 :mod:`~ftweb.app.effects`     what an applied entry releases
 :mod:`~ftweb.app.machine`     the replicated state machine
 :mod:`~ftweb.app.calls`       calling an app's function, and what can go wrong
 :mod:`~ftweb.app.arrivals`    who has come and gone, until it is logged
-:mod:`~ftweb.app.host`        running handlers and jobs on the leader
+:mod:`~ftweb.app.executor`    running one handler or job
+:mod:`~ftweb.app.host`        which of them the leader runs, and when
 :mod:`~ftweb.app.results`     the commands for what they did
 :mod:`~ftweb.app.rerun`       running handlers and jobs again, to check a log
 :mod:`~ftweb.app.upgrade`     bringing a saved state to the app's version

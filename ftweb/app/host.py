@@ -33,18 +33,16 @@ from typing import Any, Final
 
 import msgspec
 
-from ftweb.app import archive, commands, door, patch, payload, results, trust
+from ftweb.app import commands, payload, results
 from ftweb.app.agenda import Agenda
 from ftweb.app.arrivals import Arrivals
-from ftweb.app.calls import FOR_PRESENTERS, CallError, call
-from ftweb.app.commands import Command, Job, Run
-from ftweb.app.hooks import name_of
+from ftweb.app.commands import Command, Run
+from ftweb.app.executor import Executor
 from ftweb.app.machine import Machine
-from ftweb.app.messages import Source
 from ftweb.app.server import HTTP_CLIENT, Server
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus
 from ftweb.app.transaction import SEEDS, Transaction
-from ftweb.errors import CODES, AppLoadError, FtwebError, LimitError
+from ftweb.errors import AppLoadError, FtwebError
 from ftweb.limits import (
     EARLY_REQUESTS,
     HANDLER_SECONDS,
@@ -98,14 +96,15 @@ class Host:
         self._machine = machine
         self._clock = clock
         self._chance = chance
-        self._on_begin = on_begin
-        self._on_end = on_end
-        self._on_wait = on_wait
-        self._seconds = seconds
-        self._state_bytes = state_bytes
-        self._state: Json = payload.clone(machine.state)
-        self._bytes = payload.size(self._state)
-        """Upper bound on the head state's size; measured again when it reaches the limit."""
+        self._executor = Executor(
+            server,
+            machine,
+            on_begin=on_begin,
+            on_end=on_end,
+            on_wait=on_wait,
+            seconds=seconds,
+            state_bytes=state_bytes,
+        )
         self._sessions = machine.sessions.copy()
         self._agenda = machine.agenda.copy()
         self._arrivals = Arrivals(self._agenda)
@@ -126,7 +125,7 @@ class Host:
 
     def reload_app(self, server: Server) -> None:
         """Run this version of the app from the next request on."""
-        self._server = server
+        self._executor.server = server
         self._is_set_up = self._agenda.is_set_up(server.hooks.setup(0))
         server.follow(self._machine, self.now)
 
@@ -143,7 +142,9 @@ class Host:
     def reserve(self, forward: Forward) -> Transaction:
         """Open a request's transaction ahead of :meth:`run`, which must get that request next."""
         assert not self.busy
-        self._reserved = _transaction(forward, self._state, self._agenda, self.now(), self._chance)
+        self._reserved = _transaction(
+            forward, self._executor.state, self._agenda, self.now(), self._chance
+        )
         return self._reserved
 
     async def handle(self, forward: Forward) -> dict[str, Any] | None:
@@ -170,8 +171,7 @@ class Host:
             finally:
                 reserved, self._reserved = self._reserved, None
                 if reserved is not None and reserved.running:  # its session has refused it
-                    reserved.abandon()
-                    self._state = reserved.recorder.root
+                    self._executor.undo(reserved)
 
     async def dry_run(self, forward: Forward, *, at: int, seed: int) -> commands.Request:
         """Compute a request's result on the machine's state, then undo its changes.
@@ -180,11 +180,7 @@ class Host:
         """
         transaction = _transaction(forward, self._machine.state, self._machine.agenda, at, seed)
         try:
-            return await self._run(forward, at, transaction)
-        except CallError as failed:
-            return results.refusal(
-                forward, at, self._shown(failed.failure, presenter=forward.source.presenter)
-            )
+            return await self._executor.request(forward, at, transaction)
         finally:
             transaction.recorder.rollback()
             transaction.close()
@@ -225,10 +221,10 @@ class Host:
         """
         assert not self._pending, f"{len(self._pending)} commands are pending"
         committed = payload.encode(self._machine.state)
-        assert payload.encode(self._state) == committed, "head state differs"
+        assert payload.encode(self._executor.state) == committed, "head state differs"
         assert self._sessions.to_json() == self._machine.sessions.to_json(), "sessions differ"
         assert self._agenda.to_json() == self._machine.agenda.to_json(), "agendas differ"
-        assert self._bytes >= len(committed), "the bound of the state's size is too low"
+        assert self._executor.bytes >= len(committed), "the bound of the state's size is too low"
 
     def stamp(self, command: commands.Bridges) -> commands.Bridges:
         """Give a ``bridges`` command its time. The result must be proposed at once."""
@@ -249,10 +245,8 @@ class Host:
         return command
 
     def _archived(self, saved: frames.ArchiveFile) -> commands.Archived | None:
-        if not archive.is_current(self._state, saved):
+        if not self._executor.archive(saved):
             return None
-        self._state = patch.apply(self._state, archive.change(self._state, saved))
-        self._bytes = payload.size(self._state)
         self._pending.append(command := commands.Archived(at=self.now(), saved=saved))
         self._sessions.advance(command.at)
         return command
@@ -316,38 +310,15 @@ class Host:
         if self._agenda.leave_after and self._waits_for_join(forward):
             return None
         transaction = self._reserved or _transaction(
-            forward, self._state, self._agenda, at, self._chance
+            forward, self._executor.state, self._agenda, at, self._chance
         )
-        try:
-            command = await self._run(forward, at, transaction)
-        except CallError as failed:
-            transaction.abandon()
-            self._state = transaction.recorder.root
-            command = results.refusal(
-                forward,
-                at,
-                self._shown(failed.failure, presenter=forward.source.presenter),
-                transaction.seed,
-            )
-        except BaseException:
-            transaction.abandon()
-            self._state = transaction.recorder.root
-            raise
+        command = await self._executor.request(forward, at, transaction)
         self._agenda.schedule(command.scheduled, command.cancelled)
         return self._record_pending(forward, command, adopt=adopt, status=status)
 
     def _waits_for_join(self, forward: Forward) -> bool:
         is_device = not forward.source.client_id.startswith(HTTP_CLIENT)
         return is_device and self._arrivals.holds(forward)
-
-    def _shown(self, failure: Failure, *, presenter: bool) -> Failure:
-        """The failure, without the details that its sender may not see."""
-        details = presenter or self._server.shows_errors
-        # Other replicas could not confirm the details: they vary with the version of Python.
-        generic = not details or self._server.replication == "active"
-        if generic and failure.ftweb_code in FOR_PRESENTERS:
-            return Failure(code=failure.code, message=CODES[failure.code])
-        return failure
 
     def _awaited(self, forward: Forward) -> tuple[str, int] | None:
         """Client id and serial of the request that has yet to run before this one."""
@@ -390,92 +361,6 @@ class Host:
         self._pending.append(command)
         return command
 
-    async def _run(self, forward: Forward, at: int, transaction: Transaction) -> commands.Request:
-        """Run the handler and build a command from its result.
-
-        Raises:
-            CallError: the request is answered with an error; the caller undoes the rest.
-        """
-        if (given := forward.refuse) is not None:
-            raise results.error_of(given)
-        asked = trust.read(forward.payload)
-        if door.is_refused(forward.payload, forward.source):
-            raise CallError("presenters_only", CODES["presenters_only"])
-        if asked is not None or door.read(forward.payload) is not None:
-            helpers = self._machine.helpers
-            refusal = None if asked is None else trust.refusal(asked, helpers, forward.source)
-            if refusal is not None:
-                raise CallError(refusal, CODES[refusal])
-            transaction.close()
-            return results.answer(forward, at=at, request=transaction.request)
-        handler = self._server.handler_for(forward.source.client_id, forward.payload)
-        if handler is None:
-            raise CallError("no_handler", results.nobody_answers(forward.payload))
-        try:
-            message = payload.check(forward.payload, what="The request")
-        except LimitError as error:
-            raise CallError(error.code, error.message) from None
-        except (TypeError, ValueError) as error:
-            raise CallError("bad_frame", str(error)) from None
-        name, sender = f"Handler {name_of(handler)}", forward.source
-        source = Source(
-            client_id=sender.client_id,
-            device_id=sender.device_id,
-            presenter=sender.presenter,
-            replayed=forward.replay is not None,
-        )
-        function = partial(self._server.call, message, source, forward.serial)
-        result = await self._call(forward, transaction, name, function)
-        try:
-            reply = payload.check(result, what=f"The reply of handler {name_of(handler)}")
-        except (TypeError, ValueError, LimitError) as error:
-            raise CallError("bad_reply", str(error)) from None
-        early = self._server.ack == "leader" and forward.replay is None
-        build = partial(results.answer, forward, at=at, request=transaction.request)
-        return self._keep(transaction, name, partial(build, reply=reply, early=early))
-
-    async def _call(
-        self, watched: Forward, transaction: Transaction, name: str, function: Callable[[], Any]
-    ) -> Any:
-        if self._on_begin is not None:
-            self._on_begin(watched)
-        try:
-            waits = self._on_wait and partial(self._on_wait, watched)
-            return await call(self._server, transaction, name, function, self._seconds, waits)
-        finally:
-            if self._on_end is not None:
-                self._on_end()
-
-    def _keep[R](self, transaction: Transaction, name: str, build: Callable[..., R]) -> R:
-        """Close a transaction, and return its result as ``build`` makes it from its parts.
-
-        Raises:
-            CallError: the result, or the state, would be too large.
-        """
-        try:
-            recorded = transaction.finish()
-            result = build(
-                change=recorded.operations,
-                outbox=transaction.outbox,
-                seed=transaction.seed,
-                **transaction.jobs,
-            )
-        except FtwebError as error:
-            raise CallError(error.code, f"{name}: {error.message}") from None
-        bound = self._bytes + recorded.size
-        if bound > self._state_bytes:  # the state is measured only when it may be too large
-            bound = payload.size(transaction.recorder.root)
-            if bound > self._state_bytes:
-                raise CallError(
-                    "state_too_large",
-                    f"{name} would make the state {bound} bytes large; at most "
-                    f"{self._state_bytes} are allowed. Nothing was changed.",
-                )
-        self._bytes = bound
-        transaction.close()
-        self._state = transaction.recorder.root
-        return result
-
     # --- jobs and presence ----------------------------------------------------------------------
 
     @property
@@ -501,15 +386,17 @@ class Host:
             at = self.now()
             made: list[Command] = []
             if not self._is_set_up:
-                self._agenda.set_up(setup := self._server.hooks.setup(at))
+                self._agenda.set_up(setup := self._executor.server.hooks.setup(at))
                 self._is_set_up = True
                 made.append(setup)
             runs: list[Run] = []
             while len(runs) < RUNS_AT_ONCE and self.now() - at < RUNS_MILLISECONDS:
                 if (run := self._next_run(until, at)) is None:
                     break
-                transaction = _transaction(run, self._state, self._agenda, at, self._chance)
-                runs.append(await self._perform(run, transaction, give_up.get(run.id)))
+                transaction = _transaction(
+                    run, self._executor.state, self._agenda, at, self._chance
+                )
+                runs.append(await self._executor.perform(run, transaction, give_up.get(run.id)))
             made += results.entries(runs, at)
             if made:
                 self._sessions.advance(at)
@@ -533,7 +420,7 @@ class Host:
                     kind=run.kind, key=run.key, client_id=run.client_id, presenter=run.presenter
                 )
                 transactions.append(_transaction(asked, state, agenda, at, run.seed or 0))
-                runs.append(await self._perform(asked, transactions[-1], None))
+                runs.append(await self._executor.perform(asked, transactions[-1], None))
                 state = transactions[-1].recorder.root
         finally:
             for transaction in reversed(transactions):
@@ -546,46 +433,6 @@ class Host:
         if job is not None and job.due <= min(until, at):
             return Run(kind="job", key=job.id)
         return self._arrivals.take(at) if batch is not None and batch <= until else None
-
-    async def _perform(self, run: Run, transaction: Transaction, give_up: Failure | None) -> Run:
-        """Call a run's function, and apply the result to the transaction's state and agenda."""
-        agenda, at = transaction.agenda, transaction.at
-        subject = agenda.begin(run, at)
-        try:
-            if give_up is not None:
-                raise results.error_of(give_up)
-            name, function = self._function_for(run, subject)
-            if function is not None:
-                source = frames.Source(client_id=run.id, device_id=run.key)
-                await self._call(
-                    Forward(epoch=0, term=0, source=source), transaction, name, function
-                )
-            result = self._keep(transaction, name, partial(results.with_result, run))
-        except BaseException as error:
-            transaction.abandon()
-            self._state = transaction.recorder.root
-            if not isinstance(error, CallError):
-                raise
-            failure = self._shown(error.failure, presenter=True)
-            result = results.with_result(run, error=failure, seed=transaction.seed)
-        agenda.end(result, at)
-        return result
-
-    def _function_for(
-        self, run: Run, subject: Job | frames.Source
-    ) -> tuple[str, Callable[[], Any] | None]:
-        hooks = self._server.hooks
-        if isinstance(subject, Job):
-            if (job := hooks.jobs.get(subject.name)) is None:
-                raise CallError("no_handler", f"The app has no job named {subject.name} any more.")
-            arguments: Any = payload.clone(subject.arguments)
-            return f"Job {subject.name}", partial(job, **arguments)
-        if (handler := hooks.presence.get(run.kind)) is None:
-            return "", None
-        source = Source(
-            client_id=subject.client_id, device_id=subject.device_id, presenter=subject.presenter
-        )
-        return f"Handler {name_of(handler)}", partial(handler, source)
 
 
 def _transaction(

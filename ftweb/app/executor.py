@@ -1,0 +1,216 @@
+"""Runs one handler or job on a host's head state, and keeps or undoes what it did.
+
+When it runs, and whether it may, is for :mod:`ftweb.app.host` to say.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any
+
+from ftweb.app import archive, commands, door, patch, payload, results, trust
+from ftweb.app.calls import FOR_PRESENTERS, CallError, call
+from ftweb.app.commands import Job, Run
+from ftweb.app.hooks import name_of
+from ftweb.app.machine import Machine
+from ftweb.app.messages import Source
+from ftweb.app.server import Server
+from ftweb.app.transaction import Transaction
+from ftweb.errors import CODES, FtwebError, LimitError
+from ftweb.protocol import frames
+from ftweb.protocol.frames import Failure, Forward
+from ftweb.raft.types import Json
+
+
+class Executor:
+    """The arguments are those of :class:`ftweb.app.host.Host`.
+
+    Attributes:
+        state: the head state.
+        bytes: an upper bound on its size; measured again when it reaches the limit.
+    """
+
+    def __init__(
+        self,
+        server: Server,
+        machine: Machine,
+        *,
+        on_begin: Callable[[Forward], None] | None,
+        on_end: Callable[[], None] | None,
+        on_wait: Callable[[Forward], None] | None,
+        seconds: float,
+        state_bytes: int,
+    ) -> None:
+        self.server = server
+        self._machine = machine
+        self._on_begin = on_begin
+        self._on_end = on_end
+        self._on_wait = on_wait
+        self._seconds = seconds
+        self._state_bytes = state_bytes
+        self.state: Json = payload.clone(machine.state)
+        self.bytes = payload.size(self.state)
+
+    async def request(
+        self, forward: Forward, at: int, transaction: Transaction
+    ) -> commands.Request:
+        """Run the handler, and build a command from its result or its error."""
+        try:
+            return await self._request(forward, at, transaction)
+        except BaseException as error:
+            self.undo(transaction)
+            if not isinstance(error, CallError):
+                raise
+            failure = self._shown(error.failure, presenter=forward.source.presenter)
+            return results.refusal(forward, at, failure, transaction.seed)
+
+    def undo(self, transaction: Transaction) -> None:
+        transaction.abandon()
+        self.state = transaction.recorder.root
+
+    def archive(self, saved: frames.ArchiveFile) -> bool:
+        """Put a file in the place of the value that it holds. False if no such value is waiting."""
+        if not archive.is_current(self.state, saved):
+            return False
+        self.state = patch.apply(self.state, archive.change(self.state, saved))
+        self.bytes = payload.size(self.state)
+        return True
+
+    async def _request(
+        self, forward: Forward, at: int, transaction: Transaction
+    ) -> commands.Request:
+        if (given := forward.refuse) is not None:
+            raise results.error_of(given)
+        if self._is_built_in(forward):
+            transaction.close()
+            return results.answer(forward, at=at, request=transaction.request)
+        handler = self.server.handler_for(forward.source.client_id, forward.payload)
+        if handler is None:
+            raise CallError("no_handler", results.nobody_answers(forward.payload))
+        try:
+            message = payload.check(forward.payload, what="The request")
+        except LimitError as error:
+            raise CallError(error.code, error.message) from None
+        except (TypeError, ValueError) as error:
+            raise CallError("bad_frame", str(error)) from None
+        name, sender = f"Handler {name_of(handler)}", forward.source
+        source = Source(
+            client_id=sender.client_id,
+            device_id=sender.device_id,
+            presenter=sender.presenter,
+            replayed=forward.replay is not None,
+        )
+        function = partial(self.server.call, message, source, forward.serial)
+        result = await self._call(forward, transaction, name, function)
+        try:
+            reply = payload.check(result, what=f"The reply of handler {name_of(handler)}")
+        except (TypeError, ValueError, LimitError) as error:
+            raise CallError("bad_reply", str(error)) from None
+        early = self.server.ack == "leader" and forward.replay is None
+        build = partial(results.answer, forward, at=at, request=transaction.request)
+        return self._keep(transaction, name, partial(build, reply=reply, early=early))
+
+    def _is_built_in(self, forward: Forward) -> bool:
+        """Whether a request bypasses the app.
+
+        Raises:
+            CallError: it does, and is refused.
+        """
+        if door.is_refused(forward.payload, forward.source):
+            raise CallError("presenters_only", CODES["presenters_only"])
+        if (asked := trust.read(forward.payload)) is None:
+            return door.read(forward.payload) is not None
+        if (refusal := trust.refusal(asked, self._machine.helpers, forward.source)) is not None:
+            raise CallError(refusal, CODES[refusal])
+        return True
+
+    async def _call(
+        self, watched: Forward, transaction: Transaction, name: str, function: Callable[[], Any]
+    ) -> Any:
+        if self._on_begin is not None:
+            self._on_begin(watched)
+        try:
+            waits = self._on_wait and partial(self._on_wait, watched)
+            return await call(self.server, transaction, name, function, self._seconds, waits)
+        finally:
+            if self._on_end is not None:
+                self._on_end()
+
+    def _keep[R](self, transaction: Transaction, name: str, build: Callable[..., R]) -> R:
+        """Close a transaction, and return its result as ``build`` makes it from its parts.
+
+        Raises:
+            CallError: the result, or the state, would be too large.
+        """
+        try:
+            recorded = transaction.finish()
+            result = build(
+                change=recorded.operations,
+                outbox=transaction.outbox,
+                seed=transaction.seed,
+                **transaction.jobs,
+            )
+        except FtwebError as error:
+            raise CallError(error.code, f"{name}: {error.message}") from None
+        bound = self.bytes + recorded.size
+        if bound > self._state_bytes:  # the state is measured only when it may be too large
+            bound = payload.size(transaction.recorder.root)
+            if bound > self._state_bytes:
+                raise CallError(
+                    "state_too_large",
+                    f"{name} would make the state {bound} bytes large; at most "
+                    f"{self._state_bytes} are allowed. Nothing was changed.",
+                )
+        self.bytes = bound
+        transaction.close()
+        self.state = transaction.recorder.root
+        return result
+
+    async def perform(self, run: Run, transaction: Transaction, give_up: Failure | None) -> Run:
+        """Call a run's function, and apply the result to the transaction's state and agenda."""
+        agenda, at = transaction.agenda, transaction.at
+        subject = agenda.begin(run, at)
+        try:
+            if give_up is not None:
+                raise results.error_of(give_up)
+            name, function = self._function_for(run, subject)
+            if function is not None:
+                source = frames.Source(client_id=run.id, device_id=run.key)
+                await self._call(
+                    Forward(epoch=0, term=0, source=source), transaction, name, function
+                )
+            result = self._keep(transaction, name, partial(results.with_result, run))
+        except BaseException as error:
+            self.undo(transaction)
+            if not isinstance(error, CallError):
+                raise
+            failure = self._shown(error.failure, presenter=True)
+            result = results.with_result(run, error=failure, seed=transaction.seed)
+        agenda.end(result, at)
+        return result
+
+    def _function_for(
+        self, run: Run, subject: Job | frames.Source
+    ) -> tuple[str, Callable[[], Any] | None]:
+        hooks = self.server.hooks
+        if isinstance(subject, Job):
+            if (job := hooks.jobs.get(subject.name)) is None:
+                raise CallError("no_handler", f"The app has no job named {subject.name} any more.")
+            arguments: Any = payload.clone(subject.arguments)
+            return f"Job {subject.name}", partial(job, **arguments)
+        if (handler := hooks.presence.get(run.kind)) is None:
+            return "", None
+        source = Source(
+            client_id=subject.client_id, device_id=subject.device_id, presenter=subject.presenter
+        )
+        return f"Handler {name_of(handler)}", partial(handler, source)
+
+    def _shown(self, failure: Failure, *, presenter: bool) -> Failure:
+        """The failure, without the details that its sender may not see."""
+        details = presenter or self.server.shows_errors
+        # Other replicas could not confirm the details: they vary with the version of Python.
+        generic = not details or self.server.replication == "active"
+        if generic and failure.ftweb_code in FOR_PRESENTERS:
+            return Failure(code=failure.code, message=CODES[failure.code])
+        return failure
