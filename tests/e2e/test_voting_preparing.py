@@ -180,8 +180,7 @@ async def presenting(made):
     teacher, phone = made.presenter, made.phone
     await teacher.get("lessons").select_option(index=1)
     await teacher.get("select-poll").click()
-    await teacher.get("code-choice").last.check()  # a new class, with the same code
-    await teacher.get("confirm-delete").click()
+    await teacher.get("confirm-delete").click()  # a new class
     await expect(teacher.get("poll-question")).to_have_text("Next week")
     await teacher.get("take-questions").click()
     await expect(teacher.get("take-questions")).to_be_checked()

@@ -1,7 +1,8 @@
 // Switches between preparing and presenting. Presenting shows the class only the stage; page.css
 // brings the controls back for a while after a move or a key, and the status when there is trouble.
 
-import { byId, setAttribute } from "/ftweb/kit.js";
+import { byId, setAttribute, setText } from "/ftweb/kit.js";
+import { t } from "../lib/words.js";
 import { STEP_KEYS } from "./controls.js";
 
 const IDLE_MS = 3000;
@@ -17,6 +18,7 @@ export function watchPresenting() {
     if (on === body.hasAttribute("data-stage-only")) return;
     setAttribute(body, "data-stage-only", on);
     setAttribute(byId("full-screen"), "aria-pressed", String(on));
+    setText(byId("full-screen"), t(on ? "stopPresenting" : "presentNow"));
     // Above the stage it would cover the join code and the timer.
     (on ? byId("controls") : body).prepend(byId("bar"));
     byId(on ? "stage" : "full-screen").focus({ preventScroll: true });
@@ -43,11 +45,11 @@ export function watchPresenting() {
   document.addEventListener("pointermove", ({ movementX, movementY }) => (movementX || movementY) && wake());
   document.addEventListener("pointerdown", wake);
   document.addEventListener("focusin", ({ target }) => byId("controls").contains(/** @type {Node} */ (target)) && wake());
-  document.addEventListener("keydown", ({ key }) => {
+  document.addEventListener("keydown", ({ key, target }) => {
     if (key === "Escape" && !document.fullscreenElement && !document.querySelector("dialog[open]")) show(false);
     else if (!STEP_KEYS.includes(key)) wake();
-    // A clicker needs no buttons, and one that has the focus would stay in sight.
-    else if (body.hasAttribute("data-stage-only") && byId("controls").contains(document.activeElement)) byId("stage").focus();
+    // A clicker needs no buttons, and whatever has the focus would be marked on the projector.
+    else if (body.hasAttribute("data-stage-only") && target instanceof HTMLElement && target.closest("#controls, #stage")) target.blur();
   });
   try {
     show(!!sessionStorage.getItem(STORED));

@@ -2,6 +2,7 @@ export default {
   en: {
     onProjector: "On the projector now",
     presentNow: "Present",
+    stopPresenting: "Stop presenting",
     smallWindow: "Small window",
     popupBlocked: "The browser has blocked the window. Allow pop-ups for this page.",
     keepOpen: "Take questions during the whole lesson",
@@ -39,6 +40,7 @@ export default {
   ar: {
     onProjector: "على شاشة العرض الآن",
     presentNow: "عرض",
+    stopPresenting: "إنهاء العرض",
     smallWindow: "نافذة صغيرة",
     popupBlocked: "منع المتصفح النافذة. اسمح بالنوافذ المنبثقة لهذه الصفحة.",
     keepOpen: "استقبال الأسئلة طوال الدرس",
@@ -76,6 +78,7 @@ export default {
   de: {
     onProjector: "Jetzt auf dem Beamer",
     presentNow: "Präsentieren",
+    stopPresenting: "Präsentation beenden",
     smallWindow: "Kleines Fenster",
     popupBlocked: "Der Browser hat das Fenster blockiert. Erlaube Pop-ups für diese Seite.",
     keepOpen: "Fragen in der ganzen Stunde annehmen",
@@ -113,6 +116,7 @@ export default {
   es: {
     onProjector: "Ahora en el proyector",
     presentNow: "Presentar",
+    stopPresenting: "Dejar de presentar",
     smallWindow: "Ventana pequeña",
     popupBlocked: "El navegador ha bloqueado la ventana. Permite las ventanas emergentes en esta página.",
     keepOpen: "Aceptar preguntas toda la clase",
@@ -150,6 +154,7 @@ export default {
   fr: {
     onProjector: "Au projecteur en ce moment",
     presentNow: "Présenter",
+    stopPresenting: "Quitter la présentation",
     smallWindow: "Petite fenêtre",
     popupBlocked: "Le navigateur a bloqué la fenêtre. Autorisez les pop-ups pour cette page.",
     keepOpen: "Recevoir des questions tout le cours",
