@@ -271,6 +271,9 @@ async def long_lists(hall: Hall, stage: Page, phone: Page) -> None:
     await expect(stage.get_by_test_id("tally")).to_have_count(16)
     assert await stage.get_by_test_id("tally").evaluate_all(OVERLAPS) == 0
     assert await stage.evaluate("document.getAnimations().length") == 0
+    await stage.set_viewport_size(PHONE)  # the remote, whose page has no fixed height
+    await expect(stage.get_by_test_id("tally").filter(has_text="stars")).to_be_visible()
+    await stage.set_viewport_size(PROJECTOR)
 
 
 async def questions_beside_a_slide(hall: Hall, stage: Page, phone: Page) -> None:

@@ -22,7 +22,7 @@ export function createAnswers({ kind }, setting) {
   const fill = keyed(list, (/** @type {Answer} */ answer) => createAnswer(answer, kind, setting));
   const arrange = kind === "cloud" ? createCloud(list) : undefined;
   const pager = createPager((/** @type {Answer[]} */ page) => fill(arrange?.(page) ?? page), { ...Object(PAGE)[kind], handles: setting.handles });
-  const element = h("div", { class: "written" }, list, pager.element);
+  const element = h("div", { class: "written" }, arrange ? h("div", { class: "sky" }, list) : list, pager.element);
   return {
     element,
     /** @param {Poll} poll @param {boolean} covered */
