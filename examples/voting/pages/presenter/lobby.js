@@ -16,13 +16,13 @@ export function createLobby(connection) {
   byId("corner").append(address, code, picture);
   byId("corner").onclick = () => join.enlarge();
   let drawn = "";
-  connection.onStatus(({ state }) => {
+  connection.onStatus(({ state, locked }) => {
     join.update(connection);
     byId("corner").hidden = state === "no-bridge" || state === "offline";
+    setText(code, `${locked ? "🔒 " : ""}${connection.joinCode}`);
     if (!connection.joinUrl || drawn === connection.joinUrl) return;
     drawn = connection.joinUrl;
     setText(address, new URL(drawn).host);
-    setText(code, connection.joinCode);
     qrSvg(drawn, t("joinPicture")).then((svg) => setChildren(picture, [svg]), () => (drawn = ""));
   });
   const arrivals = createArrivals(connection);
