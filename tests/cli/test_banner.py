@@ -51,6 +51,7 @@ def test_the_json_banner_is_one_line_with_every_field() -> None:
         "join_token": "JOIN",
         "join_code": "K7NQ3A",
         "presenter_token": "PRESENT",
+        "locked": False,
         "data": "/data",
         "bridge_command": "ftweb bridge 'http://192.0.2.7:8765/#presenter=PRESENT'",
     }

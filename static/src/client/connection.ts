@@ -102,6 +102,7 @@ class SharedConnection {
   readonly statusWatchers = new Subscribers<FtwebStatus>();
   readonly outcomeWatchers = new Subscribers<Outcome>();
   lastId = 0;
+  /** Without the token, which may be replaced. */
   #chosenJoinUrl: string | undefined;
 
   constructor(
@@ -112,7 +113,8 @@ class SharedConnection {
   ) {}
 
   get joinUrl(): string {
-    return this.joinUrls.find((url) => url === this.#chosenJoinUrl) ?? this.welcome.join_url;
+    const chosen = this.joinUrls.find((url) => url.split("#")[0] === this.#chosenJoinUrl);
+    return chosen ?? this.welcome.join_url;
   }
 
   get joinUrls(): readonly string[] {
@@ -124,7 +126,7 @@ class SharedConnection {
 
   nextJoinUrl(): void {
     const urls = this.joinUrls;
-    this.#chosenJoinUrl = urls[(urls.indexOf(this.joinUrl) + 1) % urls.length];
+    this.#chosenJoinUrl = urls[(urls.indexOf(this.joinUrl) + 1) % urls.length]?.split("#")[0];
     this.statusWatchers.notify(this.status);
   }
 

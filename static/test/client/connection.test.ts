@@ -116,6 +116,9 @@ test("nextJoinUrl cycles through the laptop's addresses", async () => {
   connection.nextJoinUrl();
   const [first, second] = connection.joinUrls;
   assert.deepEqual(shown, [first, second, second, first, second, first]);
+  connection.nextJoinUrl();
+  hear({ kind: "welcome", welcome: { ...WELCOME, join_url: `${wifi}/a#join=N` }, another: false });
+  assert.equal(shown.at(-1), `${cable}/a#join=N`, "a new code keeps the chosen address");
 });
 
 test("replies reach their own promise, in any order", async () => {
