@@ -2,7 +2,7 @@
 
 1. ``server.archive`` moves a value there: ``{"about": …, "waiting": VALUE}``.
 2. A bridge seals the value for presenters, saves it as a shared file, and then tells the host
-   (:mod:`ftweb.bridge.files.archivist`).
+   (:mod:`ftweb.bridge.archivist`).
 3. If the value is still the one that was saved, the host logs an ``archived`` command. The item
    becomes ``{"about": …, "file": MANIFEST}``. Until then the value stays in the state, so no crash
    loses it.

@@ -8,11 +8,11 @@ from starlette.applications import Starlette
 from starlette.routing import Mount, Route, WebSocketRoute
 
 from ftweb.bridge.advice import Advice
+from ftweb.bridge.archivist import Archivist
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import AllowedHosts, App, Guard
 from ftweb.bridge.data.download import BackupDownload
-from ftweb.bridge.files.archivist import Archivist
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint

@@ -9,8 +9,9 @@ import pytest
 
 import ftweb
 from ftweb.app import load_app
+from ftweb.bridge import archivist
 from ftweb.bridge.base.private import write_private
-from ftweb.bridge.files import archivist, store
+from ftweb.bridge.files import store
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.replica.put_away import whole_journal
 from ftweb.errors import RequestError
