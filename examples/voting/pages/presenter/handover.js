@@ -5,12 +5,12 @@
 // once that run has left it. Until then the code is *owed*, also across a reload.
 
 import { newCode } from "/ftweb/door.js";
-import { h } from "/ftweb/kit.js";
+import { h, setText } from "/ftweb/kit.js";
 import { explain, t } from "../lib/words.js";
 import { newTag } from "./drafts.js";
 import { caption, earlierRuns, hasBegun, load, waitingRuns } from "./history.js";
 import { split } from "./parts.js";
-import { dialog, students, warn } from "./ui.js";
+import { dialog, students, tooLong, warn } from "./ui.js";
 import { view } from "./viewed.js";
 
 /** How long the teacher waits for the new code before the class goes on without it. */
@@ -81,7 +81,7 @@ async function begin(connection, run, choice) {
 
 /** The choice of a join code. It follows the class's name until the teacher makes one. @param {VotingConnection} connection @param {VotingState} state */
 function createCodeChoice(connection, state) {
-  const last = hasBegun(state) ? state.run._name : earlierRuns(state)[0]?.name;
+  const last = hasBegun(state) || state.run._name ? state.run._name : earlierRuns(state)[0]?.name;
   let touched = false;
   const texts = { shut: [t("codeShut"), t("codeShutWhy")], keep: [t("codeKeep"), t("codeKeepWhy", students(connection))], same: [t("codeSame"), t("codeSameWhy")] };
   const element = h("fieldset", { class: "code-choice", onclick: () => (touched = true) }, h("legend", {}, t("codeChoice")));
@@ -115,20 +115,28 @@ export async function startClass(connection, lesson_id) {
   if (!state) return false;
   const known = new Set([state.run._name, ...earlierRuns(state).map(({ name }) => name)].filter(Boolean));
   const code = createCodeChoice(connection, state);
-  const name = h("input", { class: "field", "data-testid": "class-name", list: "class-names", maxlength: 80, dir: "auto", autocomplete: "off" });
-  name.oninput = () => code.suggest(name.value.trim());
+  const name = h("input", { class: "field", "data-testid": "class-name", list: "class-names", "data-most": 80, dir: "auto", autocomplete: "off" });
+  const problem = h("p", { class: "problem", role: "alert" });
+  // A class that has a name but has not begun is still waiting for its lesson.
+  if (!hasBegun(state)) name.value = state.run._name;
+  name.oninput = () => {
+    code.suggest(name.value.trim());
+    setText(problem, tooLong(name));
+    form.closest("dialog")?.querySelector("button[value=yes]")?.toggleAttribute("disabled", !!tooLong(name));
+  };
   const form = h(
     "form",
     { class: "handover" },
     h("h2", {}, t("startTitle", state.lessons[lesson_id]?._title || t("untitled"))),
     h("label", {}, t("className"), name),
+    problem,
     h("datalist", { id: "class-names" }, ...[...known].map((value) => h("option", { value }))),
     archiveNote(state),
     code.element,
   );
   form.onsubmit = (event) => {
     event.preventDefault();
-    form.closest("dialog")?.close("yes");
+    if (!tooLong(name)) form.closest("dialog")?.close("yes");
   };
   if (!(await dialog(form, t("startClass")))) return false;
   await begin(connection, { lesson_id, name: name.value.trim() }, code.chosen());

@@ -6,15 +6,15 @@ import { openArchive } from "./archive.js";
 import { endClass, startClass } from "./handover.js";
 import { caption, earlierRuns, hasBegun, inWords, runOf } from "./history.js";
 import { resultButtons } from "./results.js";
-import { attempt, press } from "./ui.js";
+import { attempt, press, tooLong, warn } from "./ui.js";
 import { viewedId } from "./viewed.js";
 
 export { startClass };
 
 /** @param {VotingConnection} connection @returns {Draw} */
 export function createRuns(connection) {
-  const name = h("input", { class: "field", "data-testid": "run-name", maxlength: 80, dir: "auto", placeholder: t("className"), "aria-label": t("className") });
-  name.onchange = () => attempt(name, () => connection.send({ type: "rename_run", name: name.value.trim() }));
+  const name = h("input", { class: "field", "data-testid": "run-name", "data-most": 80, dir: "auto", placeholder: t("className"), "aria-label": t("className") });
+  name.onchange = () => (tooLong(name) ? warn(tooLong(name)) : attempt(name, () => connection.send({ type: "rename_run", name: name.value.trim() })));
   const standing = h("p", { class: "soft small", "data-testid": "run-date" });
   // Scripts know this button by both handles.
   const start = h("button", { class: "plain", "data-testid": "start-class" }, h("span", { "data-testid": "restart" }, t("startClass")));

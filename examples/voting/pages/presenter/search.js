@@ -14,6 +14,7 @@ export function createSearch(label, redraw) {
     element,
     /** @template Item @param {Item[]} items @param {(item: Item) => string} textOf */
     filter(items, textOf) {
+      if (items.length === 0) element.value = ""; // or it would hide what comes next
       element.hidden = items.length <= GLANCE && !element.value;
       const wanted = plain(element.value).split(/\s+/).filter(Boolean);
       return wanted.length ? items.filter((item) => wanted.every((word) => plain(textOf(item)).includes(word))) : items;

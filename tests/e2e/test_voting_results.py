@@ -1,0 +1,175 @@
+"""The presenter's archive, results and alerts, with a lecture hall's data."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import io
+import random
+import re
+import shutil
+from pathlib import Path
+from typing import Any
+
+import openpyxl
+from playwright.async_api import expect
+
+from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
+from tests.e2e.classroom import PATIENCE, Classroom, Tab, classroom, until
+
+OPEN = """async () => {
+    globalThis.connection = await (await import("/ftweb/client.js")).connect();
+    await new Promise(resolve => connection.onState(resolve));
+}"""
+
+SEED = """async run => {
+    const { split } = await import("/presenter/parts.js");
+    const sealed = await connection.seal("0100:salt");
+    for (const poll of Object.values(run.polls)) if (poll.commitment) poll._sealed = sealed;
+    const parts = split(run);
+    for (const [part, content] of parts.entries())
+        await connection.send({ type: "reopen_part", run_id: run.id, part, ...content });
+    await connection.send({ type: "reopen_run", run_id: run.id, parts: parts.length });
+}"""
+"""Puts a made-up run in the place of an archived one, which is quicker than 4,000 votes."""
+
+
+def lecture() -> dict[str, Any]:
+    """400 students, ten quiz questions that were never revealed, and 300 questions of theirs."""
+    rng = random.Random(1)
+    devices = [hashlib.sha256(bytes(number)).hexdigest()[:32] for number in range(400)]
+    closed = {"status": "closed", "shown": False, "named": True, "options": []}
+    polls: dict[str, Any] = {}
+    for number in range(10):
+        ballots = {device: str(rng.randrange(4)) for device in devices}
+        polls[f"q{number}"] = closed | {
+            "kind": "single",
+            "question": f"What is ${number} + x$?",
+            "options": ["-3", "1/2", "3-4", "007"],
+            "commitment": hashlib.sha256(b"0100:salt").hexdigest(),
+            "counts": {option: [*ballots.values()].count(option) for option in "0123"},
+            "voters": 400,
+            "_of": ballots,
+            "_left": {device: round(rng.random(), 3) for device in devices},
+        }
+    asked = {device: [f"Why is number {at} so?"] for at, device in enumerate(devices[:300])}
+    polls["asked"] = closed | {"kind": "questions", "question": "Ask me", "named": False}
+    polls["asked"] |= {"moderated": True, "counts": {}, "voters": 300, "_of": asked}
+    polls["asked"]["_bytes"] = 250_000
+    names = {"_of": {device: f"Student {at}" for at, device in enumerate(devices)}}
+    about = {"id": "r1", "lesson_id": "l0", "title": "", "name": "7a", "date": 1_790_000_000}
+    return about | {"order": list(polls), "polls": polls, "names": names}
+
+
+async def test_a_lecture_is_reviewed_archived_marked_and_reopened(tmp_path: Path) -> None:
+    expect.set_options(timeout=PATIENCE * 1000)
+    async with classroom(phones=0) as made:
+        teacher = made.presenter
+        await teacher.evaluate(OPEN)
+        await teacher.get("quick").first.click()
+        await teacher.get("end-class").click()
+        await teacher.get("confirm-delete").click()
+        await expect(teacher.get("archive")).to_have_text("Archive (1)")
+        await teacher.evaluate(SEED, lecture())
+        await lists_and_alerts(made)
+        await second_class(teacher)
+        await mark(made, tmp_path)
+        await reopen(teacher)
+        assert made.problems() == []
+        await without_its_file(made)
+
+
+async def lists_and_alerts(made: Classroom) -> None:
+    teacher = made.presenter
+    await expect(teacher.get("remove-name")).to_have_count(400)
+    await teacher.page.get_by_label("Find a name").fill("student 399")
+    await teacher.get("remove-name").click()
+    await expect(teacher.page.get_by_text("Names: 399")).to_be_visible()
+    await teacher.page.get_by_label("Find a name").fill("student 12")
+
+    await teacher.send({"type": "keep_open", "poll_id": "asked"})
+    await expect(teacher.get("warning")).to_contain_text("fill 83%")
+    await teacher.get("review").get_by_text("0 of 300 shown").click()
+    await teacher.page.get_by_label("Find an answer").fill("number 29")
+    await teacher.get("approve-all").click()
+    await expect(teacher.get("review")).to_contain_text("13 of 300 shown")
+
+    await made.script({"type": "claim_name", "name": "student 399"})
+    await expect(teacher.get("claim")).to_contain_text(re.compile("Student 399.*you removed"))
+    await check_page(teacher.page, "voting-alerts", PROJECTOR)
+    await teacher.get("full-screen").click()
+    await expect(teacher.get("claim")).to_be_hidden()  # the class may be looking
+    await teacher.get("claims").locator("summary").click()
+    await teacher.get("allow-claim").click()
+    await expect(teacher.get("claims")).to_be_hidden()
+    await teacher.get("full-screen").click()
+    await expect(teacher.page.get_by_text("Names: 400")).to_be_visible()
+
+
+async def second_class(teacher: Tab) -> None:
+    await teacher.get("start-class").click()
+    chosen = teacher.get("code-choice").and_(teacher.page.locator(":checked"))
+    for name, choice in (("", "keep"), ("7A", "keep"), ("7b", "shut")):
+        await teacher.get("class-name").fill(name)
+        await expect(chosen).to_have_attribute("value", choice)
+    await check_page(teacher.page, "voting-start-class", PROJECTOR)
+    watch = """() => void (globalThis.atNewCode = new Promise(resolve => {
+        const before = connection.joinCode;
+        connection.onStatus(() => connection.joinCode !== before && resolve(connection.state));
+    }))"""
+    await teacher.evaluate(watch)
+    await teacher.get("class-name").press("Enter")
+    assert await teacher.evaluate("atNewCode.then(state => 'file' in state._archive.r1)")
+    await expect(teacher.get("run-name")).to_have_value("7b")
+
+
+async def mark(made: Classroom, tmp_path: Path) -> None:
+    teacher = made.presenter
+    await teacher.get("archive").click()
+    await expect(teacher.get("archived-run")).to_contain_text("400 students · 11 questions")
+    await check_page(teacher.page, "voting-archive", PROJECTOR)
+    await teacher.get("archive-view").click()
+    await expect(teacher.get("results").locator("[data-right]").first).to_contain_text("B · 1/2")
+    await check_page(teacher.page, "voting-by-question", PHONE)
+    await teacher.page.get_by_role("button", name="By student", exact=True).click()
+    await expect(teacher.get("results").locator("tbody tr")).to_have_count(400)
+    await teacher.page.keyboard.press("Escape")
+    await teacher.page.set_viewport_size(PROJECTOR)
+
+    session = await made.laptop.browser.new_browser_cdp_session()
+    where = {"behavior": "allow", "downloadPath": str(tmp_path)}
+    await session.send("Browser.setDownloadBehavior", where)
+    await teacher.get("archive-xlsx").click()
+
+    def saved() -> list[bytes]:
+        files = tmp_path.glob("Untitled, 7a, 2026-09-2*.xlsx")
+        return [content for path in files if (content := path.read_bytes())]
+
+    await until(lambda: asyncio.to_thread(saved))
+    questions, students = openpyxl.load_workbook(io.BytesIO(saved()[0]))
+    options = [(line[5], line[9]) for line in questions.values][1:5]
+    assert options == [("-3", None), ("1/2", "yes"), ("3-4", None), ("007", None)]
+    assert students.max_row == 401
+
+
+async def reopen(teacher: Tab) -> None:
+    await teacher.get("reopen-run").click()
+    await teacher.get("confirm-delete").click()
+    await expect(teacher.get("run-name")).to_have_value("7a")
+    await expect(teacher.page.get_by_text("Names: 400")).to_be_visible()
+    await expect(teacher.get("archive")).to_have_text("Archive (0)")
+
+
+async def without_its_file(made: Classroom) -> None:
+    teacher = made.presenter
+    await teacher.get("end-class").click()
+    await teacher.get("confirm-delete").click()
+    await teacher.until("connection.state._archive.r1?.file")
+    await asyncio.to_thread(shutil.rmtree, made.bridge.data / "files" / "chunks")
+    await teacher.get("archive").click()
+    await teacher.get("archive-csv").click()
+    await expect(teacher.page.locator("dialog .problem")).to_contain_text("missing or damaged")
+    await teacher.get("delete-run").click()
+    await teacher.get("confirm-delete").click()
+    await expect(teacher.get("archived-run")).to_have_count(0)
+    await teacher.page.keyboard.press("Escape")
