@@ -97,6 +97,7 @@ const inFolder = await Promise.all(
     "join-help.ts",
     "math.css",
     "qr.ts",
+    "questions-worker.ts",
     "rtc.ts",
     "sealing.ts",
   ].map((name) => bundle(name)),
@@ -111,6 +112,7 @@ const entries = await Promise.all([
   ...["alpine.ts", "client.ts", "files.ts", "helpers.ts", "kit.ts", "math.ts"].map((name) =>
     bundle(name, { FTWEB_BUILD: JSON.stringify(id) }),
   ),
+  bundle("questions.ts", { FTWEB_BUILD: JSON.stringify(id) }),
   bundle("door.ts"),
   bundle("optimistic.ts"),
   bundle("text.ts"),

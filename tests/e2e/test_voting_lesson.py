@@ -96,6 +96,7 @@ async def prepare(made: Classroom, tmp_path: Path) -> None:
     (tmp_path / "bad.md").write_text("## Fine\n\n## Too few\n- one\n")
     await teacher.get("import").set_input_files(tmp_path / "bad.md")
     await expect(teacher.get("notice")).to_contain_text("Line 3: Give at least two options.")
+    await teacher.get("undo-import").click()  # of the question that was fine
     await expect(teacher.get("lessons").locator("option")).to_have_count(1)
     await check_page(teacher.page, "voting-notice", PROJECTOR)
     await teacher.get("notice").get_by_role("button").click()

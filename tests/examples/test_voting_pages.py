@@ -110,51 +110,6 @@ def test_a_recorded_vote_is_described_in_words(tmp_path: Path) -> None:
     assert got == [case[2] for case in cases]
 
 
-READ = """
-    import { decode, format, parse } from "./presenter/markdown.js";
-    const plain = ({ title, drafts }) => [title, drafts.map(({ line, ...draft }) => draft)];
-    console.log(JSON.stringify(given.map(bytes => {
-        try {
-            const read = plain(parse(decode(Uint8Array.from(bytes))));
-            return [read, plain(parse(format(...read)))];
-        } catch (error) {
-            return error.line;
-        }
-    })));
-"""
-
-
-def test_a_lesson_file_may_use_loose_syntax_and_several_encodings(tmp_path: Path) -> None:
-    text = """# Café
-
-        ##Primes?
-        Time: 20 s
-        ![A [big] sieve](data:image/png;base64,AA)
-        * [X] 2
-        2. [ ] [x] 4
-        - [x]7
-        ## One word
-        Kind : Cloud
-    """
-    options = [("2", True), ("[x] 4", False), ("7", True)]
-    first = {
-        "kind": "multiple",
-        "question": "Primes?",
-        "seconds": 20,
-        "picture": {"alt": "A [big] sieve", "source": "data:image/png;base64,AA"},
-        "options": [{"text": text, "right": right} for text, right in options],
-    }
-    lesson = ["Café", [first, {"kind": "cloud", "question": "One word", "options": []}]]
-    windows = text.replace("\n", "\r\n")
-    files = [text.encode(), *(windows.encode(name) for name in ("utf-8-sig", "utf-16", "cp1252"))]
-    assert run(tmp_path, READ, [list(file) for file in files]) == [[lesson, lesson]] * 4
-
-
-def test_a_line_that_cannot_be_read_is_named(tmp_path: Path) -> None:
-    files = [b"- no question", b"## Why?\nkind: essay", b"## Why?\n\ntime: soon"]
-    assert run(tmp_path, READ, [list(file) for file in files]) == [1, 2, 3]
-
-
 def words_in(tmp_path: Path, files: list[Path]) -> list[dict[str, Any]]:
     script = """
         const load = async name => (await import(`./${name}`)).default;

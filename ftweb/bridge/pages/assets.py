@@ -58,6 +58,7 @@ PUBLIC = (
     "page.css",
     "playground.css",
     "playground.js",
+    "questions.js",
     "text.js",
     "xlsx.js",
 )

@@ -4,6 +4,7 @@ import { byId, h, setAttribute, setText } from "/ftweb/kit.js";
 import { rich } from "../lib/rich.js";
 import { explain, t } from "../lib/words.js";
 import { newTag } from "./drafts.js";
+import { flagOf } from "./flags.js";
 import { bringClass, isLive, lookAt } from "./live.js";
 import { attempt, dialog, field, keyed, press, tooLong, warn } from "./ui.js";
 import { view, viewedId } from "./viewed.js";
@@ -30,7 +31,8 @@ export function createList(connection, composer) {
     // Scripts find a question's button by its text.
     const select = tool("select", "toProjector", h("span", { class: "unseen" }, question.question));
     const change = h("button", { class: "opening", "data-testid": "edit-poll", title: t("edit"), dir: "auto" }, ...rich(name));
-    const standing = h("span", { class: "soft small" });
+    const [counts, flag] = [h("span"), h("span", { "data-testid": "flag", role: "img" }, "⚠ ")];
+    const standing = h("span", { class: "soft small" }, flag, counts);
     select.classList.add("play");
     press(select, async () => (await bringClass(connection, lesson_id)) && connection.send({ type: "select_poll", poll_id }));
     press(change, () => composer.edit(poll_id, lesson_id, question));
@@ -46,7 +48,9 @@ export function createList(connection, composer) {
       update({ at, state, last }) {
         const poll = state.polls[poll_id];
         const what = question.commitment ? t("quizKind") : t(`${question.kind}Kind`);
-        setText(standing, `${at + 1} · ${poll && poll.kind !== "slide" ? t("votes", poll.voters) : what}`);
+        flag.hidden = !flagOf(poll_id);
+        for (const name of ["title", "aria-label"]) setAttribute(flag, name, flagOf(poll_id));
+        setText(counts, `${at + 1} · ${poll && poll.kind !== "slide" ? t("votes", poll.voters) : what}`);
         setAttribute(element, "aria-current", state.current === poll_id && "true");
         setAttribute(element, "data-opened", composer.opened().id === poll_id);
         press(up, () => at > 0 && connection.send({ type: "move_poll", poll_id, to: at - 1 }));

@@ -23,8 +23,8 @@ import { openUnsaved } from "./unsaved.js";
 /** @param {VotingConnection} connection @param {import("./unsaved.js").Shelf} shelf */
 function start(connection, shelf) {
   const composer = createComposer(connection, shelf);
-  const parts = [createControls, createStage, createReview, createImporting, createRuns, createClass, createClaims, createWarnings].map((create) => create(connection));
-  parts.push(createLessons(connection, composer), composer.draw, createList(connection, composer), createDraftList(shelf, composer), createFloating(connection));
+  const parts = [createControls, createStage, createReview, createRuns, createClass, createClaims, createWarnings].map((create) => create(connection));
+  parts.push(createLessons(connection, composer), createImporting(connection, composer), composer.draw, createList(connection, composer), createDraftList(shelf, composer), createFloating(connection));
   offerBackup(connection);
   watchPresenting();
 

@@ -1,0 +1,58 @@
+/** The files in tests/vectors/lessons, each a way in which people write or save a lesson. */
+
+import assert from "node:assert/strict";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { test } from "node:test";
+
+import { codes, read } from "./support";
+
+declare const FTWEB_ROOT: string;
+
+interface Expected {
+  text: string;
+  options: string[];
+  right: string[];
+  seconds: number | null;
+  kind?: string;
+}
+
+const FOLDER = join(FTWEB_ROOT, "tests", "vectors", "lessons");
+const EXPECTED = JSON.parse(readFileSync(join(FOLDER, "expected.json"), "utf8")) as Record<
+  string,
+  Expected[]
+>;
+const DOG = { name: "dog.png", bytes: readFileSync(join(FOLDER, "dog.png")) };
+
+/** All that the report says. Of the other files it says nothing. */
+const REPORTED: Record<string, string> = {
+  "empty.md": "noQuestions",
+  "enc-windows-1250-polish.txt": "encoding",
+  "enc-windows-1256-arabic.txt": "encoding",
+  "explanation-quote.md": "feedback",
+  "format-textedit.rtf": "saveAs",
+  "intro-paragraph.md": "ignored",
+  "mark-bold.md": "guessedMark",
+  "picture-two.md": "onePicture",
+  "section-headings.md": "ignored",
+  "time-3.md": "badTime",
+};
+
+for (const name of readdirSync(FOLDER).filter((one) => !/\.(json|png)$/.test(one))) {
+  test(name, () => {
+    const report = read(readFileSync(join(FOLDER, name)), DOG);
+    const questions = report.questions.map(({ draft: { question, options, seconds, kind } }) => ({
+      text: question,
+      options: options.map(({ text }) => text),
+      right: options.filter(({ right }) => right).map(({ text }) => text),
+      seconds: seconds ?? null,
+      ...(kind !== "single" && { kind }),
+    }));
+    assert.deepEqual(questions, EXPECTED[name]);
+    assert.equal(codes(report).join(), REPORTED[name] ?? "");
+    const picture = name.startsWith("picture")
+      ? `data:image/png;base64,${DOG.bytes.toString("base64")}`
+      : undefined;
+    assert.equal(report.questions[0]?.draft.picture?.source, picture);
+  });
+}
