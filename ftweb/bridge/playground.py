@@ -209,7 +209,7 @@ class Playground:
 
     def _send_new_app(self, wire: DeviceWire) -> None:
         assert self._bundle is not None
-        wire.write(Prepared(codec.encode(frames.NewApp(bundle=self._bundle.sha256))))
+        wire.write(Prepared(codec.encode(frames.NewApp(bundle=self._bundle.tab_sha256))))
 
     # --- middleware -------------------------------------------------------------------------------
 

@@ -87,7 +87,7 @@ async def serve(
         open_storage = ArchivingStorage if config.audit else SqliteStorage
         storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
         listener = stack.enter_context(listen(config.host, config.port))
-        upgrade_saved(storage, config, bundle.sha256)
+        upgrade_saved(storage, config, bundle.tab_sha256)
         port: int = listener.getsockname()[1]
         bridge = _Bridge(
             config=config,
@@ -292,7 +292,8 @@ def _relay_info(
         device_id=config.bridge_id,
         name=config.name,
         guid=config.guid,
-        bundle=bundle.sha256,
+        bundle=bundle.tab_sha256,
+        whole_bundle=bundle.sha256,
         runtime_url=assets.runtime_url,
         join_url=started.join_url,
         join_code=started.join_code,

@@ -70,7 +70,7 @@ def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
     check_app(app_dir)
     logging.disable()  # handlers that failed originally will fail again
     with contextlib.redirect_stdout(sys.stderr):  # and they may print
-        report = asyncio.run(audit(data_dir, load_app(app_dir), make_bundle(app_dir).sha256))
+        report = asyncio.run(audit(data_dir, load_app(app_dir), make_bundle(app_dir).tab_sha256))
     click.echo(json.dumps(asdict(report)) if as_json else "\n".join(_for_people(report, app_dir)))
     return 1 if report.wrong else 3 if report.not_covered else 0
 

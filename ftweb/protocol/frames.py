@@ -141,7 +141,7 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     name: str
     guid: Id
     bundle: str
-    """SHA-256 of the app bundle: ``/ftweb/bundle/<bundle>.zip``."""
+    """SHA-256 of the app bundle for tabs: ``/ftweb/bundle/<bundle>.zip``."""
     runtime: str
     """Where the runtime's files are, ending in ``/``."""
     join_url: str

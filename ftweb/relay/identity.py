@@ -46,6 +46,9 @@ class RelayInfo:
     name: str
     guid: str
     bundle: str
+    """The hash of the bundle that tabs load."""
+    whole_bundle: str = ""
+    """The same for other bridges, which serve all pages."""
     runtime_url: str
     join_url: str
     join_code: str = ""

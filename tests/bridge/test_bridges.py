@@ -7,10 +7,12 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import hashlib
 import logging
 from collections import Counter
 from collections.abc import Callable
 from contextlib import AsyncExitStack
+from pathlib import Path
 
 import msgspec
 import pytest
@@ -18,6 +20,7 @@ import websockets
 
 from ftweb.bridge import BridgeConfig
 from ftweb.client.socket import ClientSocket
+from ftweb.errors import AppLoadError
 from ftweb.limits import ENVELOPE_BYTES, FRAME_BYTES, STANDBYS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import SILENT, Connection
@@ -459,3 +462,29 @@ async def test_a_bridge_that_stops_leaves_its_pages_the_list_of_the_others(
     await pair[which].end()
     await client.wait_closed()
     assert len(client.of(frames.Status)[-1].bridges) == 2
+
+
+async def test_tabs_at_both_bridges_load_the_app_without_the_pages_that_it_lists(
+    config: BridgeConfig, app_dir: Path
+) -> None:
+    (app_dir / "pages" / "pictures").mkdir()
+    (app_dir / "pages" / "pictures" / "large.png").write_bytes(b"a large picture")
+    (app_dir / "pages" / "pictures.txt").write_bytes(b"a caption")
+    (app_dir / "not-for-tabs.txt").write_text("pages/picture\n")
+    with pytest.raises(AppLoadError, match="names 'pages/picture', which is not in pages/"):
+        await Bridge(config).start()
+    (app_dir / "not-for-tabs.txt").write_bytes(b"\xef\xbb\xbf# By Notepad\r\npages\\pictures\\\r\n")
+    first = Bridge(config)
+    await first.start()
+    second = first.another("second")
+    await second.start()
+    try:
+        (sha256,) = {(await one.join()).of(frames.Welcome)[0].bundle for one in (first, second)}
+        for one in (first, second):
+            loaded = (await one.get(f"/ftweb/bundle/{sha256}.zip")).content
+            assert hashlib.sha256(loaded).hexdigest() == sha256
+            assert (b"a caption" in loaded, b"a large picture" in loaded) == (True, False)
+            assert (await one.get("/pictures/large.png")).content == b"a large picture"
+    finally:
+        await second.stop()
+        await first.stop()

@@ -14,6 +14,7 @@ from typing import Any
 
 import pytest
 
+from ftweb.bridge.base.bundle import make_bundle
 from ftweb.limits import BUNDLE_BYTES
 from ftweb.testing.room import Room
 from tests.examples.conftest import ada, teacher
@@ -190,7 +191,7 @@ def test_the_voters_page_is_light(language: str) -> None:
     ]
     sizes = {path.name: len(gzip.compress(path.read_bytes(), 6)) for path in paths}
     assert sum(sizes.values()) < 20_000, sizes  # the app's share of the first load
-    assert sum(path.stat().st_size for path in FILES) < BUNDLE_BYTES / 100
+    assert len(make_bundle(PAGES.parent).tab_data) < BUNDLE_BYTES / 100  # for each standby
 
 
 def test_the_voters_page_loads_what_is_measured() -> None:

@@ -6,6 +6,7 @@
 - Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
   compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
 - Its name is the SHA-256 of its bytes.
+- Tabs get a second zip, without the pages that the app lists in :data:`NOT_FOR_TABS`.
 - Names that differ only in case or Unicode form are refused, since some machines would take them
   for one file.
 """
@@ -34,6 +35,8 @@ NOT_SENT: Final = frozenset(
 PACKAGES: Final = f"{KEPT}/{TABS}/{SITE}"
 """The folder in an app's directory that holds its dependencies for tabs."""
 
+NOT_FOR_TABS: Final = "not-for-tabs.txt"
+
 _EPOCH = (1980, 1, 1, 0, 0, 0)
 _UNIX = 3
 
@@ -46,6 +49,9 @@ class Bundle:
     data: bytes
     pages: Mapping[str, bytes]
     """Files below ``pages/``, by their path from there."""
+    tab_sha256: str
+    """The hash by which tabs and the log know the app."""
+    tab_data: bytes
 
 
 def make_bundle(app_dir: Path) -> Bundle:
@@ -108,7 +114,12 @@ def read_bundle(data: bytes, *, sha256: str) -> Bundle:
 
 
 def _bundle(data: bytes, contents: Mapping[str, bytes]) -> Bundle:
+    unwanted = _not_for_tabs(contents)
+    wanted = {name: content for name, content in contents.items() if name not in unwanted}
+    tab_data = _zip(wanted) if unwanted else data
     return Bundle(
+        tab_sha256=hashlib.sha256(tab_data).hexdigest(),
+        tab_data=tab_data,
         sha256=hashlib.sha256(data).hexdigest(),
         data=data,
         pages=MappingProxyType(
@@ -119,6 +130,21 @@ def _bundle(data: bytes, contents: Mapping[str, bytes]) -> Bundle:
             }
         ),
     )
+
+
+def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
+    """Raises AppLoadError for a line that names no page, since it may be misspelt."""
+    text = contents.get(NOT_FOR_TABS, b"").decode("utf-8-sig", "replace")
+    pages = [name for name in contents if name.startswith("pages/")]
+    unwanted: set[str] = set()
+    for line in map(str.strip, text.splitlines()):
+        if line and not line.startswith("#"):
+            path = line.replace("\\", "/").rstrip("/")
+            found = [name for name in pages if f"{name}/".startswith(f"{path}/")]
+            if not found:
+                raise AppLoadError(f"{NOT_FOR_TABS} names {line!r}, which is not in pages/.")
+            unwanted.update(found)
+    return unwanted
 
 
 def _all_files(app_dir: Path) -> Iterator[tuple[str, Path]]:

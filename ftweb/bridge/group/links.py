@@ -150,7 +150,7 @@ class LinkEndpoint:
             guid=config.guid,
             name=config.name,
             join_token=config.identity.join_token,
-            bundle=self._here.bundle,
+            bundle=self._here.whole_bundle,
             presenter_page=self._presenter_page,
             on_quorum_loss=config.on_quorum_loss,
             standbys=config.standbys,

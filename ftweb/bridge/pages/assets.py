@@ -241,6 +241,9 @@ class Assets:
 def _of_app(bundle: Bundle) -> dict[str, Asset]:
     archive = Asset.of("app.zip", bundle.data, cache=IMMUTABLE)
     found = {f"/ftweb/bundle/{bundle.sha256}.zip": archive}
+    if bundle.tab_sha256 != bundle.sha256:
+        for_tabs = Asset.of("app.zip", bundle.tab_data, cache=IMMUTABLE)
+        found[f"/ftweb/bundle/{bundle.tab_sha256}.zip"] = for_tabs
     for name, body in bundle.pages.items():
         path = f"/{name}"
         if path == "/healthz" or path.startswith("/ftweb/"):
