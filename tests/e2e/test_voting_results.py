@@ -109,7 +109,7 @@ async def lists_and_alerts(made: Classroom) -> None:
 async def second_class(teacher: Tab) -> None:
     await teacher.get("start-class").click()
     chosen = teacher.get("code-choice").and_(teacher.page.locator(":checked"))
-    for name, choice in (("", "keep"), ("7A", "keep"), ("7b", "shut")):
+    for name, choice in (("", "same"), ("7A", "keep"), ("7b", "shut")):
         await teacher.get("class-name").fill(name)
         await expect(chosen).to_have_attribute("value", choice)
     await check_page(teacher.page, "voting-start-class", PROJECTOR)

@@ -86,7 +86,7 @@ function createCodeChoice(connection, state) {
   const texts = { shut: [t("codeShut"), t("codeShutWhy")], keep: [t("codeKeep"), t("codeKeepWhy", students(connection))], same: [t("codeSame"), t("codeSameWhy")] };
   const element = h("fieldset", { class: "code-choice", onclick: () => (touched = true) }, h("legend", {}, t("codeChoice")));
   const radios = Object.entries(texts).map(([value, [label, why]]) => {
-    const radio = h("input", { type: "radio", name: "code", value, "data-testid": "code-choice", checked: value === "keep" });
+    const radio = h("input", { type: "radio", name: "code", value, "data-testid": "code-choice", checked: value === "same" });
     element.append(h("label", {}, radio, h("span", {}, label, h("small", { class: "soft" }, why))));
     return radio;
   });
@@ -96,7 +96,8 @@ function createCodeChoice(connection, state) {
     /** @param {string} name */
     suggest(name) {
       const another = last !== undefined && name !== "" && name.toLowerCase() !== last.toLowerCase();
-      if (!touched) for (const radio of radios) radio.checked = radio.value === (another ? "shut" : "keep");
+      // Without a name it is a plain restart, after which scripts and links go on working.
+      if (!touched) for (const radio of radios) radio.checked = radio.value === (another ? "shut" : name ? "keep" : "same");
     },
   };
 }
