@@ -79,6 +79,8 @@ const OPTIONS = new RegExp(`^[#*_\\s]*(?:${OPTION}|answer (?:${OPTION}))[*_:\\s]
 const OTHER =
   /^(?:(?:points?|marks?|difficulty|category|topic|tags?|quiz description|shuffle answers|pick|points per question|ref|obj|pts|dif)\s*:|(?:END_)?GROUP$|_{3,}$|\^{3,}$)/i;
 
+const OPTION_NAME = new RegExp(`^(?:${OPTION}) (?=[a-h][.:)] )`, "iu");
+
 /** Moves emphasis that begins before a label behind it: `**b) Dog**` becomes `b) **Dog**`. */
 function liftLabel(text: string): string {
   const [, stars = "", label = "", rest = ""] =
@@ -157,7 +159,9 @@ function classify(raw: string, round: boolean): Parts {
   if (OPTIONS.test(raw) && /[:#*]/.test(raw)) return { type: "rule", label: "options" };
   if (KEY.test(raw.replace(/<\/?\w+>/g, "")) && !/^[-+•]|^\* /.test(raw))
     return { type: "key", text: "" };
-  const listed = item(liftLabel(raw), round);
+  const listed = /^Q:/i.test(raw)
+    ? undefined
+    : item(liftLabel(raw).replace(OPTION_NAME, ""), round);
   const own = listed?.type === "bullet" && listed.box === undefined ? (listed.text ?? "") : raw;
   // Word gives an answer line the next letter, and people put a tick before it.
   const lettered =
@@ -181,7 +185,8 @@ function classify(raw: string, round: boolean): Parts {
   const numbered = takeNumber(raw);
   if (numbered.named) return { type: "number", ...numbered };
   if (raw.startsWith(">")) return { type: "quote", text: raw.replace(/^>\s?/, "") };
-  if (/^=\s+\S/.test(raw)) return { type: "answer", text: raw.slice(1).trim() };
+  const stated = /^(?:=\s|right:)\s*(\S.*)/is.exec(raw)?.[1];
+  if (stated) return { type: "answer", text: stated };
   return { type: OTHER.test(raw) || /^(<\/?\w+>\s*)+$/.test(raw) ? "other" : "text" };
 }
 

@@ -56,10 +56,13 @@ const said = (words: string) =>
 const comment = (words: string) =>
   `[*_]{0,2}[([]\\s*(?:${said(words)})(?:[!.]?|[:,!] [^)\\]]*)\\s*[)\\]][*_]{0,2}|(?:<[-=–—]+|[←⬅👈]\\uFE0F?|\\s//|\\s#|\\s[-–—=]+>?(?! ?right$))\\s*[*_]{0,2}(?:${said(words)})(?:[:!.].*|[*_]{0,2})`;
 const ENDS_RIGHT = new RegExp(
-  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?)(?:\\s*\\(?${said(RIGHT)}\\)?)?|${comment(`${RIGHT}|${ANSWER}`)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
+  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?)(?:\\s*\\(?${said(RIGHT)}\\)?)?|${comment(RIGHT)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
   "iu",
 );
-const ENDS_WRONG = new RegExp(`(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|${comment(WRONG)})$`, "iu");
+const ENDS_WRONG = new RegExp(
+  `(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|\\s❌\\s.*|${comment(WRONG)})$`,
+  "iu",
+);
 const STARTS_RIGHT = new RegExp(`^(?:\\(${said(RIGHT)}\\)|(?:correct|richtig):)\\s+`, "iu");
 
 /** Ways to set an option off. The first group is the option's own text. */
@@ -73,12 +76,20 @@ const EMPHASES = [
   /^([^*]*[^*\s\\])\s*(?:(?:\\?\*){1,3}|\(\\?\*\))$/,
   /^(?:\(x\)|->|=>|→|👉)\s+(.+)$/isu,
   /^(.*\S\S)\s+\(x\)$/is,
+  // These words also have other meanings: "hand (right)", "brine (solution)".
+  new RegExp(
+    `^(.*\\S)\\s+(?:[([{](?:right|true|${ANSWER})[)\\]}]|(?:<[-=]+|[-–—←])\\s*(?:${ANSWER})|\\{x\\}|[⭐★👍])$`,
+    "isu",
+  ),
+  // A mark with its reason behind it.
+  /^([^`]*?\S)\s+(?:\[x\]|[✓✔✅]|\(correct\))[^\w\s]*\s.+$/isu,
+  /^\*\*([^*]+)\*\*\s+[-–—(].+$/s,
 ];
 
 /** @returns the options' texts without marks, and which are right. Notes go to `question`. */
 export function settle(question: Found, typed: Typed[], answer?: Answer): Found["options"] {
   const { line, notes } = question;
-  const options = typed.map(certain);
+  const options = judged(typed) ?? typed.map(certain);
   const boxed = typed.some(({ box }) => box === "");
   let unclear = typed.some(({ box }) => box && !TICKED.test(box));
   options.forEach((option, at) => {
@@ -109,14 +120,27 @@ export function settle(question: Found, typed: Typed[], answer?: Answer): Found[
   return options.map(({ text, right }) => ({ text, right: right && !unclear }));
 }
 
+/** Each option may say what it is, as in "Dog (true)", or all wrong ones may be struck out. */
+function judged(typed: Typed[]): Found["options"] | undefined {
+  if (typed.length < 2 || typed.some(({ box }) => box)) return undefined;
+  const verdicts = typed.map(({ text }) => /^(.*\S)\s+[([](?:(true)|false)[)\]]$/is.exec(text));
+  if (verdicts.every(Boolean))
+    return verdicts.map((one) => ({ text: one?.[1] ?? "", right: one?.[2] !== undefined }));
+  const struck = typed.map(({ text }) => /^~~(.+)~~$/s.exec(text)?.[1]);
+  if (struck.filter((one) => one === undefined).length !== 1) return undefined;
+  return typed.map(({ text }, at) => ({
+    text: struck[at] ?? text,
+    right: struck[at] === undefined,
+  }));
+}
+
 function certain({ text, box }: Typed): Found["options"][number] {
   const ticked = box !== undefined && TICKED.test(box);
   // Marks are short. Looking at the end alone keeps long options quick.
   const end = text.slice(-200);
   const [right, wrong] = [ENDS_RIGHT.exec(end), ENDS_WRONG.exec(end)];
   const own = text.slice(0, text.length - ((right ?? wrong)?.[0].length ?? 0)).trim();
-  if (own === "" || (ticked && right && /^\W*\(right\)/i.test(right[0])))
-    return { text, right: ticked };
+  if (own === "" || /\(right\)$/i.test(text)) return { text, right: ticked };
   return {
     text: own.replace(STARTS_RIGHT, ""),
     right: ticked || right !== null || STARTS_RIGHT.test(own),

@@ -120,6 +120,10 @@ function layoutOf(header: string[]): Layout {
           ? "feedback"
           : "options"
         : "right";
+  // If the options begin at 2, the right answer is the first.
+  const second =
+    /\D2$/.test(nameOf(header[roles.indexOf("option")] ?? "")) &&
+    !header.some((name) => nameOf(name).endsWith("1"));
   const joined = header.join("|");
   const templates = {
     Kahoot: /max \d+ char|^\|?question\|answer 1.*time limit/i,
@@ -128,7 +132,9 @@ function layoutOf(header: string[]): Layout {
   };
   return {
     header,
-    roles: roles.map((role) => (role === "answer" ? meaning : role)),
+    roles: roles.map((role) =>
+      role === "answer" ? meaning : role === "option" && second ? "wrong" : role,
+    ),
     format: Object.entries(templates).find(([, pattern]) => pattern.test(joined))?.[0] ?? "table",
     exact: header.includes(OWN_HEADER),
   };
@@ -249,7 +255,7 @@ function readRow(row: Row, layout: Layout): Found {
   readOptions(question, row, layout);
   // A column with an unknown header may hold the answers.
   const unmarked = question.options.length > 0 && !question.options.some(({ right }) => right);
-  if (unmarked && !layout.roles.includes("right") && one("unknown"))
+  if (unmarked && !layout.roles.includes("right") && cellsOf(row, layout, "unknown").some(Boolean))
     question.notes.push(note("noAnswer", line));
   question.options = question.options.map((option) => ({
     text: text(option.text),

@@ -1,10 +1,12 @@
 /** Quizzes in Markdown or plain text: Aiken, text2qti, Quizdown, and what people write without a format. */
 
+import { type Block, isPlaceholder } from "./blocks";
 import { fromMarkdown, fromPlain, withMarks } from "./inline";
 import { type Line, takeLetter, type Token, tokenize } from "./lines";
 import { answerIn, type Answer, byText, settle, takeBox, type Typed } from "./marks";
 import { type Found, found, last, note, type Note, type Reading } from "./model";
-import { belongs, type Block, isPlaceholder, outline } from "./outline";
+import { belongs } from "./options";
+import { outline } from "./outline";
 import { asks, FALSE, kindOf, setTime, TRUE, truthOptions } from "./words";
 
 interface Style {
@@ -164,6 +166,9 @@ function readBlock(block: Block, keyed: Answer | undefined, style: Style): Found
   const line = (block.stem[0] ?? block.options[0]?.[0])?.line ?? 0;
   const question = found(line);
   const given = block.settings.filter(({ type }) => type === "answer");
+  // On a flash card, "A:" is the answer.
+  if (block.options.length === 1 && block.options[0]?.[0].raw.startsWith("A:"))
+    given.push(...block.options.splice(0).map(([one]) => one));
   const answer = given[0]
     ? { value: given[0].text, line: given[0].line }
     : (keyed ?? takeFilledIn(block, question));
@@ -249,6 +254,15 @@ function findBareOptions(block: Block, answer: Answer | undefined): void {
   const lines = block.stem.slice(from);
   if (block.options.length > 0 || lines.length < 2 || lines.some(({ type }) => type !== "text"))
     return;
+  // Roman numerals mostly count statements, and options only if the answer is one.
+  const numerals = lines.map(({ text }) => /^\(?([ivx]+)[.)]\s+(.*)/is.exec(text));
+  if (numerals.every(Boolean) && /^\(?[ivx]+\b/i.test(answer?.value ?? "")) {
+    block.options = lines.map((one, at) => [
+      Object.assign(one, { type: "letter", label: numerals[at]?.[1], text: numerals[at]?.[2] }),
+    ]);
+    block.stem.length = from;
+    return;
+  }
   const probe = settle(
     found(0),
     lines.map(({ text, styles }) => ({ text, styles })),
@@ -319,8 +333,12 @@ function typedOptions({ options }: Block): Typed[] {
 /** A question without options. Its answer may make it true-or-false. */
 function readWritten(question: Found, given: Answer | undefined): void {
   const value = given?.value.replace(/[*.]/g, "").trim();
-  if (value === undefined) return;
-  if (TRUE.test(value) || FALSE.test(value)) question.options = truthOptions(value);
+  if (value === undefined) {
+    const either = /\b(true ?(\/|or) ?false|T ?\/ ?F)\W*$|^true or false\b/i.test(
+      question.question,
+    );
+    if (either) question.options = ["True", "False"].map((text) => ({ text, right: false }));
+  } else if (TRUE.test(value) || FALSE.test(value)) question.options = truthOptions(value);
   else question.notes.push(note("answerDropped", given?.line ?? question.line));
 }
 

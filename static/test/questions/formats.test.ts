@@ -159,6 +159,11 @@ test("a table is the same however it was saved", () => {
     [],
   );
   expect("Question,A,B,Oikea\nOr?,a,b,B", ["Or? | a | b"], ["column", "noAnswer"]);
+  expect(
+    "Question,Correct answer,Option 2\nWhich barks?,Dog,Cat",
+    ["Which barks? | +Dog | Cat"],
+    ["shuffled"],
+  );
   expect("question,choices,answer\nWhich barks?,Cat|Dog,Dog", [BARKS], []);
   expect(
     "question_text,optionA,optionB,correct_option,Topic\nWhich barks?,Cat,Dog,optionB,Pets",

@@ -66,6 +66,12 @@ test("emphasis is a guess, which is flagged", () => {
     "<u>Dog</u>",
     "==Dog==",
     "(x) Dog",
+    "Dog (right)",
+    "Dog [TRUE]",
+    "Dog <- answer",
+    "Dog ⭐",
+    "Dog ✓ because it does",
+    "**Dog** (it does)",
   ];
   for (const text of marks.flatMap((mark) => withOption(mark)))
     expect(text, [BARKS], ["guessedMark"]);
@@ -100,6 +106,7 @@ test("an answer line names a letter, a number or a text", () => {
     "Respuesta correcta: b",
     "الإجابة: B",
     "Key: B",
+    "Right: Dog",
     "<!-- answer: B -->",
     "<details><summary>Answer</summary>B</details>",
     "<details>\n<summary><b>Answer</b></summary>\n<p>\n\n#### Answer: B\n\n- They do.\n\n</p>\n</details>",
@@ -193,6 +200,18 @@ test("an answer may share a line, or have a letter of its own", () => {
     [],
   );
   expect("Why?\nHow so?", ["Why?", "How so?"], []);
+});
+
+test("rarer layouts", () => {
+  expect("## Which barks?\n- Cat (false)\n- Dog (true)\n- Cow (false)", [BARKS], []);
+  expect("## Which barks?\n- ~~Cat~~\n- Dog\n- ~~Cow~~", [BARKS], []);
+  expect("1. Which barks?\n(i) Cat\n(ii) Dog\n(iii) Cow\nAnswer: (ii)", [BARKS], []);
+  expect("Q: Which moos?\nOption A: Cow\nOption B: Hen\nCorrect: A", [MOOS], []);
+  expect(
+    "Q: Who?\nA: SECRET\n\nQ: Cats bark. (T/F)",
+    ["Who?", "Cats bark. (T/F) | True | False"],
+    ["answerDropped"],
+  );
 });
 
 test("an answer key at the end is applied, and is no question", () => {
