@@ -13,6 +13,8 @@ import { press } from "./ui.js";
 
 /** A longer list would only slow the page down. */
 const LISTED = 300;
+/** More quotes of text that was left out would bury the other remarks. */
+const QUOTED = 10;
 
 /** @param {Note} note */
 const reason = ({ code, values }) => t(`read_${code}`, ...values);
@@ -37,7 +39,11 @@ function section(title, items) {
 function remarks(format, notes) {
   /** @type {Map<string, Set<number>>} */
   const lines = new Map();
-  for (const note of notes) lines.set(reason(note), (lines.get(reason(note)) ?? new Set()).add(note.line));
+  const many = notes.filter(({ code }) => code === "ignored").length > QUOTED;
+  for (const note of notes) {
+    const text = many && note.code === "ignored" ? t("readIgnoredMany") : reason(note);
+    lines.set(text, (lines.get(text) ?? new Set()).add(note.line));
+  }
   return [...lines].map(([text, some]) => h("li", {}, placed(format, [...some].join(", "), text)));
 }
 
