@@ -93,6 +93,7 @@ const inFolder = await Promise.all(
     "code.css",
     "code.ts",
     "digest.ts",
+    "encoding.ts",
     "join-help.css",
     "join-help.ts",
     "math.css",
@@ -115,8 +116,8 @@ const entries = await Promise.all([
   bundle("questions.ts", { FTWEB_BUILD: JSON.stringify(id) }),
   bundle("door.ts"),
   bundle("optimistic.ts"),
-  bundle("text.ts"),
   bundle("xlsx.ts"),
+  bundle("text.ts", { FTWEB_BUILD: JSON.stringify(id) }),
   bundle("kit.css"),
   bundle("page.css"),
   // Only `ftweb dev` uses these.

@@ -10,10 +10,11 @@
  */
 
 import { connect } from "/ftweb/client.js";
-import { download, FileError, keep, onCounted, onHeld, save, share } from "/ftweb/files.js";
-import { byId, errorInWords, onPress, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
-import { onChosen, onDropped } from "./lib/choose.js";
-import { hasPreview, preview } from "./lib/preview.js";
+import { download, FileError, filesFrom, keep, onCounted, onHeld, save, share } from "/ftweb/files.js";
+import { byId, errorInWords, guardClicks, onPress, setAttribute, setChildren, setText, showStatus } from "/ftweb/kit.js";
+import { limitLength } from "/ftweb/text.js";
+import { onBrought, onChosen } from "./lib/choose.js";
+import { hasPreview, hintFor, preview } from "./lib/preview.js";
 import { createRow } from "./lib/row.js";
 import * as words from "./lib/words.js";
 
@@ -34,6 +35,10 @@ import * as words from "./lib/words.js";
 const REPORT_MS = 2_500;
 /** Browsers drop downloads that come in a burst. */
 const BETWEEN_SAVES_MS = 200;
+/** As in app.py. */
+const FILES = 60;
+const FILES_EACH = 10;
+const NAME_CHARS = 40;
 
 /** @type {import("/ftweb/client.js").Connection} */
 let connection;
@@ -92,6 +97,7 @@ function draw({ key, file, row, note }) {
     look: removed ? "removed" : held.includes(manifest.sha256) ? "held" : "idle",
     progress: transfer?.progress,
     note,
+    hint: removed ? "" : hintFor(manifest),
   });
 }
 
@@ -219,9 +225,17 @@ function advance(transfer, progress) {
 
 // --- sharing ----------------------------------------------------------------------------------
 
+/** @param {DragEvent | ClipboardEvent} event */
+async function offerBrought(event) {
+  if (!mayShare) throw new Error("Only the presenter may share files at the moment.");
+  for (const file of await filesFrom(event, connection.presenter ? FILES : FILES_EACH)) void offer(file);
+}
+
 /** @param {File} file @param {string} [replaced] the key of the file that it replaces */
 async function offer(file, replaced) {
-  setText(byId("problem"), "");
+  const named = nameField?.reportValidity() ?? true;
+  setText(byId("problem"), named ? "" : `Shorten your name, then share ${file.name} again.`);
+  if (!named) return;
   const task = share(file, { onProgress: (progress) => advance(transfer, progress) });
   /** @type {Transfer} */
   const transfer = { purpose: "share", task, progress: { phase: "hashing", bytes: 0, size: file.size, from: [] } };
@@ -334,7 +348,9 @@ try {
     render();
   });
   onChosen("choose", offer);
-  onDropped((file) => mayShare && offer(file));
+  onBrought((event) => offerBrought(event).catch(complain));
+  if (nameField) limitLength(nameField, NAME_CHARS);
+  guardClicks();
   onPress(byId("all"), getAll);
   everybody?.addEventListener("change", () => {
     connection.send({ type: "set_sharing", everybody: everybody.checked }).catch(complain);

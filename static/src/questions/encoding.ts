@@ -70,7 +70,7 @@ function supported(encoding: string | undefined): string | undefined {
   }
 }
 
-function unicodeOf(bytes: Uint8Array): string | undefined {
+export function unicodeOf(bytes: Uint8Array): string | undefined {
   const [first, second, third, fourth] = bytes;
   if (first === 255 && second === 254) return third === 0 && fourth === 0 ? "utf-32" : "utf-16le";
   if (first === 254 && second === 255) return "utf-16be";

@@ -1,5 +1,5 @@
 /**
- * The ways to choose files: the browser's dialog, or a drop anywhere on the page.
+ * The ways to choose files: the browser's dialog, or a drop or paste anywhere on the page.
  *
  * @module
  */
@@ -18,8 +18,9 @@ export function onChosen(id, take) {
   };
 }
 
-/** @param {(file: File) => unknown} take */
-export function onDropped(take) {
+/** @param {(event: DragEvent | ClipboardEvent) => unknown} take */
+export function onBrought(take) {
+  document.addEventListener("paste", (event) => event.clipboardData?.types.includes("Files") && take(event));
   let depth = 0;
   for (const type of /** @type {const} */ (["dragenter", "dragleave", "dragover", "drop"])) {
     document.addEventListener(type, (event) => {
@@ -27,7 +28,7 @@ export function onDropped(take) {
       event.preventDefault();
       depth = { dragenter: depth + 1, dragleave: depth - 1, dragover: depth, drop: 0 }[type];
       setAttribute(document.body, "data-dropping", depth > 0);
-      if (type === "drop") for (const file of event.dataTransfer.files) take(file);
+      if (type === "drop") take(event);
     });
   }
 }

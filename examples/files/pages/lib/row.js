@@ -10,7 +10,7 @@ import * as words from "./words.js";
 /**
  * @typedef {keyof typeof BUTTONS} Act
  * @typedef {{by_name: string, by_presenter: boolean, when: string}} Sharer
- * @typedef {{name: string, facts: string, acts: Act[], sharer?: Sharer, look?: string, note?: string,
+ * @typedef {{name: string, facts: string, acts: Act[], sharer?: Sharer, look?: string, note?: string, hint?: string,
  *   progress: import("/ftweb/files.js").FileProgress | undefined}} View
  */
 
@@ -37,6 +37,7 @@ export function createRow(key, perform) {
   const [who, when] = [h("bdi"), h("span")];
   const shared = h("p", { class: "sharer soft" }, who, when);
   const facts = h("p", { class: "facts soft" });
+  const hint = h("p", { class: "hint soft", "data-testid": "hint" });
   const acts = h("div", { class: "acts" });
   const bar = h("progress", { max: "1" });
   const state = h("span", { class: "state" });
@@ -45,7 +46,7 @@ export function createRow(key, perform) {
     "li",
     { class: "file", "data-testid": key ? "file" : "unlisted", "data-key": key },
     badge,
-    h("div", { class: "what" }, name, shared, facts),
+    h("div", { class: "what" }, name, shared, facts, hint),
     acts,
     line,
   );
@@ -70,6 +71,8 @@ export function createRow(key, perform) {
     setText(badge, words.kind(view.name));
     setText(name, view.name);
     setText(facts, view.facts);
+    setText(hint, view.hint ?? "");
+    setAttribute(hint, "hidden", !view.hint);
     if (sharer) {
       setText(who, sharer.by_presenter ? "Presenter" : sharer.by_name || "Anonymous");
       setAttribute(who, "class", sharer.by_presenter && "official");

@@ -1,0 +1,1 @@
+export { decode, unicodeOf } from "../questions/encoding";
