@@ -119,16 +119,15 @@ def words_in(tmp_path: Path, files: list[Path]) -> list[dict[str, Any]]:
     return run(tmp_path, script, [path.relative_to(PAGES).as_posix() for path in files])
 
 
-def phone_words(tmp_path: Path) -> dict[str, dict[str, str]]:
-    files = [PAGES / "words" / f"{name}.js" for name in LANGUAGES]
+def words_by_language(tmp_path: Path, folder: str = "words") -> dict[str, dict[str, str]]:
+    files = [PAGES / folder / f"{name}.js" for name in LANGUAGES]
     return dict(zip(LANGUAGES, words_in(tmp_path, files), strict=True))
 
 
 def test_every_language_has_every_word(tmp_path: Path) -> None:
-    phone = phone_words(tmp_path)
-    presenter = words_in(tmp_path, sorted((PAGES / "words" / "presenter").glob("*.js")))
+    phone, presenter = words_by_language(tmp_path), words_by_language(tmp_path, "words/presenter")
     assert len(LANGUAGES) >= 5
-    for part in (phone, *presenter):
+    for part in (phone, presenter):
         assert sorted(part) == LANGUAGES
         gaps = {
             name: {key: text.count("{}") for key, text in words.items() if not key.endswith("1")}
@@ -139,13 +138,13 @@ def test_every_language_has_every_word(tmp_path: Path) -> None:
             assert f'"{name}"' in (PAGES / "lib" / "words.js").read_text()
             assert words == gaps["de"] | english, name
     for path in FILES:
-        parts = [phone, *presenter] if "presenter" in str(path.relative_to(PAGES)) else [phone]
+        parts = [phone, presenter] if "presenter" in str(path.relative_to(PAGES)) else [phone]
         used = set(re.findall(r'(?:\bt\(|data-t=)"(\w+)"', path.read_text()))
         assert used <= {key for part in parts for key in part["en"]}, path.name
 
 
 def test_a_student_is_never_told_to_delete_anything(tmp_path: Path) -> None:
-    for name, words in phone_words(tmp_path).items():
+    for name, words in words_by_language(tmp_path).items():
         full = [words.get(code, "") for code in ("state_too_large", "poll_full", "too_many_names")]
         assert full[0] if name == "en" else all(full), name
         assert not re.search("delete|lösch|elimin|borr|supprim|حذف", " ".join(full).lower()), name

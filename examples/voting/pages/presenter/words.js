@@ -2,7 +2,5 @@
 
 import { translate, words } from "../lib/words.js";
 
-for (const part of ["stage", "prepare", "results", "import", "text"]) {
-  Object.assign(words, (await import(`../words/presenter/${part}.js`)).default[document.documentElement.lang]);
-}
+Object.assign(words, (await import(`../words/presenter/${document.documentElement.lang}.js`)).default);
 translate();

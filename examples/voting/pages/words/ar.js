@@ -68,7 +68,7 @@ export default {
   wrong: "إجابة خاطئة",
   noAnswer: "لا إجابة",
   gained: "+{}",
-  total: "المجموع: {}",
+  total: "مجموع {}",
   finalScore: "نتيجتك النهائية",
   thatIsMe: "هذا أنا",
   claimWaits: "ننتظر أن يؤكد معلّمك أنك «{}».",

@@ -1,7 +1,0 @@
-export default {
-  en: {},
-  ar: {},
-  de: {},
-  es: {},
-  fr: {},
-};
