@@ -6,6 +6,7 @@ import { t } from "../lib/words.js";
 import { addLessons } from "./adding.js";
 import { toDraft } from "./drafts.js";
 import { addFlags } from "./flags.js";
+import { lookAt } from "./live.js";
 import { describe, doubts } from "./report.js";
 import { attempt, dialog, press, warn } from "./ui.js";
 import { view, viewedId } from "./viewed.js";
@@ -100,8 +101,7 @@ async function importFiles(connection, composer, files) {
   const [first] = lessons;
   if (state && first) {
     addFlags(state, added.filter((one) => doubts(one, codes)).map((one) => [one.id, doubts(one, codes)]));
-    view(first);
-    if (!state.current && !state.run.kept_open && !state.run.finale) await connection.send({ type: "select_lesson", lesson_id: first });
+    await lookAt(connection, first);
   }
   /** @param {import("./adding.js").Added} one */
   function edit({ id, lesson }) {
