@@ -181,5 +181,5 @@ if __name__ == "__main__":
     parser.add_argument("--runs", type=int, default=60)
     parser.add_argument("--students", type=int, default=400)
     parser.add_argument("--questions", type=int, default=10)
-    parser.add_argument("--kills", type=int, default=9)
+    parser.add_argument("--kills", type=int, default=15)
     asyncio.run(measure(parser.parse_args()))

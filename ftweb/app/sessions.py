@@ -280,7 +280,7 @@ class Sessions:
         """Return an independent copy. A takeover waits for it, so sessions are copied later."""
         other = self.empty()
         other.clock, other.time, other._weight = self.clock, self.time, self._weight
-        other._adopted, other._sessions = dict(self._adopted), dict(self._sessions)
+        other._adopted, other._sessions = self._adopted.copy(), self._sessions.copy()
         self._token = object()
         return other
 

@@ -56,11 +56,11 @@ const said = (words: string) =>
 const comment = (words: string) =>
   `[*_]{0,2}[([]\\s*(?:${said(words)})(?:[!.]?|[:,!] [^)\\]]*)\\s*[)\\]][*_]{0,2}|(?:<[-=–—]+|[←⬅👈]\\uFE0F?|\\s//|\\s#|\\s[-–—=]+>?(?! ?right$))\\s*[*_]{0,2}(?:${said(words)})(?:[:!.].*|[*_]{0,2})`;
 const ENDS_RIGHT = new RegExp(
-  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?)(?:\\s*\\(?${said(RIGHT)}\\)?)?|${comment(RIGHT)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
+  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?|:(?:white_check_mark|heavy_check_mark|ballot_box_with_check):)(?:\\s*\\(?${said(RIGHT)}\\)?)?|${comment(RIGHT)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
   "iu",
 );
 const ENDS_WRONG = new RegExp(
-  `(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|\\s❌\\s.*|${comment(WRONG)})$`,
+  `(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|\\s:x:|\\s❌\\s.*|${comment(WRONG)})$`,
   "iu",
 );
 const STARTS_RIGHT = new RegExp(`^(?:\\(${said(RIGHT)}\\)|(?:correct|richtig):)\\s+`, "iu");

@@ -34,6 +34,7 @@ test("a tick is understood wherever it stands", () => {
     "☑ Dog",
     "✅ Dog",
     "Dog ✓",
+    "Dog :white_check_mark:",
     "Dog ✔️",
     "Dog [x]",
     "Dog (correct)",
