@@ -50,6 +50,7 @@ class Film:
             await tab.page.set_viewport_size({"width": ZOOM * width, "height": ZOOM * height})
             for option, votes in enumerate(self.votes):
                 await expect(tab.tally(str(option), votes)).to_be_visible()
+            await tab.until("!document.body.hasAttribute('data-awake')")
             shot = Image.open(io.BytesIO(await tab.page.screenshot(animations="disabled")))
             frame.paste(shot.resize((width, height), Image.Resampling.LANCZOS), (left, top))
             if (await tab.status())["hosting"]:
