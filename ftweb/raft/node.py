@@ -301,9 +301,7 @@ class Node:
         Raises:
             ValueError: ``index`` is not applied yet.
         """
-        return self._state.compact(
-            index, data, self._state.settings.trailing_entries if trailing else 0
-        )
+        return self._state.compact(index, data, trailing=trailing)
 
     def ready(self) -> Ready | None:
         """Take the pending work, if any. The caller must complete it (:class:`Ready`)."""

@@ -113,7 +113,7 @@ class RaftState:
         self.node_id, self.vote, self.leader_id, self.outbox = node_id, None, None, []
         self.role, self.now = self.passive_role(), max(now, self.now)
 
-    def compact(self, index: Index, data: str, trailing: int) -> Snapshot:
+    def compact(self, index: Index, data: str, *, trailing: bool) -> Snapshot:
         """Replace the entries up to ``index`` with a snapshot, apart from the trailing ones."""
         if index > self.applied_index:
             raise ValueError(f"entry {index} is not applied yet, only {self.applied_index} is")
@@ -125,7 +125,8 @@ class RaftState:
             configuration=self.log.configuration_at(index),
             data=data,
         )
-        self.log.compact(max(self.log.offset, index - trailing))
+        kept = self.settings.trailing_entries if trailing else 0
+        self.log.compact(max(self.log.offset, index - kept))
         return self.snapshot
 
     def adopt_election_timeout(self, value: Milliseconds) -> None:
