@@ -72,6 +72,12 @@ def without_runs(state):
     return {key: state[key] for key in state.keys() - {"run", "_runs", "_paused", "_archive"}}
 
 
+def without_numbers(state):
+    """An upgraded queue as 1.0 had it."""
+    assert [one.pop("number") for one in state["queue"]] == [state.pop("issued")] == [1]
+    return state
+
+
 def counted_files(state):
     """An upgraded list of files as 0.1 had it."""
     files = {
@@ -85,6 +91,7 @@ def counted_files(state):
 AS_SAVED = {
     ("0.1", "voting"): loose_polls,
     ("1.0", "voting"): without_runs,
+    ("1.0", "queue"): without_numbers,
     ("0.1", "files"): counted_files,
 }
 """Undoes the upgrades that change a recorded state's shape."""
