@@ -35,8 +35,12 @@ async def is_disconnected(attacker: Attacker) -> bool:
         return await attacker.ended() == (4400, "bad_frame")
 
 
-async def test_the_latest_possible_time_does_not_stop_later_hosts(room: Room) -> None:
+async def test_the_latest_possible_time_does_not_stop_later_hosts(
+    room: Room, monkeypatch: pytest.MonkeyPatch
+) -> None:
     """Hosts continue from the log's time, and nobody accepts a larger number."""
+    # A bridge that has just started would have the clock put back before the test sees it.
+    monkeypatch.setattr("ftweb.relay.directory.CLOCK_SECONDS", 0.0)
     machine = room.host.replica.machine
     vars(room.host.replica.runner.idle_host)["now"] = lambda: SAFE_INTEGER
     await room.vote()
