@@ -259,8 +259,12 @@ async def test_curl_resumes_events_from_the_last_id(classroom: Classroom, tmp_pa
 
 
 async def test_a_browser_resumes_events_automatically(classroom: Classroom) -> None:
+    # A window of its own: a tab would hide the phone's page, and so lose a second voter.
     device = classroom.phones[0]
-    page = await device.open(f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/")
+    page = await device.browser.new_page(no_viewport=True)
+    device.watch(page)
+    await page.goto(f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/")
+    await classroom.can_lose(1)
     await page.evaluate(
         """() => {
             globalThis.seen = [];
