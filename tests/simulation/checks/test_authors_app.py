@@ -159,32 +159,28 @@ def test_the_voting_apps_invariants_hold() -> None:
     "line, broken, invariant",
     [
         (
-            "cast(poll, source.device_id, check_choice",
-            'source.device_id in poll["_of"] or cast(poll, source.device_id, check_choice',
+            "ballots.cast(poll, source.device_id,",
+            'source.device_id in poll["_of"] or ballots.cast(poll, source.device_id,',
             "the_last_ballot_counts",
         ),
         (
-            "cast(poll, source.device_id, check_choice",
-            'cast(poll, f"x{source.device_id}", check_choice',
+            "ballots.cast(poll, source.device_id,",
+            'ballots.cast(poll, f"x{source.device_id}",',
             "every_ballot_was_cast",
         ),
+        ('update(server, state, before, status="closed")', "pass", "only_the_current_poll_is_open"),
         (
-            'update(state, state["current"], status="closed")',
-            "pass",
-            "only_the_current_poll_is_open",
-        ),
-        (
-            'scores.publish(state, state["lessons"][lesson_of(state, poll_id)])',
-            "pass",
+            "scores.right_options(poll, key)\n            scores.publish(state)",
+            "scores.right_options(poll, key)",
             "points_follow_from_the_ballots",
         ),
     ],
 )
 def test_a_broken_example_is_found(line: str, broken: str, invariant: str, tmp_path: Path) -> None:
-    assert line in (VOTING / "app.py").read_text(encoding="utf-8")
-    for path in VOTING.glob("*.py"):
-        text = path.read_text(encoding="utf-8")
-        (tmp_path / path.name).write_text(text.replace(line, broken), encoding="utf-8")
+    sources = {path.name: path.read_text(encoding="utf-8") for path in VOTING.glob("*.py")}
+    assert any(line in text for text in sources.values())
+    for name, text in sources.items():
+        (tmp_path / name).write_text(text.replace(line, broken), encoding="utf-8")
     summary = run_many(range(1, 21), app_dir=tmp_path)
     found = {result.violation.invariant for result in summary.violations if result.violation}
     assert invariant in found
