@@ -73,7 +73,7 @@ CODES: Final[dict[str, str]] = {
     "too_many_helpers": "Enough devices offer to help host; the presenter can remove some.",
     "bad_seal": "The value was sealed for somebody else, or damaged.",
     "bad_sealing_key": "That is not a sealing key; use the one from the recipient's page.",
-    "no_reader": "The code that reads question files did not load. Is the bridge running?",
+    "no_reader": "The code that reads question files did not load; it needs a bridge.",
     # nodes and storage
     "node_failed": "The tab's replica could not run; the page works, but this tab cannot host.",
     "not_leader": "The node does not lead, so it cannot accept proposals.",
