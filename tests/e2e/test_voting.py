@@ -341,7 +341,7 @@ async def test_phones_on_another_network_of_the_laptop_join_by_its_other_address
         await other.click()
         await expect(url).to_contain_text(f"http://198.51.100.9:{classroom.bridge.port}/")
         await expect(presenter.get(code).locator("svg")).to_have_count(1)
-        assert await presenter.get(code).inner_html() != drawn
+        await expect(presenter.get(code)).not_to_have_js_property("innerHTML", drawn)
         script = Path(__file__).with_name("script.py")
         there = f"{await url.text_content()}#join={classroom.bridge.info['join_token']}"
         joined = await asyncio.to_thread(phone.run, sys.executable, script, there, "[]")
