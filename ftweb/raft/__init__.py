@@ -96,6 +96,7 @@ Modules, in dependency order::
     replication    sends entries to followers, and commits what a majority has saved
     leadership     a leader's other duties
     ready          what a node hands to its driver: to save, to send, to apply
+    view           what a driver can read of a node
     node           one Raft node, behind the interface that drivers use
 """
 
