@@ -314,6 +314,14 @@ FRAGMENT_BYTES: Final = 1024
 """A fragment of this size or more is not counted against a socket's rate: the size of its message
 is bounded, and with it their number."""
 
+SHORT_BYTES: Final = 2 * 1024
+"""A message up to this size costs about as much as any other, compressed or not. A bridge
+compresses no longer one, and inflates none before a client has joined."""
+
+INFLATED_BYTES_PER_SECOND: Final = 12_500_000
+"""What longer messages from one address may gain by compression, which can be a thousandfold: as
+much as a 100 Mbit/s Wi-Fi carries. Further ones wait."""
+
 REQUESTS_TRACKED: Final = 16 * CONNECTIONS
 """Unanswered requests that a bridge tracks to find those that kill hosts: 16 for each of a thousand
 clients. The oldest is forgotten first."""

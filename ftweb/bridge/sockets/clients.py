@@ -26,6 +26,7 @@ from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.proxy import PROXIED
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
 from ftweb.bridge.sockets.batches import BatchingWire
+from ftweb.bridge.sockets.deflate import Pace
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
 from ftweb.limits import (
@@ -67,18 +68,22 @@ class Sockets:
         self._verifier = verifier
         self._hosts = hosts
         self._wires: set[Wire] = set()
+        self._pace = Pace()
         self._stopping = False
         self._empty = asyncio.Event()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if (await receive())["type"] != "websocket.connect":
             return
-        await send({"type": "websocket.accept"})
         wire: SocketWire = scope["extensions"][EXTENSION]
+        address = str((scope["client"] or ("", 0))[0])
+        # Under TLS, compressed sizes would tell a listener about the content.
+        if not (self._hosts.is_local(scope) or PROXIED in scope or scope["scheme"] == "wss"):
+            wire.allow_compression(self._pace, address)
+        await send({"type": "websocket.accept"})
         if self._stopping:
             wire.close(GOING_AWAY, "the bridge is stopping")
             return
-        address = str((scope["client"] or ("", 0))[0])
         self._wires.add(wire)
         try:
             joined = await self._join(wire, scope, address, receive)
@@ -152,15 +157,14 @@ class Sockets:
     ) -> None:
         try:
             self._relay.join(connection, hello)
-            await self._read(connection, receive)
+            await self._read(wire, connection, receive)
         finally:
             connection.gave_up = wire.end_code in (CLOSED, SILENT)
             self._relay.leave(connection)
 
     # --- reading ----------------------------------------------------------------------------
 
-    async def _read(self, connection: Connection, receive: Receive) -> None:
-        wire = connection.wire
+    async def _read(self, wire: SocketWire, connection: Connection, receive: Receive) -> None:
         rate = FrameRate()
         handled = 0
         while True:
@@ -176,6 +180,8 @@ class Sockets:
                 _log.debug("Closed the socket of client %s: %s", connection.client_id, error)
                 connection.fail(error.code, error.message)
                 return
+            if connection.node is not None:  # others get little but changes, framed once for all
+                wire.compress()
             handled += 1
             if handled % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)

@@ -6,8 +6,8 @@ disconnected. Besides ASGI a :class:`SocketWire` therefore offers more:
 
 - It writes to the transport directly. The transport's buffer is the outgoing queue.
   :attr:`SocketWire.backlog` says how full it is, and the caller sets the limit.
-- :func:`framed` frames a text once for any number of clients. This works because no extension is
-  negotiated and frames from a server are not masked.
+- :func:`framed` frames a text once for any number of clients. This works because frames from a
+  server are not masked, and need not be compressed (:mod:`ftweb.bridge.sockets.deflate`).
 - Every close has a deadline, so that a peer that does not read is disconnected.
 
 The ``websockets`` library handles the WebSocket protocol, without its I/O. Fragments and control
@@ -18,19 +18,22 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import zlib
 from collections.abc import Callable, Iterable, MutableMapping
 from http import HTTPStatus
 from http.client import responses
 from typing import Any
 
 from websockets.datastructures import Headers
-from websockets.exceptions import InvalidHeaderValue
+from websockets.exceptions import InvalidHeaderValue, PayloadTooBig
 from websockets.frames import Close, Frame, Opcode
 from websockets.http11 import Request, Response
 from websockets.protocol import State
 from websockets.server import ServerProtocol
+from websockets.typing import BytesLike
 
 from ftweb.bridge.base.security import App, Scope
+from ftweb.bridge.sockets import deflate
 from ftweb.limits import (
     CLOSE_SECONDS,
     FRAGMENT_BYTES,
@@ -38,6 +41,7 @@ from ftweb.limits import (
     MESSAGE_FRAGMENTS,
     RATE_BURST_SECONDS,
     REPLICA_FRAMES_PER_SECOND,
+    SHORT_BYTES,
 )
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import TokenBucket
@@ -45,6 +49,9 @@ from ftweb.relay.wire import Prepared
 
 EXTENSION = "ftweb.wire"
 """Where the ASGI scope's ``extensions`` hold the :class:`SocketWire`."""
+
+_DEFLATED = "ftweb.deflated"
+"""The type of a message that waits in the inbox, still compressed."""
 
 
 def framed(prepared: Prepared) -> bytes:
@@ -64,6 +71,12 @@ def _decoded(headers: Iterable[tuple[bytes, bytes]]) -> list[tuple[str, str]]:
     return [(name.decode("latin-1"), value.decode("latin-1")) for name, value in headers]
 
 
+def _received(opcode: Opcode, data: BytesLike) -> dict[str, Any]:
+    if opcode is Opcode.BINARY:
+        return {"type": "websocket.receive", "bytes": bytes(data)}
+    return {"type": "websocket.receive", "text": str(data, "utf-8")}
+
+
 class SocketWire(asyncio.Protocol):
     """One WebSocket: a :class:`ftweb.relay.wire.Wire`, and ASGI's ``receive`` and ``send``."""
 
@@ -78,6 +91,8 @@ class SocketWire(asyncio.Protocol):
         self._inbox: asyncio.Queue[MutableMapping[str, Any]] = asyncio.Queue()
         self._inbox.put_nowait({"type": "websocket.connect"})
         self._message: list[Frame] = []
+        self._deflate: deflate.Deflate | None = None
+        self._compressing = False
         self._accepted = self._closing = self._lost = False
         self.end_code: int | None = None
         """The code of the first close frame, ours or the peer's. A page that crashes sends none."""
@@ -102,7 +117,25 @@ class SocketWire(asyncio.Protocol):
     def write(self, prepared: Prepared, *more: Prepared) -> None:
         """Queue prepared frames. Never blocks; dropped when the socket is closing."""
         if not self.closing:
-            self._transport.write(b"".join(map(framed, (prepared, *more))))
+            frame = self._compressed if self._compressing else framed
+            self._transport.write(b"".join(map(frame, (prepared, *more))))
+
+    def allow_compression(self, pace: deflate.Pace, address: str) -> None:
+        """Accept the client's offer to compress, if it has made one. Call this before accepting."""
+        if deflate.is_offered(self._offers):
+            self._deflate = deflate.Deflate(pace, address)
+            self._protocol.extensions = [self._deflate]
+            self._answer.headers["Sec-WebSocket-Extensions"] = deflate.ANSWER
+
+    def compress(self) -> None:
+        """From now on compress short texts, if that has been agreed."""
+        self._compressing = self._deflate is not None
+
+    def _compressed(self, prepared: Prepared) -> bytes:
+        if len(prepared.text) > SHORT_BYTES:
+            return framed(prepared)
+        frame = Frame(Opcode.TEXT, prepared.text.encode())
+        return frame.serialize(mask=False, extensions=self._protocol.extensions)
 
     def write_binary(self, data: bytes) -> None:
         """Queue a binary message. Never blocks; dropped when the socket is closing."""
@@ -136,6 +169,8 @@ class SocketWire(asyncio.Protocol):
         may be up to ``size`` bytes."""
         self._on_joined()
         self._protocol.max_message_size = size
+        if self._deflate is not None:
+            self._deflate.most = size
 
     def data_received(self, data: bytes) -> None:
         protocol = self._protocol
@@ -170,18 +205,28 @@ class SocketWire(asyncio.Protocol):
     def _complete(self) -> None:
         parts, self._message = self._message, []
         data = parts[0].data if len(parts) == 1 else b"".join(part.data for part in parts)
-        message: dict[str, Any] = {"type": "websocket.receive"}
-        if parts[0].opcode is Opcode.BINARY:
-            message["bytes"] = bytes(data)
+        if type(parts[0]) is deflate.Deflated:
+            self._inbox.put_nowait({"type": _DEFLATED, "opcode": parts[0].opcode, "data": data})
         else:
             try:
-                message["text"] = str(data, "utf-8")
+                self._inbox.put_nowait(_received(parts[0].opcode, data))
             except UnicodeDecodeError:
                 self.close(1007)
                 return
-        self._inbox.put_nowait(message)
         if self._inbox.qsize() > 1:  # pausing for each one would cost more than reading it
             self._transport.pause_reading()
+
+    async def _inflated(self, opcode: Opcode, data: BytesLike) -> MutableMapping[str, Any]:
+        assert self._deflate is not None
+        try:
+            if not self._closing:  # else an earlier message may have spoilt the window
+                return _received(opcode, await self._deflate.inflate(bytes(data)))
+        except PayloadTooBig:
+            self._say_too_large(self._deflate.most)
+            self.close(1009)
+        except (zlib.error, UnicodeDecodeError):
+            self.close(1007)
+        return {"type": "websocket.disconnect", "code": self.end_code or 1006}
 
     def _broken(self, close: Close) -> None:
         """The peer broke the WebSocket protocol (too large, bad framing).
@@ -190,15 +235,14 @@ class SocketWire(asyncio.Protocol):
         connection, and the peer would never learn why.
         """
         if close.code == 1009 and self._own:
-            error = frames.Error(
-                code="too_large",
-                message=f"A frame may have {self._protocol.max_message_size} bytes at most;"
-                " send less at once.",
-            )
-            self.write(Prepared(codec.encode(error)))
+            self._say_too_large(self._protocol.max_message_size)
         self._end(close.code, close.reason)
         if self._transport.can_write_eof():  # TLS cannot
             self._transport.write_eof()  # we no longer wait for its close frame
+
+    def _say_too_large(self, most: int | None) -> None:
+        message = f"A frame may have {most} bytes at most; send less at once."
+        self.write(Prepared(codec.encode(frames.Error(code="too_large", message=message))))
 
     def pause_writing(self) -> None:
         self._writable.clear()
@@ -227,6 +271,7 @@ class SocketWire(asyncio.Protocol):
             self._answer = self._protocol.accept(request)
         except InvalidHeaderValue as error:  # a control character, which uvicorn lets pass
             self._answer = self._protocol.reject(HTTPStatus.BAD_REQUEST, f"{error}\n")
+        self._offers = headers.get_all("sec-websocket-extensions")
         offered = headers.get_all("sec-websocket-protocol")
         websocket = {
             **scope,
@@ -251,6 +296,8 @@ class SocketWire(asyncio.Protocol):
         message = await self._inbox.get()
         if self._inbox.empty():
             self._transport.resume_reading()
+        if message["type"] == _DEFLATED:
+            return await self._inflated(message["opcode"], message["data"])
         return message
 
     async def send(self, message: MutableMapping[str, Any]) -> None:
