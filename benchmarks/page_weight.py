@@ -3,7 +3,7 @@
 A phone opens the voting page with an empty cache. Every request is recorded and repeated with
 ``Accept-Encoding: gzip`` (all that browsers accept on plain HTTP besides deflate) and the bodies'
 bytes on the wire are counted. Pyodide and the node load in the background, after the page can vote,
-and are counted separately.
+and are counted separately. ``standby_bytes`` is all that this phone has loaded by the end.
 
 A second phone finds all places taken. It loads the code for data channels, but no Python.
 
@@ -14,18 +14,17 @@ from __future__ import annotations
 
 import argparse
 import asyncio
-import http.client
 import tempfile
 from pathlib import Path
 from typing import Any
-from urllib.parse import urlsplit
 
-from playwright.async_api import Request, async_playwright
+from playwright.async_api import async_playwright
 from shared.results import finish, machine
 
 from tests.e2e.classroom import VOTING, Bridge, Tab, with_standbys
+from tests.e2e.weight import STANDBY_LIMIT, fetch, watch
 from tests.lan.browsers import LAPTOP, PHONE, Device
-from tests.lan.lan import Host, Lan
+from tests.lan.lan import Lan
 
 LIMIT = 45_000
 """Bytes that page, script and style may have together."""
@@ -34,36 +33,11 @@ CHANNELS = ("/standby.js", "/rtc.js")
 BACKGROUND = (*CHANNELS, "/pyodide/", "/ftweb/bundle/", "node-worker", "/awake.js")
 
 
-def fetch(host: Host, url: str) -> dict[str, Any]:
-    """One GET from a host of the LAN: bytes on the wire, type, coding."""
-    parts = urlsplit(url)
-    assert parts.hostname
-    connection = http.client.HTTPConnection(parts.hostname, parts.port)
-    connection.sock = host.connect(parts.hostname, parts.port or 80)
-    connection.request("GET", parts.path or "/", headers={"Accept-Encoding": "gzip, deflate"})
-    response = connection.getresponse()
-    body = response.read()
-    connection.close()
-    return {
-        "path": parts.path,
-        "status": response.status,
-        "bytes": len(body),
-        "type": response.headers.get_content_type(),
-        "coding": response.headers.get("Content-Encoding", "identity"),
-        "background": any(word in parts.path for word in BACKGROUND),
-    }
-
-
-def watch(phone: Device) -> list[str]:
-    """Return a list that collects the URLs the phone requests."""
-    seen: list[str] = []
-
-    def note(request: Request) -> None:
-        if request.url.startswith("http") and request.url not in seen:
-            seen.append(request.url)
-
-    phone.context.on("request", note)
-    return seen
+async def weigh(phone: Device, urls: list[str]) -> list[dict[str, Any]]:
+    files = [await asyncio.to_thread(fetch, phone.host, url) for url in urls]
+    return [
+        {**file, "background": any(word in file["path"] for word in BACKGROUND)} for file in files
+    ]
 
 
 async def uninvited(phone: Device, bridge: Bridge) -> list[dict[str, Any]]:
@@ -71,7 +45,7 @@ async def uninvited(phone: Device, bridge: Bridge) -> list[dict[str, Any]]:
     seen = watch(phone)
     tab = Tab(phone, await phone.open(bridge.join_url))
     await tab.until("s.state === 'connected' && s.channels === 2")
-    return [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
+    return await weigh(phone, seen)
 
 
 async def measure() -> tuple[dict[str, Any], bool]:
@@ -89,9 +63,10 @@ async def measure() -> tuple[dict[str, Any], bool]:
             tab = Tab(phone, await phone.open(bridge.join_url))
             await tab.until("s.state === 'connected' && s.hostId")
             await tab.until("s.ready", 60)
-            files = [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
+            files = await weigh(phone, seen)
             await second.start(playwright)
             light = await uninvited(second, bridge)
+            standby = sum(file["bytes"] for file in await weigh(phone, seen))
             problems = laptop.problems + phone.problems + second.problems
             await asyncio.gather(laptop.stop(), phone.stop(), second.stop())
             await bridge.stop()
@@ -100,11 +75,14 @@ async def measure() -> tuple[dict[str, Any], bool]:
     fine = all(file["status"] == 200 for file in files)
     extra = [file for file in light if file["background"]]
     fine &= all(file["path"].endswith(CHANNELS) for file in extra)
+    fine &= standby <= STANDBY_LIMIT
     result = {
         "benchmark": "page_weight",
         "before_pyodide_bytes": early,
         "limit_bytes": LIMIT,
         "baseline_background_bytes": late,
+        "standby_bytes": standby,
+        "standby_limit_bytes": STANDBY_LIMIT,
         "ratio": round(early / late, 4) if late else None,
         "uninvited_bytes": sum(file["bytes"] for file in light),
         "uninvited_background_bytes": sum(file["bytes"] for file in extra),

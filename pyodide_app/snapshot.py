@@ -11,7 +11,6 @@ import importlib
 import importlib.util
 import sys
 import time
-from pathlib import Path
 from types import ModuleType
 from typing import Final
 
@@ -29,16 +28,13 @@ def prepare() -> str:
     gc.freeze()  # modules stay for good, so the collector need not visit them
     modules = (module for module in sys.modules.values() if type(module) is ModuleType)
     files = {str(vars(module).get("__file__")) for module in modules}
-    return "\n".join(sorted(file for file in files if file.endswith(".pyc")))
+    # A module that is frozen into Pyodide's binary names its source, and is in the archive too.
+    compiled = (f"{file}c" if file.endswith(".py") else file for file in files)
+    return "\n".join(sorted(file for file in compiled if file.endswith(".pyc")))
 
 
 def resume() -> None:
-    """Finish a restore. :func:`pyodide_app.boot.start` seeds ``random`` afterwards.
-
-    Raises:
-        OSError: the rest of the standard library could not be downloaded. Pyodide only logs that.
-    """
-    next(Path(path) for path in sys.path if path.endswith(".zip")).stat()
+    """Finish a restore. :func:`pyodide_app.boot.start` seeds ``random`` afterwards."""
     # The module reads the time zone when it is made, and Pyodide has no time.tzset().
     assert time.__spec__.loader is not None
     fresh = importlib.util.module_from_spec(time.__spec__)

@@ -15,6 +15,7 @@ Fingerprints are kept in ``build/``, because everything in ``static/dist`` is sh
 
 from __future__ import annotations
 
+import filecmp
 import gzip
 import hashlib
 import json
@@ -58,7 +59,10 @@ def pyodide_inputs() -> list[Path]:
         for path in (ROOT / folder).rglob("*.py")
         if build_pyodide.for_tabs(path.relative_to(ROOT).as_posix())
     ]
-    scripts = ("build_pyodide.py", "compile_archives.py", "in_pyodide.mjs", "list_modules.py")
+    scripts = (
+        *("build_pyodide.py", "compile_archives.py", "in_pyodide.mjs"),
+        *("list_modules.py", "pack.py"),
+    )
     return [
         *modules,
         *(ROOT / "scripts" / name for name in scripts),
@@ -67,6 +71,7 @@ def pyodide_inputs() -> list[Path]:
         ROOT / "pyproject.toml",
         ROOT / "hatch_build.py",
         build_pyodide.REQUIREMENTS,
+        build_pyodide.ZSTD,
         build_pyodide.NPM / "package.json",
     ]
 
@@ -122,6 +127,10 @@ def make_pyodide() -> bool:
     fresh = WORK / "pyodide-fresh"
     shutil.rmtree(fresh, ignore_errors=True)
     build_pyodide.build(fresh)
+    for path in fresh.glob("*.*"):
+        old, packed = target / path.name, target / f"{path.name}.gz"
+        if packed.exists() and filecmp.cmp(path, old, shallow=False):
+            shutil.copy(packed, fresh)  # saves step 3 most of its time
     # Swap it in only now, so that a running bridge loses the folder for just a moment.
     DIST.mkdir(parents=True, exist_ok=True)
     shutil.rmtree(target, ignore_errors=True)

@@ -12,21 +12,25 @@
    them from the bridge; Pyodide's own lock points to a server on the internet.
 5. ``modules.txt`` lists what an app can import in a tab, and ``more_modules.txt`` what its packages
    can. They are for ``ftweb check``; no tab loads them.
-6. ``snapshot.bin`` is Python's memory with ftweb imported, and ``snapshot_stdlib.zip`` the modules
-   that are not in it. Tabs start from these two; the archives above are their fallback.
+6. ``snapshot.bin.zst`` is Python's memory with ftweb imported, and the modules that are not in it.
+   Tabs start from this and ``pyodide.asm.wasm.zst``, which they decompress with ``zstd.wasm``. The
+   plain binary and the archives above are their fallback.
 7. The same inputs give the same bytes. Nothing here needs a network once the wheels of step 3
    are in ``build/wheels``.
 """
 
 from __future__ import annotations
 
+import base64
 import hashlib
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
 import zipfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from pyodide_lock import PyodideLockSpec
@@ -37,6 +41,7 @@ WORK = ROOT / "build"
 STAGE = WORK / "stage"
 NPM = ROOT / "node_modules" / "pyodide"
 REQUIREMENTS = ROOT / "requirements" / "pyodide.txt"
+ZSTD = ROOT / "node_modules" / "zstddec" / "dist" / "zstddec.mjs"
 SNAPSHOT_SCRIPT = ROOT / "static" / "scripts" / "snapshot.ts"
 
 PLATFORM = "pyemscripten_2026_0_wasm32"
@@ -156,22 +161,28 @@ def build(target: Path) -> None:
     sources = _sources()
     lock = _lock(sources)
 
-    stdlib = _stdlib()
+    stdlib, binary = _cached("python_stdlib.zip"), _cached("pyodide.asm.wasm")
     jobs = [_job("wheel", source, target / source.name) for source in sources]
     if not stdlib.exists():
         jobs.append(_job("stdlib", NPM / "python_stdlib.zip", stdlib))
+    if not binary.exists():
+        jobs.append(_job("binary", NPM / "pyodide.asm.wasm", binary))
     jobs_file = STAGE / "jobs.json"
     jobs_file.write_text(json.dumps(jobs), encoding="utf-8")
     in_pyodide("scripts/compile_archives.py", _inside(jobs_file))
     shutil.copyfile(stdlib, target / "python_stdlib.zip")
+    shutil.copyfile(binary, target / "pyodide.asm.wasm.zst")
 
     for package in lock.packages.values():
         update_package_sha256(package, target / package.file_name)
     lock.to_json(target / "ftweb-lock.json", indent=1)
-    for name, options in (("modules.txt", ()), ("more_modules.txt", ("--more",))):
-        script = ("scripts/list_modules.py", _inside(target / name))
-        in_pyodide("--runtime", _inside(target), *options, *script)
-    _snapshot(target, [target / lock.packages[name].file_name for name in ("ftweb", "msgspec")])
+    wheels = [target / lock.packages[name].file_name for name in ("ftweb", "msgspec")]
+    with ThreadPoolExecutor() as pool:
+        snapshot = pool.submit(_snapshot, target, wheels)
+        for name, options in (("modules.txt", ()), ("more_modules.txt", ("--more",))):
+            script = ("scripts/list_modules.py", _inside(target / name))
+            in_pyodide("--runtime", _inside(target), *options, *script)
+        snapshot.result()
     for path in target.iterdir():
         path.chmod(0o644)  # Pyodide's file system has no umask, and one npm file is executable
 
@@ -187,8 +198,8 @@ def build_stock(target: Path) -> None:
 
 
 def _snapshot(target: Path, wheels: list[Path]) -> None:
-    """Step 6: take the memory snapshot, and archive the modules that it lacks."""
-    site, script, listed = STAGE / "site", STAGE / "snapshot.mjs", STAGE / "imported.txt"
+    """Step 6: take the memory snapshot, and add what a tab needs to restore it."""
+    site, script = STAGE / "site", STAGE / "snapshot.mjs"
     for wheel in wheels:
         shutil.unpack_archive(wheel, site, "zip")
     options = {"bundle": True, "format": "esm", "platform": "node", "logLevel": "warning"}
@@ -198,15 +209,10 @@ def _snapshot(target: Path, wheels: list[Path]) -> None:
     subprocess.run(["node", "--input-type=commonjs", "--eval", bundle], check=True, cwd=ROOT)
     # Pyodide takes the folder both as a path and as a URL, which must not begin with a drive.
     folder = f"/{target.relative_to(target.anchor).as_posix()}"
-    subprocess.run(["node", script, folder, site, listed], check=True, cwd=ROOT)
-    imported = {file.partition(".zip/")[2] for file in listed.read_text("utf-8").splitlines()}
-    with (
-        zipfile.ZipFile(target / "python_stdlib.zip") as whole,
-        zipfile.ZipFile(target / "snapshot_stdlib.zip", "w") as rest,
-    ):
-        for entry in whole.infolist():
-            if entry.filename not in imported:
-                rest.writestr(entry, whole.read(entry))
+    subprocess.run(["node", script, folder, site], check=True, cwd=ROOT)
+    (decoder,) = re.findall(rb"AGFzbQ[\w+/=]+", ZSTD.read_bytes())  # "\0asm" in Base64
+    (target / "zstd.wasm").write_bytes(base64.b64decode(decoder))
+    zipfile.ZipFile(target / "empty.zip", "w").close()
 
 
 def _copy_runtime(target: Path) -> None:
@@ -239,13 +245,14 @@ def _job(kind: str, source: Path, target: Path) -> dict[str, str]:
     return {"kind": kind, "source": _inside(source), "target": _inside(target)}
 
 
-def _stdlib() -> Path:
-    """The cache path of the compiled standard library, keyed by its source and the compiler."""
-    key = hashlib.sha256((NPM / "python_stdlib.zip").read_bytes())
-    key.update((ROOT / "scripts" / "compile_archives.py").read_bytes())
+def _cached(name: str) -> Path:
+    """The cache path of what is made from a file of Pyodide, keyed by it and the scripts."""
+    key = hashlib.sha256((NPM / name).read_bytes())
+    for script in ("compile_archives.py", "in_pyodide.mjs", "pack.py"):
+        key.update((ROOT / "scripts" / script).read_bytes())
     folder = WORK / "stdlib"
     folder.mkdir(parents=True, exist_ok=True)
-    return folder / f"{key.hexdigest()[:16]}.zip"
+    return folder / f"{key.hexdigest()[:16]}-{name}"
 
 
 def _inside(path: Path) -> str:

@@ -2,14 +2,16 @@
 
     node scripts/in_pyodide.mjs scripts/compile_archives.py JOB.json
 
-``JOB.json`` is a list of ``{"source", "target", "kind": "stdlib" | "wheel"}``. In the output:
+``JOB.json`` is a list of ``{"source", "target", "kind": "stdlib" | "wheel" | "binary"}``. A binary
+is only compressed. In an archive:
 
 1. ``module.pyc`` replaces ``module.py`` (the sourceless layout). It has an unchecked hash instead
    of a timestamp, so imports check nothing and the build is reproducible.
 2. Every entry has the same date and the entries are sorted, and the zip is written by Pyodide's
    own zlib: the output depends on the source alone, not on the machine that built it.
 3. The standard library loses docstrings and assertions (level 2, which it is tested with) and
-   modules that a tab cannot use (``_left_out``). Other code keeps its docstrings and assertions.
+   modules that a tab cannot use (``_left_out``). ftweb loses its docstrings only, and other code
+   keeps both.
 4. anyio is not compiled, because its lazy imports read its own source.
 5. Wheels keep their data, licences and metadata. The README in the metadata, type stubs and
    ``*.data`` (shell scripts) are dropped. ``RECORD`` is regenerated.
@@ -17,10 +19,12 @@
 
 from __future__ import annotations
 
+import ast
 import base64
 import hashlib
 import importlib.util
 import json
+import runpy
 import sys
 import zipfile
 from importlib._bootstrap_external import _code_to_hash_pyc  # type: ignore[attr-defined]
@@ -71,6 +75,8 @@ other eighty tables are a sixth of the standard library."""
 
 DATE = (1980, 1, 1, 0, 0, 0)
 
+type Function = ast.FunctionDef | ast.AsyncFunctionDef
+
 
 def _left_out(name: str) -> bool:
     """Whether tabs do without this file of the standard library."""
@@ -81,8 +87,21 @@ def _left_out(name: str) -> bool:
     return folder == "encodings" and module not in ENCODINGS
 
 
+def _clear_docstrings(scope: ast.Module | ast.ClassDef | Function) -> None:
+    for statement in scope.body:
+        match statement:
+            case ast.Expr(value=ast.Constant(value=str()) as docstring):
+                docstring.value = ""
+            case ast.ClassDef() | ast.FunctionDef() | ast.AsyncFunctionDef():
+                _clear_docstrings(statement)
+
+
 def _compiled(source: bytes, path: str, *, optimize: int) -> bytes:
-    code = compile(source, path, "exec", dont_inherit=True, optimize=optimize)
+    tree: bytes | ast.Module = source
+    if path.startswith(("site-packages/ftweb/", "site-packages/pyodide_app/")):
+        tree = ast.parse(source, path)
+        _clear_docstrings(tree)  # level 2 would drop the assertions too
+    code = compile(tree, path, "exec", dont_inherit=True, optimize=optimize)
     data: bytes = _code_to_hash_pyc(code, importlib.util.source_hash(source), False)
     return data
 
@@ -143,10 +162,16 @@ def _record_hash(data: bytes) -> str:
     return f"sha256={digest.decode()}"
 
 
+def pack_binary(source: Path, target: Path) -> None:
+    """Compress Pyodide's binary."""
+    pack = runpy.run_path("scripts/pack.py")["pack"]
+    target.write_bytes(pack(source.read_bytes()))
+
+
 def main() -> None:
+    kinds = {"stdlib": compile_stdlib, "wheel": compile_wheel, "binary": pack_binary}
     for job in json.loads(Path(sys.argv[1]).read_text(encoding="utf-8")):
-        make = {"stdlib": compile_stdlib, "wheel": compile_wheel}[job["kind"]]
-        make(Path(job["source"]), Path(job["target"]))
+        kinds[job["kind"]](Path(job["source"]), Path(job["target"]))
 
 
 if __name__ == "__main__":

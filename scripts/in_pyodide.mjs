@@ -30,7 +30,10 @@ async function loadRuntime(folder) {
   return loadPyodide({ indexURL: resolve(root, folder), lockFileURL, packages });
 }
 
-const pyodide = await (values.runtime === undefined ? loadPyodide() : loadRuntime(values.runtime));
+// Columns in byte code only serve to underline a traceback's source, which tabs do not get.
+const env = { PYTHONNODEBUGRANGES: "1" };
+const { runtime } = values;
+const pyodide = await (runtime === undefined ? loadPyodide({ env }) : loadRuntime(runtime));
 pyodide.mountNodeFS("/tree", root);
 pyodide.FS.chdir("/tree");
 const run = pyodide.runPython(`

@@ -57,8 +57,8 @@ const options = {
 /** These get source maps. Only `ftweb dev` links to them, which saves phones the bytes. */
 const WITH_MAP = new Set(["client.ts", "files.ts", "helpers.ts", "kit.ts", "optimistic.ts"]);
 
-/** The folders of the packages that the bundles import. @type {Set<string>} */
-const packages = new Set();
+/** The folders of the packages that the bundles import, and of zstd.wasm. @type {Set<string>} */
+const packages = new Set(["node_modules/zstddec"]);
 
 /** @type {(name: string, define?: Record<string, string>, format?: "esm" | "iife") => Promise<{file: string, contents: Uint8Array}[]>} */
 async function bundle(name, define = {}, format = options.format) {

@@ -1,7 +1,6 @@
 /**
  * Makes the memory snapshot (static/src/tab/snapshot.ts). scripts/build_pyodide.py runs it with
- * three paths: the runtime's folder, a folder of unpacked wheels, and a file for the list of the
- * modules' files that the snapshot replaces.
+ * two paths: the runtime's folder, and a folder of unpacked wheels.
  */
 
 /* oxlint-disable no-underscore-dangle -- Emscripten's names */
@@ -11,11 +10,14 @@ import crypto from "node:crypto";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 
+import { unzipSync, zipSync } from "fflate";
+import type { PyBuffer } from "pyodide/ffi";
+
 import { createModule, loadPyodide } from "../src/tab/python";
-import { link, PAGE_WORDS, patch, TABLE_START, write } from "../src/tab/snapshot";
+import { link, PAGE_WORDS, patch, swapNear, TABLE_START, write } from "../src/tab/snapshot";
 import type { Emscripten, Header, Library } from "../src/tab/snapshot";
 
-const [folder, wheels, list] = process.argv.slice(2) as [string, string, string];
+const [folder, wheels] = process.argv.slice(2) as [string, string];
 
 // The same source must give the same bytes. Tabs have real clocks and real randomness.
 process.env["TZ"] = "UTC";
@@ -36,6 +38,26 @@ if (!("Suspending" in WebAssembly)) {
 function memoryOf(module: Emscripten): Int32Array {
   const [from, to] = [module._emscripten_stack_get_end(), module._emscripten_stack_get_base()];
   return module.HEAP32.slice().fill(0, from / 4, to / 4);
+}
+
+/** Freed blocks still hold their data. So take all but the smallest, and free them cleared. */
+function clearFreed(module: Emscripten): void {
+  const end = module._sbrk(0);
+  const taken: number[] = [];
+  for (const bytes of [4096, 256, 32]) {
+    for (let address = 0; address < end; taken.push(address)) {
+      address = module._malloc(bytes);
+      module.HEAP32.fill(0, address / 4, (address + bytes) / 4);
+    }
+  }
+  for (const address of taken) module._free(address);
+}
+
+/** The archive of the standard library, less some of its members. */
+function libraryWithout(leftOut: (name: string) => boolean): Uint8Array {
+  const whole = readFileSync(`${folder}/python_stdlib.zip`);
+  const rest = unzipSync(whole, { filter: ({ name }) => !leftOut(name) });
+  return zipSync(rest, { level: 0, mtime: Date.now() });
 }
 
 const files = new Map<string, Uint8Array>();
@@ -93,11 +115,14 @@ const python = await loadPyodide(`${folder}/`, {
       onRuntimeInitialized,
     }),
 });
-const imported = python.runPython(
-  "__import__('pyodide_app.snapshot').snapshot.prepare()",
-) as string;
-for (const path of imported.split("\n")) files.delete(path);
-writeFileSync(list, imported);
+const listed = python.runPython("__import__('pyodide_app.snapshot').snapshot.prepare()") as string;
+const imported = new Set(listed.split("\n"));
+for (const path of imported) files.delete(path);
+const [archive] = /^.*\.zip/m.exec(listed) ?? assert.fail("Python has no standard library.");
+files.set(
+  archive,
+  libraryWithout((name) => imported.has(`${archive}/${name}`)),
+);
 
 assert(start !== undefined);
 const { module, library, functions } = start;
@@ -105,6 +130,7 @@ assert.equal(module.wasmTable.length, functions, "An import has added functions 
 // Pyodide wants this empty, and fills it again at every start.
 for (const name of Object.keys(python.loadedPackages)) delete python.loadedPackages[name];
 const references = module.API.serializeHiwireState();
+clearFreed(module);
 const after = memoryOf(module);
 const before = new Int32Array(after.length);
 before.set(start.memory);
@@ -116,7 +142,7 @@ for (let page = 0; page < after.length; page += PAGE_WORDS) {
   const changes = words.map((word, index) => word ^ (before[page + index] ?? 0));
   if (changes.every((word) => word === 0)) continue;
   pages.push(page);
-  changed.push(new Uint8Array(changes.buffer));
+  changed.push(new Uint8Array(changes.map((word, index) => swapNear(word, page + index)).buffer));
 }
 const changes = Buffer.concat(changed);
 const header: Header = {
@@ -132,4 +158,9 @@ const json = JSON.stringify(header);
 const text = Buffer.from(json.padEnd(4 * Math.ceil(json.length / 4)));
 const length = Buffer.alloc(4);
 length.writeUInt32LE(text.length);
-writeFileSync(`${folder}/snapshot.bin`, Buffer.concat([length, text, changes, ...files.values()]));
+const snapshot = Buffer.concat([length, text, changes, ...files.values()]);
+
+// Node has Zstandard only from version 22 on, and this Python has done its job.
+python.runPython(readFileSync("scripts/pack.py", "utf8"));
+const pack = python.runPython("lambda data: pack(data.to_bytes())") as (data: object) => PyBuffer;
+writeFileSync(`${folder}/snapshot.bin.zst`, pack(new Uint8Array(snapshot)).toJs() as Uint8Array);

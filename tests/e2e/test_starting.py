@@ -1,4 +1,4 @@
-"""Python starts from its snapshot in every browser, and a device downloads it once."""
+"""Python starts from its snapshot in every browser, and a device downloads it once, in 7 MB."""
 
 from __future__ import annotations
 
@@ -9,8 +9,9 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
-from tests.e2e.classroom import APPS, Classroom, Tab
+from tests.e2e.classroom import APPS, VOTING, Bridge, Classroom, Tab
 from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.weight import STANDBY_LIMIT, fetch, watch
 from tests.lan.browsers import PHONE, Device
 from tests.lan.traffic import Traffic
 
@@ -20,6 +21,7 @@ ONLY_RESTORED = """
 import sys, time
 assert sys.platform != "emscripten" or "pyodide_app.snapshot" in sys.modules, "a normal boot"
 time.sleep(0.001)  # switches stacks in browsers that can
+"a".encode("cp850")  # a module that the memory lacks
 """
 """With this in the app, a tab gets ready only if its Python came from the snapshot."""
 
@@ -50,6 +52,22 @@ async def test_tabs_that_open_together_download_each_file_once(classroom: Classr
                 await Tab(phone, page).until("s.ready", 60)
     finally:
         await phone.stop()
-    once = ("/ftweb/bundle/", ".asm.mjs ", ".asm.wasm ", "/snapshot.bin ", "/snapshot_stdlib.zip ")
+    once = ("/ftweb/bundle/", ".asm.mjs ", ".asm.wasm.zst ", "/snapshot.bin.zst ", "/zstd.wasm ")
     assert {name: traffic.count(name) for name in once} == dict.fromkeys(once, 1)
     assert not traffic.had(".whl ")
+    assert not traffic.had(".asm.wasm ")
+
+
+async def test_a_standby_of_the_voting_app_downloads_at_most_7_mb(classroom: Classroom) -> None:
+    classroom.lan.demand_hosts()
+    bridge = Bridge(classroom.lan.host("other"), VOTING, options=["--no-mdns"])
+    phone = Device(classroom.lan.host("standby"), "standby", PHONE)
+    try:
+        await asyncio.gather(bridge.start(), phone.start(classroom.playwright))
+        seen = watch(phone)
+        await Tab(phone, await phone.open(bridge.join_url)).until("s.hosting", 60)
+        files = [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
+    finally:
+        await asyncio.gather(phone.stop(), bridge.stop())
+    assert any(file["path"].endswith("/snapshot.bin.zst") for file in files)  # a worker's request
+    assert sum(file["bytes"] for file in files) <= STANDBY_LIMIT, files

@@ -152,7 +152,7 @@ async def test_a_page_whose_socket_is_blocked_says_so(made, phone):
     "script",
     [
         "delete self.WebAssembly;",
-        "WebAssembly.instantiateStreaming = () => WebAssembly.compile(new Uint8Array(8));",
+        "const { compile } = WebAssembly; WebAssembly.compile = () => compile(new Uint8Array(8));",
     ],
     ids=["lockdown", "old"],
 )
@@ -163,7 +163,11 @@ async def test_a_browser_that_cannot_host_says_so_and_takes_part(made, phone, sc
 
 
 async def test_a_failed_download_of_the_webassembly_is_tried_again(made, phone):
-    once = """const real = WebAssembly.instantiateStreaming;
+    """The compressed binary fails for good, and the plain one once."""
+    once = """const { fetch } = self;
+        self.fetch = (url, options) =>
+            `${url}`.endsWith(".wasm.zst") ? Promise.reject(new TypeError()) : fetch(url, options);
+        const real = WebAssembly.instantiateStreaming;
         WebAssembly.instantiateStreaming = async (...given) => {
             if (self.failed) return real(...given);
             self.failed = true;

@@ -7,6 +7,7 @@ import base64
 import hashlib
 import io
 import json
+import shutil
 import zipfile
 from collections.abc import AsyncIterator
 from contextlib import AsyncExitStack, asynccontextmanager
@@ -36,8 +37,15 @@ def dist() -> Path:
 class Worker:
     """A node worker's messages."""
 
-    def __init__(self, process: asyncio.subprocess.Process) -> None:
+    def __init__(self, process: asyncio.subprocess.Process, runtime: Path) -> None:
         self._process = process
+        self._runtime = runtime
+
+    def cut_off(self) -> None:
+        """Take the runtime's files away, as a lost bridge does, and end its input."""
+        assert self._process.stdin is not None
+        shutil.rmtree(self._runtime)
+        self._process.stdin.close()
 
     def post(self, message: dict[str, Any]) -> None:
         """Say something to it, as the net worker does."""
@@ -75,13 +83,13 @@ class BootWorker(Protocol):
 
 
 @asynccontextmanager
-async def _running(*command: str) -> AsyncIterator[Worker]:
+async def _running(runtime: Path, *command: str) -> AsyncIterator[Worker]:
     pipe = asyncio.subprocess.PIPE
     process = await asyncio.create_subprocess_exec(
         *command, stdin=pipe, stdout=pipe, stderr=pipe, limit=2**24
     )
     try:
-        yield Worker(process)
+        yield Worker(process, runtime)
     finally:
         if process.returncode is None:
             process.kill()
@@ -114,7 +122,7 @@ async def boot_worker(
             folder = tmp_path_factory.mktemp("runtime")
             _lay_out(dist, folder, changed or {})
             command = ["node", str(HARNESS), str(folder), json.dumps(options)]
-            return await stack.enter_async_context(_running(*command))
+            return await stack.enter_async_context(_running(folder, *command))
 
         yield start
 

@@ -60,7 +60,7 @@ async def test_boots_with_the_stock_library_too(
     boot_worker: BootWorker, counter_app: dict[str, str]
 ) -> None:
     worker = await boot_worker(
-        counter_app, changed={"snapshot.bin": None, "python_stdlib.zip": b""}
+        counter_app, changed={"snapshot.bin.zst": None, "python_stdlib.zip": b""}
     )
     assert (await worker.next())["kind"] == "up"
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import json
+import subprocess
 import time
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.pyodide_app.conftest import BootWorker
+from tests.pyodide_app.conftest import ROOT, BootWorker
 
 pytestmark = pytest.mark.pyodide
 
@@ -36,6 +37,48 @@ raise SystemExit(json.dumps({
 """
 
 
+IMPORTS_LATE = """
+import codecs, contextlib, importlib, io, json, sys, warnings
+import js
+from pyodide.ffi import create_once_callable
+
+def import_all():
+    warnings.simplefilter("ignore")
+    failed = {}
+    for name in open("names.txt").read().split():
+        try:
+            package, _, module = name.partition(".")
+            if package == "encodings" and module not in ("", "aliases"):
+                codecs.lookup(module)
+            with contextlib.redirect_stdout(io.StringIO()):
+                importlib.import_module(name)
+        except Exception as error:
+            failed[name] = repr(error)
+    js.process.stdout.write(json.dumps({
+        "kind": "imported",
+        "restored": "pyodide_app.snapshot" in sys.modules,
+        "text": ("\\xe9".encode("windows-1250") + "\\xe9".encode("ibm850")).hex(" "),
+        "failed": failed,
+    }) + "\\n")
+
+js.process.stdin.once("end", create_once_callable(import_all))
+"""
+
+DECOMPRESS = """
+import { readFileSync } from "node:fs";
+import { ZSTDDecoder } from "zstddec";
+const decoder = new ZSTDDecoder();
+await decoder.init();
+process.stdout.write(decoder.decode(readFileSync(process.argv[1])));
+"""
+
+
+@pytest.fixture
+def snapshot(dist: Path) -> bytes:
+    command = ["node", "--input-type=module", "--eval", DECOMPRESS, dist / "snapshot.bin.zst"]
+    return subprocess.run(command, check=True, capture_output=True, cwd=ROOT).stdout
+
+
 async def probe(boot_worker: BootWorker, changed: dict[str, bytes | None]) -> dict[str, Any]:
     """What an app sees. It reports by failing, so no bridge is needed."""
     worker = await boot_worker({"app.py": PROBE}, changed=changed)
@@ -51,7 +94,7 @@ async def test_an_app_sees_what_it_sees_after_a_normal_boot(
     monkeypatch.setenv("TZ", "Asia/Kolkata")
     before = time.time()
     restored = await probe(boot_worker, {})
-    booted = await probe(boot_worker, {"snapshot.bin": None})
+    booted = await probe(boot_worker, {"snapshot.bin.zst": None})
     assert (restored["restored"], booted["restored"]) == (True, False)
     assert restored["same"] == booted["same"]
     assert restored["same"]["zone"][0] == -19800
@@ -64,11 +107,47 @@ async def test_randomness_does_not_repeat(boot_worker: BootWorker) -> None:
     assert set(first["random"]).isdisjoint(second["random"])
 
 
-async def test_one_wrong_bit_leads_to_a_normal_boot(boot_worker: BootWorker, dist: Path) -> None:
-    damaged = bytearray((dist / "snapshot.bin").read_bytes())
-    damaged[len(damaged) // 2] ^= 1
-    assert not (await probe(boot_worker, {"snapshot.bin": bytes(damaged)}))["restored"]
+def flipped(data: bytes) -> bytes:
+    middle = len(data) // 2
+    return data[:middle] + bytes([data[middle] ^ 1]) + data[middle + 1 :]
 
 
-async def test_a_missing_standard_library_leads_to_a_normal_boot(boot_worker: BootWorker) -> None:
-    assert not (await probe(boot_worker, {"snapshot_stdlib.zip": None}))["restored"]
+def stored(data: bytes) -> bytes:
+    """A Zstandard frame of raw blocks (RFC 8878, section 3.1.1)."""
+    frame = [b"\x28\xb5\x2f\xfd\xa0", len(data).to_bytes(4, "little")]
+    for start in range(0, len(data), 2**17):
+        block = data[start : start + 2**17]
+        last = start + len(block) == len(data)
+        frame += [(len(block) << 3 | last).to_bytes(3, "little"), block]
+    return b"".join(frame)
+
+
+async def test_one_wrong_bit_in_the_memory_leads_to_a_normal_boot(
+    boot_worker: BootWorker, snapshot: bytes
+) -> None:
+    assert (await probe(boot_worker, {"snapshot.bin.zst": stored(snapshot)}))["restored"]
+    damaged = stored(flipped(snapshot))
+    assert not (await probe(boot_worker, {"snapshot.bin.zst": damaged}))["restored"]
+
+
+async def test_a_damaged_download_leads_to_a_normal_boot(
+    boot_worker: BootWorker, dist: Path
+) -> None:
+    damaged = flipped((dist / "pyodide.asm.wasm.zst").read_bytes())
+    assert not (await probe(boot_worker, {"pyodide.asm.wasm.zst": damaged}))["restored"]
+
+
+async def test_a_broken_decoder_leads_to_a_normal_boot(boot_worker: BootWorker) -> None:
+    assert not (await probe(boot_worker, {"zstd.wasm": b"\0asm"}))["restored"]
+
+
+async def test_an_app_keeps_the_imports_of_1_0_when_no_bridge_is_left(
+    boot_worker: BootWorker, counter_app: dict[str, str]
+) -> None:
+    names = Path(__file__).with_name("modules_of_1_0.txt").read_text()
+    source = counter_app["app.py"] + IMPORTS_LATE
+    worker = await boot_worker({"app.py": source, "names.txt": names})
+    await worker.next_of("up")
+    worker.cut_off()
+    seen = await worker.next_of("imported")
+    assert seen == {"kind": "imported", "restored": True, "text": "e9 82", "failed": {}}

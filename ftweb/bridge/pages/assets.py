@@ -94,7 +94,9 @@ _TYPES = {
 }
 """The system's table varies by machine, and a module script with the wrong type does not run."""
 
-_PACKED = frozenset({".gif", ".jpeg", ".jpg", ".mp3", ".mp4", ".png", ".webp", ".whl", ".woff2"})
+_PACKED = frozenset(
+    {".gif", ".jpeg", ".jpg", ".mp3", ".mp4", ".png", ".webp", ".whl", ".woff2", ".zst"}
+)
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

@@ -9,6 +9,7 @@
 import type { PyodideAPI } from "pyodide";
 
 import { ENVIRONMENT, restore, type Emscripten } from "./snapshot";
+import { loadZstd } from "./zstd";
 
 async function get(url: string): Promise<Response> {
   const response = await fetch(url);
@@ -71,26 +72,63 @@ export async function createModule(folder: string, settings: object): Promise<Em
   return script.default(settings);
 }
 
+/** Downloads and decompresses Pyodide's binary and the snapshot. */
+async function unpacked(
+  folder: string,
+  snapshot: Response,
+): Promise<{ binary: Promise<WebAssembly.Module>; memory: Uint8Array }> {
+  const zstd = download(`${folder}zstd.wasm`).then(loadZstd);
+  // The binary comes first. It compiles in the background, from a copy.
+  const compiling = Promise.all([zstd, download(`${folder}pyodide.asm.wasm.zst`)]).then(
+    ([decompress, packed]) => {
+      const binary = WebAssembly.compile(decompress(packed));
+      binary.catch(() => {}); // the caller gets the error later
+      return { decompress, binary };
+    },
+  );
+  const [{ decompress, binary }, packed] = await Promise.all([compiling, snapshot.arrayBuffer()]);
+  return { binary, memory: decompress(packed) };
+}
+
+/** Pyodide has no option for a binary that is at hand, so its download is answered from here. */
+async function withBinary<T>(binary: WebAssembly.Module, load: () => Promise<T>): Promise<T> {
+  const [{ fetch }, { instantiateStreaming }] = [globalThis, WebAssembly];
+  globalThis.fetch = async (url, options) =>
+    url instanceof URL && url.pathname.endsWith("/pyodide.asm.wasm")
+      ? new Response()
+      : fetch(url, options);
+  WebAssembly.instantiateStreaming = async (_, imports) => ({
+    module: binary,
+    instance: await WebAssembly.instantiate(binary, imports),
+  });
+  try {
+    return await load();
+  } finally {
+    globalThis.fetch = fetch;
+    WebAssembly.instantiateStreaming = instantiateStreaming;
+  }
+}
+
 async function fromSnapshot(folder: string): Promise<PyodideAPI> {
   // Without a snapshot this fails before any work is done.
-  const [response] = await Promise.all([
-    get(`${folder}snapshot.bin`),
+  const response = await get(`${folder}snapshot.bin.zst`);
+  let [{ binary, memory }] = await Promise.all([
+    unpacked(folder, response),
     import(`${folder}pyodide.mjs`),
+    import(`${folder}pyodide.asm.mjs`),
   ]);
-  const python = await loadPyodide(folder, {
-    stdLibURL: `${folder}snapshot_stdlib.zip`,
-    // An empty one, or Pyodide would wait for the download before it compiles its binary.
-    _loadSnapshot: new Uint8Array(),
+  const config = {
+    stdLibURL: `${folder}empty.zip`, // Pyodide insists on one; the snapshot replaces it
+    _loadSnapshot: new Uint8Array(), // this keeps Python from starting
     async createPyodideModule(settings: object) {
-      const [module, snapshot] = await Promise.all([
-        createModule(folder, settings),
-        response.arrayBuffer(),
-      ]);
+      const module = await createModule(folder, settings);
       performance.mark("ftweb:module");
-      restore(module, snapshot);
+      restore(module, memory);
+      memory = new Uint8Array(); // Pyodide keeps this function, and with it the decoder's memory
       return module;
     },
-  });
+  };
+  const python = await withBinary(await binary, () => loadPyodide(folder, config));
   (python.pyimport("pyodide_app.snapshot") as { resume(): void }).resume();
   return python;
 }

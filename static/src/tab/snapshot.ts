@@ -13,7 +13,8 @@
  * - All this uses private parts of Pyodide. So the result is checked against a checksum before any
  *   Python runs, and the caller boots normally if anything throws.
  *
- * The file is: length of the header (4 bytes), header (JSON), pages, contents of the files.
+ * The file is: length of the header (4 bytes), header (JSON), pages, contents of the files. One of
+ * these is the archive of the standard library, with every module that the memory lacks.
  */
 
 /* oxlint-disable no-underscore-dangle -- Emscripten's names */
@@ -39,6 +40,9 @@ export interface Emscripten {
   __tzset_js(timezone: number, daylight: number, name: number, summerName: number): void;
   _emscripten_stack_get_base(): number;
   _emscripten_stack_get_end(): number;
+  _malloc(bytes: number): number;
+  _free(address: number): void;
+  _sbrk(bytes: number): number;
   growMemory(bytes: number): void;
   loadDynamicLibrary(path: string, flags: { global: boolean; nodelete: boolean }): void;
 }
@@ -92,13 +96,27 @@ function read(module: Emscripten, address: number): number {
   return module.HEAP32[address / 4] ?? 0;
 }
 
+const NEAR = 512;
+const MARK = 0xfe000000 | 0;
+
+/**
+ * Swaps a pointer to a place near its own for its distance, and back. Distances repeat, so they
+ * compress better.
+ */
+export function swapNear(word: number, at: number): number {
+  const from = 4 * at - NEAR;
+  if ((word - from) >>> 0 < 2 * NEAR) return word - from + MARK;
+  if ((word - MARK) >>> 0 < 2 * NEAR) return word - MARK + from;
+  return word;
+}
+
 /** XORs `changes` into these pages of the memory. Returns a checksum of the changed words. */
 export function patch(memory: Int32Array, pages: readonly number[], changes: Int32Array): number {
   let checksum = 0;
   let from = 0;
   for (const page of pages) {
     for (let at = page; at < page + PAGE_WORDS; at++) {
-      const change = changes[from++] ?? 0;
+      const change = swapNear(changes[from++] ?? 0, at);
       if (change === 0) continue;
       const word = (memory[at] ?? 0) ^ change;
       memory[at] = word;
@@ -109,16 +127,17 @@ export function patch(memory: Int32Array, pages: readonly number[], changes: Int
 }
 
 /** Restores a snapshot into a module in which Python has not started. */
-export function restore(module: Emscripten, snapshot: ArrayBuffer): void {
-  const length = new DataView(snapshot).getUint32(0, true);
-  const text = new TextDecoder().decode(new Uint8Array(snapshot, 4, length));
+export function restore(module: Emscripten, snapshot: Uint8Array): void {
+  const { buffer, byteOffset } = snapshot;
+  const length = new DataView(buffer, byteOffset).getUint32(0, true);
+  const text = new TextDecoder().decode(snapshot.subarray(4, 4 + length));
   const { library, memoryBytes, functions, pages, checksum, files, references } = JSON.parse(
     text,
   ) as Header;
-  const changes = new Int32Array(snapshot, 4 + length, pages.length * PAGE_WORDS);
+  const changes = new Int32Array(buffer, byteOffset + 4 + length, pages.length * PAGE_WORDS);
   let offset = changes.byteOffset + changes.byteLength;
   for (const [path, bytes] of files) {
-    write(module, path, new Uint8Array(snapshot, offset, bytes));
+    write(module, path, new Uint8Array(buffer, offset, bytes));
     offset += bytes;
   }
   link(module, library);

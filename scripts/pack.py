@@ -1,0 +1,16 @@
+"""Compresses what a standby downloads, for ``static/src/tab/zstd.ts``. Runs inside Pyodide."""
+
+from __future__ import annotations
+
+from compression.zstd import CompressionParameter, compress  # type: ignore[import-not-found]
+
+
+def pack(data: bytes) -> bytes:
+    """One Zstandard frame, with its size and a checksum."""
+    options = {
+        CompressionParameter.compression_level: 18,
+        CompressionParameter.window_log: 24,  # msgspec's binary is in the memory and in a file
+        CompressionParameter.checksum_flag: 1,
+    }
+    packed: bytes = compress(data, options=options)
+    return packed

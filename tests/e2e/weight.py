@@ -1,0 +1,46 @@
+"""What a phone downloads, as bytes on the wire."""
+
+from __future__ import annotations
+
+import http.client
+from typing import Any
+from urllib.parse import urlsplit
+
+from playwright.async_api import Request
+
+from tests.lan.browsers import Device
+from tests.lan.lan import Host
+
+STANDBY_LIMIT = 7_000_000
+"""Bytes that a standby of the voting app may download in all, its page included."""
+
+
+def fetch(host: Host, url: str) -> dict[str, Any]:
+    """One GET from a host of the LAN: bytes on the wire, type, coding."""
+    parts = urlsplit(url)
+    assert parts.hostname
+    connection = http.client.HTTPConnection(parts.hostname, parts.port)
+    connection.sock = host.connect(parts.hostname, parts.port or 80)
+    connection.request("GET", parts.path or "/", headers={"Accept-Encoding": "gzip, deflate"})
+    response = connection.getresponse()
+    body = response.read()
+    connection.close()
+    return {
+        "path": parts.path,
+        "status": response.status,
+        "bytes": len(body),
+        "type": response.headers.get_content_type(),
+        "coding": response.headers.get("Content-Encoding", "identity"),
+    }
+
+
+def watch(phone: Device) -> list[str]:
+    """Return a list that collects the URLs the phone requests."""
+    seen: list[str] = []
+
+    def note(request: Request) -> None:
+        if request.url.startswith("http") and request.url not in seen:
+            seen.append(request.url)
+
+    phone.context.on("request", note)
+    return seen
