@@ -368,8 +368,9 @@ second, a dial to a dead machine takes five, and joining takes less than one."""
 
 SILENT_VOTER_SECONDS: Final = 1.3
 """A voter that its bridge has not heard for this long does not count towards the quorum. Voters
-answer every heartbeat, and ping when there is none. It is just below the election timeout: once the
-leader has stepped down, voters that return would need as long again to elect one."""
+answer every heartbeat, and ping when there is none, unless the group rests. It is just below the
+election timeout: once the leader has stepped down, voters that return would need as long again to
+elect one."""
 
 QUIET_VOTER_SECONDS: Final = 0.45
 """The same where a mistake costs nothing, since resignations make the next epoch firm: three

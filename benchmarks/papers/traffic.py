@@ -72,7 +72,11 @@ OWN_HOSTS = 10
 ETHERNET_HEADER_BYTES = 14
 VOTES = 30
 VOTE_EVERY_MS = 100
-IDLE_SECONDS = 3.0
+LULL_SECONDS = 4.0
+"""The group rests after three seconds."""
+
+IDLE_SECONDS = 10.0
+"""Two rounds of pings and heartbeats."""
 
 WATCH = """async () => {
     while (!globalThis.votes) await new Promise(resolve => setTimeout(resolve, 50));
@@ -277,6 +281,7 @@ class Lesson:
         self.found.add("vote_time", self.label, self.size, *times)
 
     async def idle(self) -> None:
+        await asyncio.sleep(LULL_SECONDS)
         before = self.sent()
         await asyncio.sleep(IDLE_SECONDS)
         self.found.add("idle", self.label, self.size, (self.sent() - before) / IDLE_SECONDS)

@@ -43,6 +43,7 @@ _KINDS: Final[dict[str, type[Any]]] = {
     "install_snapshot": messages.InstallSnapshot,
     "install_snapshot_response": messages.InstallSnapshotResponse,
     "timeout_now": messages.TimeoutNow,
+    "wake": messages.Wake,
 }
 _KIND_OF: Final = {cls: kind for kind, cls in _KINDS.items()}
 _MESSAGE_DECODERS: Final = {kind: msgspec.json.Decoder(cls) for kind, cls in _KINDS.items()}

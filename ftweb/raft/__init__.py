@@ -73,6 +73,8 @@ Departures from Raft
   (:mod:`ftweb.raft.presence`), and hands over to a better host (:mod:`ftweb.raft.transfer`).
 - *A new commit index is sent at once* to bridges, which need it to release replies. Tabs usually
   learn it from the next batch or heartbeat.
+- *An idle group rests* (:mod:`ftweb.raft.rest`): tabs get a heartbeat only every few seconds, and
+  rely on the bridges' hints. Only liveness depends on that, since leases never serve reads.
 - *Only members are heard*, as far as a node knows them (:mod:`ftweb.raft.membership`). Anybody can
   open a tab and send Raft messages.
 
@@ -94,6 +96,7 @@ Modules, in dependency order::
     membership     whose messages count
     follower       accepts the leader's entries
     replication    sends entries to followers, and commits what a majority has saved
+    rest           spares the tabs of an idle group most heartbeats
     leadership     a leader's other duties
     ready          what a node hands to its driver: to save, to send, to apply
     view           what a driver can read of a node

@@ -8,6 +8,8 @@
   pre-votes and answers them as soon as the leader is reported lost.
 - A report that the leader is lost ends that lease. Messages that were already under way do not
   renew it, but later ones from a leader that is still alive do.
+- A heartbeat may announce a pause (:mod:`ftweb.raft.rest`), which prolongs timer and lease. A node
+  that has reason to doubt the leader meanwhile wakes it, and gives it one election timeout.
 - Only members campaign: voters, and learners among the successors. Members are those of the latest
   configuration known to be committed and of all after it: a node that is being removed may have
   the longest log, and then only its campaign can save the group (4.2.2). A learner
@@ -34,7 +36,7 @@ from collections.abc import Container
 from dataclasses import dataclass, field
 
 from ftweb.raft import quorum
-from ftweb.raft.messages import RequestVote, RequestVoteResponse
+from ftweb.raft.messages import RequestVote, RequestVoteResponse, Wake
 from ftweb.raft.quorum import VoteResult
 from ftweb.raft.state import RaftState
 from ftweb.raft.types import Milliseconds, NodeId, Role, Term
@@ -65,6 +67,8 @@ class Election:
         "_way_given_since",
         "campaign",
         "deadline",
+        "rested_at",
+        "resting",
     )
 
     def __init__(self, state: RaftState, gone: Container[NodeId]) -> None:
@@ -78,6 +82,10 @@ class Election:
         self._slack: Milliseconds = 0.0
         self._unanswered: dict[NodeId, RequestVote] = {}
         self._way_given_since: Milliseconds | None = None
+        self.resting = False
+        """The leader has announced a pause in its heartbeats."""
+        self.rested_at = -math.inf
+        """When a leader last said that the group rests."""
         self.deadline: Milliseconds = 0.0
         """When to campaign, or to try again; infinite for a node that may not."""
         self.rearm()
@@ -117,7 +125,9 @@ class Election:
         self._slack = (self.position() + state.jitter()) * state.stagger
         self.deadline = state.now + state.election_timeout + self._slack
 
-    def heard_leader(self, leader: NodeId, sent_at: Milliseconds) -> None:
+    def heard_leader(
+        self, leader: NodeId, sent_at: Milliseconds, pause: Milliseconds = 0.0
+    ) -> None:
         """Handle a valid message from this term's leader."""
         state = self._state
         if leader == self._lost_leader:
@@ -135,8 +145,31 @@ class Election:
         self._renew_after = sent_at + 2 * state.settings.heartbeat
         state.led_at = state.now
         self._lease_until = state.now + state.election_timeout
+        self.resting = pause > state.settings.heartbeat
+        if pause > 0:
+            self.rested_at = state.now
+        if self.resting:
+            longer = min(pause, state.settings.rest) - state.settings.heartbeat
+            self.deadline += longer
+            self._lease_until += longer
         if self._unanswered:
             self._unanswered.clear()
+
+    def end_rest(self) -> None:
+        """Expect heartbeats again, as if one were due now, and tell the leader so."""
+        state = self._state
+        if not self.resting or state.leader_id is None:
+            return
+        self._stop_resting()
+        until = state.now + state.election_timeout - state.settings.heartbeat
+        self._lease_until = min(self._lease_until, until)
+        self.deadline = min(self.deadline, until + self._slack)
+        state.outbox.append(Wake(sender=state.node_id, to=state.leader_id, term=state.term))
+
+    def _stop_resting(self) -> None:
+        if self.resting:
+            self.resting = False
+            self._renew_after += self._state.now - self._state.led_at  # the leader's clock ran on
 
     def leader_lost(self) -> list[RequestVote]:
         """Handle a hint that the leader is gone. Returns pre-votes to answer."""
@@ -161,6 +194,7 @@ class Election:
         self.deadline = math.inf
 
     def _end_lease(self) -> None:
+        self._stop_resting()
         self._state.leader_id = None
         self._lease_until = -math.inf
 

@@ -24,6 +24,7 @@ from ftweb.raft import configuration as configurations
 from ftweb.raft.messages import TimeoutNow
 from ftweb.raft.presence import Presence
 from ftweb.raft.replication import Replication
+from ftweb.raft.rest import Rest
 from ftweb.raft.state import RaftState
 from ftweb.raft.transfer import LeadershipTransfer, better_host
 from ftweb.raft.types import Configuration, EntryKind, Index, Milliseconds, NodeId
@@ -43,6 +44,7 @@ class Leadership:
         "_tried",
         "_upkeep_cache",
         "replication",
+        "rest",
         "transfer",
     )
 
@@ -50,6 +52,7 @@ class Leadership:
         self._state = state
         self._presence = presence
         self.replication = Replication(state)
+        self.rest = Rest(state, presence, self.replication)
         self.transfer: LeadershipTransfer | None = None
         self._tried: dict[NodeId, Milliseconds] = {}
         """When a hand-over to each node was last attempted."""
@@ -73,7 +76,9 @@ class Leadership:
             self.transfer = None
         if state.now >= self.replication.heartbeat_at:
             state.led_at = state.now
-            self.replication.heartbeat()
+            if self.transfer is not None:
+                self.rest.end()
+            self.replication.heartbeat(self.rest.pauses())
             self.maintain()
             self._probe_shunned()
 
@@ -102,6 +107,7 @@ class Leadership:
         """Handle a hint that a node is gone."""
         if self.transfer is not None and self.transfer.target == node:
             self.transfer = None
+        self.rest.end()
         self.maintain()
 
     # --- configuration --------------------------------------------------------------------
@@ -200,6 +206,7 @@ class Leadership:
         patience = 2 * max(state.settings.heartbeat, state.election_timeout / 10)
         if self._roll_call is None or state.now - self._roll_call > patience:
             self._roll_call = state.now
+            self.rest.end()
             self.replication.heartbeat()
         peers = self.replication.peers
         present = {node for node in peers if peers[node].answered_at >= self._roll_call}

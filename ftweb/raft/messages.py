@@ -35,7 +35,7 @@ class RequestVoteResponse(Record, frozen=True, kw_only=True):
     granted: bool
 
 
-class AppendEntries(Record, frozen=True, kw_only=True):
+class AppendEntries(Record, frozen=True, kw_only=True, omit_defaults=True):
     """Replicates entries; with none it is the heartbeat."""
 
     sender: NodeId
@@ -52,6 +52,8 @@ class AppendEntries(Record, frozen=True, kw_only=True):
     """The timeout for followers, which the leader derives from measured round trips."""
     reply: bool = True
     """False: it only carries the commit index, and is answered only if it is refused."""
+    pause: Milliseconds = 0.0
+    """If the group rests: the time until this node's next heartbeat (:mod:`ftweb.raft.rest`)."""
 
 
 class AppendEntriesResponse(Record, frozen=True, kw_only=True):
@@ -105,6 +107,14 @@ class TimeoutNow(Record, frozen=True, kw_only=True):
     term: Term
 
 
+class Wake(Record, frozen=True, kw_only=True):
+    """A tab that rested has reason to doubt the leader, and asks it for heartbeats."""
+
+    sender: NodeId
+    to: NodeId
+    term: Term
+
+
 type Message = (
     RequestVote
     | RequestVoteResponse
@@ -113,4 +123,5 @@ type Message = (
     | InstallSnapshot
     | InstallSnapshotResponse
     | TimeoutNow
+    | Wake
 )

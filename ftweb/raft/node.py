@@ -26,6 +26,7 @@ from ftweb.raft.messages import (
     Message,
     RequestVote,
     RequestVoteResponse,
+    Wake,
 )
 from ftweb.raft.presence import Presence
 from ftweb.raft.quorum import VoteResult
@@ -124,6 +125,7 @@ class Node(NodeView):
             return
         # Compare types: ``isinstance`` is slow when it returns False for a msgspec class.
         if type(message) is RequestVote:
+            self.wake(now)
             self._on_request_vote(message)
         elif type(message) is RequestVoteResponse:
             self._on_vote(message)
@@ -136,6 +138,8 @@ class Node(NodeView):
                 self._on_leader(message)
             elif type(message) is AppendEntriesResponse or type(message) is InstallSnapshotResponse:
                 self._on_answer(message)
+            elif type(message) is Wake:
+                self.wake(now)
             elif self._leadership is None and state.passive_role() is not Role.OBSERVER:
                 self._conclude(self._election.start(pre_vote=False, transfer=True))
 
@@ -195,7 +199,16 @@ class Node(NodeView):
         self._enter(now)
         self._presence.update(infos, self._state.now)
         if self._leadership is not None:
+            self._leadership.rest.end()
             self._leadership.maintain()
+
+    def wake(self, now: Milliseconds) -> None:
+        """End the group's rest, if it rests: there is reason to doubt that all is well."""
+        self._enter(now)
+        if self._leadership is not None:
+            self._leadership.rest.end()
+        else:
+            self._election.end_rest()
 
     def lost(self, node_id: NodeId, now: Milliseconds) -> None:
         """Handle a hint that a node has just gone."""
@@ -333,10 +346,12 @@ class Node(NodeView):
         """The message has the current term, so its sender is the leader."""
         if self._leadership is not None:
             raise FrameError(f"Node {message.sender} claims a term that this node leads.")
+        pause = 0.0
         if isinstance(message, AppendEntries):
+            pause = message.pause
             self._state.adopt_election_timeout(message.election_timeout)
             self._state.leader_commit = message.commit_index
-        self._election.heard_leader(message.sender, message.sent_at)
+        self._election.heard_leader(message.sender, message.sent_at, pause)
         if isinstance(message, AppendEntries):
             if self._check_entries is not None and (new := self._follower.new_entries(message)):
                 self._check_entries(new)

@@ -17,7 +17,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Mapping
 
 from ftweb.errors import FrameError
 from ftweb.raft import quorum
@@ -119,12 +119,15 @@ class Replication:
         if progress.commit_sent < news:
             self._send(node, news, (), progress, reply=False)
 
-    def heartbeat(self) -> None:
-        """Send every member a heartbeat that asks for a response."""
+    def heartbeat(self, pauses: Mapping[NodeId, Milliseconds] | None = None) -> None:
+        """Send a heartbeat that asks for a response: to every member, or at rest to those in
+        ``pauses``."""
         state = self._state
         state.election_timeout = self._measured_timeout()
         self.heartbeat_at = state.now + state.settings.heartbeat
         for node, progress in self.peers.items():
+            if pauses is not None and node not in pauses:
+                continue
             if state.now - progress.heard_at > state.election_timeout:
                 progress.went_silent()
             if progress.mode is Mode.SNAPSHOT:
@@ -138,7 +141,7 @@ class Replication:
                 if state.log.term(previous) is None:
                     self._fall_back_to_snapshot(progress)
                     previous = 0
-                self._send(node, previous, (), progress)
+                self._send(node, previous, (), progress, pause=pauses[node] if pauses else 0.0)
 
     def probe(self, nodes: Iterable[NodeId]) -> None:
         """Asks nodes outside the configuration for a sign of life; nobody can refuse this."""
@@ -179,6 +182,7 @@ class Replication:
         progress: Progress,
         *,
         reply: bool = True,
+        pause: Milliseconds = 0.0,
     ) -> None:
         state = self._state
         term = state.log.term(previous) if previous else 0
@@ -199,6 +203,7 @@ class Replication:
                 sent_at=state.now,
                 election_timeout=min(max(state.election_timeout, _timeout(progress)), 10 * base),
                 reply=reply,
+                pause=pause,
             )
         )
 

@@ -24,6 +24,14 @@ class Settings:
     trips (followers adopt at most ten times this value). Reported losses do not wait for it, so it
     only has to be safe for silent ones."""
 
+    rest_after: Milliseconds = 3000.0
+    """How long a group must be idle before it rests. No less than ``settle``, so that a better host
+    is given the lead only while its answers are real."""
+
+    rest: Milliseconds = 5000.0
+    """The time between a resting tab's heartbeats, and so the longest that its silence can go
+    unnoticed. Its page pings as often."""
+
     stagger: Milliseconds = 150.0
     """How much longer each successor waits than the one before it: several round trips on a
     LAN, so that the first has won before the second begins."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ftweb.raft.election import Election
 from ftweb.raft.leadership import Leadership
+from ftweb.raft.settings import Settings
 from ftweb.raft.state import RaftState
 from ftweb.raft.types import Configuration, Entry, Index, Milliseconds, NodeId, Role, Term
 
@@ -18,6 +19,10 @@ class NodeView:
     @property
     def id(self) -> NodeId:
         return self._state.node_id
+
+    @property
+    def settings(self) -> Settings:
+        return self._state.settings
 
     @property
     def role(self) -> Role:
@@ -75,6 +80,21 @@ class NodeView:
         if self._leadership is not None:
             return self._leadership.replication.has_quorum()
         return self._state.leader_id is not None and self._election.holds_lease()
+
+    @property
+    def led_at(self) -> Milliseconds:
+        """When this node last led, or heard a leader."""
+        return self._state.led_at
+
+    @property
+    def resting(self) -> bool:
+        """Whether its leader has announced a pause in the heartbeats. Never so for a bridge."""
+        return self._election.resting
+
+    @property
+    def rested_at(self) -> Milliseconds:
+        """When a leader last said that the group rests; -inf if none has."""
+        return self._election.rested_at
 
     @property
     def is_current(self) -> bool:

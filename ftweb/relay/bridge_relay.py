@@ -35,6 +35,7 @@ from ftweb.relay.balance import Balance
 from ftweb.relay.connection import CLOSE_CODES, SILENT, Connection, Registry
 from ftweb.relay.disputes import Disputes
 from ftweb.relay.early import EarlyReplies
+from ftweb.relay.host_watch import HostWatch
 from ftweb.relay.identity import RelayInfo, bridges
 from ftweb.relay.invitations import Invitations
 from ftweb.relay.links import LinkListener, Links
@@ -87,6 +88,7 @@ class BridgeRelay(Relay, LinkListener):
         self._entered = 0
         """The epoch last announced to all nodes."""
         self._count_alarm = Alarm(loop, self._announce_bridges)
+        self._host_watch = HostWatch(replica=replica, registry=registry, reach=self.reach)
         self._silence_alarm = Alarm(loop, self._check_silence)
         self._silence_alarm.set(CHECK_SECONDS)
         self.life = EpochLife(
@@ -199,6 +201,10 @@ class BridgeRelay(Relay, LinkListener):
 
     def _check_silence(self) -> None:
         self._silence_alarm.set(CHECK_SECONDS)
+        for node_id in self._host_watch.check(self._loop.time()):
+            if self._registry.with_node(node_id) is not None:  # only this bridge can know
+                self.links.broadcast(frames.Lost(node_id=node_id))
+            self._nodes.losses.tell(node_id)
         silence = self.reach.silence
         quiet, silent = silence.quiet, silence.silent
         self.reach.check_silence(self._loop.time())
@@ -373,6 +379,8 @@ class BridgeRelay(Relay, LinkListener):
             case frames.NodeDown():
                 self.links.left(frame.node_id)
                 self._nodes.note_end(frame)
+            case frames.Lost():
+                self._nodes.losses.tell(frame.node_id)
             case frames.Signal():
                 signaling.arrived(frame, self._registry)
             case _:

@@ -83,6 +83,8 @@ class LocalNode:
     """Its last position in each earlier epoch."""
     reaches: list[str] = field(default_factory=list)
     """The members to which it has a data channel."""
+    vouched_at: float = float("-inf")
+    """When the host last said that all members rest (:mod:`ftweb.relay.host_watch`)."""
     leave_by: float | None = None
     """When it must be gone, since its device may not host any more (:mod:`ftweb.relay.trust`)."""
     outdated: tuple[int, int, int] | None = None
@@ -142,6 +144,11 @@ class Connection:
     def source(self) -> Source:
         """Who its client is, as handlers see it."""
         return Source(client_id=self.client_id, device_id=self.device_id, presenter=self.presenter)
+
+    @property
+    def alive_at(self) -> float:
+        """When it was last heard, or had no reason to speak because its node rests."""
+        return max(self.last_heard, self.node.vouched_at) if self.node else self.last_heard
 
     def send(self, frame: Frame) -> None:
         """Encode and send one frame."""

@@ -161,7 +161,7 @@ class Nodes:
                 return False
             # The socket of the page before a reload may still be open, but a duplicated tab must
             # not speak for a node that runs.
-            quiet = self._loop.time() - holder.last_heard > SILENT_VOTER_SECONDS
+            quiet = self._loop.time() - holder.alive_at > SILENT_VOTER_SECONDS
             if not quiet or holder.device_id != connection.device_id:
                 return False
         self.note_end(frame)

@@ -120,7 +120,7 @@ class Reach:
         for member in self._replica.status.members:
             page = self._registry.with_node(member)
             if page is not None:
-                heard[member] = page.last_heard
+                heard[member] = page.alive_at
             else:
                 heard[member] = now if self._is_connected(member) else None
         self.silence.check(heard, now)

@@ -30,6 +30,8 @@ class NodeStatus(Record, frozen=True, kw_only=True):
     """The app's handlers run here, now."""
     quorum: bool
     """A leader is known and, as far as this node can tell, heard by a quorum."""
+    resting: bool = False
+    """The group is idle, and this tab gets few heartbeats."""
     failed: bool = False
     """The replica could not be saved and has stopped."""
 

@@ -136,6 +136,11 @@ class Replica:
                 break
         self.wakeups.need_turn()
 
+    def wake(self) -> None:
+        """End the group's rest, if it rests."""
+        self.node.wake(self.clock.monotonic())
+        self.wakeups.need_turn()
+
     def rename(self, node_id: NodeId) -> None:
         """Carry on as a new node with the same log, since the old one has resigned."""
         self.runner.stop()
@@ -398,6 +403,7 @@ class Replica:
             successors=node.configuration.successors,
             hosting=self.runner.hosting,
             quorum=node.quorum_active and not self._failed,
+            resting=node.resting,
             failed=self._failed,
         )
 
@@ -409,6 +415,7 @@ class Replica:
             node.leader_id,
             node.configuration,
             node.quorum_active,
+            node.resting,
             self.runner.hosting,
             self.epoch,
             self._failed,

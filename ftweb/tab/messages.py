@@ -61,6 +61,10 @@ class Linked(_WorkerMessage, frozen=True, tag="linked"):
     bridge: bool
 
 
+class Wake(_WorkerMessage, frozen=True, tag="wake"):
+    """A page waits for its bridge in vain, so this node must not rest."""
+
+
 class ClockOffset(_WorkerMessage, frozen=True, tag="clock"):
     """How many milliseconds the shared clock is ahead of this device's."""
 
@@ -103,6 +107,7 @@ type Incoming = (
     | BridgeOpened
     | Access
     | Linked
+    | Wake
     | ClockOffset
     | WireOpen
     | WireIn
@@ -149,6 +154,7 @@ class NodeReport(_WorkerMessage, frozen=True, tag="status"):
     successors: list[str]
     hosting: bool
     quorum: bool
+    resting: bool = False
     left: list[frames.FinalPosition] = []
     """The node's last positions in its earlier epochs, oldest first."""
     history: Any = None

@@ -151,6 +151,9 @@ class TabNode(Listener):
                     self._epochs.linked(bridge)
                 if not bridge:
                     self._directory.of_bridge(NOBODY)
+                    self._replica.wake()
+            case messages.Wake():
+                self._replica.wake()
             case messages.ClockOffset(ahead=ahead):
                 self._replica.runner.clock_measured(ahead)
             case messages.WireOpen() as opened:
@@ -320,6 +323,7 @@ class TabNode(Listener):
                 successors=list(status.successors),
                 hosting=status.hosting,
                 quorum=status.quorum,
+                resting=status.resting,
                 left=self._replica.retained.positions,
                 history=history,
             )

@@ -130,6 +130,7 @@ export class Runtime {
       case "request": {
         const limit = this.#status.facts.welcome?.limits.pending_requests ?? 0;
         this.#session.request(message.id, message.payload, limit, this.#now());
+        this.#standby?.rest.requested();
         break;
       }
       case "abort":
@@ -416,7 +417,7 @@ export class Runtime {
 
   /** Tell the socket whether to expect frames, and schedule the next tick. */
   #scheduleTick(): void {
-    this.#socket.setExpecting(this.#session.size > 0 || this.#standby?.member === true);
+    this.#socket.setExpecting(this.#session.size > 0 || this.#standby?.expectsHeartbeats === true);
     if (this.#session.size > 0 || this.#standby?.needsTicks === true) this.#ticker.within(TICK_MS);
     else if (this.#visible || this.#unanswered.blocksNewRequests) this.#ticker.within(IDLE_TICK_MS);
   }

@@ -41,6 +41,15 @@ export const PONG_MS = 5_000;
 export const QUIET_MS = 400;
 
 /**
+ * If nothing has come this long after a request, a group that rests is woken. Its timers then end
+ * no later than if heartbeats had stopped with the request.
+ */
+export const DOUBT_MS = 100;
+
+/** A page wakes the others this often at most. They stay awake for longer (rest_after in ftweb/raft). */
+export const WAKE_AGAIN_MS = 2_000;
+
+/**
  * If a bridge is silent for this long after a ping, the page tries another one, if there is one. It
  * keeps the old socket until the new one is open, since a phone's Wi-Fi sleeps for 100 to 300 ms.
  */

@@ -36,6 +36,7 @@ from tests.tab.bridge import WELCOME
                 "successors": ["ab"],
                 "hosting": True,
                 "quorum": False,
+                "resting": False,
                 "left": [],
                 "history": None,
             },

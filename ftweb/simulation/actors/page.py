@@ -47,6 +47,9 @@ FOR_NODES: Final = frozenset(
 LOOK: Final = 0.5
 """Seconds between checks for a bridge."""
 
+DOUBT: Final = 0.1
+"""DOUBT_MS of ``static/src/timing.ts``, in seconds."""
+
 ENDED_KEPT: Final = 4
 
 CLOCK_SLACK_MS: Final = 20.0
@@ -162,6 +165,8 @@ class SimulatedPage(Client):
         self._heard = False
         """Whether a status has arrived on the current socket."""
         self._apart = EpochHold(self._now, self, hold=HOLD, meet=MEET)
+        self._frames = 0
+        """How many it has received."""
         self._sought: SimulatedPage | None = None
         """The tab that it last tried to join."""
         random, later = setting.world.random.random, self.process.call_later
@@ -302,6 +307,7 @@ class SimulatedPage(Client):
         if visible == self.visible:
             return
         self.visible = visible
+        self._volunteer()
         if not (visible or self.local) and self._may_resign:
             self._resign()
         elif self._announced:
@@ -389,6 +395,7 @@ class SimulatedPage(Client):
         self.drop_socket()
 
     def hear(self, frame: frames.Frame) -> None:
+        self._frames += 1
         if self.setting.channels and self._ignores(frame):
             return
         if type(frame) in FOR_NODES:
@@ -426,6 +433,20 @@ class SimulatedPage(Client):
                 self._ahead = ahead
             if self.node is not None:
                 self.tab.take(messages.ClockOffset(ahead=self._ahead))
+
+    # --- while the group rests (tab/rest.ts) --------------------------------------------------
+
+    def ask(self, payload: Any) -> None:
+        super().ask(payload)
+        if self.setting.channels:
+            self.process.call_later(DOUBT, self._wake_members, self._frames)
+
+    def _wake_members(self, frames_before: int) -> None:
+        """Wake the tabs on this side of the partition, unless a frame has come meanwhile."""
+        for page in self._pages if self._frames == frames_before else ():
+            if page.near == self.near and page.node and page.node.replica.status.resting:
+                self.setting.world.counts["woken by a page"] += 1
+                page.process.do(page.tab.take, messages.Wake())
 
     # --- with no bridge left (peers/failover.ts) ----------------------------------------------
 

@@ -32,7 +32,10 @@ type Happens = Callable[[SimulatedRoom, Fault], bool]
 
 def happen(room: SimulatedRoom, fault: Fault) -> None:
     """Inject a fault, and count it if it happened."""
+    rests = any(node.replica.status.resting for node in room.nodes())
     if KINDS[fault.kind](room, fault):
+        if rests:
+            room.world.counts["fault at rest"] += 1
         room.world.counts[fault.kind] += 1
         room.world.say(f"fault: {fault.kind}")
 

@@ -15,6 +15,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final
 
+from ftweb.raft import Settings
+
 HOST_POINTS: Final = ("handler begins", "handler has run")
 PAGE_POINTS: Final = ("save", "saved", "send", "applied", "restored")
 BRIDGE_POINTS: Final = ("save", "saved", "send", "applied", "released")
@@ -134,6 +136,7 @@ class Plan:
         low, high: delays of the network, in milliseconds and per hop.
         loss, repeat, reorder, damage: probabilities, per frame and hop.
         heartbeat, election_timeout: consensus settings.
+        rest_after: idle milliseconds after which the group rests; 0: it never does.
         trailing_entries, snapshot_chunk: consensus settings.
         one_by_one: entries are replicated one at a time, so any of them can be the last to arrive.
         deaf: after healing, the leader hears nobody, and the others must replace it.
@@ -167,6 +170,7 @@ class Plan:
     damage: float = 0.0
     heartbeat: float = 150.0
     election_timeout: float = 1_500.0
+    rest_after: float = 0.0
     trailing_entries: int = 500
     one_by_one: bool = False
     snapshot_chunk: int = 49_152
@@ -208,6 +212,21 @@ def _with_liar(plan: Plan) -> Plan:
 def _with_invitations(plan: Plan) -> Plan:
     """In a tenth of all schedules, tabs wait for one of four (rarely two) invitations."""
     return replace(plan, standbys=2 if plan.seed % 200 == 8 else 4) if plan.seed % 10 == 8 else plan
+
+
+def with_rest(plan: Plan) -> Plan:
+    """Let the group rest. Schedules are short, so in a third of them it does so almost at once. If
+    such a one is no lesson, it is slowed down, and its faults fall into the lulls between a few
+    bursts."""
+    if plan.seed % 3:
+        return replace(plan, rest_after=Settings().rest_after)
+    draw = random.Random(f"rest {plan.seed}")
+    plan = replace(plan, rest_after=draw.choice([100.0, 300.0]))
+    if plan.lesson or any(fault.kind in AIMED for fault in plan.faults):
+        return plan
+    slower = 1 if plan.apart else 3
+    faults = tuple(replace(fault, at=slower * fault.at) for fault in plan.faults)
+    return replace(plan, duration=slower * plan.duration, bursts=draw.randint(2, 5), faults=faults)
 
 
 PERIODS: Final = 15

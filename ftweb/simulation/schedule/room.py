@@ -12,6 +12,7 @@ A schedule has three parts:
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from itertools import combinations
 
@@ -78,6 +79,8 @@ class SimulatedRoom:
             settings=Settings(
                 heartbeat=plan.heartbeat,
                 election_timeout=plan.election_timeout,
+                rest_after=plan.rest_after or math.inf,
+                rest=min(Settings().rest, 10 * plan.rest_after),
                 stagger=min(150.0, plan.election_timeout / 10),
                 trailing_entries=plan.trailing_entries,
                 batch_bytes=1 if plan.one_by_one else BATCH_BYTES,

@@ -23,7 +23,7 @@ from typing import Any, Final
 
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.checks.workload import App, Workload
-from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan
+from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan, with_rest
 from ftweb.simulation.schedule.run import Result, run
 from ftweb.simulation.schedule.sleep import draw_sleep
 
@@ -156,10 +156,11 @@ def plan_for(seed: int, app: App, *, sleeping: bool = False, timed: bool = False
     """
     built_in = isinstance(app, Workload)
     if built_in and not timed:
-        return draw_sleep(seed) if sleeping else draw_plan(seed)
+        return with_rest(draw_sleep(seed) if sleeping else draw_plan(seed))
     continues = built_in or app.server().on_quorum_loss == "continue"
     draws = {2: draw_apart, 6: draw_cut_off} if continues else {}
     plan = draw_sleep(seed) if sleeping or seed % 10 == 4 else draws.get(seed % 10, draw_plan)(seed)
+    plan = with_rest(plan)
     if built_in:
         return replace(plan, timed=True)
     return replace(

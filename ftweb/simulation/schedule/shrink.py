@@ -34,6 +34,7 @@ _SETTINGS: Final = (
     "compact_entries",
     "trailing_entries",
     "heartbeat",
+    "rest_after",
     "careful",
     "one_by_one",
     "deaf",

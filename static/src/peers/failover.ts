@@ -19,6 +19,7 @@ import { isLaterTerm } from "./peers";
 import type { Facts, StatusTracker } from "../client/status";
 import { isTab, type BridgeTargets, type Target } from "../client/targets";
 import type { NodeSupervisor } from "../tab/node";
+import type { Rest } from "../tab/rest";
 import { BRIDGE_QUIET_MS, PROBE_MS } from "../timing";
 
 /** Supplied by the rest of the runtime. */
@@ -30,6 +31,7 @@ export interface FailoverDependencies {
   readonly epochHold: EpochHold;
   /** The node in this tab. */
   readonly node: NodeSupervisor;
+  readonly rest: Rest;
   readonly status: StatusTracker;
   readonly handleFrame: (frame: AppFrame) => void;
   /** Ask for the whole state. */
@@ -68,10 +70,10 @@ export class Failover {
     this.lastTabTried = "";
   }
 
-  /** We are connected to a bridge and have heard from it recently. */
+  /** We are connected to a bridge and have heard from it recently, or have no reason to. */
   get bridgeAlive(): boolean {
-    const { socket } = this.deps;
-    return socket.connected && !isTab(this.facts.via) && socket.silentFor < BRIDGE_QUIET_MS;
+    const { socket, rest } = this.deps;
+    return socket.connected && !isTab(this.facts.via) && rest.silentFor < BRIDGE_QUIET_MS;
   }
 
   /** The bridge is there and has a host to forward requests to. */

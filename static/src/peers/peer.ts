@@ -10,6 +10,7 @@
  *   | `q` | empty: goodbye | tab ↔ tab |
  *   | `s` | the description of a spare connection (spares.ts) | member ↔ member |
  *   | `k` | empty: the first message on a spare connection | member ↔ member |
+ *   | `w` | empty: do not rest (tab/rest.ts) | tab → member |
  *   | `n` | a `raft` frame | node ↔ node |
  *   | `o` | empty: asks to join | client → relay |
  *   | `u` | a frame of the wire protocol | client → relay |
@@ -41,8 +42,8 @@ import {
   SDP_CHARS,
 } from "../timing";
 
-export type Letter = "n" | "o" | "u" | "d" | "x";
-const LETTERS: ReadonlySet<string> = new Set("nouxd");
+export type Letter = "w" | "n" | "o" | "u" | "d" | "x";
+const LETTERS: ReadonlySet<string> = new Set("wnouxd");
 
 const Beat = v.object({
   /** A sequence number, echoed in the answer. */

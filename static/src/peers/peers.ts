@@ -76,6 +76,8 @@ export interface PeersEvents {
   /** A consensus frame for our node. */
   forNode(text: string): void;
   nodeLost(nodeId: string): void;
+  /** Another tab waits for its bridge in vain. */
+  woken(): void;
   /** A channel has opened or ended, or another tab hosts now. */
   channelsChanged(): void;
   /** A message between a guest and a relay (relay-channels.ts). */
@@ -427,6 +429,11 @@ export class Peers {
     return peer !== undefined;
   }
 
+  /** Tell the members not to rest. */
+  wakeMembers(): void {
+    for (const node of this.own.successors) this.ofNode(node)?.send("w", "");
+  }
+
   /** Check now whether the peers are still there. */
   probe(): void {
     this.probeHostUntil = this.clock.now() + PROBE_HOST_MS;
@@ -459,10 +466,12 @@ export class Peers {
   }
 
   private received(peer: Peer, letter: Letter, text: string): void {
-    if (letter !== "n") {
-      this.events.relayMessage(peer, letter, text);
-      return;
-    }
+    if (letter === "w") this.events.woken();
+    else if (letter === "n") this.receivedRaft(peer, text);
+    else this.events.relayMessage(peer, letter, text);
+  }
+
+  private receivedRaft(peer: Peer, text: string): void {
     const found = envelopeOf(text);
     const { nodeId, epoch: ours } = this.own;
     if (found === undefined || found.to !== nodeId || found.epoch !== ours || ours === 0) return;

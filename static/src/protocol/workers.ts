@@ -169,6 +169,8 @@ export type NetToNode =
   | { readonly kind: "resigned"; readonly nodeId: string }
   /** Whether there is a link to a bridge now. */
   | { readonly kind: "linked"; readonly bridge: boolean }
+  /** The node must not rest (tab/rest.ts). */
+  | { readonly kind: "wake" }
   | ClockOffset
   /** Tabs that join here (peers/relay-channels.ts). */
   | {
@@ -194,6 +196,8 @@ const NodeStatus = v.object({
   successors: v.optional(v.array(v.string()), []),
   hosting: v.boolean(),
   quorum: v.optional(v.boolean(), false),
+  /** The group is idle, and the node gets few heartbeats. */
+  resting: v.optional(v.boolean()),
   /** The node's last positions in its earlier epochs, oldest first. */
   left: v.optional(v.array(FinalPosition), []),
   /** Leader only: a summary of its lineage, which only bridges read. */

@@ -28,6 +28,7 @@ import type { FromRtc, HttpAccess, NetToNode, NetToPage } from "../protocol/work
 import { CHANNELS_OF_MEMBERS, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
 import { Invitation } from "./invitation";
 import { NodeSupervisor, type NodeEvents, type NodeChange, type NodeWorker } from "./node";
+import { Rest } from "./rest";
 
 const BARRED = {
   code: "node_failed",
@@ -68,6 +69,7 @@ export interface StandbyDependencies {
 }
 
 export class Standby {
+  readonly rest: Rest;
   private readonly supervisor: NodeSupervisor;
   private readonly peers: Peers;
   private readonly relayChannels: RelayChannels;
@@ -107,6 +109,12 @@ export class Standby {
     const home = { origin: new URL(deps.runtime).origin, runtime: deps.runtime };
     this.supervisor = new NodeSupervisor(spawn, home, clock, events, access, deps.positions);
     this.epochHold = new EpochHold(clock, this.supervisor);
+    this.rest = new Rest({
+      clock,
+      silentFor: () => socket.silentFor,
+      wakeNode: () => this.supervisor.postIfUp({ kind: "wake" }),
+      wakePeers: () => this.peers.wakeMembers(),
+    });
     this.peers = new Peers(clock, deps.rtc, {
       toPage: (order) => deps.toPage(order),
       signal: (frame) => socket.send(frame),
@@ -115,6 +123,7 @@ export class Standby {
         if (accepted) this.supervisor.deliverFrame(text);
       },
       nodeLost: (nodeId) => this.reportLostNode(nodeId),
+      woken: () => this.rest.woken(),
       channelsChanged: () => this.channelsChanged(),
       relayMessage: (peer, letter, text) => this.relayChannels.receive(peer, letter, text),
     });
@@ -128,6 +137,7 @@ export class Standby {
       relayChannels: this.relayChannels,
       epochHold: this.epochHold,
       node: this.supervisor,
+      rest: this.rest,
       status,
       handleFrame: (frame) => deps.handleFrame(frame),
       resync: () => deps.resync(),
@@ -148,9 +158,9 @@ export class Standby {
     clock.after(PEERS_AFTER_MS, () => this.peers.start());
   }
 
-  /** Our node is a member, so it receives the host's heartbeats. */
-  get member(): boolean {
-    return this.supervisor.member;
+  /** Our node is a member, and does not rest. */
+  get expectsHeartbeats(): boolean {
+    return this.supervisor.member && !this.rest.resting;
   }
 
   /** `tick` may have work: no bridge serves this page, or its node is in another epoch. */
@@ -345,6 +355,7 @@ export class Standby {
   /** The node in this tab has come up, ended or changed. */
   private nodeChanged({ nodeId, node }: NodeChange): void {
     const hosts: HostTerm = node?.hosting === true ? [node.epoch, node.term] : null;
+    this.rest.setResting(node?.resting === true);
     this.peers.update({ nodeId, hosts, ...(node === undefined ? {} : { epoch: node.epoch }) });
     this.relayChannels.ownHostTerm = hosts;
     this.failover.followHostingTab();
@@ -365,11 +376,12 @@ export class Standby {
 
   /** A member gets constant traffic from its bridge. Silence may mean that the laptop is gone. */
   private watchBridgeSilence(): void {
-    const left = QUIET_MS - this.deps.socket.silentFor;
-    const bridgeSilent = this.member && left <= 0;
+    const left = QUIET_MS - this.rest.silentFor;
+    const bridgeSilent = this.expectsHeartbeats && left <= 0;
+    if (bridgeSilent && !this.bridgeSilent) this.rest.wakeAll();
     if (bridgeSilent !== this.bridgeSilent) this.peers.update({ bridgeSilent });
     this.bridgeSilent = bridgeSilent;
-    if (this.member) this.silenceAlarm.within(bridgeSilent ? QUIET_MS : left);
+    if (this.expectsHeartbeats) this.silenceAlarm.within(bridgeSilent ? QUIET_MS : left);
   }
 
   private channelsChanged(): void {

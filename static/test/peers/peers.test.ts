@@ -74,6 +74,7 @@ class Tab {
   /** Its peer connections never open. */
   deaf = false;
   calls = 0;
+  woken = 0;
   /** The candidates of each knock. */
   readonly knocks: (readonly string[])[] = [];
   /** Sent over its channels. */
@@ -110,6 +111,7 @@ class Tab {
       },
       forNode: (text) => this.got.push(text),
       nodeLost: (node) => this.lost.push(node),
+      woken: () => (this.woken += 1),
       channelsChanged: () => undefined,
       relayMessage: (peer: Peer, letter, text) => {
         this.heard.push([letter, text]);
@@ -770,4 +772,17 @@ test("channels outlast the short list of a new epoch, and all stay while there i
     room.pass(1_000);
     assert.deepEqual(b.open, bridge ? ["a"] : ["a", "c"]);
   }
+});
+
+test("a page can wake the members, and nobody else", () => {
+  const room = new Room(["node-a", "node-b"]);
+  const tabs = [room.add("a"), room.add("b"), room.add("c"), room.add("d")] as const;
+  room.pass(CONNECT_MS);
+  tabs[2].peers.wakeMembers();
+  tabs[0].peers.wakeMembers();
+  room.pass(10);
+  assert.deepEqual(
+    tabs.map(({ woken }) => woken),
+    [1, 2, 0, 0],
+  );
 });

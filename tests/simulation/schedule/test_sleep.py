@@ -18,6 +18,7 @@ def test_lessons_lose_nothing_and_cover_the_expected_events() -> None:
     assert [f"seed {one.seed}: {one.violation}" for one in summary.violations] == []
     counted: Counter[str] = summary.counts
     expected = ["resignations", "group leaves", "laptop dies", "forgery", "epochs begun by tabs"]
+    expected += ["fault at rest", "woken by a page"]
     for kind in (*expected, *(f"lock: {how}" for how in LOCKS)):
         assert counted[kind] >= 10, kind
     assert any(draw_sleep(seed).lock_after == LOCK_MS for seed in range(300))
