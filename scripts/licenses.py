@@ -65,11 +65,13 @@ def of_standalone(*, files: set[str], libraries: set[str]) -> str:
         "\nThe standalone file also contains the following.\n",
         section(f"Python {platform.python_version()}", read(python)),
     ]
+    # PyInstaller resolves the symbolic links in some of its paths, and not in others.
+    files = {os.path.realpath(path) for path in files}
     for package in sorted(metadata.distributions(), key=lambda package: package.name.lower()):
-        owned = {os.path.normpath(file.locate()) for file in package.files or ()}
+        owned = {os.path.realpath(file.locate()) for file in package.files or ()}
         if package.name != "ftweb" and owned & files:
             parts.append(_python_package(package))
-            libraries = libraries - owned
+            libraries = {path for path in libraries if os.path.realpath(path) not in owned}
     system = [Path(path) for path in libraries if "python" not in Path(path).name.lower()]
     return "".join([*parts, *_system_libraries(system)])
 
