@@ -329,6 +329,10 @@ clients. The oldest is forgotten first."""
 CHANGES_PER_SECOND: Final = 20
 """State frames a second to one client. More cannot be seen; replies never wait for it."""
 
+HIDDEN_SECONDS: Final = 5.0
+"""How long changes are held back from a hidden page, and for how long a reply or a message brings
+it all of them. A program that waits for a state in a background tab must still get it."""
+
 CHANGES_IN_ALL_PER_SECOND: Final = 2_000
 """State frames a second to all clients of a bridge together. An access point passes on a few
 thousand small frames a second, and the votes share the air with them. Up to 100 clients get

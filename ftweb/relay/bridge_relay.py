@@ -160,6 +160,7 @@ class BridgeRelay(Relay, LinkListener):
             self.life.recalled(connection, frame)
         elif type(frame) is frames.Volunteer:
             self._invitations.volunteer(connection, frame)
+            self._stream.set_visible(connection, frame.visible)
         elif type(frame) is frames.Continue and connection.presenter:
             self.life.stop_waiting()
         else:

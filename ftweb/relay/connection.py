@@ -136,6 +136,10 @@ class Connection:
     """Which state the client holds; epoch -1 for none."""
     seen_index: int = 0
     """It has been sent all that it may see up to this index. At least ``state_index``."""
+    hidden: bool = False
+    """It is a page that nobody looks at, so changes may be held back."""
+    active_until: float = float("-inf")
+    """Until then it gets them all the same."""
     resync_at: float = float("-inf")
     """The earliest time at which another ``resync`` is answered."""
     resync_waits: bool = False

@@ -19,6 +19,9 @@
   continues this one.
 - A client that sees nothing of a change is sent nothing, and keeps its earlier index. Once the
   bridge has dropped the patches after that index, an empty change moves the client forward.
+- A hidden page gets its changes HIDDEN_SECONDS late, as one, and at once when it is shown. A reply
+  or a message brings it up to date first, and keeps it so for as long, since its program may then
+  read the state. Presenters and pages on this machine are never held back.
 - A new host, a lost or restored quorum, and changes of the bridges are reported at once, head
   counts and successors at most STATUS_PER_SECOND times a second. The lack of a host is reported
   only after HOSTLESS_SECONDS, unless there is a new one by then. So a hand-over wakes each page
@@ -57,6 +60,7 @@ from ftweb.limits import (
     FEW_BRIDGES,
     HEAD_COUNT_SECONDS,
     HEAD_COUNTS_PER_SECOND,
+    HIDDEN_SECONDS,
     HOSTLESS_SECONDS,
     OUTBOX_BYTES,
     OUTBOX_REPLAY,
@@ -186,6 +190,9 @@ class Stream:
         self._first_seen: OrderedDict[str, int] = OrderedDict()
         self._flush_alarm = Alarm(loop, self._flush)
         self._flushed_at = float("-inf")
+        self._hidden_alarm = Alarm(loop, lambda: self._flush(hidden_too=True))
+        self._held_bytes = 0
+        """The size of the patches since hidden pages were last sent theirs."""
         self._way: object = None
         self._status: frames.Status | None = None
         self._told: frames.Status | None = None
@@ -197,6 +204,7 @@ class Stream:
     def close(self) -> None:
         """Stop the timers."""
         self._flush_alarm.cancel()
+        self._hidden_alarm.cancel()
         self._status_alarm.cancel()
 
     # --- from the replica -------------------------------------------------------------------
@@ -253,6 +261,8 @@ class Stream:
         """Give a client its answer, if it is here; if not, it will ask again."""
         connection = self._registry.client(replied.client_id)
         if connection is not None:
+            if connection.hidden:
+                self._activate(connection, {})
             connection.send(
                 frames.Reply(
                     serial=replied.serial,
@@ -303,6 +313,20 @@ class Stream:
             return message.index > hello.message_index + 1  # it names the entry before its last
         return 0 < hello.epoch < message.epoch
 
+    def set_visible(self, connection: Connection, visible: bool) -> None:
+        """A page has been hidden or shown."""
+        was_hidden = connection.hidden
+        connection.hidden = not (visible or connection.presenter or connection.local)
+        if was_hidden and visible:
+            self._activate(connection, {})
+
+    def _activate(self, connection: Connection, news: dict[int, _Changes]) -> None:
+        """Send a page what was held back, and hold nothing back for a while."""
+        now = self._loop.time()
+        if connection.active_until <= now and not self._catch_up(connection, news):
+            self._want_flush()
+        connection.active_until = now + HIDDEN_SECONDS
+
     def resync(self, connection: Connection) -> None:
         """Send the whole state on request. It can be 4 MiB, so repeated requests must wait."""
         wait = connection.resync_at - self._loop.time()
@@ -350,6 +374,7 @@ class Stream:
             )
         self._patches.append(entry)
         self._patch_bytes += entry.size
+        self._held_bytes += entry.size
         # A patch that replaces everything is no smaller than the shared state frame.
         whole = any(operation["path"] == "" for operation in patch)
         while self._patches and (whole or self._patch_bytes > CHANGES_KEPT_BYTES):
@@ -365,13 +390,22 @@ class Stream:
             pause = max(1 / CHANGES_PER_SECOND, len(self._registry) / CHANGES_IN_ALL_PER_SECOND)
             self._flush_alarm.set(self._flushed_at + pause - self._loop.time())
 
-    def _flush(self) -> None:
+    def _flush(self, *, hidden_too: bool = False) -> None:
         self._flush_alarm.cancel()
-        self._flushed_at = self._loop.time()
+        now = self._flushed_at = self._loop.time()
+        # Once their patches are dropped, hidden pages would need the whole state.
+        hidden_too |= self._held_bytes > CHANGES_KEPT_BYTES // 2
+        if hidden_too:
+            self._hidden_alarm.cancel()
+            self._held_bytes = 0
         news: dict[int, _Changes] = {}
         behind = False
         for connection in self._registry:
-            behind |= not self._catch_up(connection, news)
+            idle = connection.hidden and not hidden_too and connection.active_until <= now
+            if idle and connection.state_epoch == self._epoch:
+                self._hidden_alarm.set_if_idle(HIDDEN_SECONDS)
+            elif not self._catch_up(connection, news):
+                behind = True
         if behind:
             self._want_flush()
 
@@ -442,14 +476,15 @@ class Stream:
         )
         prepared = Prepared(codec.encode(message))
         self._keep_message(effect.index, effect.to, prepared, anyway=False)
-        if effect.to is None:
-            for connection in self._registry:
-                connection.send_prepared(prepared)
-        else:
-            for client_id in effect.to:
-                receiver = self._registry.client(client_id)
-                if receiver is not None:
-                    receiver.send_prepared(prepared)
+        self._deliver(prepared, effect.to)
+
+    def _deliver(self, prepared: Prepared, to: tuple[str, ...] | None) -> None:
+        news: dict[int, _Changes] = {}
+        for receiver in self._registry if to is None else map(self._registry.client, to):
+            if receiver is not None:
+                if receiver.hidden:
+                    self._activate(receiver, news)
+                receiver.send_prepared(prepared)
 
     def _outcome(self, effect: ChangedReply) -> None:
         outcome = frames.Outcome(
@@ -461,9 +496,7 @@ class Stream:
         )
         prepared = Prepared(codec.encode(outcome))
         self._keep_message(effect.index, (effect.client_id,), prepared, anyway=True)
-        receiver = self._registry.client(effect.client_id)
-        if receiver is not None:
-            receiver.send_prepared(prepared)
+        self._deliver(prepared, (effect.client_id,))
 
     def _keep_message(
         self, index: int, to: tuple[str, ...] | None, prepared: Prepared, *, anyway: bool

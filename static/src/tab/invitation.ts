@@ -1,7 +1,8 @@
 /**
  * Volunteers to stand by, and keeps the invitation (ftweb/relay/invitations.py decides).
  *
- * - The page volunteers at each bridge, and again when it is hidden or shown while it waits.
+ * - The page volunteers at each bridge, and again when it is hidden or shown. That also tells the
+ *   bridge when it may hold changes back (ftweb/relay/stream.py).
  * - An invitation holds across sockets and bridges. It ends when the page leaves, as a frozen one
  *   does, since another page gets its place then.
  * - A page that one bridge has passed over waits for RECONNECTED_MS at the next. The current
@@ -48,7 +49,7 @@ export class Invitation {
 
   setVisible(visible: boolean): void {
     this.visible = visible;
-    if (this.volunteered && !this.invited) this.volunteer();
+    if (this.volunteered) this.volunteer();
   }
 
   leave(): void {

@@ -28,6 +28,14 @@ test("a page that waits tells its bridge when it is hidden", () => {
   assert.deepEqual(sent, [FIRST, { ...FIRST, visible: false }]);
 });
 
+test("so does a page that was invited", () => {
+  const { sent, invitation } = volunteered();
+  invitation.connect("b1", false);
+  invitation.invited = true;
+  invitation.setVisible(false);
+  assert.deepEqual(sent, [FIRST, { ...FIRST, visible: false, invited: true }]);
+});
+
 test("at a new bridge a page lets existing standbys arrive first", () => {
   const { clock, sent, invitation } = volunteered();
   invitation.connect("b2", true);
