@@ -334,6 +334,29 @@ test("a handler that hangs takes its worker with it, and a new node comes", asyn
   assert.equal(page.status?.error, null);
 });
 
+test("a node that rests is woken by a request that meets with silence", async (t) => {
+  const kinds: unknown[] = [];
+  const say = (message: object): void =>
+    worker.onmessage?.({ data: JSON.stringify(message) } as never);
+  const worker: NodeWorker = {
+    onmessage: null,
+    onerror: null,
+    postMessage: (text) => kinds.push((JSON.parse(text) as { kind: unknown }).kind),
+    terminate: () => undefined,
+  };
+  const { runtime, peer } = await joined(t, { spawnNode: () => worker });
+  runtime.handlePageMessage({ kind: "painted" });
+  await until(() => kinds.includes("start"), "the worker");
+  say({ kind: "up", nodeId: "n" });
+  say({ kind: "status", role: "follower", epoch: 1, term: 1, hosting: false, resting: true });
+  peer.mute = true;
+  const { pings } = peer;
+  await until(() => peer.pings > pings, "a ping that gets no answer");
+  assert.ok(!kinds.includes("wake"));
+  runtime.handlePageMessage(request(1, "vote"));
+  await until(() => kinds.includes("wake"), "the call");
+});
+
 test("a node that ended while the bridge was down is reported later", async (t) => {
   const { bridge, page, runtime, peer } = await joined(t);
   runtime.handlePageMessage({ kind: "painted" });
