@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import math
 import statistics
 
 from shared.cluster import REST_SECONDS, Cluster, Plan, Setup, now, run
@@ -46,6 +47,7 @@ DELAYS = (25, 75, 150)
 WINDOW_SECONDS = 3.0
 LOSSY_SECONDS = 10.0
 SLOW_SECONDS = 0.2
+STRETCH_SECONDS = 15.0
 
 
 def set_wifi(cluster: Cluster, delay: float = 0.0, loss: float = 0.0) -> None:
@@ -96,24 +98,34 @@ async def lossy_channels(cluster: Cluster, found: Measurements) -> None:
 
 
 async def chat_with_slow(cluster: Cluster, found: Measurements, series: str, *slow: Host) -> None:
-    """Send lines while these hosts' frames are late."""
-    leader, (sender, *_), _ = await cluster.roles()
+    """Send lines while these hosts' frames are late, for long enough to see hosts swap."""
+    _, (sender, *_), _ = await cluster.roles()
     async with cluster.chatting(sender):
+        began = now()
         for host in slow:
             host.wifi(delay=SLOW_SECONDS)
         await sender.evaluate("chat.start(100)")
-        await asyncio.sleep(WINDOW_SECONDS)
+        await asyncio.sleep(STRETCH_SECONDS if slow else WINDOW_SECONDS)
         lines = await sender.evaluate("chat.stop()")
         for host in slow:
             host.wifi()
-    found.add("slow", series, "a line, ms", *(done - sent for sent, done in lines))
-    found.add("slow", series, "leaders replaced", not (await leader.status())["hosting"])
+    changes = await sender.evaluate("since => chat.handOvers(since)", began)
+    first = min(changes, default=math.inf)
+    found.add("slow", series, "a line, ms", *(done - sent for sent, done in lines if done < first))
+    found.add("slow", series, "leaders replaced", len(changes))
+    if changes:
+        later = (done - sent for sent, done in lines if sent > first)
+        found.add("slow", series, "switching over, ms", first - began)
+        found.add("slow", series, "a line afterwards, ms", *later)
 
 
-async def slow_links(cluster: Cluster, found: Measurements) -> None:
+async def slow_leader(cluster: Cluster, found: Measurements) -> None:
     leader, _, _ = await cluster.roles()
     await chat_with_slow(cluster, found, "nothing is slow")
     await chat_with_slow(cluster, found, "the leader's link is slow", leader.device.host)
+
+
+async def slow_bridge(cluster: Cluster, found: Measurements) -> None:
     await chat_with_slow(cluster, found, "the bridge's link is slow", cluster.made.bridge.host)
 
 
@@ -151,7 +163,9 @@ PARTS: dict[str, Plan] = {
         for adaptive in (True, False)
     ],
     "channels": [(Setup(tabs=3, apart=True, channels=one), [lossy_channels]) for one in CHANNELS],
-    "slow": [(Setup(tabs=3, apart=True), [*[hidden_leader] * 5, slow_links, silent_bridge])],
+    "slow": [
+        (Setup(tabs=3, apart=True), [*[hidden_leader] * 5, slow_leader, slow_bridge, silent_bridge])
+    ],
 }
 
 

@@ -70,7 +70,8 @@ Departures from Raft
   AppendEntries; followers adopt it within bounds.
 - *Upkeep and failback are the leader's own work*: it refills the voters from the bridges'
   directory of nodes (:mod:`ftweb.raft.upkeep`), drops the dead and the silent
-  (:mod:`ftweb.raft.presence`), and hands over to a better host (:mod:`ftweb.raft.transfer`).
+  (:mod:`ftweb.raft.presence`), and hands over to a better or quicker host
+  (:mod:`ftweb.raft.transfer`).
 - *A new commit index is sent at once* to bridges, which need it to release replies. Tabs usually
   learn it from the next batch or heartbeat.
 - *An idle group rests* (:mod:`ftweb.raft.rest`): tabs get a heartbeat only every few seconds, and
@@ -89,8 +90,10 @@ Modules, in dependency order::
     snapshot       snapshots in pieces
     progress       what a leader knows about a peer's log
     state          what the other parts of a node share
+    slow_hosts     who gave up the lead because it was slow
     presence       which nodes are reachable, according to the bridges
     upkeep         chooses the next single change of the configuration
+    speed          whether another tab would serve clearly better
     transfer       hands the lead over on purpose
     election       when to campaign, and whom to vote for
     membership     whose messages count

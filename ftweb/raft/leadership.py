@@ -20,11 +20,13 @@ from collections import deque
 
 import msgspec
 
+from ftweb.limits import VOTERS
 from ftweb.raft import configuration as configurations
 from ftweb.raft.messages import TimeoutNow
 from ftweb.raft.presence import Presence
 from ftweb.raft.replication import Replication
 from ftweb.raft.rest import Rest
+from ftweb.raft.speed import Speed
 from ftweb.raft.state import RaftState
 from ftweb.raft.transfer import LeadershipTransfer, better_host
 from ftweb.raft.types import Configuration, EntryKind, Index, Milliseconds, NodeId
@@ -40,6 +42,7 @@ class Leadership:
         "_probe_at",
         "_roll_call",
         "_seen_commit",
+        "_speed",
         "_state",
         "_tried",
         "_upkeep_cache",
@@ -53,6 +56,7 @@ class Leadership:
         self._presence = presence
         self.replication = Replication(state)
         self.rest = Rest(state, presence, self.replication)
+        self._speed = Speed(state, presence)
         self.transfer: LeadershipTransfer | None = None
         self._tried: dict[NodeId, Milliseconds] = {}
         """When a hand-over to each node was last attempted."""
@@ -128,12 +132,18 @@ class Leadership:
 
     # --- hand-over ------------------------------------------------------------------------
 
-    def begin_transfer(self, to: NodeId) -> bool:
-        """Returns False if a hand-over is in progress or ``to`` is not another member."""
+    def begin_transfer(self, to: NodeId, *, slow: bool = False) -> bool:
+        """Returns False if a hand-over is in progress or ``to`` is not another member. ``slow``
+        says that this node gives way because it is."""
         if self.transfer is not None or to not in self.replication.peers:
             return False
         state = self._state
-        self.transfer = LeadershipTransfer(target=to, deadline=state.now + state.election_timeout)
+        held = [state.node_id] * slow + self._presence.slow_hosts.held(state.now)
+        self.transfer = LeadershipTransfer(
+            target=to,
+            deadline=state.now + state.election_timeout,
+            slow=tuple(node for node in held if node != to)[:VOTERS],
+        )
         self._tried[to] = state.now
         self._continue_transfer(to)
         return True
@@ -145,17 +155,25 @@ class Leadership:
         state = self._state
         progress = self.replication.peers.get(answered)
         if progress is not None and progress.match_index == state.log.last_index:
-            state.outbox.append(TimeoutNow(sender=state.node_id, to=answered, term=state.term))
+            state.outbox.append(
+                TimeoutNow(
+                    sender=state.node_id, to=answered, term=state.term, slow=self.transfer.slow
+                )
+            )
 
     # --- upkeep ---------------------------------------------------------------------------
 
     def maintain(self) -> None:
         """Hand over to a better host, or else make the next change of the configuration."""
         state, presence, replication = self._state, self._presence, self.replication
-        if not state.settings.upkeep or not self.may_change():
+        if not state.settings.upkeep:
+            return
+        self._speed.measure(replication.peers)
+        if not self.may_change():
             return
         presence.review(state.now)
         members = state.configuration.members
+        quicker = self._speed.clearly_quicker()
         target = better_host(
             leader=state.node_id,
             members=members,
@@ -165,9 +183,11 @@ class Leadership:
             tried=self._tried,
             settings=state.settings,
             now=state.now,
+            quick_enough=self._speed.is_quick_enough,
+            clearly_quicker=quicker,
         )
         if target is not None:
-            self.begin_transfer(target)
+            self.begin_transfer(target, slow=target in quicker)
             return
         dead = presence.dead(replication.peers, silent=self._is_silent, now=state.now)
         caught_up = {node for node in replication.peers if replication.is_caught_up(node)}

@@ -10,7 +10,7 @@ from typing import Annotated
 
 import msgspec
 
-from ftweb.limits import SNAPSHOT_CHARS
+from ftweb.limits import SNAPSHOT_CHARS, VOTERS
 from ftweb.raft.types import Configuration, Entry, Index, Milliseconds, NodeId, Record, Term
 
 
@@ -99,12 +99,14 @@ class InstallSnapshotResponse(Record, frozen=True, kw_only=True):
     sent_at: Milliseconds = 0.0
 
 
-class TimeoutNow(Record, frozen=True, kw_only=True):
+class TimeoutNow(Record, frozen=True, kw_only=True, omit_defaults=True):
     """Tells the target of a leadership transfer to campaign at once (section 3.10)."""
 
     sender: NodeId
     to: NodeId
     term: Term
+    slow: Annotated[tuple[NodeId, ...], msgspec.Meta(max_length=VOTERS)] = ()
+    """Hosts that have lately given way because they were slow (:mod:`ftweb.raft.slow_hosts`)."""
 
 
 class Wake(Record, frozen=True, kw_only=True):

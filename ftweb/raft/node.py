@@ -26,6 +26,7 @@ from ftweb.raft.messages import (
     Message,
     RequestVote,
     RequestVoteResponse,
+    TimeoutNow,
     Wake,
 )
 from ftweb.raft.presence import Presence
@@ -140,8 +141,8 @@ class Node(NodeView):
                 self._on_answer(message)
             elif type(message) is Wake:
                 self.wake(now)
-            elif self._leadership is None and state.passive_role() is not Role.OBSERVER:
-                self._conclude(self._election.start(pre_vote=False, transfer=True))
+            elif type(message) is TimeoutNow:
+                self._on_timeout_now(message)
 
     def propose(self, data: Json, now: Milliseconds) -> Index:
         """Append a command, to be replicated with the next ``Ready``, and return its index. Another
@@ -341,6 +342,14 @@ class Node(NodeView):
             self._follow(message.term)
         else:
             self._conclude(self._election.answered(message))
+
+    def _on_timeout_now(self, message: TimeoutNow) -> None:
+        state = self._state
+        if self._leadership is None and state.passive_role() is not Role.OBSERVER:
+            if message.sender == state.leader_id:
+                others = set(state.configuration.members) - {state.node_id}
+                self._presence.slow_hosts.note(message.slow, others, state.now)
+            self._conclude(self._election.start(pre_vote=False, transfer=True))
 
     def _on_leader(self, message: AppendEntries | InstallSnapshot) -> None:
         """The message has the current term, so its sender is the leader."""

@@ -19,6 +19,7 @@ from collections.abc import Callable, Iterable, Sequence
 from collections.abc import Set as AbstractSet
 
 from ftweb.raft.settings import Settings
+from ftweb.raft.slow_hosts import SlowHosts
 from ftweb.raft.types import Milliseconds, NodeId, NodeKind, PeerInfo
 
 FIRST_HOST, LOCAL_VISIBLE, LOCAL_HIDDEN, PRESENTER, REMOTE_VISIBLE, REMOTE_HIDDEN, BRIDGE = range(7)
@@ -58,6 +59,7 @@ class Presence:
         self.known = False
         """Whether any directory has arrived."""
         self.lost_at: dict[NodeId, Milliseconds] = {}
+        self.slow_hosts = SlowHosts()
         self._listed: dict[NodeId, PeerInfo] = {}
         """The directory as received."""
         self._class_since: dict[NodeId, tuple[int, Milliseconds]] = {}

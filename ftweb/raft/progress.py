@@ -42,6 +42,7 @@ class Progress:
         "commit_sent",
         "heard_at",
         "joined_index",
+        "latest_rtt",
         "match_index",
         "mode",
         "next_index",
@@ -67,6 +68,8 @@ class Progress:
         """When its last response arrived. Silence is measured from here."""
         self.rtt: Milliseconds = 0.0
         self.rtt_variation: Milliseconds = 0.0
+        self.latest_rtt: Milliseconds | None = None
+        """Not smoothed; None once :mod:`ftweb.raft.speed` has taken it."""
         self.sending: Sending | None = None
         self._inflight: deque[tuple[Index, int]] = deque()
         self._inflight_bytes = 0
@@ -91,6 +94,8 @@ class Progress:
     def heard(self, sent_at: Milliseconds, now: Milliseconds) -> None:
         """Record a response to the message sent at ``sent_at``."""
         self.heard_at = now
+        if sent_at >= self.answered_at:  # the first message is sent at that very time
+            self.latest_rtt = max(0.0, now - sent_at)
         if sent_at <= self.answered_at:
             return
         self.answered_at = min(sent_at, now)

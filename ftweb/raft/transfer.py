@@ -6,14 +6,18 @@
   repeated with every answer until the term changes.
 - Failback: the lead goes to a member of a strictly better class of rank that is caught up, may
   host, and has been there for ``settle``; at once if the leader is a bridge (it runs no handlers)
-  or a hidden phone (about to be frozen). Within a class the lead never moves, since each hand-over
-  causes a pause. A leader that may no longer be a member hands over to anybody, at once.
+  or a hidden phone (about to be frozen). Unless it is that urgent, the member must also be quick
+  enough (:mod:`ftweb.raft.speed`). A leader that may no longer be a member hands over to anybody,
+  at once.
+- A slow leader hands over to a visible tab that is clearly quicker, of any class. Rank chooses
+  among them, not time, so a tab gains nothing by seeming quicker still. Nothing else moves the lead
+  within a class, since each hand-over causes a pause.
 - After a failed hand-over the same target is not tried again for ``transfer_retry``.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Container, Iterable, Mapping
 from dataclasses import dataclass
 
 from ftweb.raft.presence import BRIDGE, REMOTE_HIDDEN, Presence, rank_class
@@ -27,6 +31,8 @@ class LeadershipTransfer:
 
     target: NodeId
     deadline: Milliseconds
+    slow: tuple[NodeId, ...]
+    """The hosts that the target is to hold back."""
 
 
 def better_host(
@@ -39,13 +45,16 @@ def better_host(
     tried: Mapping[NodeId, Milliseconds],
     settings: Settings,
     now: Milliseconds,
+    quick_enough: Callable[[NodeId], bool] = lambda node: True,
+    clearly_quicker: Container[NodeId] = (),
 ) -> NodeId | None:
     """Choose a better leader; None if there is none or the leader is not listed."""
     own = presence.infos.get(leader)
     if own is None:
         return None
     own_class = rank_class(own, first_host) if own.ready else BRIDGE + 1
-    settle = settings.settle if own_class < REMOTE_HIDDEN else 0.0
+    urgent = own_class >= REMOTE_HIDDEN
+    settle = 0.0 if urgent else settings.settle
     fit = []
     for node in members:
         info = presence.infos.get(node)
@@ -53,8 +62,9 @@ def better_host(
             continue
         found = rank_class(info, first_host)
         failed_at = tried.get(node)
+        outranks = found < own_class and (urgent or quick_enough(node))
         if (
-            found < own_class
+            (outranks or (found < REMOTE_HIDDEN and node in clearly_quicker))
             and presence.settled_for(node, now) >= settle
             and (failed_at is None or now - failed_at >= settings.transfer_retry)
             and caught_up(node)

@@ -50,9 +50,9 @@ def transfer_to_one_not_caught_up(patch: Patch) -> None:
 def two_transfers_at_once(patch: Patch) -> None:
     original = Leadership.begin_transfer
 
-    def begin(self: Leadership, to: Any) -> bool:
+    def begin(self: Leadership, to: Any, **why: bool) -> bool:
         self.transfer = None
-        return original(self, to)
+        return original(self, to, **why)
 
     patch.setattr(Leadership, "begin_transfer", begin)
 

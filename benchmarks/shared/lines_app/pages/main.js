@@ -6,6 +6,8 @@ let connection;
 let timer;
 /** For each line sent since the last `clear`: a promise of when it was sent and acknowledged. */
 let said = [];
+/** Each host that this page has seen, and since when. */
+const hosts = [];
 
 /** The first moment at which a subscription reports a value that passes the test. */
 async function when(subscription, passes) {
@@ -19,6 +21,10 @@ const led = ({ quorum, successors, hostId }) => quorum && successors.includes(ho
 globalThis.chat = {
   async join() {
     connection = await connect();
+    connection.onStatus(({ hostId }) => {
+      if (hostId !== null && hostId !== hosts.at(-1)?.id)
+        hosts.push({ id: hostId, at: Date.now() });
+    });
   },
   up: (members) => when("onStatus", (status) => led(status) && status.successors.length >= members),
   evicted: (dead) =>
@@ -26,6 +32,7 @@ globalThis.chat = {
   replaced: (host) => when("onStatus", ({ hostId }) => hostId !== null && hostId !== host),
   holds: (count) => when("onState", ({ lines }) => lines.length >= count),
   emptied: () => when("onState", ({ lines }) => lines.length === 0),
+  handOvers: (since) => hosts.map(({ at }) => at).filter((at) => at >= since),
   lines: () => connection.state.lines,
 
   clear() {
