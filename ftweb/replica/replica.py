@@ -45,6 +45,9 @@ COMPACT_ENTRIES = 1_000
 """Take a snapshot after this many applied entries. A late learner replays at most these; a snapshot
 of a class of 500 (100 kB) takes about a millisecond."""
 
+BUSY_MS = 5_000
+"""A replica that takes snapshots at shorter intervals is busy."""
+
 
 class Replica:
     """Its listener hears nothing before the first turn.
@@ -90,6 +93,7 @@ class Replica:
         self._compact_entries = compact_entries
         self._inbox: list[frames.Frame] = []
         self._failed = self._transferring = False
+        self._compacted_at = -math.inf
         self._neighbours = Neighbours()
         self._reset(storage.load() or Saved(epoch=0))
         self._view: tuple[object, ...] = ()
@@ -387,7 +391,9 @@ class Replica:
         data = self.machine.snapshot()
         self._storage.compact(self.node.compact(self._compacted, data, trailing=not forgets))
         kept = len(self.node.entries_after(0))
-        self.retained.compacted(before[: len(before) - kept])
+        last, self._compacted_at = self._compacted_at, self.clock.monotonic()
+        busy = self._compacted_at - last < BUSY_MS
+        self.retained.compacted(before[: len(before) - kept], busy=busy)
 
     # --- status ---------------------------------------------------------------------------
 

@@ -45,9 +45,11 @@ class RetainedLog:
     """One node's retained entries."""
 
     def __init__(self) -> None:
-        self._compacted: deque[tuple[bytes, int]] = deque()
-        """Compressed batches with their sizes as JSON. They are rarely read, and as objects they
-        would make every replica grow by some 25 MB during a lesson."""
+        self._compressed: deque[tuple[bytes, int]] = deque()
+        """Batches with their sizes as JSON. They are rarely read, and as objects they would make
+        every replica grow by some 25 MB during a lesson."""
+        self._encoded: deque[bytes] = deque()
+        """The later batches, for which there has been no time."""
         self._chars = 0
         self.positions: list[frames.FinalPosition] = []
         """Where the node left its earlier epochs, oldest first."""
@@ -64,29 +66,36 @@ class RetainedLog:
         retain = retain and (position.index > 0 or not self._past[0])
         self.left(position.epoch if retain else 0, node.entries_after(0), own)
 
-    def compacted(self, entries: Iterable[Entry]) -> None:
-        """Retain the entries that were just compacted, which follow the earlier ones."""
+    def compacted(self, entries: Iterable[Entry], *, busy: bool = False) -> None:
+        """Retain the entries that were just compacted, which follow the earlier ones.
+
+        A ``busy`` replica does not compress them: that would take a fifth of its time, and most
+        are dropped within seconds.
+        """
+        compressed, encoded = self._compressed, self._encoded
         for batch in batched(entries, _BATCH_ENTRIES):
-            text = msgspec.json.encode(batch)
-            self._compacted.append((zlib.compress(text, 1), len(text)))
-            self._chars += len(text)
-        while self._compacted and self._chars - self._compacted[0][1] > REMEMBERED_CHARS:
-            self._chars -= self._compacted.popleft()[1]
+            encoded.append(msgspec.json.encode(batch))
+            self._chars += len(encoded[-1])
+        while compressed and self._chars - compressed[0][1] > REMEMBERED_CHARS:
+            self._chars -= compressed.popleft()[1]
+        while encoded and not compressed and self._chars - len(encoded[0]) > REMEMBERED_CHARS:
+            self._chars -= len(encoded.popleft())
+        if not busy:
+            compressed += ((zlib.compress(text, 1), len(text)) for text in encoded)
+            encoded.clear()
 
     def left(self, epoch: int, entries: Sequence[Entry], own: Branch = NO_BRANCH) -> None:
         """Retain the log of the epoch just left, and start over for the next one."""
         before = self._entries()
-        self._compacted.clear()
+        self._compressed.clear()
+        self._encoded.clear()
         self._chars = 0
         if epoch:
             self._past = epoch, [*before, *entries], own
 
     def _entries(self) -> list[Entry]:
-        return [
-            entry
-            for batch, _ in self._compacted
-            for entry in msgspec.json.decode(zlib.decompress(batch), type=list[Entry])
-        ]
+        texts = chain((zlib.decompress(batch) for batch, _ in self._compressed), self._encoded)
+        return [entry for text in texts for entry in msgspec.json.decode(text, type=list[Entry])]
 
     def requests(self, log: Sequence[Entry], *, after: int, upto: int) -> list[Replayable]:
         """The requests between two indexes, from the retained entries and the present ``log``. If

@@ -90,14 +90,15 @@ def test_only_the_previous_epoch_is_remembered() -> None:
     assert len(list(memory.answer(asked(epoch=8)))) == 1
 
 
-def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("busy", [(), range(100), range(97), range(98, 100)])
+def test_it_is_bounded(monkeypatch: pytest.MonkeyPatch, busy) -> None:
     monkeypatch.setattr(retained_log, "REMEMBERED_CHARS", 2_000)
     memory = RetainedLog()
     for index in range(1, 100):
-        memory.compacted([vote(index, request="x" * 300)])
+        memory.compacted([vote(index, request="x" * 300)], busy=index in busy)
     memory.left(7, [])
     kept = serials(list(memory.answer(asked(index=0))))
-    assert kept[-1] == 99
+    assert kept == list(range(kept[0], 100))
     assert 2 <= len(kept) <= 6
 
 
