@@ -222,6 +222,15 @@ def parse(data: Command | Json) -> Command:
         command: Command = msgspec.convert(data, type=_KINDS.get(str(kind), Open))
     except msgspec.ValidationError as error:
         raise FrameError(f"A log entry holds no command: {error}.") from None
+    return check(command)
+
+
+def check(command: Command) -> Command:
+    """Check what the types of a command's fields do not.
+
+    Raises:
+        FrameError: ``bad_frame``.
+    """
     for result in results(command):
         _check_change(result.change)
     if type(command) is Request and command.serial < 1:

@@ -39,6 +39,9 @@ _COMPACT: Final = json.JSONEncoder(separators=(",", ":")).encode
 _ENCODERS_DIFFER: Final = re.compile(rb"[^ -~]|[0-9][.eE]")
 """All encoders agree on the length of compact JSON, except for floats and non-ASCII text."""
 
+_SHAPES: Final = bytes.maketrans(b"123456789E{}", b"000000000e[]")
+_NO_BRACKETS: Final = bytes(set(range(256)) - set(b"[]"))
+
 _CANONICAL: Final = json.JSONEncoder(
     sort_keys=True, separators=(",", ":"), ensure_ascii=False
 ).encode
@@ -91,6 +94,28 @@ def check(
     if length > limit:
         raise LimitError(f"{what} has {length} bytes as JSON; at most {limit} may travel.")
     return copied
+
+
+def is_surely_plain(text: bytes) -> bool:
+    """Whether well-formed JSON would pass :func:`plain`. False if its bytes do not show that.
+
+    This takes a few calls for a whole batch, whereas :func:`plain` takes some for each value.
+    """
+    if b"\\" in text:
+        text = text.replace(b"\\\\", b"..").replace(b'\\"', b"..")
+        if b"\\ud" in text.lower():
+            return False
+    pieces = text.split(b'"')
+    if max(map(len, pieces[1::2]), default=0) > JSON_KEY_CHARS:
+        return False
+    shape = b"".join(pieces[::2]).translate(_SHAPES)
+    if b"0" * 16 in shape or b"0e" in shape:  # no safe integer, or longer when written again
+        return False
+    brackets = shape.translate(None, _NO_BRACKETS)
+    for _ in range(JSON_DEPTH):
+        if not (brackets := brackets.replace(b"[]", b"")):  # removes the innermost level
+            return True
+    return False
 
 
 def size(value: Json) -> int:

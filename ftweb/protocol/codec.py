@@ -17,7 +17,7 @@ documented code; nothing else escapes.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Any, Final
 
 import msgspec
@@ -25,7 +25,7 @@ import msgspec
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import FRAME_BYTES, JSON_DEPTH, JSON_KEY_CHARS, PAYLOAD_BYTES
 from ftweb.protocol import frames
-from ftweb.raft import messages
+from ftweb.raft import Entry, messages
 
 FORWARD: Final = '{"type":"forward"'
 """How an encoded ``forward`` begins."""
@@ -47,6 +47,14 @@ _KINDS: Final[dict[str, type[Any]]] = {
 }
 _KIND_OF: Final = {cls: kind for kind, cls in _KINDS.items()}
 _MESSAGE_DECODERS: Final = {kind: msgspec.json.Decoder(cls) for kind, cls in _KINDS.items()}
+
+
+class _UnreadEntries(messages.AppendEntries, frozen=True, kw_only=True):
+    entries: msgspec.Raw  # type: ignore[assignment]
+
+
+_UNREAD_DECODER: Final = msgspec.json.Decoder(_UnreadEntries)
+_ENTRIES_DECODER: Final = msgspec.json.Decoder(tuple[Entry, ...])
 
 
 def encode(frame: frames.Frame) -> str:
@@ -149,7 +157,14 @@ def encode_message(message: messages.Message, *, epoch: int) -> frames.Raft:
     )
 
 
-def decode_message(frame: frames.Raft) -> messages.Message:
+def decode_entries(text: bytes) -> tuple[Entry, ...]:
+    """Decode the entries of an ``append_entries``. Raises like :func:`decode_message`."""
+    return _decode_part(_ENTRIES_DECODER, text, "append_entries")
+
+
+def decode_message(
+    frame: frames.Raft, read_entries: Callable[[bytes], tuple[Entry, ...]] = decode_entries
+) -> messages.Message:
     """Decode and check the consensus message in a frame.
 
     Raises:
@@ -159,21 +174,30 @@ def decode_message(frame: frames.Raft) -> messages.Message:
     decoder = _MESSAGE_DECODERS.get(frame.kind)
     if decoder is None:
         raise FrameError(f"There is no consensus message of kind {frame.kind!r}.")
-    try:
-        message: messages.Message = decoder.decode(frame.body)
-    except msgspec.MsgspecError as error:
-        raise FrameError(f"The {frame.kind} is malformed: {error}.") from None
-    except RecursionError:
-        raise LimitError(f"The {frame.kind} is nested too deep.", code="too_deep") from None
+    message: messages.Message
+    if frame.kind == "append_entries":
+        fields = msgspec.structs.asdict(_decode_part(_UNREAD_DECODER, frame.body, frame.kind))
+        text = bytes(fields["entries"])
+        fields["entries"] = () if text == b"[]" else read_entries(text)
+        _check_entries(message := messages.AppendEntries(**fields))
+    else:
+        message = _decode_part(decoder, frame.body, frame.kind)
     if message.sender != frame.sender or message.to != frame.to:
         raise FrameError(f"The {frame.kind} names other nodes than its envelope.")
-    if type(message) is messages.AppendEntries:
-        _check_entries(message)
     if type(message) is messages.InstallSnapshot and (
         message.offset + len(message.data) > message.total
     ):
         raise FrameError("The chunk of a snapshot is longer than what is left of it.")
     return message
+
+
+def _decode_part[T](decoder: msgspec.json.Decoder[T], text: bytes | msgspec.Raw, kind: str) -> T:
+    try:
+        return decoder.decode(text)
+    except msgspec.MsgspecError as error:
+        raise FrameError(f"The {kind} is malformed: {error}.") from None
+    except RecursionError:
+        raise LimitError(f"The {kind} is nested too deep.", code="too_deep") from None
 
 
 def _check_entries(message: messages.AppendEntries) -> None:

@@ -21,7 +21,7 @@ from typing import Final
 from ftweb.app import Replied, commands
 from ftweb.errors import FrameError
 from ftweb.limits import REQUESTS_TRACKED
-from ftweb.protocol import codec, frames
+from ftweb.protocol import frames
 from ftweb.raft import Entry
 from ftweb.raft.messages import AppendEntries
 from ftweb.relay.inflight import InFlight, Key
@@ -57,13 +57,12 @@ class EarlyReplies:
         if (frame.epoch, frame.sender) != (status.epoch, status.leader_id):
             return
         try:
-            message = codec.decode_message(frame)
-            if type(message) is not AppendEntries or message.term != status.term:
-                return
-            entries = admission.read_entries(message.entries)
+            message = admission.read_message(frame)
         except FrameError:
             return  # the replica refuses it
-        for entry in entries:
+        if type(message) is not AppendEntries or message.term != status.term:
+            return
+        for entry in message.entries:
             if type(entry.data) is commands.Request and entry.data.early:
                 self._answer(entry, entry.data)
 

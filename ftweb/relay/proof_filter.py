@@ -27,33 +27,32 @@ class ProofFilter:
     def __init__(self, replica: Replica, verifier: ProofVerifier) -> None:
         self._replica = replica
         self._verifier = verifier
-        self._checked = b""
-        """The entries that passed last, as JSON: a leader sends the same to every member."""
+        self._checked: tuple[Entry, ...] = ()
+        """The entries that passed last: a leader sends the same to every member."""
 
     def cut_at_forgery(self, frame: frames.Raft) -> frames.Raft | None:
         """If a frame holds a forged request, return the entries before it, for the own replica.
 
         Raises:
-            FrameError: the frame is malformed.
+            FrameError: the frame is malformed, or has entries that no replica admits.
         """
         if frame.kind != "append_entries":
             return None
-        message = codec.decode_message(frame)
+        message = admission.read_message(frame)
         assert type(message) is AppendEntries
         entries = message.entries
-        if not entries or (encoded := msgspec.json.encode(entries)) == self._checked:
+        if not entries or entries is self._checked:
             return None
         own = {
             entry.index: entry for entry in self._replica.node.entries_after(entries[0].index - 1)
         }
         for place, entry in enumerate(entries):
             if _is_forged(entry, own.get(entry.index), self._verifier):
-                admission.read_entries(entries)  # no honest leader could have inherited those
                 signed = msgspec.structs.replace(
                     message, to=self._replica.node_id, entries=entries[:place]
                 )
                 return codec.encode_message(signed, epoch=frame.epoch)
-        self._checked = encoded
+        self._checked = entries
         return None
 
     def check_forwarded_request(self, forward: frames.Forward) -> None:

@@ -11,11 +11,17 @@ entry that it could not apply. Such an entry never reaches a majority, and is ne
    not implausibly far ahead. Its history is valid (:mod:`ftweb.epochs`).
 4. An honest node must be able to pass on what it accepts. So an entry fits in a frame however its
    sender wrote the numbers, and the members of a configuration fit in the frames that name them.
+
+A leader sends the same batch to every member, and a bridge sees each copy. So a batch is read once,
+and as one piece if its bytes show that it is within the limits.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterable
+from contextlib import suppress
+from functools import lru_cache
+from typing import Annotated, Final, Literal
 
 import msgspec
 
@@ -23,9 +29,11 @@ from ftweb.app import Machine, commands, payload
 from ftweb.epochs import ENTRIES, Summary
 from ftweb.errors import FrameError, LimitError, StorageError
 from ftweb.limits import COMMAND_BYTES, ENVELOPE_BYTES, ID_CHARS, JSON_DEPTH, MEMBERS, VOTERS
+from ftweb.protocol import codec, frames
 from ftweb.raft import Entry, EntryKind, Snapshot
 from ftweb.raft import configuration as configurations
-from ftweb.raft.types import Index, Json
+from ftweb.raft.messages import Message
+from ftweb.raft.types import Index, Json, Record, Term
 
 _COMMAND_LEVELS = 3
 """Containers around an app's value in a command: the command, a list, its item."""
@@ -35,6 +43,42 @@ _RUN_LEVELS = 2
 
 _SNAPSHOT_LEVELS = 6 + JSON_DEPTH
 """The same for a reply in a snapshot. The state may be as deep as a path and a value together."""
+
+_BATCHES_KEPT: Final = 8
+"""More than a bridge passes on between two turns of its own replica."""
+
+
+class _UsualEntry(Record, frozen=True, kw_only=True):
+    index: Annotated[int, msgspec.Meta(ge=2, le=payload.SAFE_INTEGER)]
+    term: Term
+    kind: Literal["command"]
+    data: commands.Request | commands.Open | commands.Runs
+
+
+_USUAL: Final = msgspec.json.Decoder(list[_UsualEntry])
+
+
+def read_message(frame: frames.Raft) -> Message:
+    """Decode a consensus message. Its entries are as from :func:`read_entries`, and read-only.
+
+    Raises:
+        FrameError: the message, or an entry in it, is invalid.
+    """
+    return codec.decode_message(frame, _read_batch)
+
+
+@lru_cache(_BATCHES_KEPT)
+def _read_batch(text: bytes) -> tuple[Entry, ...]:
+    if len(text) <= COMMAND_BYTES and payload.is_surely_plain(text):
+        with suppress(msgspec.MsgspecError):
+            kind, check = EntryKind.COMMAND, commands.check
+            return tuple(
+                [
+                    Entry(index=one.index, term=one.term, kind=kind, data=check(one.data))
+                    for one in _USUAL.decode(text)
+                ]
+            )
+    return read_entries(codec.decode_entries(text))
 
 
 def read_entries(entries: Iterable[Entry]) -> tuple[Entry, ...]:

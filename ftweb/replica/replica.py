@@ -29,7 +29,6 @@ from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
 from ftweb.raft import Node, Settings
-from ftweb.raft.messages import AppendEntries
 from ftweb.raft.types import Entry, EntryKind, NodeId, Role, Snapshot
 from ftweb.replica import admission
 from ftweb.replica.checker import OBJECTION, Checker, DisputeError, objection
@@ -299,11 +298,7 @@ class Replica:
                 self.listener.send(objection(frame, self.node_id))
             return
         try:
-            message = codec.decode_message(frame)
-            if type(message) is AppendEntries and message.entries:
-                entries = admission.read_entries(message.entries)
-                message = msgspec.structs.replace(message, entries=entries)
-            self.node.step(message, self.clock.monotonic())
+            self.node.step(admission.read_message(frame), self.clock.monotonic())
         except DisputeError as error:
             if self.checker is not None and self.checker.dispute(frame.sender, error):
                 self.listener.send(objection(frame, self.node_id))

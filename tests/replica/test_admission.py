@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import msgspec
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
@@ -18,10 +19,12 @@ from ftweb.app.sessions import Sessions
 from ftweb.epochs import ENTRIES, SALTS, Fork
 from ftweb.errors import FrameError
 from ftweb.limits import JSON_DEPTH
+from ftweb.protocol import codec, frames
 from ftweb.raft import Configuration, Entry, EntryKind, NodeId, Snapshot
 from ftweb.raft.configuration import to_data
+from ftweb.raft.messages import AppendEntries
 from ftweb.raft.snapshot import build
-from ftweb.replica.admission import check_snapshot, read_entries
+from ftweb.replica.admission import check_snapshot, read_entries, read_message
 from tests.app.strategies import VALUES
 
 
@@ -191,3 +194,70 @@ def test_admitted_entries_can_be_applied_and_snapshotted(asked: Any, forked: boo
             continue
         machine.apply(index, data)
     check_snapshot(snapshot_of(machine.snapshot(), machine.applied_index), after=0, epoch=SALTS)
+
+
+# --- a batch that is read as one piece ------------------------------------------------------
+
+
+def frame_with(requests: list[str], first: int = 2) -> frames.Raft:
+    """Entries whose requests are written exactly so."""
+    asked: Any = {"client_id": "ada", "session": 2, "serial": 1, "acknowledged": 0, "at": 1}
+    entries = tuple(
+        command(index, commands.Request(**asked, request=msgspec.Raw(text)))
+        for index, text in enumerate(requests, first)
+    )
+    message = AppendEntries(
+        sender=NodeId("a"),
+        to=NodeId("b"),
+        term=1,
+        prev_log_index=first - 1,
+        prev_log_term=1,
+        entries=entries,
+        commit_index=0,
+        sent_at=0,
+        election_timeout=1500,
+    )
+    return codec.encode_message(message, epoch=1)
+
+
+def outcome(read, frame):
+    try:
+        return msgspec.json.encode(read(frame))
+    except FrameError as error:
+        return error.code
+
+
+AT_THE_LIMITS = [
+    *(str(number) for number in (MOST, MOST + 1, -MOST - 1, 10**15 - 1, 10**30, 0.1 + 0.2)),
+    *("1e15", "1E400", "-0.0", '"1e5"', '"1234567890123456789"'),
+    *(json.dumps(nested(levels)) for levels in (28, 29, 30, JSON_DEPTH + 2, JSON_DEPTH + 3)),
+    *(json.dumps({key * count: 1}) for key in ("k", '"', "\\", "é") for count in (256, 257)),
+    *(r'"\ud800"', r'"\uDC00"', r'"\ud83d\ude00"', r'"\\ud800"', r'"\\"', r'"\"[[{"', '"]]}"'),
+    *('{"a":' * 40 + "1" + "}" * 40, '["]",' * 40 + "1" + "]" * 40, r'["\\",' * 40 + "1" + "]" * 40),
+    f"[{'1e15,' * 40_000}1]",
+    json.dumps(["x" * 200] * 1_200),
+]
+
+
+@settings(max_examples=300)
+@given(
+    st.lists(st.sampled_from(AT_THE_LIMITS) | VALUES.map(json.dumps), min_size=1, max_size=3),
+    st.sampled_from([1, 2]),
+)
+def test_a_batch_is_read_like_its_entries_one_by_one(requests, first) -> None:
+    frame = frame_with(requests, first)
+    expected = outcome(lambda it: read_entries(codec.decode_message(it).entries), frame)
+    assert outcome(lambda it: read_message(it).entries, frame) == expected
+
+
+@pytest.mark.parametrize("text", AT_THE_LIMITS, ids=lambda text: text[:20])
+def test_a_value_at_a_limit_is_read_alike_in_both_ways(text) -> None:
+    test_a_batch_is_read_like_its_entries_one_by_one.hypothesis.inner_test([text], 2)
+
+
+def test_usual_votes_are_not_walked_and_are_read_once_for_all_members(monkeypatch) -> None:
+    monkeypatch.delattr("ftweb.app.payload.plain")
+    frame = frame_with([r'{"type":"vote","text":"\"Ja\", 对"}', "[1.5,null]"])
+    entries = read_message(frame).entries
+    assert entries[0].data.request == {"type": "vote", "text": '"Ja", 对'}
+    assert read_message(frame).entries is entries
