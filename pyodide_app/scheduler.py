@@ -121,6 +121,7 @@ class Scheduler:
         while timers and timers[0][0] <= started:
             ready.append(heapq.heappop(timers)[2])
         self._ran_at = started
+        self._mailbox.holding = True
         try:
             while ready and self._ran_at - started < SLICE_SECONDS:
                 for _ in range(len(ready)):
@@ -130,6 +131,7 @@ class Scheduler:
                         self._mailbox.flush()
                 self._ran_at = self._loop.time()
         finally:
+            self._mailbox.holding = False
             self._plan()
 
     def _plan(self) -> None:

@@ -236,9 +236,10 @@ class Replica:
         match frame:
             case frames.Raft():
                 self._take_message(frame)
-            case frames.Forward():
+            case frames.Forward() | frames.Forwards():
+                requests = frame.requests if isinstance(frame, frames.Forwards) else (frame,)
                 sessions, bridges = len(self.machine.sessions), self._neighbours.bridges
-                self.runner.add(frame, sessions=sessions, bridges=bridges)
+                self.runner.add(requests, sessions=sessions, bridges=bridges)
             case frames.Directory():
                 self._neighbours.directory(frame, epoch=self.epoch)
                 self._tell_peers()

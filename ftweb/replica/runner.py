@@ -15,7 +15,7 @@ from __future__ import annotations
 import asyncio
 import math
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -32,6 +32,12 @@ WAITING_REQUESTS: Final = 4 * CONNECTIONS
 """Length of the request queue, or one per session if that is more. Further requests are dropped,
 and their clients retry."""
 
+BUSY_REQUESTS: Final = 8
+"""With so many requests waiting, a host is busy until it has caught up."""
+
+NEW_HOST_MS: Final = 5_000
+"""Clients repeat the previous host's requests within this time. One of them may have cost it."""
+
 RECHECK_MS: Final = 1000
 """A job's time is on the wall clock, which goes on while a sleeping device's timers stand still."""
 
@@ -43,6 +49,7 @@ class _Term:
     host: Host
     node: Node
     epoch: int
+    since: float
     computed: list[commands.Command] = field(default_factory=list)
     """The results of handlers that have run, while a hand-over holds them up."""
     cutoff: int | None = None
@@ -57,6 +64,7 @@ class RequestRunner:
     Attributes:
         time: the shared clock.
         given_up: by a run's id, the error that hosts log in its place, since it has cost a host.
+        is_busy: requests have queued up at a host that is not new.
     """
 
     def __init__(
@@ -72,6 +80,7 @@ class RequestRunner:
         self._round_due = self._runs_due = math.inf
         self.time = SharedClock(clock)
         self.given_up: dict[str, frames.Failure] = {}
+        self.is_busy = False
 
     @property
     def next_deadline(self) -> float:
@@ -147,12 +156,12 @@ class RequestRunner:
                 on_end=self._listener.handler_ended,
                 on_wait=self._listener.handler_begins,
             )
-            self._term = _Term(host, node, epoch)
+            self._term = _Term(host, node, epoch, since=self._clock.monotonic())
             self._wakeups.need_serving()
 
     def stop(self) -> None:
         """Stop hosting, and drop the waiting requests."""
-        self._term = None
+        self._term, self.is_busy = None, False
         for waiting in self._requests:
             _let_pass(waiting)
         self._requests.clear()
@@ -166,11 +175,14 @@ class RequestRunner:
             for run in command.runs:
                 self.given_up.pop(run.id, None)
 
-    def add(self, forward: frames.Forward, *, sessions: int, bridges: int) -> None:
-        """Queue a request, in a group with so many sessions and bridges."""
-        if len(self._requests) >= max(WAITING_REQUESTS, sessions):
+    def add(self, forwards: Sequence[frames.Forward], *, sessions: int, bridges: int) -> None:
+        """Queue requests, in a group with so many sessions and bridges."""
+        room = max(WAITING_REQUESTS, sessions) - len(self._requests)
+        if room <= 0:
             return
-        self._requests.append(forward)
+        self._requests += forwards[:room]
+        if self._term is not None and len(self._requests) >= BUSY_REQUESTS:
+            self.is_busy = self._clock.monotonic() - self._term.since >= NEW_HOST_MS
         if bridges > FEW_BRIDGES:
             self._round_due = self._round_at + bridges * ROUND_MS_PER_BRIDGE
         else:
@@ -208,6 +220,7 @@ class RequestRunner:
             elif self._requests:
                 await self._run_request(term)
             else:
+                self.is_busy = False
                 return False
         if self._term is term and term.computed and not term.node.transferring:
             self._propose(term)

@@ -182,6 +182,12 @@ class HandlerBegan(_WorkerMessage, frozen=True, tag="begin"):
     serial: int
 
 
+class HandlersBegan(_WorkerMessage, frozen=True, tag="group"):
+    """The same for all handlers that start in the next so many milliseconds, without names."""
+
+    milliseconds: int
+
+
 class HandlerEnded(_WorkerMessage, frozen=True, tag="end"):
     """The handler has returned."""
 
@@ -214,7 +220,7 @@ class HandedIn(_WorkerMessage, frozen=True, tag="handed_in"):
 
 type Outgoing = (
     WireOut | WireClose | Up | FrameOut | NodeReport | Position | Challenged
-    | HandlerBegan | HandlerEnded | Failed | HandedIn
+    | HandlerBegan | HandlersBegan | HandlerEnded | Failed | HandedIn
 )  # fmt: skip
 
 _ENCODER: Final = msgspec.json.Encoder()

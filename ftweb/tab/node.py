@@ -11,7 +11,8 @@
   gone nobody can ask, but a bridge may need to know what this node had accepted
   (:mod:`ftweb.rejoin.genesis`).
 - The net worker is told before and after each handler runs. If a handler hangs, it can end this
-  worker; nothing inside the worker could.
+  worker; nothing inside the worker could. A busy host does not name each request, which would take
+  a quarter of its time. If one of those hangs, the next host finds it, since a new host names all.
 - It follows a later epoch only if a bridge leads it there, or a tab has begun one that has its
   whole log (:mod:`ftweb.rejoin.tab_epochs`).
 """
@@ -21,6 +22,7 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable, Sequence
+from typing import Final
 
 import msgspec
 
@@ -45,6 +47,9 @@ from ftweb.tab.directory import NOBODY, MergedDirectory
 from ftweb.tab.relay import SETTLE_SECONDS, Outbox, TabRelay
 
 _log = logging.getLogger(__name__)
+
+_GROUP: Final = messages.HandlersBegan(milliseconds=50)
+_ENDED: Final = messages.HandlerEnded()
 
 
 class TabNode(Listener):
@@ -108,7 +113,7 @@ class TabNode(Listener):
         self._bundle = welcome.bundle
         self._load = load
         self._loading: asyncio.Task[None] | None = None
-        self._waiting: list[frames.Forward] = []
+        self._waiting: list[frames.Frame] = []
         """Requests for the version that is being loaded."""
         self._access: asyncio.Future[messages.Access] | None = None
         """What :meth:`_greet` waits for."""
@@ -201,12 +206,9 @@ class TabNode(Listener):
             self._consensus(frame)
         elif type(frame) is frames.Directory:
             self._directory.of_bridge(frame)
-        elif type(frame) is frames.Forwards:
-            for request in frame.requests:
-                self.hear(request)
         elif type(frame) is frames.NewApp:
             self._renew(frame.bundle)
-        elif self._loading is not None and type(frame) is frames.Forward:
+        elif self._loading is not None and isinstance(frame, frames.Forward | frames.Forwards):
             self._waiting.append(frame)
         else:
             self._replica.receive(frame)
@@ -344,6 +346,9 @@ class TabNode(Listener):
         self._tell(messages.FrameOut(text=codec.encode(frame)))
 
     def handler_begins(self, forward: frames.Forward) -> None:
+        if forward.serial and self._replica.runner.is_busy:
+            self._tell(_GROUP)
+            return
         self._tell(
             messages.HandlerBegan(
                 client_id=forward.source.client_id,
@@ -353,4 +358,4 @@ class TabNode(Listener):
         )
 
     def handler_ended(self) -> None:
-        self._tell(messages.HandlerEnded())
+        self._tell(_ENDED)

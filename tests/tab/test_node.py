@@ -16,6 +16,7 @@ from ftweb.app import Server, Source
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
 from ftweb.replica.driver import drive
+from ftweb.replica.runner import BUSY_REQUESTS, NEW_HOST_MS
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
 from tests.tab.bridge import CLOCK, SOURCE, WELCOME, Bridge
@@ -230,3 +231,24 @@ async def test_runs_a_batch_of_requests_in_order(tmp_path: Path, server: Server)
         node.hear(frames.Forwards(requests=requests))
         await bridge.until(lambda: bridge.reply(3) is not None)
         assert bridge.replica.machine.state == {"sum": 6}
+
+
+@pytest.mark.parametrize(
+    "hosted_ms, count, kind",
+    [(NEW_HOST_MS, BUSY_REQUESTS, "group"), (NEW_HOST_MS, 2, "begin"), (0, 30, "begin")],
+)
+async def test_only_a_busy_host_that_is_not_new_leaves_requests_unnamed(
+    tmp_path: Path, server: Server, hosted_ms: int, count: int, kind: str
+) -> None:
+    bridge = Bridge(tmp_path, state={"sum": 0})
+    async with together(bridge, server) as (node, posts):
+        node.hear(bridge.forward())
+        await bridge.until(lambda: bridge.session is not None)
+        node._replica.runner._term.since = CLOCK.monotonic() - (hosted_ms or -60_000)
+        *crowd, late = (bridge.forward(serial=n + 1, payload={"add": 1}) for n in range(count + 1))
+        node.hear(frames.Forwards(requests=crowd))
+        await bridge.until(lambda: bridge.reply(count) is not None)
+        node.hear(late)
+        await bridge.until(lambda: bridge.reply(count + 1) is not None)
+        starts = [post["kind"] for post in posts if post["kind"] in ("begin", "group")]
+        assert starts == [*[kind] * count, "begin"]

@@ -255,7 +255,7 @@ class SimulatedPage(Client):
             self._status = message
             if self._announced and self._brief() != self._claimed:
                 self._announce(frames.NodeUpdate)
-        elif type(message) is messages.HandlerBegan:
+        elif type(message) in (messages.HandlerBegan, messages.HandlersBegan):
             self.process.reach("handler begins")
         elif type(message) is messages.HandlerEnded:
             self.process.reach("handler has run")

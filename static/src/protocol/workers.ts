@@ -204,6 +204,7 @@ const NodeStatus = v.object({
   history: v.optional(v.unknown()),
 });
 
+/** From the node worker, as JSON text. One post may have several, each on a line. */
 export const NodeToNet = v.variant("kind", [
   v.object({ kind: v.literal("pong") }),
   v.object({ kind: v.literal("up"), nodeId: v.string() }),
@@ -218,6 +219,8 @@ export const NodeToNet = v.variant("kind", [
     session: count,
     serial: count,
   }),
+  /** Like `begin`, for all handlers that start within this time. */
+  v.object({ kind: v.literal("group"), milliseconds: count }),
   v.object({ kind: v.literal("end") }),
   /** The node has handed everything in and stopped. */
   v.object({ kind: v.literal("handed_in") }),

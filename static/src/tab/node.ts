@@ -5,7 +5,7 @@
  * - `node_up` is sent when it has booted, and again on every new socket. So is `node_down` once it
  *   has ended (final-positions.ts).
  * - A handler that hangs ends its worker (watchdog.ts); the bridge learns which request it was,
- *   so that no host runs it again. A new worker is a new node.
+ *   if the node has named it, so that no host runs it again. A new worker is a new node.
  * - Each restart waits longer than the last, until a worker has run for a while. After CRASHES
  *   crashes in CRASHES_MS it is not started again, and this tab votes but does not host. Hanging
  *   handlers do not count, or one bad request in each tab would leave no host. Nor does a worker
@@ -339,7 +339,11 @@ export class NodeSupervisor {
     }
     this.worker = worker;
     this.startedAt = this.clock.now();
-    worker.onmessage = (event: { data: unknown }) => this.handleWorkerMessage(event.data);
+    worker.onmessage = (event: { data: unknown }) => {
+      for (const line of String(event.data).split("\n")) {
+        if (this.worker === worker) this.handleWorkerMessage(line);
+      }
+    };
     worker.onerror = (event: { message?: string }) =>
       this.workerFailed(event.message ?? "The worker's script could not be loaded.");
     this.post({
@@ -361,13 +365,14 @@ export class NodeSupervisor {
     this.worker?.postMessage(JSON.stringify(message));
   }
 
-  private handleWorkerMessage(data: unknown): void {
-    const result = v.safeParse(NodeToNet, tryParse(String(data)));
+  private handleWorkerMessage(text: string): void {
+    const result = v.safeParse(NodeToNet, tryParse(text));
     if (!result.success) {
-      console.warn(`ftweb: the node worker sent an invalid message: ${String(data)}`);
+      console.warn(`ftweb: the node worker sent an invalid message: ${text}`);
       return;
     }
     const message = result.output;
+    const handlerMs = (this.welcome?.limits.handler_seconds ?? 1) * 1000;
     switch (message.kind) {
       case "frame":
         if (isRecalled(message.text)) this.collectRecalled(message.text);
@@ -379,8 +384,11 @@ export class NodeSupervisor {
       case "begin":
         this.watchdog.begin(
           { client_id: message.clientId, session: message.session, serial: message.serial },
-          (this.welcome?.limits.handler_seconds ?? 1) * 1000,
+          handlerMs,
         );
+        break;
+      case "group":
+        this.watchdog.begin(undefined, handlerMs + message.milliseconds);
         break;
       case "end":
         this.watchdog.end();

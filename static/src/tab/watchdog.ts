@@ -27,11 +27,11 @@ export class Watchdog {
 
   constructor(
     private readonly clock: Clock,
-    private readonly stuck: (request: RequestId) => void,
+    private readonly stuck: (request?: RequestId) => void,
   ) {}
 
-  /** A handler has begun with this request. */
-  begin(request: RequestId, milliseconds: number): void {
+  /** A handler has begun with this request, or with one that a busy host has not named. */
+  begin(request: RequestId | undefined, milliseconds: number): void {
     this.cancel();
     const due = this.clock.now() + milliseconds;
     this.cancel = this.clock.after(milliseconds, () => {

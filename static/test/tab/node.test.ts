@@ -260,6 +260,26 @@ test("a worker that hangs outside of any handler is found, too", () => {
   assert.equal(workers.length, 2);
 });
 
+test("the last handler of a group has its full time, and nobody is blamed if it hangs", () => {
+  const { clock, sent, last } = up();
+  last().say({ kind: "group", milliseconds: 50 });
+  clock.pass(1049);
+  assert.deepEqual(sent, []);
+  clock.pass(1);
+  assert.deepEqual(sent, [{ type: "node_down", node_id: "n1", reason: "stuck" }]);
+});
+
+test("one post may have several messages, and none counts after the worker has failed", () => {
+  const { supervisor, last } = up();
+  const status = { kind: "status", role: "leader", epoch: 7, term: 1, hosting: true };
+  const post = (...lines: object[]): void =>
+    last().onmessage?.({ data: lines.map((line) => JSON.stringify(line)).join("\n") });
+  post({ kind: "end" }, status);
+  assert.equal(supervisor.epoch, 7);
+  post({ kind: "failed", stage: "node", message: "no memory" }, status);
+  assert.equal(supervisor.epoch, 0);
+});
+
 test("handlers that finish in time cause no restart", () => {
   const { clock, sent, workers, last } = up();
   for (let round = 0; round < 3; round++) {
