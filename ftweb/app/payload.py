@@ -113,9 +113,8 @@ def is_surely_plain(text: bytes) -> bool:
         return False
     brackets = shape.translate(None, _NO_BRACKETS)
     for _ in range(JSON_DEPTH):
-        if not (brackets := brackets.replace(b"[]", b"")):  # removes the innermost level
-            return True
-    return False
+        brackets = brackets.replace(b"[]", b"")  # removes the innermost level
+    return not brackets
 
 
 def size(value: Json) -> int:

@@ -305,6 +305,7 @@ def _relay_info(
         door=config.door,
         standbys=config.standbys,
         ack=config.ack,
+        serves_http=config.serves_http,
         continues=config.on_quorum_loss == "continue",
     )
 

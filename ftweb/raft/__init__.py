@@ -76,6 +76,7 @@ Departures from Raft
   learn it from the next batch or heartbeat.
 - *An idle group rests* (:mod:`ftweb.raft.rest`): tabs get a heartbeat only every few seconds, and
   rely on the bridges' hints. Only liveness depends on that, since leases never serve reads.
+- *A bridge counts acknowledgements too*, since they pass through it (:mod:`ftweb.raft.tally`).
 - *Only members are heard*, as far as a node knows them (:mod:`ftweb.raft.membership`). Anybody can
   open a tab and send Raft messages.
 
@@ -98,6 +99,7 @@ Modules, in dependency order::
     election       when to campaign, and whom to vote for
     membership     whose messages count
     follower       accepts the leader's entries
+    tally          lets a follower count what is committed
     replication    sends entries to followers, and commits what a majority has saved
     rest           spares the tabs of an idle group most heartbeats
     leadership     a leader's other duties

@@ -34,6 +34,7 @@ from ftweb.raft.quorum import VoteResult
 from ftweb.raft.ready import Ready
 from ftweb.raft.settings import Settings
 from ftweb.raft.state import RaftState
+from ftweb.raft.tally import Tally
 from ftweb.raft.types import (
     Configuration,
     Entry,
@@ -93,6 +94,7 @@ class Node(NodeView):
         self._election = Election(self._state, self._presence.lost_at)
         self.membership = Membership(self._state, self._election)
         self._follower = Follower(self._state)
+        self.tally = Tally(self._state)
         self._check_snapshot, self._check_entries = check_snapshot, check_entries
         self._leadership: Leadership | None = None
         """Exists exactly while this node leads."""

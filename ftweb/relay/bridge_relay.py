@@ -78,6 +78,7 @@ class BridgeRelay(Relay, LinkListener):
             verifier=verifier,
         )
         self._on_news = on_news
+        replica.counts_answers = not info.serves_http
         self._proofs = ProofFilter(replica, verifier)
         self._held = HeldRequests()
         self.early = EarlyReplies(replica, self._stream, self.inflight)

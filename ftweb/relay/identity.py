@@ -65,6 +65,8 @@ class RelayInfo:
     """The door of the bridge that this one has joined (:mod:`ftweb.relay.door`)."""
     ack: str = "quorum"
     """Whether the app allows early replies (:mod:`ftweb.relay.early`)."""
+    serves_http: bool = False
+    """The app has routes. They read the host's replica, so no reply may be ahead of that."""
     continues: bool = False
     """The app goes on without a quorum."""
     standbys: int = STANDBYS

@@ -235,6 +235,7 @@ class Relay(Listener):
             self._to_own_node(frame)
         elif frame.kind not in LEADER_MESSAGES or self._may_lead(frame.sender):
             self.reach.send(frame.to, text)
+            self._replica.overhear(frame)
 
     def _to_own_node(self, frame: frames.Raft) -> None:
         self._replica.receive(frame)

@@ -29,6 +29,7 @@ from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
 from ftweb.raft import Node, Settings
+from ftweb.raft.messages import AppendEntriesResponse
 from ftweb.raft.types import Entry, EntryKind, NodeId, Role, Snapshot
 from ftweb.replica import admission
 from ftweb.replica.checker import OBJECTION, Checker, DisputeError, objection
@@ -87,6 +88,8 @@ class Replica:
         if checker is None and server is not None and server.replication == "active":
             checker = Checker(server, Unverified())
         self.checker = checker
+        self.counts_answers = False
+        """Whether to commit by the acknowledgements that it sees (:mod:`ftweb.raft.tally`)."""
         self._storage = storage
         self._settings = settings or Settings()
         self._compact_entries = compact_entries
@@ -130,6 +133,16 @@ class Replica:
         if not self._failed:  # or they would pile up
             self._inbox.append(frame)
             self.wakeups.need_turn()
+
+    def overhear(self, frame: frames.Raft) -> None:
+        """Look at a frame of this epoch that another node is being sent."""
+        awaited = self.counts_answers and self.node.commit_index < self.node.last_index
+        if awaited and frame.kind == "append_entries_response":
+            answer = codec.decode_message(frame)
+            assert type(answer) is AppendEntriesResponse
+            self.node.tally.count(answer)
+            if self.node.commit_index > self.node.applied_index:
+                self.wakeups.need_turn()
 
     def hand_over(self) -> None:
         """Start handing over to the next successor, if this node leads. Requests wait."""
@@ -349,6 +362,8 @@ class Replica:
                 )
             for message in ready.messages:
                 self.listener.send(codec.encode_message(message, epoch=self.epoch))
+                if self.counts_answers and type(message) is AppendEntriesResponse:
+                    self.node.tally.count(message)
             if snapshot is not None:
                 self.runner.stop()
                 self.machine.restore(snapshot.data)
