@@ -66,6 +66,8 @@ class AppendEntriesResponse(Record, frozen=True, kw_only=True):
     conflict_index: Index = 0
     """On failure: where the leader should resume, and the term found there (0 if none)."""
     conflict_term: Term = 0
+    commit_index: Index = 0
+    """What the sender has counted as committed by itself, and so need not be told."""
     sent_at: Milliseconds = 0.0
 
 

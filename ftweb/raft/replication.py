@@ -218,6 +218,7 @@ class Replication:
         if message.success:
             if message.match_index > log.last_index:
                 raise FrameError(f"Node {message.sender} acknowledged what was never sent.")
+            progress.commit_sent = max(progress.commit_sent, message.commit_index)
             if progress.accepted(message.match_index, log.offset):
                 self._advance_if_counted(message.sender)
             return

@@ -29,7 +29,7 @@ from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol import codec, frames
 from ftweb.protocol.senders import Unverified
 from ftweb.raft import Node, Settings
-from ftweb.raft.messages import AppendEntriesResponse
+from ftweb.raft.messages import AppendEntriesResponse, Message
 from ftweb.raft.types import Entry, EntryKind, NodeId, Role, Snapshot
 from ftweb.replica import admission
 from ftweb.replica.checker import OBJECTION, Checker, DisputeError, objection
@@ -361,9 +361,7 @@ class Replica:
                     Saved(epoch=self.epoch, hard_state=state, snapshot=snapshot, entries=entries)
                 )
             for message in ready.messages:
-                self.listener.send(codec.encode_message(message, epoch=self.epoch))
-                if self.counts_answers and type(message) is AppendEntriesResponse:
-                    self.node.tally.count(message)
+                self.listener.send(codec.encode_message(self._counted(message), epoch=self.epoch))
             if snapshot is not None:
                 self.runner.stop()
                 self.machine.restore(snapshot.data)
@@ -376,6 +374,13 @@ class Replica:
                 self.time.logged(self.machine.clock)
             self.runner.review(self.node, self.machine, self.epoch)
         self._consider_compacting()
+
+    def _counted(self, message: Message) -> Message:
+        """Count this node's own acknowledgement, and add to it what has come of that."""
+        if not self.counts_answers or type(message) is not AppendEntriesResponse:
+            return message
+        self.node.tally.count(message)
+        return msgspec.structs.replace(message, commit_index=self.node.commit_index)
 
     def _apply(self, entry: Entry) -> None:
         if entry.kind is not EntryKind.COMMAND:
