@@ -204,6 +204,10 @@ class DraftDict(_Draft, MutableMapping[str, Any]):
     def __contains__(self, key: object) -> bool:
         return key in self._read()
 
+    def get(self, key: str, default: Any = None) -> Any:
+        """Like ``dict.get``. The inherited one raises an exception for each missing key."""
+        return self[key] if key in self._read() else default
+
     def pop(self, key: str, *default: Any) -> Any:
         """Remove a key and return its value as a plain copy."""
         if len(default) > 1:

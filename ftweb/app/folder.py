@@ -16,8 +16,10 @@ _STAY: Final = contextlib.nullcontext()
 
 def working_in(folder: Path | None) -> AbstractContextManager[None]:
     """Change to a folder for a block. An app goes on if its folder has been moved."""
+    if folder is None:
+        return _STAY
     with contextlib.suppress(OSError):
         # Of two blocks that overlap, only the first may change back.
-        if folder is not None and not folder.samefile("."):
+        if not folder.samefile("."):
             return contextlib.chdir(folder)
     return _STAY

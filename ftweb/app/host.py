@@ -202,7 +202,9 @@ class Host:
         """
         command = commands.parse(data)
         expected = self._pending.popleft() if self._pending else None
-        if expected is None or results.identify(expected) != results.identify(command):
+        if expected is not command and (
+            expected is None or results.identify(expected) != results.identify(command)
+        ):
             raise FtwebError(
                 f"Entry {index} ({command.__struct_config__.tag}) is not what this host handed out"
                 " next.",

@@ -22,7 +22,6 @@ import base64
 import contextlib
 import hashlib
 import secrets
-from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, Final
 
@@ -34,7 +33,7 @@ from nacl.exceptions import BadSignatureError
 from ftweb.errors import FrameError
 from ftweb.limits import CONNECTIONS, PROOFS_KNOWN
 from ftweb.protocol.keys import key_pair
-from ftweb.protocol.senders import PAGE_BYTES, split
+from ftweb.protocol.senders import PAGE_BYTES, Parts, split
 from ftweb.protocol.types import Source
 
 _QUICK: Final = msgspec.json.Encoder(order="deterministic")
@@ -83,8 +82,7 @@ class Verifier:
         self._guid = guid
         self._presenter = key_pair("presenter", presenter_token).public_key().public_bytes_raw()
         self._known: dict[bytes, Source] = {}
-        self._shared: Callable[[Source], Source] = lru_cache(CONNECTIONS)(lambda source: source)
-        """Lets a sender's cached proofs share one object."""
+        self._sender = lru_cache(CONNECTIONS)(self._check_sender)
 
     def hello(self, proof: str, endpoint: str, address: str, nonce: str) -> Source:
         """Verify a hello on the socket with this nonce, and return its sender.
@@ -107,14 +105,14 @@ class Verifier:
         key = hashlib.sha256(_QUICK.encode(proof) + quick).digest()
         source = self._known.pop(key, None)
         if source is None:
-            source = self._shared(self._check(proof, quick, words))
+            source = self._check(proof, quick, words)
         if len(self._known) >= PROOFS_KNOWN:
             del self._known[next(iter(self._known))]
         self._known[key] = source
         return source
 
     def _check(self, proof: str, quick: bytes, words: Any) -> Source:
-        public, page, given, signature = parts = split(proof)
+        public, page, given, signature = split(proof)
         head = public + page + given
         signed = _is_signed(public, signature, head + quick)
         if not signed:
@@ -122,9 +120,12 @@ class Verifier:
                 signed = _is_signed(public, signature, head + canonical(words))
         if not signed:
             raise FrameError("The proof belongs to something else.", code="bad_proof")
+        return self._sender(public, page, given)
+
+    def _check_sender(self, public: bytes, page: bytes, given: bytes) -> Source:
         if given and not _is_signed(self._presenter, given, _pass_of(public)):
             raise FrameError("The presenter token is wrong.", code="bad_token")
-        return parts.source
+        return Parts(public, page, given, b"").source
 
 
 def _is_signed(public: bytes, signature: bytes, message: bytes) -> bool:

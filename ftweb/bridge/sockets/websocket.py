@@ -174,6 +174,8 @@ class SocketWire(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         protocol = self._protocol
+        if not self._inbox.empty() and not self._closing:  # the reader is a whole read behind
+            self._transport.pause_reading()
         protocol.receive_data(data)
         for frame in protocol.events_received():
             if isinstance(frame, Frame) and not self._closing:
@@ -212,9 +214,6 @@ class SocketWire(asyncio.Protocol):
                 self._inbox.put_nowait(_received(parts[0].opcode, data))
             except UnicodeDecodeError:
                 self.close(1007)
-                return
-        if self._inbox.qsize() > 1:  # pausing for each one would cost more than reading it
-            self._transport.pause_reading()
 
     async def _inflated(self, opcode: Opcode, data: BytesLike) -> MutableMapping[str, Any]:
         assert self._deflate is not None
