@@ -30,25 +30,17 @@ mDNS record, so it needs no token.
 
 from __future__ import annotations
 
-from importlib import metadata
 from typing import Any
 
 from starlette.requests import Request
 from starlette.responses import JSONResponse, Response
 
+from ftweb import __version__
 from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.group.group import Group
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.relay.connection import Registry
-
-
-def version() -> str:
-    """The installed version of ftweb."""
-    try:
-        return metadata.version("ftweb")
-    except metadata.PackageNotFoundError:
-        return "unknown"
 
 
 class Health:
@@ -83,7 +75,7 @@ class Health:
             status = "waiting" if hosting.host is None else "ok"
         report = {
             "status": status,
-            "version": version(),
+            "version": __version__,
             "name": self._name,
             "local_name": self._group.local_name,
             "epoch": hosting.epoch,
