@@ -136,6 +136,9 @@ async def test_nor_does_the_journal_tell_after_phones_have_vanished(config):
         await host.hosts()
         async with teacher_at(bridge) as teacher:
             await first_class(bridge, teacher)
+            await eventually(
+                lambda: host.replica.node.applied_index == host.replica.node.last_index
+            )
             journal = list(host.replica.machine.lineage.journal)
             assert all(secret in str(journal) for secret in SECRETS)
             await next_class(teacher)

@@ -8,6 +8,7 @@ from collections.abc import AsyncIterator
 import pytest
 import pytest_asyncio
 
+from ftweb.replica.runner import NEW_HOST_MS
 from tests.e2e.classroom import APPS, Classroom
 from tests.e2e.classroom import classroom as make_classroom
 
@@ -60,6 +61,26 @@ async def test_a_handler_that_hangs_ends_one_worker_and_not_one_host_after_anoth
     ended = {name for name, node in before.items() if after[name] != node}
     assert ended == {"laptop"}  # it was the host; its tab has booted a new worker since
     assert (await three.send({"type": "count"}))["count"] == counted + 3
+
+
+IN_A_CROWD = """async newFor => {
+    const send = type => connection.send({ type }).catch(error => error.code);
+    await send("count");
+    for (const since = Date.now(); Date.now() - since < newFor; ) await send("dawdle");
+    const counts = Array(15).fill("count");
+    return Promise.all(["count", "dawdle", ...counts, "hang", ...counts].map(send));
+}"""
+
+
+async def test_a_request_that_hangs_a_busy_host_is_found_by_the_next(classroom: Classroom) -> None:
+    one, *_ = tabs = [*classroom.phone_tabs, classroom.presenter]
+    before = {(await tab.status())["nodeId"] for tab in tabs}
+    replies = await one.evaluate(IN_A_CROWD, NEW_HOST_MS)
+    assert replies.pop(17) == "handler_timeout"
+    counts = [reply["count"] for reply in replies if reply is not None]
+    assert counts == list(range(counts[0], counts[0] + 31))
+    await classroom.settled()
+    assert len(before - {(await tab.status())["nodeId"] for tab in tabs}) <= 2
 
 
 async def test_the_sender_of_a_hanging_request_may_be_the_host_itself(

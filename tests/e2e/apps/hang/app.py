@@ -1,5 +1,6 @@
 """Handlers that misbehave, for tests of how that affects everybody else."""
 
+import time
 from typing import Any
 
 import ftweb
@@ -19,6 +20,9 @@ def receive(message: Any, source: Any) -> Any:
                 state["count"] += 1000
             while True:  # blocks the worker until it is terminated
                 pass
+        case "dawdle":
+            time.sleep(0.4)
+            return None
         case "raise":
             with server.change() as state:
                 state["count"] += 1000
