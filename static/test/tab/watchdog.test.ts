@@ -12,9 +12,9 @@ const REQUEST = { client_id: "c1", session: 7, serial: 3 };
 const OTHER = { client_id: "c2", session: 8, serial: 1 };
 const SLICE = 1000;
 
-function watchdog(): { clock: ManualClock; dog: Watchdog; stuck: RequestId[] } {
+function watchdog(): { clock: ManualClock; dog: Watchdog; stuck: (RequestId | undefined)[] } {
   const clock = new ManualClock();
-  const stuck: RequestId[] = [];
+  const stuck: (RequestId | undefined)[] = [];
   return { clock, stuck, dog: new Watchdog(clock, (request) => stuck.push(request)) };
 }
 
