@@ -19,7 +19,8 @@ starting the bridge, until the laptop hosts a stable class again. It includes st
 the three seconds that a host waits before it hands over. Failures have one or two samples in a run;
 ``--hosts`` and ``--laptops`` take more.
 
-Baseline: the same page at a plain Starlette server (``ledger_server.py``).
+Baseline: the same page at a plain Starlette server (``ledger_server.py``). Both servers accept
+Chromium's offer to compress the WebSocket.
 """
 
 from __future__ import annotations
