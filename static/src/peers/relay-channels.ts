@@ -95,6 +95,7 @@ export class RelayChannels {
         } else this.closeSocket(link, Number(text));
         break;
       case "n":
+      case "w":
         break;
     }
   }
