@@ -82,7 +82,9 @@ class Leadership:
             state.led_at = state.now
             if self.transfer is not None:
                 self.rest.end()
-            self.replication.heartbeat(self.rest.pauses())
+            pauses = self.rest.pauses()
+            if not self.replication.postpone_heartbeat():
+                self.replication.heartbeat(pauses)
             self.maintain()
             self._probe_shunned()
 

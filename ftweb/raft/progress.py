@@ -21,6 +21,7 @@
 from __future__ import annotations
 
 import enum
+import math
 from collections import deque
 
 from ftweb.raft.snapshot import Sending
@@ -40,6 +41,7 @@ class Progress:
         "_stepped_back_at",
         "answered_at",
         "commit_sent",
+        "entries_sent_at",
         "heard_at",
         "joined_index",
         "latest_rtt",
@@ -62,6 +64,7 @@ class Progress:
         """PROBE: a message is under way."""
         self.commit_sent: Index = 0
         """The commit index the peer was last told."""
+        self.entries_sent_at: Milliseconds = -math.inf
         self.answered_at = now
         """When the latest answered message was sent. A new peer has only just voted or joined."""
         self.heard_at = now

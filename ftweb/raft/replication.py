@@ -17,6 +17,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Container, Iterable, Mapping
 
 from ftweb.errors import FrameError
@@ -119,6 +120,18 @@ class Replication:
         if progress.commit_sent < news:
             self._send(node, news, (), progress, reply=False)
 
+    def postpone_heartbeat(self) -> bool:
+        """Entries serve as a heartbeat. If every member has just been sent some, and keeps up, the
+        next one is due that much later. Returns whether that is so."""
+        state, peers = self._state, self.peers
+        sent_at = min((progress.entries_sent_at for progress in peers.values()), default=-math.inf)
+        due = sent_at + state.settings.heartbeat
+        if due <= state.now or not all(map(self.is_caught_up, peers)):
+            return False
+        state.election_timeout = self._measured_timeout()
+        self.heartbeat_at = due
+        return True
+
     def heartbeat(self, pauses: Mapping[NodeId, Milliseconds] | None = None) -> None:
         """Send a heartbeat that asks for a response: to every member, or at rest to those in
         ``pauses``."""
@@ -159,6 +172,7 @@ class Replication:
         entries, size = log.batch(progress.next_index, self._state.settings.batch_bytes)
         self._send(node, previous, entries, progress)
         progress.sent(previous + len(entries), size)
+        progress.entries_sent_at = self._state.now
         return True
 
     def _fall_back_to_snapshot(self, progress: Progress) -> None:

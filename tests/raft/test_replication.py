@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 
@@ -265,3 +266,22 @@ def test_a_learner_is_not_caught_up_before_it_knows_that_it_is_one(
     assert not leader.replication.is_caught_up(new)
     leader.answer(new, index)
     assert leader.replication.is_caught_up(new)
+
+
+@pytest.mark.parametrize("every, heartbeats", [(100.0, 0), (200.0, 1), (400.0, 2)])
+def test_entries_serve_as_heartbeats_and_no_gap_grows(make_cluster, every, heartbeats) -> None:
+    cluster, sent = make_cluster().start("abc"), []
+    cluster.advance(5000.0)
+
+    def note(message):
+        if type(message) is AppendEntries and message.to == "b" and message.reply:
+            sent.append(message)
+        return (1.0,)
+
+    cluster.policy = note
+    for _ in range(10):
+        cluster.node("a").propose("x", cluster.now)
+        cluster.advance(every)
+    assert sum(not message.entries for message in sent) == 10 * heartbeats
+    gaps = [later.sent_at - one.sent_at for one, later in itertools.pairwise(sent)]
+    assert max(gaps) <= cluster.settings.heartbeat
