@@ -52,6 +52,19 @@ def reloaded_apart(plan: Plan) -> Plan:
     return replace(drawn, faults=tuple(faults))
 
 
+def moving_apart(plan: Plan) -> Plan:
+    """Pages keep moving between bridges that are apart, so each side has some of their requests."""
+    drawn = draw_apart(plan.seed)
+    moves = [
+        Fault(at=fault.at + fault.lasts * step / 12, kind="move", x=step * 5 % 12 / 12, y=step / 12)
+        for fault in drawn.faults
+        if fault.kind == "bridges apart"
+        for step in range(4, 12)
+    ]
+    faults = sorted([*drawn.faults, *moves], key=lambda fault: fault.at)
+    return replace(drawn, continues=True, requests=120, faults=tuple(faults))
+
+
 def cut_off(plan: Plan) -> Plan:
     """One bridge, and tabs that go on without it."""
     return draw_cut_off(plan.seed)
@@ -67,7 +80,7 @@ def journal_left_out_of_the_snapshot(patch: Patch) -> None:
     patch.setattr(Lineage, "load", load)
 
 
-@bug(*LOST, aim=apart)
+@bug(*LOST, aim=moving_apart)
 def holes_forgotten(patch: Patch) -> None:
     patch.setattr(sessions, "_dig", lambda session, first, last: None)
 

@@ -8,6 +8,7 @@ ever the broken rule itself.
 from __future__ import annotations
 
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 import msgspec
@@ -81,6 +82,16 @@ def leader_that_no_longer_is_one_acknowledges(patch: Patch) -> None:
             state.commit_index = index
 
     patch.setattr(Replication, "advance_commit", advance_commit)
+
+
+@bug(*UNSAFE, "commit needs a quorum", "acknowledged too early")
+def bridge_counts_half_as_a_majority(patch: Patch) -> None:
+    """A bridge that counts for itself is content with one acknowledgement too few."""
+
+    def reached(values: Any) -> Any:
+        return sorted(values, reverse=True)[max(0, len(values) // 2 - 1)]
+
+    patch.setattr("ftweb.raft.tally.quorum", SimpleNamespace(reached=reached))
 
 
 # --- membership -----------------------------------------------------------------------------
