@@ -54,6 +54,7 @@ def call(device: str | None):
         state["called"] = find(state["queue"], device) if device else None
         if device:
             state["queue"].remove(state["called"])
+            server.broadcast({"type": "called"})  # or a hidden page would ring seconds later
 
 
 @server.on("open", presenter=True)

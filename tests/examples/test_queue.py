@@ -38,6 +38,12 @@ def test_waiting_times_outlive_the_host(room: Room) -> None:
     assert second["since"] - first["since"] >= 60
 
 
+def test_a_call_comes_with_a_message_which_brings_hidden_pages_up_to_date(room: Room) -> None:
+    page = ada(room)
+    teacher(room).send({"type": "call", "device": page.device_id})
+    assert page.messages == [{"type": "called"}]
+
+
 def test_two_assistants_who_call_at_once_skip_nobody(room: Room) -> None:
     call = {"type": "call", "device": ada(room).device_id}
     teacher(room).send(call)
