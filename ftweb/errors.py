@@ -146,7 +146,8 @@ class RequestError(FtwebError):
     """A request was answered with an error; ``code`` says which.
 
     Attributes:
-        refusal: the app refused it, so ``code`` is the app's own even if ftweb has the same.
+        refusal: the app's handler, or the check of its parameters, refused it. ``code`` may then be
+            the app's own even if ftweb has the same.
     """
 
     def __init__(self, message: str, *, code: str | None = None, refusal: bool = False) -> None:

@@ -111,7 +111,7 @@ million."""
 
 STANDBYS: Final = 12
 """Devices that load Python unless the app says otherwise: five tabs are members, and each can be
-replaced at once. That is 120 MB over the room's Wi-Fi; 400 phones would take 4 GB."""
+replaced at once. That is 84 MB over the room's Wi-Fi; 400 phones would take 3 GB."""
 
 BOOT_SECONDS: Final = 30.0
 """An invited page whose node is not up by then is replaced: it loads at less than 2 Mbit/s."""

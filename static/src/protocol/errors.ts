@@ -11,7 +11,7 @@ export class RequestError extends Error {
     /** A documented code, or the one that the app's handler refused with. */
     readonly code: string,
     message: string,
-    /** The app refused the request, so the code is the app's own even if ftweb has the same. */
+    /** The app's handler refused the request, so the code may be the app's although ftweb has it. */
     readonly refusal = false,
   ) {
     super(message);
