@@ -36,7 +36,7 @@ recall                bridge → node      ask for requests from an epoch that t
 recalled              node → bridge      the requests in it that the bridge does not have
 forward               bridge → host      a request with its source, for (epoch, term) only
 forwards              bridge → host      several of them
-raft                  node → node        consensus, relayed without being decoded
+raft                  node → node        consensus, relayed unchanged
 signal                client → client    half of what opens a data channel between two tabs
 link_hello            bridge → bridge    open a link; both sides are already authenticated
 link_welcome          bridge → bridge    linked: what a newcomer has to know of the server

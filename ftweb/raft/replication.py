@@ -4,9 +4,9 @@
   the voters of the configuration in force; its own log counts if it is a voter, and only what
   was handed out to be saved.
 - Entries are sent when the driver asks for work, so everything proposed in between goes in one
-  batch. A new commit index goes to bridges at once, because they wait for it to release replies.
-  Tabs learn it from the next batch or heartbeat, unless it commits a configuration or begins the
-  term.
+  batch. A new commit index goes at once to bridges that have not counted it themselves, because
+  they wait for it to release replies. Tabs learn it from the next batch or heartbeat, unless it
+  commits a configuration or begins the term.
 - A leader steps down if a quorum of voters has not answered messages that it sent within the last
   election timeout (CheckQuorum, section 6.2).
 - The election timeout is ten smoothed round trips of the quorum plus four times their variation. A

@@ -4,9 +4,9 @@ A handler that never returns, or that crashes its tab, must not do so on one hos
 bridge sees hosts die, so it keeps count:
 
 - A request is *in flight* from when it is forwarded until its reply is applied.
-- If a tab's watchdog had to end a stuck worker, it names the request. The request is then
-  *poisonous*: every later host is told to refuse it without running it.
-- If a host dies without a word, any request in flight there may have caused it. After
+- If a tab's watchdog had to end a stuck worker, it names the request, unless the host was busy. The
+  request is then *poisonous*: every later host is told to refuse it without running it.
+- If a host dies without naming one, any request in flight there may have caused it. After
   HOST_DEATHS_PER_REQUEST deaths a request is a *suspect*.
 - If a host dies with only one suspect, that one is poisonous. If there were several, most are
   innocent. So suspects then go to the host one at a time, and the next death finds the culprit.
@@ -14,7 +14,7 @@ bridge sees hosts die, so it keeps count:
   the host changes, waiting requests are dropped and turns end. Clients that are still there repeat
   their requests for the new host. One that is repeated for the same host has waited long enough:
   the one before it may wait there for a request that was lost.
-- Leaving properly (``bye``, or ``node_down`` without a request) does not count as a death. Nor does
+- Leaving properly (``bye``, or ``node_down`` for ``leaving``) does not count as a death. Nor does
   silence: a host whose network fails lives on.
 """
 

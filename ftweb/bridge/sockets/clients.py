@@ -10,7 +10,8 @@ The life of a socket::
 - A socket is closed after SILENCE_SECONDS without a frame.
 - A client that breaks the protocol gets an ``error`` frame with the reason, and its socket is
   closed. Others are not affected.
-- Each frame is handled at once, without waiting, so no peer can hold up another.
+- Each frame is handled at once, without waiting, so no peer can hold up another. Only a long
+  compressed one may wait, for others from its address (:mod:`ftweb.bridge.sockets.deflate`).
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
  *
  * - A socket is usable once its `welcome` arrives. Without one it is dropped after WELCOME_MS.
  * - It is pinged every `ping_seconds`, and while an answer is expected, after QUIET_MS of
- *   silence. A socket that carries the host's heartbeats needs no pings.
+ *   silence. A member's node expects the host's heartbeats, unless it rests.
  * - If a bridge is silent for SUSPECT_MS after a ping, the page tries another bridge, if there is
  *   one, and after ROAM_MS a tab as well. It keeps the socket until the new one is open. After
  *   PONG_MS the socket is given up, even if it claims to be open, as on a locked iPhone.

@@ -374,7 +374,7 @@ export class Standby {
 
   // --- other tabs --------------------------------------------------------------------------------
 
-  /** A member gets constant traffic from its bridge. Silence may mean that the laptop is gone. */
+  /** Unless it rests, a member gets constant traffic. Silence may mean that the laptop is gone. */
   private watchBridgeSilence(): void {
     const left = QUIET_MS - this.rest.silentFor;
     const bridgeSilent = this.expectsHeartbeats && left <= 0;
