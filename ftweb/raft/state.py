@@ -103,10 +103,18 @@ class RaftState:
 
     def is_current(self) -> bool:
         """Whether all that the leader has committed is applied. A new leader knows how much that is
-        only once an entry of its own term is committed."""
+        only once an entry of its own term is committed.
+
+        A bridge may have counted more than the leader knows (:mod:`ftweb.raft.tally`). So a new
+        node also waits for the entry that makes it a member, which comes after all that.
+        """
         known = self.commit_index if self.role is Role.LEADER else self.leader_commit
-        own_term = self.log.term(self.applied_index) == self.term
-        return own_term and known is not None and self.applied_index >= known
+        return (
+            self.log.term(self.applied_index) == self.term
+            and known is not None
+            and self.applied_index >= known
+            and self.node_id in self.log.configuration_at(self.applied_index).members
+        )
 
     def rename(self, node_id: NodeId, now: Milliseconds) -> None:
         """Become a new node with the same log and term."""

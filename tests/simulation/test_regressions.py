@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 
 from ftweb.raft.progress import Progress
+from ftweb.raft.state import RaftState
 from ftweb.rejoin.recall import RequestRecovery
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica import retained_log
@@ -62,6 +63,15 @@ def the_socket_of_a_moved_node_stays(patch: pytest.MonkeyPatch) -> None:
     patch.delattr(BridgeRelay, "moved")
 
 
+def current_before_it_is_a_member(patch: pytest.MonkeyPatch) -> None:
+    def is_current(self: RaftState) -> bool:
+        known = self.commit_index if self.leader_id == self.node_id else self.leader_commit
+        own_term = self.log.term(self.applied_index) == self.term
+        return own_term and known is not None and self.applied_index >= known
+
+    patch.setattr(RaftState, "is_current", is_current)
+
+
 UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "frames_left_over_led_back_into_the_old_epoch": frames_are_left_over,
     "tabs_without_a_quorum_followed_the_bridge_and_forgot": nobody_asks,
@@ -69,6 +79,7 @@ UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "tabs_of_a_killed_bridge_handed_in_nothing": nothing_is_handed_in,
     "leader_passed_through_the_bridges_epoch_and_ended": the_last_epoch_is_not_handed_in,
     "old_claim_to_a_node_came_after_the_new_one": the_socket_of_a_moved_node_stays,
+    "restarted_bridge_behind_what_it_had_counted": current_before_it_is_a_member,
 }
 """For each schedule, a patch that undoes its fix."""
 
@@ -79,7 +90,7 @@ def test_the_violation_returns_without_its_fix(name: str, monkeypatch: pytest.Mo
     UNDONE[name](monkeypatch)
     violation = run(plan_in(path)).violation
     assert violation is not None
-    assert violation.invariant in ("exactly once", "convergence")
+    assert violation.invariant in ("exactly once", "convergence", "current state")
 
 
 @pytest.mark.parametrize("seed", [1214, 1471])
