@@ -322,6 +322,10 @@ INFLATED_BYTES_PER_SECOND: Final = 12_500_000
 """What longer messages from one address may gain by compression, which can be a thousandfold: as
 much as a 100 Mbit/s Wi-Fi carries. Further ones wait."""
 
+INFLATED_PRICE: Final = 10
+"""Each of those bytes counts so many times, unless the host has sent it. Others have little to
+send, and a bridge that relays it must not fill the Wi-Fi for them."""
+
 REQUESTS_TRACKED: Final = 16 * CONNECTIONS
 """Unanswered requests that a bridge tracks to find those that kill hosts: 16 for each of a thousand
 clients. The oldest is forgotten first."""

@@ -182,7 +182,7 @@ class Sockets:
                 connection.fail(error.code, error.message)
                 return
             if connection.node is not None:  # others get little but changes, framed once for all
-                wire.compress()
+                wire.compress(hosting=connection.node.node_id == self._relay.hosting.host)
             handled += 1
             if handled % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)

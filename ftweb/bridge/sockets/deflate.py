@@ -25,7 +25,13 @@ from websockets.extensions import Extension
 from websockets.frames import Frame, Opcode
 from websockets.typing import ExtensionName
 
-from ftweb.limits import BUCKETS_KEPT, FRAME_BYTES, INFLATED_BYTES_PER_SECOND, SHORT_BYTES
+from ftweb.limits import (
+    BUCKETS_KEPT,
+    FRAME_BYTES,
+    INFLATED_BYTES_PER_SECOND,
+    INFLATED_PRICE,
+    SHORT_BYTES,
+)
 
 _WINDOW_BITS: Final = 12
 """Of what the bridge reads: 4 kB for each socket."""
@@ -53,7 +59,7 @@ class Pace:
         self._paid_at: dict[str, float] = {}
 
     def wait(self, address: str, saved: int, now: float) -> float:
-        """Count ``saved`` bytes, and return the seconds to wait. One largest frame need not."""
+        """Count ``saved`` bytes, and return the seconds to wait. The first FRAME_BYTES are free."""
         if len(self._paid_at) > BUCKETS_KEPT:
             self._paid_at = {known: at for known, at in self._paid_at.items() if at > now}
         paid_at = max(self._paid_at.get(address, now), now) + saved / INFLATED_BYTES_PER_SECOND
@@ -72,6 +78,7 @@ class Deflate(Extension):
         self._inflater = zlib.decompressobj(wbits=-_WINDOW_BITS)
         self.most = SHORT_BYTES
         """The largest size to which a message may inflate. A hello is short."""
+        self.hosting = False
 
     @functools.cached_property
     def _deflater(self) -> zlib._Compress:
@@ -103,6 +110,7 @@ class Deflate(Extension):
             raise PayloadTooBig(None, self.most)
         if len(inflated) > max(SHORT_BYTES, len(data)):
             now = asyncio.get_running_loop().time()
-            if seconds := self._pace.wait(self._address, len(inflated) - len(data), now):
+            saved = (len(inflated) - len(data)) * (1 if self.hosting else INFLATED_PRICE)
+            if seconds := self._pace.wait(self._address, saved, now):
                 await asyncio.sleep(seconds)
         return inflated

@@ -127,9 +127,10 @@ class SocketWire(asyncio.Protocol):
             self._protocol.extensions = [self._deflate]
             self._answer.headers["Sec-WebSocket-Extensions"] = deflate.ANSWER
 
-    def compress(self) -> None:
-        """From now on compress short texts, if that has been agreed."""
-        self._compressing = self._deflate is not None
+    def compress(self, *, hosting: bool) -> None:
+        """From now on compress short texts, if that has been agreed. A host may send more."""
+        if self._deflate is not None:
+            self._compressing, self._deflate.hosting = True, hosting
 
     def _compressed(self, prepared: Prepared) -> bytes:
         if len(prepared.text) > SHORT_BYTES:

@@ -6,6 +6,7 @@ import json
 import secrets
 import tracemalloc
 import zlib
+from types import SimpleNamespace
 
 import pytest
 from websockets.asyncio.client import ClientConnection
@@ -14,7 +15,7 @@ from websockets.frames import Frame, Opcode
 
 from ftweb.bridge.base.proxy import Proxy
 from ftweb.bridge.base.security import AllowedHosts
-from ftweb.bridge.sockets.deflate import Pace
+from ftweb.bridge.sockets.deflate import Deflate, Pace
 from ftweb.limits import BUCKETS_KEPT, FRAME_BYTES, INFLATED_BYTES_PER_SECOND, SHORT_BYTES
 from ftweb.protocol import codec, frames
 from tests.bridge.conftest import Bridge
@@ -153,7 +154,7 @@ async def test_bad_compressed_frames(bridge, first_byte, data, code):
 
 @pytest.mark.usefixtures("from_afar")
 async def test_many_small_frames_in_one_read_are_inflated_in_turn(bridge):
-    bystander, count = await bridge.join(), 40
+    bystander, count = await bridge.join(), 16
     async with phone(bridge) as opened:
         await join(bridge, opened)
         bombs = b"".join(compressed(opened, ping(n, FRAME_BYTES)) for n in range(count))
@@ -183,6 +184,17 @@ def test_the_sockets_of_an_address_share_one_pace():
     assert waits == pytest.approx([0, frame_seconds, 2 * frame_seconds])
     assert pace.wait("b", FRAME_BYTES, 0.0) == 0
     assert pace.wait("a", FRAME_BYTES // 2, 1.0) == 0
+
+
+@pytest.mark.parametrize("hosting, price", [(True, 1), (False, 10)])
+async def test_only_the_host_may_gain_as_much_as_the_wifi_carries(hosting, price):
+    charged = []
+    extension = Deflate(SimpleNamespace(wait=lambda _, saved, now: charged.append(saved)), "a")
+    extension.most, extension.hosting = FRAME_BYTES, hosting
+    packer = zlib.compressobj(wbits=-12)
+    data = (packer.compress(bytes(100_000)) + packer.flush(zlib.Z_SYNC_FLUSH))[:-4]
+    assert await extension.inflate(data) == bytes(100_000)
+    assert charged == [(100_000 - len(data)) * price]
 
 
 def test_only_addresses_that_owe_nothing_are_forgotten():
