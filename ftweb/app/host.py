@@ -193,8 +193,11 @@ class Host:
             return None  # otherwise two requests that name each other would loop forever
         return self._early.pop(key, None)
 
-    def applied(self, index: Index, data: Command | Json) -> None:
+    def applied(self, index: Index, data: Command | Json) -> list[Forward]:
         """Call this for each command, after ``Machine.apply``.
+
+        Returns:
+            The requests that were waiting for this entry to give their session its number.
 
         Raises:
             FtwebError: it is not the next command that this host produced. Somebody else has
@@ -210,10 +213,13 @@ class Host:
                 " next.",
                 code="not_leader",
             )
-        if type(command) is commands.Open:
-            number = self._opening.popleft()
-            if self._sessions.number_of(command.client_id) == number:
-                self._sessions.renumber(command.client_id, index)
+        if type(command) is not commands.Open:
+            return []
+        number = self._opening.popleft()
+        if self._sessions.number_of(command.client_id) == number:
+            self._sessions.renumber(command.client_id, index)
+        waiting = sorted(key for key in self._early if key[0] == command.client_id)
+        return [self._early.pop(key) for key in waiting]
 
     def assert_in_step(self) -> None:
         """With nothing pending, head and committed copy must be equal. For tests: it is slow.
@@ -284,7 +290,9 @@ class Host:
         client_id, session, serial = forward.source.client_id, forward.session, forward.serial
         number = self._sessions.number_of(client_id)
         if number is not None and number < 0 and session > self._machine.applied_index:
-            return None  # the session has no number yet, so the client is guessing
+            # Its bridge has counted the session as committed before this node has.
+            self._hold(forward, (client_id, serial - 1))
+            return None
         adopt = not self._sessions.knows(client_id, session) and self._machine.lineage.is_foreign(
             session, self._machine.applied_index
         )
@@ -305,9 +313,7 @@ class Host:
             command = results.refusal(forward, at, error)
             return self._record_pending(forward, command, adopt=adopt, status=status)
         if (awaited := self._awaited(forward)) is not None:
-            self._early[awaited] = forward
-            if len(self._early) > EARLY_REQUESTS:
-                del self._early[next(iter(self._early))]  # its client will retry
+            self._hold(forward, awaited)
             return None
         if self._agenda.leave_after and self._waits_for_join(forward):
             return None
@@ -317,6 +323,11 @@ class Host:
         command = await self._executor.request(forward, at, transaction)
         self._agenda.schedule(command.scheduled, command.cancelled)
         return self._record_pending(forward, command, adopt=adopt, status=status)
+
+    def _hold(self, forward: Forward, awaited: tuple[str, int]) -> None:
+        self._early[awaited] = forward
+        if len(self._early) > EARLY_REQUESTS:
+            del self._early[next(iter(self._early))]  # its client will retry
 
     def _waits_for_join(self, forward: Forward) -> bool:
         is_device = not forward.source.client_id.startswith(HTTP_CLIENT)

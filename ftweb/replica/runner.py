@@ -169,8 +169,9 @@ class RequestRunner:
 
     def applied(self, entry: Entry) -> None:
         """The state machine has applied a command."""
-        if self._term is not None:
-            self._term.host.applied(entry.index, entry.data)
+        if self._term is not None and (waited := self._term.host.applied(entry.index, entry.data)):
+            self._requests.extendleft(reversed(waited))
+            self._wakeups.need_serving()
         if self.given_up and type(command := commands.parse(entry.data)) is commands.Runs:
             for run in command.runs:
                 self.given_up.pop(run.id, None)

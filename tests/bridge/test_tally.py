@@ -48,3 +48,17 @@ async def test_not_if_routes_read_the_hosts_replica(config, monkeypatch, serves_
         assert (answer.commit_index > before) is not serves_http
     finally:
         await bridge.stop()
+
+
+async def test_a_request_that_overtakes_its_session_waits_at_the_host(hosted, monkeypatch):
+    bridge, tab = hosted
+    client = await bridge.join()
+    answers = deafen(tab, monkeypatch)
+    await client.open_session()
+    serials = [client.send({"add": 1}) for _ in range(3)]
+    await eventually(lambda: len(tab.replica.runner.idle_host._early) == 3)
+    assert client.source.client_id not in tab.replica.machine.sessions
+    monkeypatch.undo()
+    tab.replica.receive(codec.encode_message(answers[-1], epoch=tab.replica.epoch))
+    await client.wait(frames.Reply, lambda reply: reply.serial == serials[-1])
+    assert [reply.payload["count"] for reply in client.of(frames.Reply)] == [1, 2, 3]
