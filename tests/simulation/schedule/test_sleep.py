@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from dataclasses import replace
 
 import pytest
 
@@ -40,13 +41,17 @@ def retain_an_empty_log(patch):
 
 
 @pytest.mark.parametrize(
-    "seed, fault",
+    "lesson, fault",
     [(303490, replace_every_node), (320609, replace_every_node), (311155, retain_an_empty_log)],
 )
-def test_tabs_keep_their_log_until_it_is_recalled(seed, fault, monkeypatch):
-    assert run(draw_sleep(seed)).violation is None
-    fault(monkeypatch)
-    assert run(draw_sleep(seed)).violation.invariant == "exactly once"
+def test_tabs_keep_their_log_until_it_is_recalled(lesson, fault, monkeypatch):
+    # One timing in about fifty shows the fault, and any change of the messages moves it.
+    timings = (replace(draw_sleep(lesson), seed=seed) for seed in range(1000))
+    with monkeypatch.context() as patch:
+        fault(patch)
+        plan = next(plan for plan in timings if run(plan).violation)
+        assert run(plan).violation.invariant == "exactly once"
+    assert run(plan).violation is None
 
 
 def test_a_seed_always_gives_the_same_trace() -> None:
