@@ -32,6 +32,7 @@ from ftweb.flyweb import wire as http_wire
 from ftweb.flyweb.port import HttpPort
 from ftweb.flyweb.service import Service
 from ftweb.flyweb.submitter import Submitter
+from ftweb.limits import SILENCE_SECONDS
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Prover
 from ftweb.raft import NodeId, Role, Settings
@@ -47,6 +48,9 @@ PATIENCE = 10.0
 
 REPEAT_SECONDS = 3.0
 """How long a client waits for an answer before it resends."""
+
+STAYING = 2**40
+"""The number of the pings that only keep a socket open. Their pongs are not recorded."""
 
 QUICK = Settings(settle=300.0)
 """Node settings that spare the tests some waiting."""
@@ -109,6 +113,8 @@ class Client:
         self.closed: SocketClosedError | None = None
         self.session = 0
         self.serial = 0
+        self.muted = False
+        """Frozen: no ping goes out, and a replica neither sends nor receives. The socket stays."""
         self._tasks: list[asyncio.Task[None]] = []
         self._news = asyncio.Event()
 
@@ -117,12 +123,21 @@ class Client:
         proof = self.prover.hello("socket", self.address, self.link.nonce)
         self.said = msgspec.structs.replace(self.hello, proof=proof)
         self.link.send(self.said)
-        self._tasks.append(asyncio.create_task(self._read()))
+        self._tasks += map(asyncio.create_task, (self._read(), self._stay()))
+
+    async def _stay(self) -> None:
+        """Ping as pages do, or the bridge hangs up while a test waits for a slow browser."""
+        while self.closed is None:
+            await asyncio.sleep(SILENCE_SECONDS / 2)
+            if not self.muted and self.closed is None:
+                self.link.send(frames.Ping(n=STAYING))
 
     async def _read(self) -> None:
         try:
             while True:
                 frame = await self.link.receive()
+                if isinstance(frame, frames.Pong) and frame.n == STAYING:
+                    continue
                 for each in frame.requests if isinstance(frame, frames.Forwards) else [frame]:
                     self.took(each)
         except SocketClosedError as closed:
@@ -235,8 +250,6 @@ class Tab(Client):
         super().__init__(url, hello, prover)
         self.node_id = NodeId(secrets.token_hex(16))
         self.effects: list[Effect] = []
-        self.muted = False
-        """Frozen: the replica neither sends nor receives, but the socket stays open."""
         loop = asyncio.get_running_loop()
         self.replica = Replica(
             node_id=self.node_id,
