@@ -15,6 +15,9 @@ from tests.versions.releases import RELEASES, ROOT, unpack
 
 VOTING = ROOT / "examples" / "voting"
 NAME = "classroom-vote"
+APPS = [("voting", NAME), ("files", "classroom-files")]
+BY_PATH = ("0.1", "1.0")
+"""These releases named a built-in app's directory after the app's path."""
 
 
 @pytest.fixture
@@ -48,8 +51,16 @@ def test_the_place_does_not_depend_on_the_installation(left_by, tmp_path, monkey
     assert find(elsewhere) == here
 
 
-@pytest.mark.parametrize("release", RELEASES)
-@pytest.mark.parametrize("app, name", [("voting", NAME), ("files", "classroom-files")])
+@pytest.mark.parametrize("release", [one for one in RELEASES if one not in BY_PATH])
+@pytest.mark.parametrize("app, name", APPS)
+def test_the_data_of_a_later_release_is_used_where_it_is(left_by, release, app, name):
+    old = left_by(release, f"built-in {app}", app, name)
+    assert find(VOTING.with_name(app)) == old
+    assert state_in(old)
+
+
+@pytest.mark.parametrize("release", BY_PATH)
+@pytest.mark.parametrize("app, name", APPS)
 def test_the_data_of_another_installation_is_adopted_once(left_by, release, app, name):
     old = left_by(release, f"/opt/old/ftweb/_examples/{app}", app, name)
     new = find(VOTING.with_name(app))
