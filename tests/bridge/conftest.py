@@ -123,7 +123,7 @@ class Client:
         proof = self.prover.hello("socket", self.address, self.link.nonce)
         self.said = msgspec.structs.replace(self.hello, proof=proof)
         self.link.send(self.said)
-        self._tasks += map(asyncio.create_task, (self._read(), self._stay()))
+        self._tasks += map(asyncio.create_task, (self._read(self.link), self._stay()))
 
     async def _stay(self) -> None:
         """Ping as pages do, or the bridge hangs up while a test waits for a slow browser."""
@@ -132,10 +132,10 @@ class Client:
             if not self.muted and self.closed is None:
                 self.link.send(frames.Ping(n=STAYING))
 
-    async def _read(self) -> None:
+    async def _read(self, link: ClientSocket) -> None:
         try:
             while True:
-                frame = await self.link.receive()
+                frame = await link.receive()
                 if isinstance(frame, frames.Pong) and frame.n == STAYING:
                     continue
                 for each in frame.requests if isinstance(frame, frames.Forwards) else [frame]:

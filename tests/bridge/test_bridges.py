@@ -152,11 +152,12 @@ async def test_a_host_that_moves_to_another_bridge_keeps_hosting(
     term = host.replica.status.term
     old = host.link
     host.link, host.address = ClientSocket(second.socket_url), f"127.0.0.1:{second.port}"
-    vars(host)["send"] = lambda frame: None  # a heartbeat must not overtake the announcement
+    host.muted = True  # a heartbeat must not overtake the announcement
     await Client.open(host)
     host.link.send(frames.NodeUp(node_id=host.node_id, visible=True))
-    del vars(host)["send"]
-    await wait_for_status(client, lambda s: [b.clients for b in s.bridges] == [2, 1])
+    host.muted = False
+    # The first bridge closes the old socket once it has heard of the move.
+    await wait_for_status(client, lambda s: [b.clients for b in s.bridges] == [1, 1])
     assert (await client.request({"add": 1})).payload == {"count": 2}
     await old.close()
     assert (await client.request({"add": 1})).payload == {"count": 3}
