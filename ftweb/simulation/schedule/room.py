@@ -104,6 +104,8 @@ class SimulatedRoom:
         self._pages: list[SimulatedPage] = []
         self._all_pages: list[SimulatedPage] = []
         self._links: dict[str, NetworkPath] = {}
+        self._returned: set[str] = set()
+        """Devices that opened a page after some time without one. They may have left meanwhile."""
         self._pages_made = 0
         self._asked = 0
         self.healed = False
@@ -157,6 +159,8 @@ class SimulatedRoom:
         number = self._pages_made
         if device is None:
             device = LAPTOP if local else f"phone-{number}"
+            if device in self._links and all(page.device != device for page in self.pages):
+                self._returned.add(device)
         link = self._links.get(device)
         if link is None or link.local:  # each tab on the laptop has its own loopback link
             link = self._links[device] = NetworkPath(self.network, device, local=local)
@@ -374,7 +378,7 @@ class SimulatedRoom:
             settle(
                 self.world, self.bridges, self._all_pages, self._everybody_sees_it, self._patience
             )
-            judge_leaving(self.plan, self.checks.left, self.pages)
+            judge_leaving(self.plan, self.checks.left - self._returned, self.pages)
         self._wait(self._everybody_sees_it)
         self._compare()
 
