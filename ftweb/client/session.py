@@ -151,8 +151,8 @@ class ClientSession:
                 token=self._token,
                 ticket=self.welcome.ticket if self.welcome else "",
                 client="python",
-                epoch=self.state.epoch,
-                state_index=self.state.index,
+                epoch=self._epoch,
+                state_index=self.state.index if self.state.epoch == self._epoch else 0,
                 message_index=max(0, self._last_message[0] - 1),
             )
         ]

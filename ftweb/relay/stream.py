@@ -308,7 +308,7 @@ class Stream:
         if message.epoch == self._epoch:
             # The entry that it handled last is sent again: it may hold several messages.
             return hello.epoch != self._epoch or message.index >= hello.message_index
-        # With the state of a new epoch, a client forgets which messages it has seen.
+        # When it hears of a new epoch, a client forgets which messages it has seen.
         if message.epoch == hello.epoch:
             return message.index > hello.message_index + 1  # it names the entry before its last
         return 0 < hello.epoch < message.epoch

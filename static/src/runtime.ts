@@ -232,6 +232,8 @@ export class Runtime {
 
   #hello({ name }: Target, challenge?: Challenge, page?: string): Hello {
     if (challenge !== undefined) this.#recogniseToken(challenge);
+    const epoch = this.#epoch;
+    const state_index = this.#stream.epoch === epoch ? this.#stream.index : 0;
     const message_index = this.#messages.replayAfter;
     return {
       type: "hello",
@@ -239,8 +241,8 @@ export class Runtime {
       ...(challenge === undefined || isTab(name)
         ? {}
         : this.#credentials("socket", name, challenge.nonce, page)),
-      ...(this.#stream.epoch > 0 ? { epoch: this.#stream.epoch } : {}),
-      ...(this.#stream.index > 0 ? { state_index: this.#stream.index } : {}),
+      ...(epoch > 0 ? { epoch } : {}),
+      ...(state_index > 0 ? { state_index } : {}),
       ...(message_index > 0 ? { message_index } : {}),
     };
   }
