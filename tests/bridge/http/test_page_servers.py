@@ -91,19 +91,8 @@ async def get(url: str, **headers: str) -> httpx.Response:
         return await client.get(url, headers=headers)
 
 
-async def test_a_page_answers_on_a_port_of_its_own(bridge: Bridge) -> None:
-    page = await Page.publish(bridge, "Board", uiUrl="/ui")
-    assert page.answer["port"] != bridge.port
-    answer = await get(f"{page.url}/index.html")
-    assert (answer.status_code, answer.text, answer.headers["x-page"]) == (200, "hello", "Board")
-    assert page.paths == ["/index.html"]  # the bridge's own pages are not there
-    assert (await get(f"{page.url}/x", Host="evil.example")).status_code == 421
-    await page.close()
-
-
-async def test_a_server_ends_with_its_page(bridge: Bridge) -> None:
-    page = await Page.publish(bridge, "Board")
-    await page.close()
+async def port_closes(page: Page) -> None:
+    """That comes a moment after the end of its socket."""
 
     async def refused() -> bool:
         try:
@@ -118,6 +107,22 @@ async def test_a_server_ends_with_its_page(bridge: Bridge) -> None:
     async with asyncio.timeout(10):
         while not await refused():  # noqa: ASYNC110 - no event to wait for
             await asyncio.sleep(0.02)
+
+
+async def test_a_page_answers_on_a_port_of_its_own(bridge: Bridge) -> None:
+    page = await Page.publish(bridge, "Board", uiUrl="/ui")
+    assert page.answer["port"] != bridge.port
+    answer = await get(f"{page.url}/index.html")
+    assert (answer.status_code, answer.text, answer.headers["x-page"]) == (200, "hello", "Board")
+    assert page.paths == ["/index.html"]  # the bridge's own pages are not there
+    assert (await get(f"{page.url}/x", Host="evil.example")).status_code == 421
+    await page.close()
+
+
+async def test_a_server_ends_with_its_page(bridge: Bridge) -> None:
+    page = await Page.publish(bridge, "Board")
+    await page.close()
+    await port_closes(page)
     again = await Page.publish(bridge, "Board")
     assert again.answer["type"] == "published"
     await again.close()
@@ -153,8 +158,7 @@ async def test_a_silent_page_is_dropped(bridge: Bridge, monkeypatch: pytest.Monk
     assert asked
     assert all(message == {"type": "ping"} for message in asked)
     assert frozen.socket.close_code == SILENT
-    with pytest.raises(httpx.ConnectError):
-        await get(f"{frozen.url}/x")
+    await port_closes(frozen)
     assert (await get(f"{page.url}/x")).text == "hello", "the other one is there"
     await page.close()
 
