@@ -95,8 +95,8 @@ class Hello(_Frame, frozen=True, tag="hello"):
     """From an earlier ``welcome``. It counts in place of the token until the class ends."""
     client: Literal["page", "python"] = "page"
     epoch: Count = 0
-    """The last one that the client has heard of, also if it lacks its state. Both indexes belong
-    to it."""
+    """The last epoch that the client has heard of, even without its state. Both indexes refer to
+    it."""
     state_index: Count = 0
     """What the client already holds; 0 asks for the whole state."""
     message_index: Count = 0

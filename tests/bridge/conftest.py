@@ -49,7 +49,7 @@ PATIENCE = 10.0
 REPEAT_SECONDS = 3.0
 """How long a client waits for an answer before it resends."""
 
-STAYING = 2**40
+KEEPALIVE = 2**40
 """The number of the pings that only keep a socket open. Their pongs are not recorded."""
 
 QUICK = Settings(settle=300.0)
@@ -123,20 +123,20 @@ class Client:
         proof = self.prover.hello("socket", self.address, self.link.nonce)
         self.said = msgspec.structs.replace(self.hello, proof=proof)
         self.link.send(self.said)
-        self._tasks += map(asyncio.create_task, (self._read(self.link), self._stay()))
+        self._tasks += map(asyncio.create_task, (self._read(self.link), self._keep_alive()))
 
-    async def _stay(self) -> None:
+    async def _keep_alive(self) -> None:
         """Ping as pages do, or the bridge hangs up while a test waits for a slow browser."""
         while self.closed is None:
             await asyncio.sleep(SILENCE_SECONDS / 2)
             if not self.muted and self.closed is None:
-                self.link.send(frames.Ping(n=STAYING))
+                self.link.send(frames.Ping(n=KEEPALIVE))
 
     async def _read(self, link: ClientSocket) -> None:
         try:
             while True:
                 frame = await link.receive()
-                if isinstance(frame, frames.Pong) and frame.n == STAYING:
+                if isinstance(frame, frames.Pong) and frame.n == KEEPALIVE:
                     continue
                 for each in frame.requests if isinstance(frame, frames.Forwards) else [frame]:
                     self.took(each)

@@ -92,7 +92,7 @@ async def get(url: str, **headers: str) -> httpx.Response:
 
 
 async def port_closes(page: Page) -> None:
-    """That comes a moment after the end of its socket."""
+    """Wait for a page's port to close, which it does a moment after the page's socket."""
 
     async def refused() -> bool:
         try:
