@@ -215,6 +215,11 @@ class HttpServer(uvicorn.Server):
     def _protocol(self) -> HttpConnection:
         return HttpConnection(config=self.config, server_state=self.server_state, app_state={})
 
+    def cut_off(self) -> None:
+        """Abort every open connection."""
+        for connection in list(self.server_state.connections):
+            connection.transport.abort()
+
     @contextlib.contextmanager
     def capture_signals(self) -> Iterator[None]:
         """Leave signals to us: uvicorn would raise them again, with a wrong exit status."""
@@ -260,6 +265,8 @@ async def serving(app: Any, listener: socket.socket) -> AsyncIterator[None]:
         yield
     finally:
         server.should_exit = server.force_exit = True
-        for connection in list(server.server_state.connections):
-            connection.transport.abort()
-        await task
+        server.cut_off()
+        try:
+            await task
+        finally:
+            server.cut_off()  # uvicorn goes on accepting until its next tick

@@ -124,6 +124,25 @@ async def test_the_rest_of_a_response_that_nobody_reads_is_dropped(
             await tasks_go(before)
 
 
+async def test_a_visitor_who_comes_as_the_server_closes_is_cut_off_too() -> None:
+    async def never_answer(scope: Any, receive: Any, send: Any) -> None:
+        while (await receive())["type"] != "http.disconnect":
+            pass
+
+    with listen("127.0.0.1", 0) as listener, socket.socket() as client:
+        async with asyncio.timeout(10):
+            before = count_tasks()
+            async with serving(never_answer, listener):
+                while len(asyncio.all_tasks()) == count_tasks():  # noqa: ASYNC110 - no event
+                    await asyncio.sleep(0)
+                client.connect(listener.getsockname())
+                client.sendall(b"GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+            client.setblocking(False)
+            with contextlib.suppress(ConnectionResetError):
+                assert await asyncio.get_running_loop().sock_recv(client, 1) == b""
+            await tasks_go(before)
+
+
 async def test_an_abandoned_handshake_leaves_no_task_behind() -> None:
     """Uvicorn refuses everybody once it has too many tasks."""
     handshake = (
