@@ -11,7 +11,8 @@ phase          what it waits for
 ``Joining``    Another epoch survives (:func:`ftweb.epochs.judge`). A new replica catches up with it
                in memory, while the old one stays on disk. Then one transaction replaces the old one
                with the new one and the old epoch's journal. If the other epoch cannot be reached
-               for ARRIVE_SECONDS, a new epoch begins from the old replica.
+               for ARRIVE_SECONDS, a new epoch begins from the old replica. So no request is
+               answered meanwhile.
 ``Replaying``  The requests of epochs that were given up (:mod:`ftweb.rejoin.replay`). Newer
                requests of the same clients wait, so that an old vote does not replace a newer one.
 =============  ===================================================================================
@@ -223,6 +224,11 @@ class EpochLife:
         self._alarm.cancel()
 
     # --- what the relay asks ------------------------------------------------------------------
+
+    @property
+    def saves(self) -> bool:
+        """False while the replica is only in memory, and may yet be given up."""
+        return type(self.phase) is not Joining
 
     @property
     def replaying(self) -> bool:

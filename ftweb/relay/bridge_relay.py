@@ -22,7 +22,7 @@ from typing import Final
 import msgspec
 
 from ftweb.alarm import Alarm
-from ftweb.app import Effect, Sent
+from ftweb.app import Effect, Replied, Sent
 from ftweb.app.provenance import ProofVerifier
 from ftweb.epochs import Summary
 from ftweb.errors import FrameError
@@ -218,7 +218,10 @@ class BridgeRelay(Relay, LinkListener):
             self.announce(News.NODES)
 
     def applied(self, index: int, effects: Sequence[Effect]) -> None:
-        super().applied(index, effects)
+        if self.life.saves:
+            super().applied(index, effects)
+        else:  # clients repeat their requests, which are held until the bridge has saved
+            super().applied(index, [effect for effect in effects if type(effect) is not Replied])
         self.early.review()
         self.life.applied(effects)
 

@@ -11,6 +11,7 @@ import pytest
 
 from ftweb.raft.progress import Progress
 from ftweb.raft.state import RaftState
+from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.recall import RequestRecovery
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.replica import retained_log
@@ -72,6 +73,10 @@ def current_before_it_is_a_member(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(RaftState, "is_current", is_current)
 
 
+def replies_before_it_has_saved(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(EpochLife, "saves", True)
+
+
 UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "frames_left_over_led_back_into_the_old_epoch": frames_are_left_over,
     "tabs_without_a_quorum_followed_the_bridge_and_forgot": nobody_asks,
@@ -80,6 +85,7 @@ UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "leader_passed_through_the_bridges_epoch_and_ended": the_last_epoch_is_not_handed_in,
     "old_claim_to_a_node_came_after_the_new_one": the_socket_of_a_moved_node_stays,
     "restarted_bridge_behind_what_it_had_counted": current_before_it_is_a_member,
+    "bridge_answered_from_an_epoch_that_it_failed_to_join": replies_before_it_has_saved,
 }
 """For each schedule, a patch that undoes its fix."""
 
@@ -90,7 +96,7 @@ def test_the_violation_returns_without_its_fix(name: str, monkeypatch: pytest.Mo
     UNDONE[name](monkeypatch)
     violation = run(plan_in(path)).violation
     assert violation is not None
-    assert violation.invariant in ("exactly once", "convergence", "current state")
+    assert violation.invariant in ("exactly once", "convergence", "current state", "final reply")
 
 
 @pytest.mark.parametrize("seed", [1214, 1471])
