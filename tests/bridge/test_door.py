@@ -236,12 +236,15 @@ async def test_phones_of_an_ended_class_hand_over_and_get_no_more_entries(
     presenter = bridge.prover(presenter=True)
     teacher = await (bridge.tab(prover=presenter) if has_a_node else bridge.join(presenter))
     await teacher.open_session()
-    assert (await order(teacher, "end")).error is None
+    # If the host hands over first, only the newcomer can answer a script.
+    ending = asyncio.create_task(order(teacher, "end"))
+    await teacher.wait(frames.Welcome, lambda welcome: welcome.door is not None)
     for phone in phones:
         phone.send({"add": 100})
         assert await told_to_go(phone) == "class_ended"
     bridge.hello = lambda **fields: frames.Hello(version=2, token=token_of(teacher), **fields)
     newcomer = await bridge.tab()
+    assert (await ending).error is None
     assert (await newcomer.request({"add": 1})).payload == {"count": 1}
     await eventually(lambda: newcomer.replica.machine.state == {"count": 1, "seen": []})
     members = newcomer.replica.node.configuration.members
