@@ -25,6 +25,7 @@ from typing import Final
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Replied
 from ftweb.app.door import Door
+from ftweb.app.lineage import OpenEpoch
 from ftweb.app.provenance import ProofVerifier
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
@@ -110,6 +111,7 @@ class Relay(Listener):
         self._leader: tuple[int, int, str | None] = (0, 0, None)
         self._helpers = replica.machine.helpers
         self._provisional = False
+        self._open_epochs: list[OpenEpoch] = []
         self.hosting = Hosting(epoch=0, term=0, host=None, quorum=False)
         self._stream.restored(replica.epoch, replica.machine)
         self._directory_alarm.set(0.0)
@@ -264,6 +266,14 @@ class Relay(Listener):
             self.announce(News.TRUST | News.STATUS)
         elif machine.lineage.provisional != self._provisional:
             self.announce(News.STATUS)
+        if machine.lineage.open_epochs != self._open_epochs:
+            self._open_epochs = list(machine.lineage.open_epochs)
+            self._pass_on_departures()
+
+    def _pass_on_departures(self) -> None:
+        """A longer log names other voters, whose reports may have come before they were wanted."""
+        if self.departures.wanted(self.reach.routes.bridges):
+            self.announce(News.NODES)
 
     def restored(self) -> None:
         if self._door.follow_replica():  # first, so that nobody who is shut out gets the state

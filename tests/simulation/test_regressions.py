@@ -77,6 +77,10 @@ def replies_before_it_has_saved(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(EpochLife, "saves", True)
 
 
+def early_reports_stay_behind(patch: pytest.MonkeyPatch) -> None:
+    patch.setattr(BridgeRelay, "_pass_on_departures", lambda self: None)
+
+
 UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "frames_left_over_led_back_into_the_old_epoch": frames_are_left_over,
     "tabs_without_a_quorum_followed_the_bridge_and_forgot": nobody_asks,
@@ -86,6 +90,7 @@ UNDONE: dict[str, Callable[[pytest.MonkeyPatch], None]] = {
     "old_claim_to_a_node_came_after_the_new_one": the_socket_of_a_moved_node_stays,
     "restarted_bridge_behind_what_it_had_counted": current_before_it_is_a_member,
     "bridge_answered_from_an_epoch_that_it_failed_to_join": replies_before_it_has_saved,
+    "last_voter_had_reported_before_it_was_known_to_vote": early_reports_stay_behind,
 }
 """For each schedule, a patch that undoes its fix."""
 
