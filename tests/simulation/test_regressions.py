@@ -101,7 +101,10 @@ def test_the_violation_returns_without_its_fix(name: str, monkeypatch: pytest.Mo
     UNDONE[name](monkeypatch)
     violation = run(plan_in(path)).violation
     assert violation is not None
-    assert violation.invariant in ("exactly once", "convergence", "current state", "final reply")
+    if UNDONE[name] is replies_before_it_has_saved:
+        assert violation.invariant == "final reply"
+    else:
+        assert violation.invariant in ("exactly once", "convergence", "current state")
 
 
 @pytest.mark.parametrize("seed", [1214, 1471])
