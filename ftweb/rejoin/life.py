@@ -11,8 +11,8 @@ phase          what it waits for
 ``Joining``    Another epoch survives (:func:`ftweb.epochs.judge`). A new replica catches up with it
                in memory, while the old one stays on disk. Then one transaction replaces the old one
                with the new one and the old epoch's journal. If the other epoch cannot be reached
-               for ARRIVE_SECONDS, a new epoch begins from the old replica. So no request is
-               answered meanwhile.
+               for ARRIVE_SECONDS, a new epoch begins from the old replica. Until one or the other
+               has happened, no request is answered.
 ``Replaying``  The requests of epochs that were given up (:mod:`ftweb.rejoin.replay`). Newer
                requests of the same clients wait, so that an old vote does not replace a newer one.
 =============  ===================================================================================

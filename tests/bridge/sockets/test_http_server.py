@@ -133,6 +133,7 @@ async def test_a_visitor_who_comes_as_the_server_closes_is_cut_off_too() -> None
         async with asyncio.timeout(10):
             before = count_tasks()
             async with serving(never_answer, listener):
+                # Wait until the server accepts.
                 while len(asyncio.all_tasks()) == count_tasks():  # noqa: ASYNC110 - no event
                     await asyncio.sleep(0)
                 client.connect(listener.getsockname())
