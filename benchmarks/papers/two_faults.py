@@ -79,7 +79,7 @@ async def host(chat: Chat) -> Server:
 
 async def lose(chat: Chat, figures: Measurements, what: str, *servers: Server) -> None:
     waits = await chat.suffer(*(server.kill for server in servers))
-    await chat.agreed()
+    await chat.agreed(majority_away=len(chat.running) == 1)
     figures.add("faults", "ftweb", what, *waits)
 
 
@@ -127,6 +127,7 @@ async def play(servers: int, chat: Chat, experiment: Experiment) -> None:
     async with experiment.scene("at once"):
         await chat.start(*three)
         hosting = await host(chat)
+        await chat.agreed()
         other = next(server for server in three if server is not hosting)
         await lose(chat, figures, "two at once", hosting, other)
     async with experiment.scene("restart"):

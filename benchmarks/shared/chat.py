@@ -79,6 +79,7 @@ class Chat:
         self._exits: dict[ftweb.Connection, contextlib.AsyncExitStack] = {}
         self._sent: list[str] = []
         self._acknowledged: set[str] = set()
+        self._at_fault: set[str] = set()
 
     # --- servers --------------------------------------------------------------------------
 
@@ -172,8 +173,10 @@ class Chat:
 
     async def suffer(self, *faults: Callable[[], object]) -> list[float]:
         """Cause faults while posts are in flight. Return each client's wait for its next post."""
+        earlier = len(self._sent)
         under_way = [asyncio.create_task(self.post(client)) for client in self.clients[::4]]
         await asyncio.wait(under_way, return_when=asyncio.FIRST_COMPLETED)
+        self._at_fault = set(self._sent[earlier:])
         since = time.perf_counter()
         for fault in faults:
             fault()
@@ -181,15 +184,20 @@ class Chat:
         await asyncio.gather(*under_way)
         return waits
 
-    async def agreed(self) -> None:
+    async def agreed(self, *, majority_away: bool = False) -> None:
         """Wait until every client has every acknowledged post, and all have the same log.
 
         Checks that no post was doubled or invented, and that each sender's are in order.
+
+        Args:
+            majority_away: the last fault took most voters. The posts of its last moment may be on
+                those alone, so they are due only once these have returned.
         """
+        due = self._acknowledged - self._at_fault if majority_away else self._acknowledged
 
         async def same() -> bool:
             first, *others = [client.state and client.state["log"] for client in self.clients]
-            return self._acknowledged <= set(first or ()) and all(log == first for log in others)
+            return due <= set(first or ()) and all(log == first for log in others)
 
         await until(same, PATIENCE)
         state = self.clients[0].state
