@@ -1,7 +1,7 @@
 """Idle: what a class costs while nobody does anything.
 
 A laptop hosts, and the other tabs join. A dozen stand by. The last one is a separate phone that is
-not a member and has three data channels. For ``--seconds`` nothing happens, and this is counted:
+not a member and has five data channels. For ``--seconds`` nothing happens, and this is counted:
 
 - the messages that this phone sends and receives, over its socket and over its channels;
 - all packets of its network interface, since the browser itself keeps channels alive;
@@ -78,7 +78,7 @@ async def measure(tabs: int, seconds: float) -> dict[str, Any]:
             await asyncio.gather(*(room.start() for room in rooms))
             await fill((left, right), (tabs // 2 - 1, (tabs - 1) // 2), random.Random(1), count)
             phone = await single.open()
-            await phone.until("s.channels === 3")
+            await phone.until("s.channels === 5")
             await asyncio.sleep(SETTLE_SECONDS)
             (net,) = [worker for worker in phone.page.workers if "net-worker" in worker.url]
             pids, before = groups(), packets(phone)
@@ -95,7 +95,7 @@ async def measure(tabs: int, seconds: float) -> dict[str, Any]:
         finally:
             await close(rooms)
     a_minute = {name: round(number * 60 / seconds) for name, number in counted.items()}
-    whole = all(one["state"] == "connected" and one["channels"] >= 3 for one in statuses)
+    whole = all(one["state"] == "connected" and one["channels"] >= 5 for one in statuses)
     return {
         "tabs": len(statuses),
         "tabs_with_python": sum(one["ready"] for one in statuses),

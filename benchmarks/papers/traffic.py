@@ -94,7 +94,7 @@ STABLE = """async ([formerHost, state]) => {
         const s = connection.status();
         const served = s.quorum && s.hostId && s.hostId !== formerHost && s.state === state;
         const others = s.successors.filter(id => id !== s.nodeId && !s.bridges.includes(id));
-        const wired = !s.bridge || s.channels >= Math.min(3, others.length);
+        const wired = !s.bridge || s.channels >= others.length;
         const left = changed + 1000 - Date.now();
         if (served && wired && s.standby !== "loading" && left <= 0) return changed;
         await new Promise(resolve => setTimeout(resolve, left > 0 ? left : 500));

@@ -131,7 +131,7 @@ class Cluster:
             and status["hostId"] == health["host"] is not None
             and status["hosting"] == (status["nodeId"] == health["host"])
             and status["standby"] != "loading"
-            and status["channels"] >= min(size - 1, 3)
+            and status["channels"] >= min(size - 1, Settings().max_tabs)
             and len(status["successors"]) == self._members()
             for status in await self.ask("ftweb.status()")
         )

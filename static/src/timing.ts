@@ -191,14 +191,14 @@ export const REDIAL_CAP_MS = 60_000;
  */
 export const SETTLED_MS = 5_000;
 
-/** How many data channels a tab opens: to the first successors, one of whom will host next. */
-export const CHANNELS_WANTED = 3;
-
-/** A member opens them to all other members: five tabs at most (max_tabs in ftweb/raft). */
-export const CHANNELS_OF_MEMBERS = 5;
+/**
+ * How many data channels a tab opens: one to each successor (max_tabs in ftweb/raft). Fewer would
+ * not do: the longest log wins an election, whatever its rank, and no bridge may be left for signals.
+ */
+export const CHANNELS_WANTED = 5;
 
 /**
- * How many data channels a tab accepts. A first successor has room for all of 60 tabs, and for a third
+ * How many data channels a tab accepts. A successor has room for all of 60 tabs, and for a third
  * of 100 pages that never host. Chromium allows 500 connections a page, and each costs about 1 MB. A
  * tab that is refused stays with the bridge.
  */

@@ -1,9 +1,9 @@
 /**
  * Data channels to other tabs, so that the group can continue without any bridge.
  *
- * - Every tab wants a channel to each of the first CHANNELS_WANTED successors, since one of them
- *   hosts next. Members want one to each other member. If both sides want one, the lower node id
- *   calls. Calls are made one at a time, and only while a relay can pass signals on.
+ * - Every tab wants a channel to each successor, since any of them may host next. Between two
+ *   members, the lower node id calls. Calls are made one at a time, and only while a relay can pass
+ *   signals on.
  * - A tab accepts at most CHANNELS_ACCEPTED, and no second one from the same client while the
  *   first is alive. If two calls cross, because one side did not know yet that both are members,
  *   both ends keep the channel with the lower name. Unneeded channels are closed once all wanted
@@ -36,7 +36,6 @@ import { Spares } from "./spares";
 import {
   BEAT_MS,
   CHANNELS_ACCEPTED,
-  CHANNELS_OF_MEMBERS,
   CHANNELS_WANTED,
   CONNECT_MS,
   PROBE_HOST_MS,
@@ -360,9 +359,7 @@ export class Peers {
     const links = [...this.links.values()];
     if (links.some(({ called, peer }) => called !== undefined && peer?.open !== true)) return;
     const member = nodeId !== undefined && successors.includes(nodeId);
-    const wanted = successors
-      .slice(0, member ? CHANNELS_OF_MEMBERS : CHANNELS_WANTED)
-      .filter((node) => node !== nodeId);
+    const wanted = successors.slice(0, CHANNELS_WANTED).filter((node) => node !== nodeId);
     const now = this.clock.now();
     let complete = true;
     for (const node of wanted) {

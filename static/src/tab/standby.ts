@@ -25,7 +25,7 @@ import {
 } from "../protocol/frames";
 import type { Readiness } from "../protocol/page-status";
 import type { FromRtc, HttpAccess, NetToNode, NetToPage } from "../protocol/workers";
-import { CHANNELS_OF_MEMBERS, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
+import { CHANNELS_WANTED, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
 import { Invitation } from "./invitation";
 import { NodeSupervisor, type NodeEvents, type NodeChange, type NodeWorker } from "./node";
 import { Rest } from "./rest";
@@ -396,7 +396,7 @@ export class Standby {
     const successors = this.deps.status.facts.status?.successors ?? [];
     const reached = new Set(this.peers.open.map(({ node }) => node));
     this.supervisor.setReachable(
-      successors.filter((node) => reached.has(node)).slice(0, CHANNELS_OF_MEMBERS),
+      successors.filter((node) => reached.has(node)).slice(0, CHANNELS_WANTED),
     );
   }
 

@@ -13,7 +13,6 @@ import {
   BEATS_MISSED,
   CHANNEL_BACKLOG_BYTES,
   CHANNELS_ACCEPTED,
-  CHANNELS_WANTED,
   CONNECT_MS,
   FRAME_CHARS,
   KNOCK_MS,
@@ -220,19 +219,13 @@ test("members open one channel to each other member", () => {
   assert.equal(a.calls + b.calls + c.calls, 3);
 });
 
-test("others open channels to the first successors only, and not to one another", () => {
-  const room = new Room(["node-a", "node-b", "node-c", "node-d"]);
-  for (const name of ["a", "b", "c", "d"]) room.add(name);
+test("others open channels to every successor, and not to one another", () => {
+  const names = ["a", "b", "c", "d", "e"];
+  const room = new Room(names.map((name) => `node-${name}`));
+  for (const name of names) room.add(name);
   const [x, y] = [room.add("x"), room.add("y")];
   room.pass(5_000);
-  assert.equal(CHANNELS_WANTED, 3);
-  assert.deepEqual(
-    [x.open, y.open],
-    [
-      ["a", "b", "c"],
-      ["a", "b", "c"],
-    ],
-  );
+  assert.deepEqual([x.open, y.open], [names, names]);
 });
 
 test("without a relay nothing can be signaled, so nobody calls", () => {
