@@ -4,6 +4,7 @@
  *
  * - If another tab hosts and the bridge has said so, all is well. If the bridge has not, it must
  *   answer within PROBE_MS, or this page connects to that tab.
+ * - A guest of a tab moves to the tab that hosts now, and keeps trying until it is there.
  * - While there is no bridge, the host keeps looking for one. When it has found one, it tells its
  *   guests where, and they follow.
  * - A bridge that was cut off may have begun its own epoch meanwhile: see epoch-hold.ts.
@@ -39,13 +40,16 @@ export interface FailoverDependencies {
 }
 
 export class Failover {
-  /** Looks for a bridge while there is none. */
-  private readonly bridgeDialer: Dialer;
+  /**
+   * Looks for a better relay than the present tab. The socket's own dialer would not do: it stops
+   * at the next frame, and a former host still sends them.
+   */
+  private readonly dialer: Dialer;
   /** The tab that we last tried to connect to. */
   private lastTabTried = "";
 
   constructor(private readonly deps: FailoverDependencies) {
-    this.bridgeDialer = new Dialer(deps.clock, {
+    this.dialer = new Dialer(deps.clock, {
       opened: (socket, target) => deps.socket.adopt(socket, target),
       failed: () => undefined,
     });
@@ -61,11 +65,12 @@ export class Failover {
 
   /** A bridge or a tab has welcomed us. */
   connectedTo(target: Target): void {
-    this.bridgeDialer.stop();
+    this.dialer.stop();
     this.lastTabTried = isTab(target.name) ? target.name : "";
   }
 
   disconnected(): void {
+    this.dialer.stop();
     this.deps.epochHold.endConflict();
     this.lastTabTried = "";
   }
@@ -84,14 +89,16 @@ export class Failover {
 
   /** Connect to the tab that hosts now, unless the bridge knows of it or answers a ping. */
   followHostingTab(): void {
-    const { clock, socket, relayChannels } = this.deps;
+    const { bridges, clock, socket, relayChannels } = this.deps;
     const { target, latestHostTerm } = relayChannels;
     if (target === undefined || latestHostTerm === null) return;
     const { via, status } = this.facts;
     if (!socket.connected || isTab(via)) {
       if (target.name === this.lastTabTried) return;
       this.lastTabTried = target.name;
-      socket.redial();
+      if (!socket.connected) socket.redial();
+      else if (target.name === via) this.dialer.stop();
+      else this.dialer.dial([target, ...bridges.origins]);
       return;
     }
     if (status !== undefined && !isLaterTerm(latestHostTerm, [status.epoch, status.term])) return;
@@ -103,13 +110,16 @@ export class Failover {
     });
   }
 
-  /** While a tab relays, try the bridges' addresses. Called periodically. */
-  lookForBridge(): void {
-    const { bridges, socket } = this.deps;
+  /** While a tab relays, try the hosting tab and the bridges' addresses. Called periodically. */
+  lookForBetterRelay(): void {
+    const { bridges, socket, relayChannels } = this.deps;
     const { via, status } = this.facts;
-    if (!socket.connected || !isTab(via) || this.bridgeDialer.dialing) return;
-    if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0) {
-      this.bridgeDialer.dial(bridges.origins);
+    if (!socket.connected || !isTab(via) || this.dialer.dialing) return;
+    const { target } = relayChannels;
+    if (target !== undefined && target.name !== via) {
+      this.dialer.dial([target, ...bridges.origins]);
+    } else if (via === OWN_TAB || (status?.bridges.length ?? 0) > 0) {
+      this.dialer.dial(bridges.origins);
     }
   }
 

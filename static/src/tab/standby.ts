@@ -201,7 +201,7 @@ export class Standby {
 
   tick(): void {
     this.failover.reconcileEpoch();
-    this.failover.lookForBridge();
+    this.failover.lookForBetterRelay();
   }
 
   // --- the bridge --------------------------------------------------------------------------------
