@@ -374,6 +374,10 @@ LISTEN_SECONDS: Final = 6.0
 """How long a restarted bridge waits for a group that continued without it. The host dials every
 second, a dial to a dead machine takes five, and joining takes less than one."""
 
+LISTEN_LONGER_SECONDS: Final = 15.0
+"""Replaces LISTEN_SECONDS while tabs report that they reach a majority. Busy phones may need
+several elections, at two seconds each. It is a limit, since any phone may make that report."""
+
 SILENT_VOTER_SECONDS: Final = 1.3
 """A voter that its bridge has not heard for this long does not count towards the quorum. Voters
 answer every heartbeat, and ping when there is none, unless the group rests. It is just below the

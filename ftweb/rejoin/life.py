@@ -4,7 +4,8 @@
 phase          what it waits for
 =============  ===================================================================================
 ``Listening``  After a restart: a group that went on without this bridge. If the replica has not
-               caught up with one in LISTEN_SECONDS, a new epoch begins.
+               caught up with one in LISTEN_SECONDS, a new epoch begins. It waits longer for tabs
+               that reach a majority, since they are about to elect a host.
 ``Running``    Nothing.
 ``NoQuorum``   The voters. A new epoch begins if they are silent and the app wants to continue, if a
                presenter says so, or if another epoch waits to join this one.
@@ -47,7 +48,13 @@ from ftweb.app import Effect, Replied, Sent
 from ftweb.app.provenance import ProofVerifier
 from ftweb.epochs import Summary, Verdict, begins, common_ancestor, is_awaited, is_plausible, judge
 from ftweb.errors import FtwebError, StorageError
-from ftweb.limits import ARRIVE_SECONDS, LATE_SECONDS, LISTEN_SECONDS, QUORUM_LOSS_SECONDS
+from ftweb.limits import (
+    ARRIVE_SECONDS,
+    LATE_SECONDS,
+    LISTEN_LONGER_SECONDS,
+    LISTEN_SECONDS,
+    QUORUM_LOSS_SECONDS,
+)
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
 from ftweb.rejoin.departures import Departures
@@ -112,6 +119,7 @@ class Voters(Protocol):
 
     def host(self) -> str | None: ...
     def has_quorum(self) -> bool: ...
+    def tabs_reach_majority(self) -> bool: ...
     def majority_is_silent(self) -> bool: ...
     def answering(self) -> list[str]: ...
     def awake_devices(self) -> int: ...
@@ -413,7 +421,8 @@ class EpochLife:
         if mine.quorum:
             return False
         if isinstance(phase, Listening):
-            late = now - phase.since >= LISTEN_SECONDS and not self._replica.status.quorum
+            patience = LISTEN_LONGER_SECONDS if reach.tabs_reach_majority() else LISTEN_SECONDS
+            late = now - phase.since >= patience and not self._replica.status.quorum
             # Tabs that have begun an epoch which does not survive will never make it a member.
             found = any(judge(mine, one) is Verdict.STAY and one.quorum for one in others)
             return late or found or mine.epoch == self._forced

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from ftweb.protocol import frames
+from ftweb.raft import quorum
 from ftweb.relay.connection import Registry
 from ftweb.relay.links import Links
 from ftweb.relay.routes import Remote, Routes
@@ -103,6 +104,16 @@ class Reach:
         """How many voters can fail at once without losing the quorum; negative if it is lost."""
         voters = self._replica.status.voters
         return sum(map(self._is_here, voters)) - (len(voters) // 2 + 1)
+
+    def tabs_reach_majority(self) -> bool:
+        """Whether a tab here says that its data channels connect it with most voters."""
+        voters, epoch = self._replica.status.voters, self._replica.epoch
+        nodes = (page.node for page in self._registry.nodes() if page.node is not None)
+        return any(
+            quorum.holds(voters, {node.node_id, *node.reaches})
+            for node in nodes
+            if node.epoch == epoch
+        )
 
     def _is_here(self, voter: str) -> bool:
         return self._is_connected(voter) and voter not in self.silence.silent

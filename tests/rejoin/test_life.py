@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ftweb.epochs import generation_of
-from ftweb.limits import LISTEN_SECONDS
+from ftweb.limits import LISTEN_LONGER_SECONDS, LISTEN_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.life import Listening, NoQuorum, Running
 from ftweb.simulation.actors.page import SimulatedPage
@@ -215,6 +215,49 @@ def test_a_restarted_bridge_shows_no_state_until_it_has_caught_up() -> None:
     lesson.wait(4)
     assert lesson.generation == 1
     assert newcomer.session.state.value["votes"] == {"v1": 1, "v2": 1}
+
+
+def restart_with_one_tab(lesson: Class, *, reaches: int) -> None:
+    """The tabs go on without the bridge. Then it hears only the former host, which names so many
+    voters that it reaches."""
+    others = [phone.node_id for phone in lesson.voting_phones][:reaches]
+    laptop = lesson.laptop
+    lesson.bridge.crash()
+    lesson.wait(2)
+    assert lesson.vote(lesson.phones[0], seconds=2).acknowledged
+    lesson.stop(lesson.phones)
+    lesson.bridge.start()
+    lesson.wait(LISTEN_SECONDS - 1)
+    assert not laptop.hosting
+    laptop.say(
+        frames.NodeUpdate(node_id=laptop.node_id, visible=True, reaches=others, **laptop._claim())
+    )
+
+
+def test_a_restarted_bridge_listens_longer_while_tabs_can_elect_a_host() -> None:
+    lesson = Class()
+    restart_with_one_tab(lesson, reaches=2)
+    newcomer = lesson.room.join(replica=False)
+    lesson.wait(2)
+    assert isinstance(lesson.bridge.relay.life.phase, Listening)
+    assert newcomer.session.state.value is None
+    for phone in lesson.phones:
+        phone.wake()
+    lesson.wait(4)
+    assert lesson.generation == 1
+    assert newcomer.session.state.value["votes"] == {"v1": 1, "v2": 1}
+
+
+@pytest.mark.parametrize("reaches, seconds", [(1, LISTEN_SECONDS), (2, LISTEN_LONGER_SECONDS)])
+def test_a_tab_delays_a_restarted_bridge_only_with_a_majority_and_not_for_long(
+    reaches: int, seconds: float
+) -> None:
+    lesson = Class()
+    restart_with_one_tab(lesson, reaches=reaches)
+    lesson.wait(seconds - LISTEN_SECONDS + 0.5)
+    assert lesson.generation == 1
+    lesson.wait(1)
+    assert lesson.generation == 2
 
 
 def test_a_restarted_bridge_that_finds_nobody_begins_an_epoch() -> None:
