@@ -179,6 +179,7 @@ class Leadership:
         target = better_host(
             leader=state.node_id,
             members=members,
+            voters=state.configuration.voters,
             first_host=state.configuration.first_host,
             presence=presence,
             caught_up=replication.is_caught_up,

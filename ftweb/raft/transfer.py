@@ -12,17 +12,20 @@
 - A slow leader hands over to a visible tab that is clearly quicker, of any class. Rank chooses
   among them, not time, so a tab gains nothing by seeming quicker still. Nothing else moves the lead
   within a class, since each hand-over causes a pause.
+- While a bridge returns, some nodes are there and others are still guests of the leader's tab. Only
+  the leader reaches both. So a target must be where most voters are, or it could not win.
 - After a failed hand-over the same target is not tried again for ``transfer_retry``.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Mapping
+from collections.abc import Callable, Collection, Container, Iterable, Mapping
 from dataclasses import dataclass
 
+from ftweb.raft import quorum
 from ftweb.raft.presence import BRIDGE, REMOTE_HIDDEN, Presence, rank_class
 from ftweb.raft.settings import Settings
-from ftweb.raft.types import Milliseconds, NodeId
+from ftweb.raft.types import Milliseconds, NodeId, PeerInfo
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -39,6 +42,7 @@ def better_host(
     *,
     leader: NodeId,
     members: Iterable[NodeId],
+    voters: Collection[NodeId],
     first_host: str,
     presence: Presence,
     caught_up: Callable[[NodeId], bool],
@@ -68,6 +72,12 @@ def better_host(
             and presence.settled_for(node, now) >= settle
             and (failed_at is None or now - failed_at >= settings.transfer_retry)
             and caught_up(node)
+            and quorum.holds(voters, {leader, *_beside(info, presence)})
         ):
             fit.append((found, info.since, info.rtt, node))
     return min(fit)[3] if fit else None
+
+
+def _beside(node: PeerInfo, presence: Presence) -> list[NodeId]:
+    """The nodes that it can reach."""
+    return [info.node_id for info in presence.infos.values() if info.guest is node.guest]

@@ -23,6 +23,8 @@ class Neighbours:
         self._departures: list[frames.FinalPosition] = []
         self._bridges: dict[str, bool] = {}
         """The bridges in the directory, and whether they still replay."""
+        self.guests: frozenset[str] = frozenset()
+        """The nodes that only the relay in this tab lists."""
         self.laptops_time = 0
         """From the last directory; 0 once the host has compared it."""
         self._proposed: tuple[int, int, commands.Bridges] | None = None
@@ -46,7 +48,8 @@ class Neighbours:
     def peers(self, lineage: Lineage) -> list[PeerInfo]:
         """The nodes that may become members."""
         known = lineage.bridges
-        return [_peer(info) for info in self._nodes if not info.bridge or info.bridge in known]
+        nodes = [info for info in self._nodes if not info.bridge or info.bridge in known]
+        return [_peer(info, guest=info.node_id in self.guests) for info in nodes]
 
     def changes(self, lineage: Lineage, *, epoch: int, term: int) -> commands.Bridges | None:
         """The command that the leader has yet to propose, if any, without its time."""
@@ -66,7 +69,7 @@ class Neighbours:
         self._proposed = (epoch, term, command)
 
 
-def _peer(info: frames.NodeInfo) -> PeerInfo:
+def _peer(info: frames.NodeInfo, *, guest: bool) -> PeerInfo:
     return PeerInfo(
         node_id=NodeId(info.node_id),
         device_id=DeviceId(info.device_id),
@@ -77,4 +80,5 @@ def _peer(info: frames.NodeInfo) -> PeerInfo:
         rtt=info.rtt,
         presenter=info.presenter,
         ready=not info.leaving,
+        guest=guest,
     )

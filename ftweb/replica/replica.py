@@ -144,6 +144,10 @@ class Replica:
             if self.node.commit_index > self.node.applied_index:
                 self.wakeups.need_turn()
 
+    def set_guests(self, nodes: frozenset[str]) -> None:
+        """Name the nodes of the next directory that are at this tab's relay, and at no bridge."""
+        self._neighbours.guests = nodes
+
     def hand_over(self) -> None:
         """Start handing over to the next successor, if this node leads. Requests wait."""
         now = self.clock.monotonic()

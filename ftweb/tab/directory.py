@@ -42,4 +42,5 @@ class MergedDirectory:
         # The epoch is that of the bridges in the list, and a relay in a tab lists none.
         epoch = (self._bridge if known else self._relay).epoch
         nodes, left = self._bridge.nodes + others, self._bridge.left + self._relay.left
+        self._replica.set_guests(frozenset(info.node_id for info in others))
         self._replica.receive(frames.Directory(nodes=nodes, epoch=epoch, left=left, clock=clock))

@@ -31,12 +31,14 @@ def choose(
     leader: str = "leader",
     caught_up: Callable[[NodeId], bool] = lambda node: True,
     tried: dict[NodeId, float] | None = None,
+    voters: list[str] | None = None,
 ) -> NodeId | None:
     presence = Presence(SETTINGS)
     presence.update(infos, NOW - settled)
     return better_host(
         leader=NodeId(leader),
         members=[i.node_id for i in infos if i.node_id != "stranger"],
+        voters=voters or [i.node_id for i in infos if i.node_id != "stranger"],
         first_host="",
         presence=presence,
         caught_up=caught_up,
@@ -115,3 +117,15 @@ def test_a_failed_target_is_not_retried_for_a_while() -> None:
 
 def test_without_knowing_the_leaders_class_nothing_happens() -> None:
     assert choose(info("other", **LOCAL)) is None
+
+
+@pytest.mark.parametrize("guests, target", [("ab", None), ("a", "laptop"), ("", "laptop")])
+def test_a_target_must_be_at_the_same_relay_as_most_voters(guests: str, target: str | None) -> None:
+    phones = [info(node, guest=node in guests) for node in "ab"]
+    voters = ["leader", "laptop", "a", "b", "former bridge"]
+    assert choose(info("leader"), info("laptop", **LOCAL), *phones, voters=voters) == target
+
+
+def test_a_hidden_leader_hands_over_among_its_guests_if_they_are_the_majority() -> None:
+    phones = [info(node, guest=True) for node in "ab"]
+    assert choose(info("leader", **PHONE_HIDDEN), info("laptop", **LOCAL), *phones) == "a"

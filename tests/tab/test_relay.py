@@ -197,7 +197,8 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
         assert isinstance(frame, frames.Directory)
         told.append([node.node_id for node in frame.nodes])
 
-    merged = MergedDirectory(SimpleNamespace(receive=receive))
+    guests: list[frozenset[str]] = []
+    merged = MergedDirectory(SimpleNamespace(receive=receive, set_guests=guests.append))
     merged.of_bridge(listing(info("a"), info("b")))
     merged.of_bridge(listing())
     assert told == [["a", "b"]], "that the bridge is gone says nothing of the nodes"
@@ -207,12 +208,13 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
     merged.of_relay(listing(info("a"), info("c")))
     merged.of_bridge(listing(info("c"), info("d")))
     assert told[1:] == [["a", "c"], ["c", "d", "a"]]
+    assert guests[-1] == {"a"}
 
 
 def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
     """Without it no further bridge would ever be brought into the log."""
     told: list[frames.Frame] = []
-    merged = MergedDirectory(SimpleNamespace(receive=told.append))
+    merged = MergedDirectory(SimpleNamespace(receive=told.append, set_guests=len))
     merged.of_bridge(listing(info("a"), epoch=7))
     merged.settled = True
     merged.of_relay(listing(info("b"), epoch=6))
@@ -224,7 +226,7 @@ def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
 def test_the_merged_directory_keeps_the_nodes_that_left_an_epoch() -> None:
     """Without it an epoch would stay provisional while tabs host it."""
     told: list[frames.Frame] = []
-    merged = MergedDirectory(SimpleNamespace(receive=told.append))
+    merged = MergedDirectory(SimpleNamespace(receive=told.append, set_guests=len))
     left = frames.FinalPosition(node="a" * 32, epoch=1, term=2, index=3, voters=["a" * 32])
     merged.of_bridge(frames.Directory(nodes=[info("a")], epoch=7, left=[left]))
     assert told == [frames.Directory(nodes=[info("a")], epoch=7, left=[left])]
