@@ -30,6 +30,9 @@ async def test_four_of_five_phones_leave_an_app_that_continues() -> None:
         async with sleeping.out_of_range(gone) as leave:
             waited = await sleeping.while_gone(made, gone, leave)
             assert waited.states - FINAL == {"provisional"}
+            # The tab that catches up first hosts the new epoch for a while.
+            await made.presenter.until("s.hosting && s.state === 'provisional'")
+            await student.until("!s.hosting && s.state === 'provisional'")
             assert (await student.status())["text"] == "Connected."
             assert "out of reach" in (await made.presenter.status())["text"]
         await made.presenter.until("s.state === 'connected'", 60)
