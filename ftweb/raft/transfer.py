@@ -72,12 +72,12 @@ def better_host(
             and presence.settled_for(node, now) >= settle
             and (failed_at is None or now - failed_at >= settings.transfer_retry)
             and caught_up(node)
-            and quorum.holds(voters, {leader, *_beside(info, presence)})
+            and quorum.holds(voters, {leader, *_reachable_from(info, presence)})
         ):
             fit.append((found, info.since, info.rtt, node))
     return min(fit)[3] if fit else None
 
 
-def _beside(node: PeerInfo, presence: Presence) -> list[NodeId]:
-    """The nodes that it can reach."""
+def _reachable_from(node: PeerInfo, presence: Presence) -> list[NodeId]:
+    """Guests reach the other guests, and nodes at a bridge reach one another."""
     return [info.node_id for info in presence.infos.values() if info.guest is node.guest]

@@ -8,6 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
@@ -214,7 +215,7 @@ def test_the_directories_of_bridge_and_relay_are_merged() -> None:
 def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
     """Without it no further bridge would ever be brought into the log."""
     told: list[frames.Frame] = []
-    merged = MergedDirectory(SimpleNamespace(receive=told.append, set_guests=len))
+    merged = MergedDirectory(SimpleNamespace(receive=told.append, set_guests=Mock()))
     merged.of_bridge(listing(info("a"), epoch=7))
     merged.settled = True
     merged.of_relay(listing(info("b"), epoch=6))
@@ -226,7 +227,7 @@ def test_the_merged_directory_keeps_the_bridges_epoch() -> None:
 def test_the_merged_directory_keeps_the_nodes_that_left_an_epoch() -> None:
     """Without it an epoch would stay provisional while tabs host it."""
     told: list[frames.Frame] = []
-    merged = MergedDirectory(SimpleNamespace(receive=told.append, set_guests=len))
+    merged = MergedDirectory(SimpleNamespace(receive=told.append, set_guests=Mock()))
     left = frames.FinalPosition(node="a" * 32, epoch=1, term=2, index=3, voters=["a" * 32])
     merged.of_bridge(frames.Directory(nodes=[info("a")], epoch=7, left=[left]))
     assert told == [frames.Directory(nodes=[info("a")], epoch=7, left=[left])]
