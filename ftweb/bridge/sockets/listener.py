@@ -111,11 +111,10 @@ def is_free(host: str, port: int) -> bool:
 
 async def accepted(listener: socket.socket) -> AsyncIterator[socket.socket]:
     """Yield each new connection, whatever goes wrong with another."""
-    loop = asyncio.get_running_loop()
     failing = False
     for count in itertools.count(1):
         try:
-            connection, _ = await loop.sock_accept(listener)
+            connection = await _accept(listener)
         except OSError as error:
             if not is_peer_gone(error):
                 if not failing:
@@ -127,6 +126,28 @@ async def accepted(listener: socket.socket) -> AsyncIterator[socket.socket]:
             yield connection
         if count % 100 == 0:
             await asyncio.sleep(0)  # accepting a waiting connection does not yield
+
+
+async def _accept(listener: socket.socket) -> socket.socket:
+    """Wait for a connection, and only then take it.
+
+    ``sock_accept`` takes it in a callback. If the task is cancelled in that turn of the loop or the
+    next, nobody closes the connection, and asyncio may print a traceback.
+    """
+    loop = asyncio.get_running_loop()
+    if not isinstance(loop, asyncio.SelectorEventLoop):  # Windows' loop has no add_reader
+        return (await loop.sock_accept(listener))[0]
+    while True:
+        with contextlib.suppress(BlockingIOError):
+            connection, _ = listener.accept()
+            connection.setblocking(False)
+            return connection
+        readable = asyncio.Event()
+        loop.add_reader(listener, readable.set)
+        try:
+            await readable.wait()
+        finally:
+            loop.remove_reader(listener)
 
 
 async def speaks_tls(connection: socket.socket) -> bool:

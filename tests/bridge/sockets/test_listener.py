@@ -8,7 +8,7 @@ from starlette.responses import PlainTextResponse
 
 from ftweb.bridge.sockets import listener as module
 from ftweb.bridge.sockets.http_server import serving
-from ftweb.bridge.sockets.listener import is_free, listen, report_unless_reset
+from ftweb.bridge.sockets.listener import accepted, is_free, listen, report_unless_reset
 
 
 def on_windows(code: int) -> OSError:
@@ -27,15 +27,14 @@ def on_windows(code: int) -> OSError:
     ],
 )
 async def test_a_failed_accept_does_not_end_accepting(monkeypatch, caplog, error, warnings):
-    loop = asyncio.get_running_loop()
-    real, errors = loop.sock_accept, [error, error]
+    real, errors = module._accept, [error, error]
 
     async def accept(listener):
         if errors:
             raise errors.pop()
         return await real(listener)
 
-    monkeypatch.setattr(loop, "sock_accept", accept)
+    monkeypatch.setattr(module, "_accept", accept)
     with listen("127.0.0.1", 0) as listener:
         url = f"http://127.0.0.1:{listener.getsockname()[1]}"
         async with (
@@ -44,6 +43,28 @@ async def test_a_failed_accept_does_not_end_accepting(monkeypatch, caplog, error
         ):
             assert (await client.get(url)).text == "here"
     assert caplog.text.count("New connections have to wait") == warnings
+
+
+@pytest.mark.parametrize("turns", range(5))
+async def test_a_visitor_who_comes_as_accepting_ends_is_handed_out_or_left_waiting(caplog, turns):
+    taken = []
+
+    async def take():
+        async for connection in accepted(listener):
+            taken.append(connection)
+
+    with listen("127.0.0.1", 0) as listener, socket.socket() as visitor:
+        taking = asyncio.create_task(take())
+        await asyncio.sleep(0)
+        visitor.connect(listener.getsockname())
+        for _ in range(turns):
+            await asyncio.sleep(0)
+        taking.cancel()
+        await asyncio.wait([taking])
+        listener.settimeout(5)
+        with taken[0] if taken else listener.accept()[0] as connection:
+            assert connection.getpeername() == visitor.getsockname()
+    assert caplog.text == ""
 
 
 async def test_only_resets_go_unreported(caplog):
