@@ -34,6 +34,10 @@ BLOCKED_POLLS: Final = 15
 ABANDON_SECONDS: Final = 3 * HANDLER_SECONDS
 """A handler that has not ended by then waits in a call that nothing can interrupt."""
 
+LASTING_SECONDS: Final = 0.1
+"""Only a frame that lasts so long is named and interrupted. A shorter one may be a finalizer or a
+callback of the garbage collector: it is not to blame, and Python swallows what is raised in it."""
+
 _DEBUGGERS: Final = ("bdb", "pdb", "debugpy", "pydevd", "_pydevd")
 _FREE_TOOLS: Final = (3, 4)
 """The ids of ``sys.monitoring`` that Python does not reserve."""
@@ -56,6 +60,8 @@ class _Call:
     late: bool = False
     place: str = ""
     cancelled: bool = False
+    seen: dict[FrameType, float] = field(default_factory=dict)
+    """The app's frames at the last poll, each with the time spent when it was first seen."""
     armed: list[CodeType] = field(default_factory=list)
 
 
@@ -145,11 +151,13 @@ class Stopwatch:
             call.waited += POLL_SECONDS
         elif idle == BLOCKED_POLLS:
             call.waited += POLL_SECONDS * BLOCKED_POLLS
+        spent = self._spent(call)
+        call.seen = {frame: call.seen.get(frame, spent) for frame in _app_frames(top)}
         if not self._is_late(call):
             return
-        frames = _app_frames(top)
+        frames = [frame for frame, since in call.seen.items() if spent - since >= LASTING_SECONDS]
         call.late, call.place = True, call.place or _place(frames)
-        if self._spent(call) > ABANDON_SECONDS:
+        if spent > ABANDON_SECONDS:
             self._disarm(call)
             raise TimeoutError(_too_long(call))
         call.task.get_loop().call_soon_threadsafe(self._cancel, call)

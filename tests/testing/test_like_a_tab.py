@@ -70,6 +70,44 @@ def test_a_slow_handler_changes_nothing(tmp_path: Path, body: str) -> None:
         assert room.state == {"n": 1}
 
 
+LITTER = """\
+class Litter:
+    def __del__(self):
+        tidy()
+def tidy(*event):
+    for _ in range(20_000):
+        pass
+"""
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "while True: litter.Litter()",
+        "gc.callbacks.append(litter.tidy)\ntry:\n  while True: gc.collect(0)\n"
+        "finally: gc.callbacks.remove(litter.tidy)",
+    ],
+    ids=["finalizer", "callback"],
+)
+def test_what_the_garbage_collector_runs_is_not_blamed(tmp_path: Path, body: str) -> None:
+    """Nor is it interrupted: Python would swallow that with a warning, which fails this test."""
+    (tmp_path / "litter.py").write_text(LITTER, encoding="utf-8")
+    with (
+        play(write(tmp_path, f"import gc, litter\n{body}")) as room,
+        pytest.raises(RequestError, match=r"It was at .*app\.py:"),
+    ):
+        room.join("ada").send(WORK)
+
+
+def test_a_loop_that_begins_as_the_time_is_up_is_ended_too(tmp_path: Path) -> None:
+    body = "def spin():\n  while True: pass\ntime.sleep(0.95)\nspin()"
+    with play(write(tmp_path, body)) as room:
+        with pytest.raises(RequestError, match="within 1 s"):
+            room.join("ada").send(WORK)
+        room.join("bo").send({"type": "count"})
+        assert room.state == {"n": 1}
+
+
 def test_a_slow_job_is_reported(tmp_path: Path) -> None:
     with play(write(tmp_path, "time.sleep(2)")) as room:
         room.join("ada").send({"type": "later"})
