@@ -38,6 +38,9 @@ _EFFECTS: Final = ("change", "outbox", "scheduled", "cancelled")
 
 _TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
 
+_LAST_MOMENT_SECONDS: Final = 0.25
+_GRACE_SECONDS: Final = 0.5
+
 _TOO_LARGE: Final = (": The change has ", "LimitError: The new state has ")
 
 _FULL: Final = Failure(code="too_many_helpers", message=CODES["too_many_helpers"])
@@ -252,9 +255,16 @@ class _TimeLimit:
     def _call(self, frame: FrameType, event: str, argument: Any) -> Any:
         """Our own code is never interrupted: half a change could not be undone."""
         ours = frame.f_globals.get("__name__", "").startswith("ftweb.")
-        return None if ours or CURRENT.get() is None else self._line
+        if ours or CURRENT.get() is None:
+            return None
+        # A frame that begins at the last moment may be a finalizer, where Python would swallow the
+        # exception and stop tracing. So the frames below it get their turn first.
+        last_moment = time.monotonic() > self._deadline - _LAST_MOMENT_SECONDS
+        deadline = self._deadline + (_GRACE_SECONDS if last_moment else 0)
 
-    def _line(self, frame: FrameType, event: str, argument: Any) -> Any:
-        if time.monotonic() > self._deadline:
-            raise _TooLong
-        return self._line
+        def line(frame: FrameType, event: str, argument: Any) -> Any:
+            if time.monotonic() > deadline:
+                raise _TooLong
+            return line
+
+        return line

@@ -35,8 +35,11 @@ ABANDON_SECONDS: Final = 3 * HANDLER_SECONDS
 """A handler that has not ended by then waits in a call that nothing can interrupt."""
 
 LASTING_SECONDS: Final = 0.1
-"""Only a frame that lasts so long is named and interrupted. A shorter one may be a finalizer or a
+"""A frame that lasts so long is named and interrupted. A shorter one may be a finalizer or a
 callback of the garbage collector: it is not to blame, and Python swallows what is raised in it."""
+
+ANY_FRAME_SECONDS: Final = 1.5 * HANDLER_SECONDS
+"""From then on short frames are interrupted too: under a loop in C, no other frame runs."""
 
 _DEBUGGERS: Final = ("bdb", "pdb", "debugpy", "pydevd", "_pydevd")
 _FREE_TOOLS: Final = (3, 4)
@@ -161,7 +164,7 @@ class Stopwatch:
             self._disarm(call)
             raise TimeoutError(_too_long(call))
         call.task.get_loop().call_soon_threadsafe(self._cancel, call)
-        self._arm(call, frames)
+        self._arm(call, list(call.seen) if spent > ANY_FRAME_SECONDS else frames)
 
     def _arm(self, call: _Call, frames: list[FrameType]) -> None:
         monitoring, events = sys.monitoring, sys.monitoring.events
@@ -170,11 +173,13 @@ class Stopwatch:
             if self._tool is None:
                 return
             monitoring.use_tool_id(self._tool, "ftweb")
-            for event in (events.LINE, events.JUMP):
+            for event in (events.LINE, events.JUMP, events.PY_START):
                 monitoring.register_callback(self._tool, event, self._stop)
         for frame in frames:
             call.armed.append(frame.f_code)
-            monitoring.set_local_events(self._tool, frame.f_code, events.LINE | events.JUMP)
+            # A lambda has neither a second line nor a jump.
+            watched = events.LINE | events.JUMP | events.PY_START
+            monitoring.set_local_events(self._tool, frame.f_code, watched)
 
     def _disarm(self, call: _Call) -> None:
         if self._tool is not None:

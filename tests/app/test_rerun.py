@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import sys
+import time
 from typing import Any
 
 import pytest
@@ -15,6 +16,12 @@ from ftweb.errors import FrameError, FtwebError
 from ftweb.protocol.senders import Unverified
 from ftweb.simulation.actors.proofs import ChecksumProver, ChecksumVerifier
 from tests.app.rig import Rig, forward
+
+
+class Litter:
+    def __del__(self) -> None:
+        time.sleep(0.001)
+        self.gone = True
 
 
 def make_server() -> Server:
@@ -45,6 +52,15 @@ def make_server() -> Server:
         draw()
         while True:
             pass
+
+    @server.on("litter")
+    def litter() -> None:
+        for _ in range(10_000):
+            Litter()
+
+    @server.on("search")
+    def search() -> None:
+        any(map(lambda n: n < 0, range(10**12)))  # noqa: C417 - the loop must be C's
 
     return server
 
@@ -136,10 +152,13 @@ async def test_http_is_an_excuse_only_if_the_app_has_routes() -> None:
     assert [found.wrong for found in await findings(log, server)] == [False]
 
 
-async def test_a_handler_that_hangs_is_ended_and_undone(monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("kind", ["hang", "litter", "search"])
+async def test_a_handler_that_hangs_is_ended_and_undone(
+    monkeypatch: pytest.MonkeyPatch, kind: str
+) -> None:
     monkeypatch.setattr(rerun, "RERUN_SECONDS", 0.5)
     log, tracer = await log_of("count", "count"), sys.gettrace()
-    log[3] |= {"request": {"type": "hang"}, "proof": signed(1, "hang")["proof"]}
+    log[3] |= {"request": {"type": kind}, "proof": signed(1, kind)["proof"]}
     (found,) = await findings(log)
     assert "does not return" in found.reason
     assert sys.gettrace() is tracer

@@ -54,6 +54,7 @@ def write(folder: Path, body: str, options: str = "") -> Path:
         "nap(0.01); nap(0.995)",
         "try: time.sleep(2)\nexcept BaseException: pass",
         "while True: pass",
+        "any(map(lambda n: n < 0, range(10**12)))",
         "while True:\n  try: count(); random.random()\n  except Exception: pass",
         "await asyncio.Event().wait()",
         "await asyncio.to_thread(time.sleep, 3600)",
