@@ -96,9 +96,11 @@ export class Failover {
     if (!socket.connected || isTab(via)) {
       if (target.name === this.lastTabTried) return;
       this.lastTabTried = target.name;
+      // The laptop may be back. A socket that was begun while it was away takes seconds to try
+      // again, and by then the guests would have left their host without a quorum.
+      this.dialer.stop();
       if (!socket.connected) socket.redial();
-      else if (target.name === via) this.dialer.stop();
-      else this.dialer.dial([target, ...bridges.origins]);
+      else if (target.name !== via) this.dialer.dial([target, ...bridges.origins]);
       return;
     }
     if (status !== undefined && !isLaterTerm(latestHostTerm, [status.epoch, status.term])) return;

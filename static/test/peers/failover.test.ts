@@ -116,3 +116,17 @@ test("a guest of the host leaves the search for a bridge to it", () => {
   assert.throws(() => page.socketTo(HOME), /no socket/);
   page.socketTo(OLD);
 });
+
+test("a host that hears of a later one opens a new socket to the bridge, as its guests do", () => {
+  const page = new Guest();
+  page.hearsOfHost(OWN_TAB);
+  page.socketTo(OWN_TAB).welcome();
+  page.failover.lookForBetterRelay();
+  const unanswered = page.socketTo(HOME);
+  page.hearsOfHost(NEW);
+  page.socketTo(NEW).onclose?.();
+  page.clock.pass(SPREAD_MS);
+  assert.ok(unanswered.closed);
+  page.socketTo(HOME).welcome();
+  assert.equal(page.facts.via, HOME);
+});
