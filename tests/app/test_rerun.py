@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import sys
-import time
 from typing import Any
 
 import pytest
@@ -20,8 +19,8 @@ from tests.app.rig import Rig, forward
 
 class Litter:
     def __del__(self) -> None:
-        time.sleep(0.001)
-        self.gone = True
+        for _ in range(1_000):
+            pass
 
 
 def make_server() -> Server:
@@ -55,12 +54,12 @@ def make_server() -> Server:
 
     @server.on("litter")
     def litter() -> None:
-        for _ in range(10_000):
+        for _ in range(100_000):  # finite, so that a missed limit fails instead of hanging
             Litter()
 
     @server.on("search")
     def search() -> None:
-        any(map(lambda n: n < 0, range(10**12)))  # noqa: C417 - the loop must be C's
+        any(map(lambda n: n < 0, range(10**12)))  # noqa: C417 - the loop must run in C
 
     return server
 

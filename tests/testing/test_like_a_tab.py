@@ -54,6 +54,7 @@ def write(folder: Path, body: str, options: str = "") -> Path:
         "nap(0.01); nap(0.995)",
         "try: time.sleep(2)\nexcept BaseException: pass",
         "while True: pass",
+        "def spin():\n  while True: pass\nnap(0.95); spin()",  # it begins as the time runs out
         "any(map(lambda n: n < 0, range(10**12)))",
         "while True:\n  try: count(); random.random()\n  except Exception: pass",
         "await asyncio.Event().wait()",
@@ -98,15 +99,6 @@ def test_what_the_garbage_collector_runs_is_not_blamed(tmp_path: Path, body: str
         pytest.raises(RequestError, match=r"It was at .*app\.py:"),
     ):
         room.join("ada").send(WORK)
-
-
-def test_a_loop_that_begins_as_the_time_is_up_is_ended_too(tmp_path: Path) -> None:
-    body = "def spin():\n  while True: pass\ntime.sleep(0.95)\nspin()"
-    with play(write(tmp_path, body)) as room:
-        with pytest.raises(RequestError, match="within 1 s"):
-            room.join("ada").send(WORK)
-        room.join("bo").send({"type": "count"})
-        assert room.state == {"n": 1}
 
 
 def test_a_slow_job_is_reported(tmp_path: Path) -> None:
