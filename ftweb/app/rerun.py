@@ -40,6 +40,7 @@ _TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
 
 _LAST_MOMENT_SECONDS: Final = 0.25
 _GRACE_SECONDS: Final = 0.5
+"""A call that begins in the last moment before the limit, or after it, gets this much more time."""
 
 _TOO_LARGE: Final = (": The change has ", "LimitError: The new state has ")
 
@@ -257,8 +258,8 @@ class _TimeLimit:
         ours = frame.f_globals.get("__name__", "").startswith("ftweb.")
         if ours or CURRENT.get() is None:
             return None
-        # A frame that begins at the last moment may be a finalizer, where Python would swallow the
-        # exception and stop tracing. So the frames below it get their turn first.
+        # A call that begins at the last moment may be a finalizer, where Python would swallow the
+        # exception and stop tracing. So the calls that began earlier are interrupted first.
         last_moment = time.monotonic() > self._deadline - _LAST_MOMENT_SECONDS
         deadline = self._deadline + (_GRACE_SECONDS if last_moment else 0)
 

@@ -35,7 +35,7 @@ ABANDON_SECONDS: Final = 3 * HANDLER_SECONDS
 """A handler that has not ended by then waits in a call that nothing can interrupt."""
 
 LASTING_SECONDS: Final = 0.1
-"""A frame that lasts so long is named and interrupted. A shorter one may be a finalizer or a
+"""A frame that lasts this long is named and interrupted. A shorter one may be a finalizer or a
 callback of the garbage collector: it is not to blame, and Python swallows what is raised in it."""
 
 ANY_FRAME_SECONDS: Final = 1.5 * HANDLER_SECONDS
