@@ -69,9 +69,7 @@ FIGURES: dict[str, Figure] = {
     "leader_silent": by_size("Recovery after the leader falls silent (figure 6)", LEADER),
     "half_killed": by_size("Recovery after just under half are killed (figure 7)", HALF),
     "half_silent": by_size("Recovery after just under half fall silent (figure 7)", HALF),
-    "pause": Figure(
-        "From a loss until the next line is acknowledged", "ms", "tabs", "bars", log=True
-    ),
+    "pause": Figure("From a loss until the next line is acknowledged", "ms", "tabs"),
 }
 
 

@@ -68,8 +68,13 @@ def table(figure: Figure, runs: Sequence[Series]) -> str:
 def draw(figure: Figure, runs: Sequence[Series], theme: str, path: Path) -> None:
     """Write the plot as SVG. The same values always give the same file."""
     ink, palette = THEMES[theme]
+    if len(runs[0]) > len(palette):
+        raise ValueError(
+            f'"{figure.title}" has {len(runs[0])} series, but a plot has only {len(palette)} '
+            "colours. Show it as a table."
+        )
     rows, columns = _cells(figure, runs)
-    colours = {name: palette[index % len(palette)] for index, name in enumerate(runs[0])}
+    colours = dict(zip(runs[0], palette, strict=False))
     with mpl.rc_context({"svg.hashsalt": "ftweb", "svg.fonttype": "none", "text.color": ink}):
         bars = sum(map(len, rows.values())) + len(columns)
         height = 3.4 if figure.plot == "lines" else 1.1 + 0.19 * bars

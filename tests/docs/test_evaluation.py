@@ -45,3 +45,10 @@ def test_the_last_two_runs_are_kept(evaluation: ModuleType, tmp_path: Path) -> N
     for run in range(3):
         evaluation.keep("part", {"values": [run, 1e-05]}, tmp_path)
     assert evaluation.runs_of("part", tmp_path) == [{"values": [2, 1e-05]}, {"values": [1, 1e-05]}]
+
+
+def test_no_two_series_of_a_plot_share_a_colour(evaluation, tmp_path):
+    figure = evaluation.Figure("Waits", "ms", plot="bars")
+    seven = {name: {"3": [1]} for name in "abcdefg"}
+    with pytest.raises(ValueError, match='"Waits" has 7 series, but a plot has only 6 colours'):
+        evaluation.draw(figure, [seven], "light", tmp_path / "waits.svg")
