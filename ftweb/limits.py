@@ -400,7 +400,7 @@ HANDLER_SECONDS: Final = 1.0
 stops a host is known before the next host would run it."""
 
 RERUN_SECONDS: Final = 3 * HANDLER_SECONDS
-"""Longest a handler may run when its result is checked. It is traced then, which slows it down."""
+"""Longest a handler may run when its result is checked. It is timed then, which slows it down."""
 
 PRINTED_LINES: Final = 200
 """Lines of the hosting tab's output that ``ftweb dev`` shows at once: several tracebacks."""

@@ -13,11 +13,8 @@
 
 from __future__ import annotations
 
-import sys
-import time
 from itertools import zip_longest
-from types import FrameType
-from typing import Any, Final
+from typing import Final
 
 from ftweb.app import commands, patch, payload, trust
 from ftweb.app.agenda import GIVEN_UP
@@ -27,7 +24,7 @@ from ftweb.app.machine import Machine
 from ftweb.app.provenance import ProofVerifier, verified_sender
 from ftweb.app.server import HTTP_CLIENT, Server
 from ftweb.app.sessions import RequestStatus
-from ftweb.app.transaction import CURRENT
+from ftweb.app.time_limit import TimeLimit, TooLong
 from ftweb.app.view import MINE, PARTS
 from ftweb.errors import CODES, FrameError
 from ftweb.limits import RERUN_SECONDS
@@ -37,10 +34,6 @@ from ftweb.raft.types import Index, Json, Record
 _EFFECTS: Final = ("change", "outbox", "scheduled", "cancelled")
 
 _TOO_LONG: Final = f"its handler does not return within {RERUN_SECONDS:g} s"
-
-_LAST_MOMENT_SECONDS: Final = 0.25
-_GRACE_SECONDS: Final = 0.5
-"""A call that begins in the last moment before the limit, or after it, gets this much more time."""
 
 _TOO_LARGE: Final = (": The change has ", "LimitError: The new state has ")
 
@@ -149,7 +142,7 @@ class Rerun:
                 return found(run, f"the host gave it up ({run.error.code})", wrong=False)
         try:
             own = await self._dry_host().dry_runs(logged)
-        except _TooLong:
+        except TooLong:
             return found(logged.runs[0], _TOO_LONG)
         earlier: patch.Patch = []
         for mine, run in zip_longest(own, logged.runs):
@@ -160,7 +153,7 @@ class Rerun:
 
     def _dry_host(self) -> Host:
         if self._host is None:
-            machine, limit = self._machine, _TimeLimit()
+            machine, limit = self._machine, TimeLimit(RERUN_SECONDS)
             self._host = Host(
                 self._server,
                 machine,
@@ -184,7 +177,7 @@ class Rerun:
         )
         try:
             own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)
-        except _TooLong:
+        except TooLong:
             return _TOO_LONG
         return self._differs(own, logged, [])
 
@@ -231,41 +224,3 @@ def _may_mislead_pages(operation: dict[str, Json]) -> bool:
 
 def _has_effect(result: commands.Request | commands.Run) -> bool:
     return any(getattr(result, part) for part in _EFFECTS)
-
-
-class _TooLong(BaseException):
-    """Not an ``Exception``, so that handlers do not catch it."""
-
-
-class _TimeLimit:
-    """Ends a run that takes too long with a trace function, since tabs and Windows lack timer
-    signals."""
-
-    def __init__(self) -> None:
-        self._deadline = 0.0
-        self._before: Any = None
-
-    def begin(self, forward: Forward) -> None:
-        self._deadline = time.monotonic() + RERUN_SECONDS
-        self._before = sys.gettrace()
-        sys.settrace(self._call)
-
-    def end(self) -> None:
-        sys.settrace(self._before)
-
-    def _call(self, frame: FrameType, event: str, argument: Any) -> Any:
-        """Our own code is never interrupted: half a change could not be undone."""
-        ours = frame.f_globals.get("__name__", "").startswith("ftweb.")
-        if ours or CURRENT.get() is None:
-            return None
-        # A call that begins at the last moment may be a finalizer, where Python would swallow the
-        # exception and stop tracing. So the calls that began earlier are interrupted first.
-        last_moment = time.monotonic() > self._deadline - _LAST_MOMENT_SECONDS
-        deadline = self._deadline + (_GRACE_SECONDS if last_moment else 0)
-
-        def line(frame: FrameType, event: str, argument: Any) -> Any:
-            if time.monotonic() > deadline:
-                raise _TooLong
-            return line
-
-        return line

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import sys
+from contextlib import suppress
 from typing import Any
 
 import pytest
@@ -16,11 +17,25 @@ from ftweb.protocol.senders import Unverified
 from ftweb.simulation.actors.proofs import ChecksumProver, ChecksumVerifier
 from tests.app.rig import Rig, forward
 
+MANY = 10**9
+"""Enough steps to outlast the limit. Finite, so that a missed limit fails instead of hanging."""
+
 
 class Litter:
     def __del__(self) -> None:
         for _ in range(1_000):
             pass
+
+
+class Lingerer:
+    def __del__(self) -> None:
+        spin()
+
+
+def spin() -> None:
+    for _ in range(MANY):
+        pass
+    raise AssertionError("The limit did not end this loop.")
 
 
 def make_server() -> Server:
@@ -54,12 +69,57 @@ def make_server() -> Server:
 
     @server.on("litter")
     def litter() -> None:
-        for _ in range(100_000):  # finite, so that a missed limit fails instead of hanging
+        for _ in range(MANY // 1_000):
             Litter()
 
     @server.on("search")
     def search() -> None:
-        any(map(lambda n: n < 0, range(10**12)))  # noqa: C417 - the loop must run in C
+        any(map(lambda n: n < 0, range(MANY)))  # noqa: C417 - the loop must run in C
+
+    @server.on("retry")
+    def retry() -> None:
+        for _ in range(2):
+            with suppress(BaseException):
+                spin()
+
+    @server.on("shrug")
+    def shrug() -> None:
+        with suppress(BaseException):
+            spin()
+
+    @server.on("tidy")
+    def tidy() -> None:
+        try:
+            spin()
+        finally:
+            spin()
+
+    @server.on("dawdle")
+    async def dawdle() -> None:
+        await asyncio.sleep(0.05)
+        spin()
+
+    @server.on("delegate")
+    async def delegate() -> None:
+        async def helper() -> None:
+            search()
+
+        await asyncio.gather(helper())
+
+    @server.on("persist")
+    def persist() -> None:
+        def attempt(_: int) -> None:
+            try:
+                spin()
+            except BaseException:
+                return
+
+        list(map(attempt, range(MANY)))
+
+    @server.on("linger")
+    def linger() -> None:
+        Lingerer()
+        spin()
 
     return server
 
@@ -151,16 +211,44 @@ async def test_http_is_an_excuse_only_if_the_app_has_routes() -> None:
     assert [found.wrong for found in await findings(log, server)] == [False]
 
 
-@pytest.mark.parametrize("kind", ["hang", "litter", "search"])
-async def test_a_handler_that_hangs_is_ended_and_undone(
-    monkeypatch: pytest.MonkeyPatch, kind: str
-) -> None:
-    monkeypatch.setattr(rerun, "RERUN_SECONDS", 0.5)
-    log, tracer = await log_of("count", "count"), sys.gettrace()
+async def reason_for_a_forged(kind: str) -> str:
+    """The only finding in a log whose first request is of that kind, and whose second is honest."""
+    log = await log_of("count", "count")
     log[3] |= {"request": {"type": kind}, "proof": signed(1, kind)["proof"]}
     (found,) = await findings(log)
-    assert "does not return" in found.reason
+    return found.reason
+
+
+@pytest.fixture
+def short_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(rerun, "RERUN_SECONDS", 0.5)
+
+
+@pytest.mark.usefixtures("short_limit")
+@pytest.mark.parametrize(
+    "kind", ["hang", "litter", "search", "retry", "shrug", "tidy", "delegate", "persist"]
+)
+async def test_a_handler_that_hangs_is_ended_and_undone(kind: str) -> None:
+    tracer = sys.gettrace()
+    assert "does not return" in await reason_for_a_forged(kind)
     assert sys.gettrace() is tracer
+
+
+@pytest.mark.usefixtures("short_limit")
+async def test_the_limit_holds_after_a_finalizer_swallowed_it(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    swallowed = []
+    monkeypatch.setattr(sys, "unraisablehook", lambda what: swallowed.append(what.object))
+    assert "does not return" in await reason_for_a_forged("linger")
+    assert swallowed == [Lingerer.__del__]
+
+
+@pytest.mark.usefixtures("short_limit")
+async def test_a_rerun_that_ends_leaves_another_its_limit() -> None:
+    honest = await log_of("count")
+    reason, none = await asyncio.gather(reason_for_a_forged("dawdle"), findings(honest))
+    assert ("does not return" in reason, none) == (True, [])
 
 
 async def test_under_active_replication_no_host_puts_the_clock_back() -> None:

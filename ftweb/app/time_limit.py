@@ -1,0 +1,99 @@
+"""Ends a handler that runs for too long, from within its own thread.
+
+Tabs have no threads, and neither they nor Windows have timer signals. So the clock is read at each
+call and each turn of a loop, through ``sys.monitoring``. A trace function would not do: Python
+removes it once it raises, and a bare ``except`` or a finalizer may swallow what it raised.
+"""
+
+from __future__ import annotations
+
+import sys
+import time
+from contextvars import ContextVar
+from functools import cache
+from traceback import walk_stack
+from types import CodeType, FrameType
+from typing import Final
+
+from ftweb.app.transaction import CURRENT
+from ftweb.protocol.frames import Forward
+
+_LAST_MOMENT_SECONDS: Final = 0.25
+"""A call that begins this close to the limit may be a finalizer, which is not to blame."""
+
+_GRACE_SECONDS: Final = 0.5
+"""Such a call gets this much more time. So does what follows an interruption: clean-up, and the
+event loop's callbacks."""
+
+_LIMIT: Final[ContextVar[TimeLimit | None]] = ContextVar("ftweb_time_limit", default=None)
+
+_running: Final[set[TimeLimit]] = set()
+"""Asynchronous handlers may overlap, and monitoring has one switch for the whole process."""
+
+
+class TooLong(BaseException):
+    """Not an ``Exception``, so that handlers do not catch it."""
+
+
+class TimeLimit:
+    """Limits each run between :meth:`begin` and :meth:`end` to so many seconds."""
+
+    def __init__(self, seconds: float) -> None:
+        self._seconds = seconds
+        self._last_moment = 0.0
+        self._grace_ends = 0.0
+        self._older: set[FrameType] = set()
+        """The calls that began before the last moment."""
+        self._blamed: set[CodeType] = set()
+        """The functions that have been interrupted. They get no further step."""
+
+    def begin(self, forward: Forward) -> None:
+        self._last_moment = time.monotonic() + self._seconds - _LAST_MOMENT_SECONDS
+        self._blamed.clear()
+        _LIMIT.set(self)
+        _running.add(self)
+        events = sys.monitoring.events
+        sys.monitoring.set_events(_tool(), events.PY_START | events.JUMP)
+
+    def end(self) -> None:
+        """Raises TooLong if the run was interrupted, even if the handler has caught that."""
+        _LIMIT.set(None)
+        _running.discard(self)
+        if not _running:
+            sys.monitoring.set_events(_tool(), 0)
+        self._older.clear()
+        if self._blamed:
+            raise TooLong
+
+    def _step(self, frame: FrameType, now: float) -> None:
+        if not self._older:
+            self._older = {older for older, _ in walk_stack(frame)}
+            # Counted from now, since the process may have been paused for all of it.
+            self._last_moment = now
+            self._grace_ends = now + _LAST_MOMENT_SECONDS + _GRACE_SECONDS
+        late = now > self._last_moment + _LAST_MOMENT_SECONDS and frame in self._older
+        if late or now > self._grace_ends or frame.f_code in self._blamed:
+            self._blamed.update(caller.f_code for caller, _ in walk_stack(frame))
+            self._grace_ends = now + _GRACE_SECONDS
+            raise TooLong
+
+
+def _on_event(*event: object) -> None:
+    limit, now = _LIMIT.get(), time.monotonic()
+    if limit is None or now < limit._last_moment or CURRENT.get() is None:
+        return
+    frame = sys._getframe(1)
+    # Our own code is never interrupted: half a change could not be undone.
+    if limit in _running and not frame.f_globals.get("__name__", "").startswith("ftweb."):
+        limit._step(frame, now)
+
+
+@cache
+def _tool() -> int:
+    """Our id in ``sys.monitoring``. Debuggers, coverage and profilers have 0 to 2."""
+    monitoring = sys.monitoring
+    tool = next((one for one in (4, 3) if not monitoring.get_tool(one)), 5)
+    monitoring.use_tool_id(tool, "ftweb time limit")
+    for event in (monitoring.events.PY_START, monitoring.events.JUMP):
+        monitoring.register_callback(tool, event, _on_event)
+    return tool
