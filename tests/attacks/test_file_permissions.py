@@ -10,8 +10,9 @@ import httpx
 import pytest
 
 from ftweb.bridge import BridgeConfig
+from ftweb.bridge.data.copies import dated_copies
 from ftweb.files import describe
-from tests.bridge.conftest import Bridge, app_dir, config, runtime_dir
+from tests.bridge.conftest import Bridge, app_dir, config, eventually, runtime_dir
 
 __all__ = ["app_dir", "config", "runtime_dir"]
 
@@ -30,7 +31,7 @@ def open_to_others(folder: Path) -> set[str]:
 
 async def run(config: BridgeConfig) -> set[str]:
     """Run a bridge and upload a file. Return the paths that are not private."""
-    bridge = Bridge(config)
+    bridge, earlier = Bridge(config), dated_copies(config.data_dir)
     await bridge.start()
     try:
         address = f"{bridge.origin}/ftweb/files/{NOTES.id}"
@@ -38,6 +39,8 @@ async def run(config: BridgeConfig) -> set[str]:
         async with httpx.AsyncClient(verify=False, trust_env=False, headers=token) as client:
             assert (await client.put(address, json=NOTES.to_dict())).is_success
             assert (await client.put(f"{address}/chunks/0", content=b"notes")).is_success
+        # The bridge writes a copy as it starts, and renames it when it is complete.
+        await eventually(lambda: len(dated_copies(config.data_dir)) > len(earlier))
         return open_to_others(config.data_dir)
     finally:
         await bridge.stop()
