@@ -229,9 +229,9 @@ def short_limit(monkeypatch: pytest.MonkeyPatch) -> None:
     "kind", ["hang", "litter", "search", "retry", "shrug", "tidy", "delegate", "persist"]
 )
 async def test_a_handler_that_hangs_is_ended_and_undone(kind: str) -> None:
-    tracer = sys.gettrace()
     assert "does not return" in await reason_for_a_forged(kind)
-    assert sys.gettrace() is tracer
+    (tool,) = (one for one in range(6) if sys.monitoring.get_tool(one) == "ftweb time limit")
+    assert sys.monitoring.get_events(tool) == 0, "later code must run at full speed"
 
 
 @pytest.mark.usefixtures("short_limit")
