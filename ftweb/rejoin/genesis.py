@@ -14,7 +14,7 @@
    is presumed dead.
 5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
    be given from another device.
-6. The shared clock is put back if it is far ahead of this machine's. Hosts only move it forward,
+6. The shared clock is put back if it is far ahead of this bridge's. Hosts only move it forward,
    so one with a wrong date would otherwise set the time for good.
 
 :mod:`ftweb.bridge.replica.bootstrap` uses this, and explains why nothing is lost.
@@ -65,7 +65,7 @@ def build_epoch(
     *,
     epoch: int,
     node_id: NodeId,
-    at: float,
+    at: float | None,
     machine: Machine | None = None,
     own: Collection[str] = (),
     left: Iterable[FinalPosition] = (),
@@ -78,7 +78,7 @@ def build_epoch(
         genesis: the app as it is now; the initial state counts only when nothing was saved.
         epoch: the new epoch's number.
         node_id: its only voter.
-        at: wall clock, milliseconds since 1970.
+        at: wall clock, milliseconds since 1970; None to go on from the saved log's time.
         machine: an empty state machine.
         own: this bridge's earlier node ids.
         left: nodes that are known to have left an epoch.
@@ -92,6 +92,8 @@ def build_epoch(
     machine = machine or Machine()
     if saved:
         replayed(saved, machine, earlier)
+    if at is None:
+        at = machine.clock
     snapshot: Snapshot | None = None
     entries: tuple[Entry, ...] = ()
     if machine.guid:

@@ -171,13 +171,12 @@ class TabEpochs:
             guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
         )
         lost_at = replica.node.commit_index if self._unlinked_at is None else self._unlinked_at
-        # A phone's own clock may be wrong, and must not count as a long pause.
         first = self._build(
             self._storage.load(),
             genesis,
             epoch=epoch,
             node_id=replica.node_id,
-            at=machine.clock,
+            at=None,  # a phone's own clock may be wrong, and its machine may be behind its log
             own=[replica.node_id],
             earlier=replica.compacted_requests(after=lost_at - UNNOTICED_ENTRIES),
         )

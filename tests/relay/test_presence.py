@@ -8,7 +8,7 @@ import pytest
 
 import ftweb
 from ftweb.app import commands
-from ftweb.limits import OPEN_EPOCH_SECONDS
+from ftweb.limits import CLOCK_AHEAD_SECONDS, OPEN_EPOCH_SECONDS
 from ftweb.protocol import frames
 from ftweb.relay.presence import UNHEARD_SECONDS
 from ftweb.simulation.checks.workload import Votes
@@ -203,6 +203,28 @@ def test_a_job_is_on_time_when_the_phones_clocks_are_set_meanwhile(by, takeover)
     lesson.wait(9)
     assert lesson.rings == []
     lesson.wait(1)
+    assert lesson.rings == [pytest.approx(due, abs=0.02)]
+
+
+def test_a_job_set_after_a_lull_is_on_time_in_an_epoch_that_tabs_begin():
+    app = App()
+    app.leave_after = None
+    lesson = Class(app, continues=True)
+    lesson.wait(CLOCK_AHEAD_SECONDS + 60)
+    host = lesson.host
+    gone, *staying = (tab for tab in lesson.tabs if tab is not host)
+    nodes = [tab.node.replica.node for tab in staying]
+    lesson.phone.ask({"type": "set", "seconds": 60})
+    for _ in range(200):
+        lesson.wait(0.001)
+        if unapplied := all(node.last_index > node.applied_index for node in nodes):
+            break
+    assert unapplied
+    for one in (lesson.room.bridge, host, gone):
+        one.crash()
+    lesson.wait(70)
+    assert lesson.room.world.counts["epochs begun by tabs"] == 1
+    _, due = lesson.room.history.requests[-1].reply
     assert lesson.rings == [pytest.approx(due, abs=0.02)]
 
 
