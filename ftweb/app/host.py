@@ -65,7 +65,8 @@ class Host:
         machine: this node's state machine, with the whole log applied.
         clock: wall clock, milliseconds since 1970.
         chance: returns numbers in [0, 1), for the seeds of ``server.random``.
-        on_begin, on_end: called around each handler run, so that a watchdog can end it.
+        on_begin: called before each handler run, so that a watchdog can end it.
+        on_end: called after it.
         on_wait: called again and again while a handler only waits: the watchdog must not end it.
         seconds: the timeout for asynchronous handlers. Only a watchdog can end synchronous ones.
         state_bytes: the largest state; tests pass a small one.
