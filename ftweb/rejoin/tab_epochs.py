@@ -171,12 +171,13 @@ class TabEpochs:
             guid=machine.guid, name=machine.name, bundle=machine.bundle, initial_state=None
         )
         lost_at = replica.node.commit_index if self._unlinked_at is None else self._unlinked_at
+        # Only the log knows the time: a phone's clock may be wrong, and entries may be unapplied.
         first = self._build(
             self._storage.load(),
             genesis,
             epoch=epoch,
             node_id=replica.node_id,
-            at=None,  # a phone's own clock may be wrong, and its machine may be behind its log
+            at=None,
             own=[replica.node_id],
             earlier=replica.compacted_requests(after=lost_at - UNNOTICED_ENTRIES),
         )

@@ -31,7 +31,7 @@ async def test_a_restart_corrects_the_clock_while_the_phones_go_on(tmp_path):
         await until(is_wrong)
         made.bridge.kill()
         await phone.until("s.state === 'no-bridge'")
-        # Again: that bridge had just started too, so its last directory may have put it right.
+        # The first bridge was in its first minute too, so it may have corrected the clock.
         await until(is_wrong)
         epoch = (await phone.status())["epoch"]
         await made.bridge.start()
