@@ -63,8 +63,8 @@ async def serve(
     on_moved: Callable[[Started], None] = lambda _: None,
     playground: Playground | None = None,
     stop: asyncio.Event | None = None,
-) -> None:
-    """Run a bridge until it is told to stop.
+) -> bool:
+    """Run a bridge until it is told to stop. Returns whether a signal told it to.
 
     Args:
         config: see :class:`~ftweb.bridge.BridgeConfig`.
@@ -98,7 +98,7 @@ async def serve(
             storage=storage,
             playground=playground,
         )
-        await bridge.run(listener, on_ready, stop or asyncio.Event())
+        return await bridge.run(listener, on_ready, stop or asyncio.Event())
 
 
 class _Bridge:
@@ -175,8 +175,8 @@ class _Bridge:
         listener: socket.socket,
         on_ready: Callable[[Started], None],
         stop: asyncio.Event,
-    ) -> None:
-        """Serve on a listening socket until told to stop."""
+    ) -> bool:
+        """Serve on a listening socket until told to stop. Returns whether a signal came."""
 
         async def follow_addresses() -> None:
             async for addresses in address_readings():
@@ -188,7 +188,7 @@ class _Bridge:
         tls = config.certificate.context if config.certificate else None
         server = HttpServer(uvicorn_config(self._web.app, config.proxy), listener, tls)
         copier = Copier(self._storage, self._config)
-        with _stop_on_signals(stop), _quiet_resets(), contextlib.closing(copier):
+        with _stop_on_signals(stop) as signalled, _quiet_resets(), contextlib.closing(copier):
             async with asyncio.TaskGroup() as tasks:
                 replica = tasks.create_task(self._member.run(), name="replica")
                 http = tasks.create_task(server.serve(sockets=[]), name="http")
@@ -215,6 +215,7 @@ class _Bridge:
                     for connection in list(server.server_state.connections):
                         connection.transport.abort()  # downloads that outlasted STOP_SECONDS
                     self._member.close()
+        return signalled.is_set()
 
     def _move(self, addresses: tuple[str, ...]) -> None:
         """Show these addresses from now on."""
@@ -269,16 +270,23 @@ def _quiet_resets() -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def _stop_on_signals(stop: asyncio.Event) -> Iterator[None]:
+def _stop_on_signals(stop: asyncio.Event) -> Iterator[asyncio.Event]:
+    """Yields an event that only signals set."""
     loop = asyncio.get_running_loop()
+    signalled = asyncio.Event()
+
+    def on_signal() -> None:
+        signalled.set()
+        stop.set()
+
     taken = []
     for number in (signal.SIGINT, signal.SIGTERM):
         # This works only in the main thread, and not on Windows, where Ctrl-C cancels the task.
         with contextlib.suppress(NotImplementedError, RuntimeError, ValueError):
-            loop.add_signal_handler(number, stop.set)
+            loop.add_signal_handler(number, on_signal)
             taken.append(number)
     try:
-        yield
+        yield signalled
     finally:
         for number in taken:
             loop.remove_signal_handler(number)

@@ -9,7 +9,6 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
-import signal
 import sys
 from dataclasses import dataclass
 from pathlib import Path
@@ -33,6 +32,7 @@ from ftweb.cli.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
 from ftweb.cli.network import NetworkOptions, check_nats
 from ftweb.cli.run import serve_and_print
+from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
 from ftweb.errors import ConnectError
 from ftweb.mdns.browser import Found, browse
@@ -56,7 +56,7 @@ def run_bridge(options: BridgeOptions) -> None:
     Raises:
         FtwebError: the server cannot be joined, or the port or the data directory cannot be used.
     """
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    treat_sigterm_as_ctrl_c()
     with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         offering_copy(lambda: asyncio.run(_run(options)))
 

@@ -11,7 +11,6 @@ import contextlib
 import json
 import os
 import shutil
-import signal
 import socket
 import time
 from dataclasses import dataclass, replace
@@ -19,25 +18,23 @@ from pathlib import Path
 from typing import Any
 
 import click
-from watchfiles import DefaultFilter, awatch
 
-from ftweb.app.loader import KEPT
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.private import OURS
 from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
-from ftweb.cli.check import AppFacts, check_app
+from ftweb.cli.check import AppFacts
 from ftweb.cli.datadir import data_dir_by_path
 from ftweb.cli.network import check_port
 from ftweb.cli.packages import WANTED
 from ftweb.cli.report import notes
 from ftweb.cli.run import app_to_check, open_page, presenter_page
+from ftweb.cli.saves import Stamps, read_app, saves, source_stamps
+from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
 from ftweb.errors import AppLoadError
 
 HOST = "127.0.0.1"
-
-_SOURCE = DefaultFilter(ignore_dirs=(*DefaultFilter.ignore_dirs, KEPT))
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -61,9 +58,6 @@ class StartMode:
     """Replaces the app's initial state on a fresh start."""
 
 
-_VERSION_ERRORS = ("upgrade_failed", "data_too_new")
-
-
 def develop(options: DevOptions) -> None:
     """Run an app in development mode until SIGINT or SIGTERM.
 
@@ -78,7 +72,7 @@ def develop(options: DevOptions) -> None:
     start: StartMode | None = StartMode(first=True)
     with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         while start is not None:
-            signal.signal(signal.SIGTERM, signal.default_int_handler)  # each bridge resets it
+            treat_sigterm_as_ctrl_c()  # each bridge resets it
             start = asyncio.run(_Run(options).serve(start))
     if not options.as_json:
         click.echo("Stopped. The same command resumes with the same state.")
@@ -91,17 +85,29 @@ class _Run:
         self._options = options
         self._app_dir = options.app_dir.absolute()
         self._stop = asyncio.Event()
-        self._next: StartMode | None = None
         self._playground = Playground(stop=self._stop, app_dir=self._app_dir)
         self._noted: list[str] = []
 
     async def serve(self, start: StartMode) -> StartMode | None:
         """Serve until stopped. Return how to restart, or None to exit."""
-        facts = await self._first_version()
+        stamps = source_stamps(self._app_dir)
+        try:
+            return await self._serve(start, stamps)
+        except AppLoadError as error:
+            # A script (--json) waits for the first line, so it gets the error instead.
+            hopeless = self._options.as_json or error.code == "app_missing"
+            if (start.first and hopeless) or not self._app_dir.is_dir():
+                raise
+            _say(f"{error.message} The app starts once you fix that.")
+        async with contextlib.aclosing(saves(self._app_dir, stamps)) as saved:
+            await anext(saved)
+        return start
+
+    async def _serve(self, start: StartMode, stamps: Stamps) -> StartMode | None:
+        facts, bundle = await read_app(self._app_dir)
         data_dir = self._options.data or data_dir_by_path(self._app_dir, "dev")
         if start.fresh:
             clear_data(data_dir)
-        bundle = make_bundle(self._app_dir)
         await self._note(facts)
         config = BridgeConfig.create(
             name=facts.name,
@@ -130,34 +136,19 @@ class _Run:
         def moved(started: Started) -> None:
             self._playground.join_at(_join_path(started))
 
-        watching = asyncio.create_task(self._watch(facts, bundle))
+        watching = asyncio.create_task(self._watch(facts, bundle, stamps))
         try:
-            await serve(
+            signalled = await serve(
                 config, on_ready=ready, on_moved=moved, playground=self._playground, stop=self._stop
             )
-        except AppLoadError as error:
-            if error.code not in _VERSION_ERRORS or (self._options.as_json and start.first):
-                raise
-            _say(f"{error.message} The app starts once you fix that.")
-            await anext(awatch(self._app_dir, watch_filter=_SOURCE))
-            return start
         finally:
             watching.cancel()
             await asyncio.wait([watching])
+        if signalled:
+            return None
         if self._playground.wants_restart:
             return StartMode(fresh=True, state=self._playground.restart_state)
-        return self._next
-
-    async def _first_version(self) -> AppFacts:
-        """Wait until the app can be imported. Scripts (``--json``) get the error instead."""
-        while True:
-            try:
-                return await asyncio.to_thread(check_app, self._app_dir)
-            except AppLoadError as error:
-                if error.code == "app_missing" or self._options.as_json:
-                    raise
-                _say(f"{error.message} The app starts once you fix that.")
-                await anext(awatch(self._app_dir, watch_filter=_SOURCE))
+        return StartMode()
 
     def _announce(self, started: Started, *, first: bool) -> None:
         presenter = f"{presenter_page(self._app_dir)}#{started.presenter_url.partition('#')[2]}"
@@ -176,23 +167,24 @@ class _Run:
         if first and self._options.open_browser and os.environ.get("BROWSER", "").lower() != "none":
             open_page(page)
 
-    async def _watch(self, running: AppFacts, bundle: Bundle) -> None:
+    async def _watch(self, running: AppFacts, bundle: Bundle, stamps: Stamps) -> None:
         """Reload the app on each save, or report its error. The arguments describe the version that
         the bridge started with."""
         facts, latest, checked = running, bundle.sha256, server_part(bundle)
         fixed = _fixed(running, bundle)
-        async for changes in awatch(self._app_dir, watch_filter=_SOURCE):
-            saved = sorted({Path(path).name for _, path in changes})
+        async for saved in saves(self._app_dir, stamps):
             names = ", ".join(saved)
             try:
                 bundle = make_bundle(self._app_dir)
-                if bundle.sha256 == latest and WANTED not in saved:
+                unchecked = server_part(bundle) != checked
+                # Code that was refused may have been read in the middle of this very save.
+                again = WANTED in saved or (unchecked and any(n.endswith(".py") for n in saved))
+                if bundle.sha256 == latest and not again:
                     continue  # the file is not in the bundle, such as a page's build source
                 latest = bundle.sha256
-                if server_part(bundle) != checked or WANTED in saved:
-                    facts = await asyncio.to_thread(check_app, self._app_dir)
-                    bundle = make_bundle(self._app_dir)  # with its packages
-                    checked = server_part(bundle)
+                if unchecked or again:
+                    facts, bundle = await read_app(self._app_dir)
+                    latest, checked = bundle.sha256, server_part(bundle)
                 if _fixed(facts, bundle) == fixed:
                     self._playground.reload_app(bundle, names)
             except AppLoadError as error:
@@ -201,7 +193,6 @@ class _Run:
                 continue
             if _fixed(facts, bundle) != fixed:
                 _say(f"{names}: restarting the bridge.")
-                self._next = StartMode()
                 self._stop.set()
                 return
             _say(f"{names} taken up.")

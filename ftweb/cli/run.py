@@ -11,7 +11,6 @@ import contextlib
 import dataclasses
 import logging
 import os
-import signal
 import sys
 import threading
 import webbrowser
@@ -36,6 +35,7 @@ from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import label_of
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.report import notes
+from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background, quoted
 from ftweb.cli.watcher import Watcher
 from ftweb.errors import FtwebError
@@ -62,8 +62,7 @@ def run_app(options: RunOptions) -> None:
         FtwebError: the app, the port or the data directory cannot be used.
         click.UsageError: ``--name`` is invalid.
     """
-    # Treat SIGTERM like Ctrl-C until the bridge installs its own handlers.
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    treat_sigterm_as_ctrl_c()
     with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
         offering_copy(lambda: _run(options))
 

@@ -362,6 +362,31 @@ async def test_signals_stop_the_bridge_cleanly(
     await asyncio.gather(listener, return_exceptions=True)
 
 
+@pytest.mark.parametrize("signalled", [False, True])
+async def test_it_tells_of_a_signal_that_comes_while_it_is_stopping(
+    tmp_path, app_dir, runtime_dir, signalled
+):
+    """``ftweb dev`` must not restart then."""
+    stop = asyncio.Event()
+
+    def ready(_):
+        stop.set()
+        if signalled:
+            signal.raise_signal(signal.SIGTERM)
+
+    config = BridgeConfig.create(
+        name="stopping",
+        app_dir=app_dir,
+        data_dir=tmp_path / "data",
+        initial_state={},
+        host="127.0.0.1",
+        port=0,
+        runtime_dir=runtime_dir,
+        mdns=False,
+    )
+    assert await serve(config, on_ready=ready, stop=stop) is signalled
+
+
 # --- a full disk ------------------------------------------------------------------------------
 
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import signal
 import socket
 import subprocess
 import sys
+import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -26,6 +28,17 @@ server = ftweb.init_server("classroom vote", state={"ballots": {}})
 def receive(message, source):
     return {"echo": message}
 """
+
+
+@contextlib.contextmanager
+def patience(process: subprocess.Popen[str]) -> Iterator[None]:
+    """Kill a process that keeps a reader of its output waiting."""
+    timer = threading.Timer(SECONDS, process.kill)
+    timer.start()
+    try:
+        yield
+    finally:
+        timer.cancel()
 
 
 class Ftweb:
@@ -85,11 +98,22 @@ class Ftweb:
         """The JSON object that ``--json`` promises."""
         assert process.stdout is not None
         assert process.stderr is not None
-        line = process.stdout.readline()
+        with patience(process):
+            line = process.stdout.readline()
         assert line, process.stderr.read()
         found = json.loads(line)
         assert isinstance(found, dict)
         return found
+
+    @staticmethod
+    def until_it_says(process: subprocess.Popen[str], words: str) -> str:
+        """What it says on stderr, up to the line with these words."""
+        said = ""
+        with patience(process):
+            while words not in said and (line := process.stderr.readline()):
+                said += line
+        assert words in said, f"it ended with status {process.wait()} after saying:\n{said}"
+        return said
 
 
 @pytest.fixture

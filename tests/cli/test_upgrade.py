@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-import threading
-from contextlib import contextmanager
-
-from tests.cli.conftest import SECONDS
+import pytest
 
 APP = """
 import ftweb
@@ -18,14 +15,6 @@ server.on("get")(lambda: None)
 FIRST = APP.format(version=1, step="")
 BROKEN = APP.format(version=2, step="server.upgrade(2)(lambda state: state['nmaes'])")
 SECOND = APP.format(version=2, step="server.upgrade(2)(lambda state: {'people': state['names']})")
-
-
-def until_it_says(process, words):
-    patience = threading.Timer(SECONDS, process.kill)
-    patience.start()
-    said = any(words in line for line in process.stderr)
-    patience.cancel()
-    assert said, f"it never said {words!r}"
 
 
 def test_run_upgrades_or_says_why_not(ftweb, make_app, port, tmp_path):
@@ -54,29 +43,35 @@ def test_run_upgrades_or_says_why_not(ftweb, make_app, port, tmp_path):
     assert "saved by version 2 of the app" in refuses(FIRST)
 
 
-@contextmanager
-def saving(path, code):
-    """Save again and again, since nothing says when the command has begun to watch."""
-    done = threading.Event()
-
-    def save():
-        while not done.wait(0.5):
-            path.write_text(code, encoding="utf-8")
-
-    thread = threading.Thread(target=save)
-    thread.start()
-    try:
-        yield
-    finally:
-        done.set()
-        thread.join()
-
-
 def test_dev_waits_until_a_failing_step_is_mended(ftweb, make_app, tmp_path):
     app = make_app(FIRST)
     process = ftweb.start("dev", app, "--json", "--port", "0", "--data", tmp_path / "data")
     ftweb.first_line(process)
     for code, words in [(BROKEN, "KeyError: 'nmaes'"), (SECOND, "Upgraded the data")]:
-        with saving(app / "app.py", code):
-            until_it_says(process, words)
+        (app / "app.py").write_text(code, encoding="utf-8")
+        ftweb.until_it_says(process, words)
     assert "Traceback" not in ftweb.stop(process)[2]
+
+
+SIGNALS_ITSELF = """
+import contextlib, signal
+@server.upgrade(2)
+def step(state):
+    with contextlib.suppress(BaseException):
+        signal.raise_signal(signal.SIGTERM)
+    return {"people": []}
+"""
+
+
+@pytest.mark.parametrize("command", [("run", "--host", "127.0.0.1", "--no-mdns"), ("dev",)])
+def test_sigterm_during_the_start_cannot_be_swallowed(ftweb, make_app, tmp_path, command):
+    app = make_app(FIRST)
+    command = [*command, app, "--json", "--port", "0", "--data", tmp_path / "data"]
+    process = ftweb.start(*command)
+    ftweb.first_line(process)
+    ftweb.stop(process)
+    (app / "app.py").write_text(APP.format(version=2, step=SIGNALS_ITSELF), encoding="utf-8")
+    done = ftweb(*command)
+    assert done.returncode == 0, done.stderr
+    assert "Upgraded the data" in done.stderr
+    assert "Traceback" not in done.stderr

@@ -1,0 +1,88 @@
+"""Reads an app while its author is editing it.
+
+Most editors empty a file before they write it, and some save twice to format it. So what was read
+during a save is read again, and a save counts even if it came before the watching began.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+from collections.abc import AsyncGenerator
+from pathlib import Path
+
+from watchfiles import DefaultFilter, awatch
+
+from ftweb.app.loader import KEPT
+from ftweb.bridge.base.bundle import Bundle, make_bundle, own_files
+from ftweb.cli.check import AppFacts, check_app
+from ftweb.cli.packages import WANTED
+from ftweb.errors import AppLoadError
+
+type Stamps = set[tuple[Path, int, int]]
+"""Files, each with its time of change and its size."""
+
+_SOURCE = DefaultFilter(ignore_dirs=(*DefaultFilter.ignore_dirs, KEPT))
+
+_REREADS = 2
+"""There is a limit because an app may write code each time it is imported."""
+
+_CATCH_UP_MS = 500
+"""How soon earlier saves are reported. watchfiles cannot say when it has begun to watch."""
+
+
+def source_stamps(app_dir: Path) -> Stamps:
+    """Of code, pages and requirements. Other files may be written by the app's own import."""
+    paths = [
+        path
+        for name, path in own_files(app_dir)
+        if name.endswith(".py") or name.startswith("pages/")
+    ]
+    stamps: Stamps = set()
+    for path in (*paths, app_dir / WANTED):
+        with contextlib.suppress(OSError):  # a missing file has no stamp
+            status = path.stat()
+            stamps.add((path, status.st_mtime_ns, status.st_size))
+    return stamps
+
+
+async def read_app(app_dir: Path) -> tuple[AppFacts, Bundle]:
+    """Import the app and bundle it, again if its code was saved meanwhile.
+
+    Raises:
+        AppLoadError: as :func:`check_app` and :func:`make_bundle` do.
+    """
+
+    def code_saved(since: Stamps) -> bool:
+        return any(path.suffix == ".py" for path, _, _ in since ^ source_stamps(app_dir))
+
+    async def read() -> tuple[AppFacts, Bundle]:
+        return await asyncio.to_thread(check_app, app_dir), make_bundle(app_dir)
+
+    for _ in range(_REREADS):
+        before = source_stamps(app_dir)
+        try:
+            version = await read()
+        except AppLoadError:
+            if not code_saved(before):
+                raise
+        else:
+            if not code_saved(before):
+                return version
+    return await read()
+
+
+async def saves(app_dir: Path, since: Stamps) -> AsyncGenerator[list[str]]:
+    """Yield the names of the files of each save, beginning with those saved since these stamps."""
+    watcher = awatch(
+        app_dir, watch_filter=_SOURCE, rust_timeout=_CATCH_UP_MS, yield_on_timeout=True
+    )
+    caught_up = False
+    async with contextlib.aclosing(watcher):
+        async for changes in watcher:
+            names = {Path(path).name for _, path in changes}
+            if not caught_up:
+                names |= {path.name for path, _, _ in since ^ source_stamps(app_dir)}
+                caught_up = True
+            if names:
+                yield sorted(names)
