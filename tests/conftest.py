@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import gc
 import os
+from asyncio.selector_events import BaseSelectorEventLoop
 from collections.abc import Generator
 
 import pytest
@@ -26,6 +27,24 @@ def pytest_configure() -> None:
         check_possible()
     except MissingError:
         become_root()
+
+
+@pytest.fixture(autouse=True, scope="session")
+def _closed_servers_drop_late_connections() -> Generator[None]:
+    """A server of asyncio's leaks a connection that it accepts just as it is closed (CPython issue
+    109564). The client then waits, and the warning fails whichever test runs when it is collected.
+    Only the tests' stand-ins are such servers: a bridge accepts by itself."""
+    take = BaseSelectorEventLoop._accept_connection2
+
+    async def take_if_serving(loop, factory, connection, extra, tls, server, *more):
+        if server.is_serving():
+            await take(loop, factory, connection, extra, tls, server, *more)
+        else:
+            connection.close()
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(BaseSelectorEventLoop, "_accept_connection2", take_if_serving)
+        yield
 
 
 def pytest_collection_finish() -> None:
