@@ -31,7 +31,7 @@ def pytest_configure() -> None:
 
 @pytest.fixture(autouse=True, scope="session")
 def _closed_servers_drop_late_connections() -> Generator[None]:
-    """A server of asyncio's leaks a connection that it accepts just as it is closed (CPython issue
+    """An asyncio server leaks a connection that it accepts just as it is closed (CPython issue
     109564). The client then waits, and the warning fails whichever test runs when it is collected.
     Only the tests' stand-ins are such servers: a bridge accepts by itself."""
     take = BaseSelectorEventLoop._accept_connection2

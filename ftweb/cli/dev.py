@@ -95,8 +95,8 @@ class _Run:
             return await self._serve(start, stamps)
         except AppLoadError as error:
             # A script (--json) waits for the first line, so it gets the error instead.
-            hopeless = self._options.as_json or error.code == "app_missing"
-            if (start.first and hopeless) or not self._app_dir.is_dir():
+            fatal = self._options.as_json or error.code == "app_missing"
+            if (start.first and fatal) or not self._app_dir.is_dir():
                 raise
             _say(f"{error.message} The app starts once you fix that.")
         async with contextlib.aclosing(saves(self._app_dir, stamps)) as saved:
@@ -178,11 +178,12 @@ class _Run:
                 bundle = make_bundle(self._app_dir)
                 unchecked = server_part(bundle) != checked
                 # Code that was refused may have been read in the middle of this very save.
-                again = WANTED in saved or (unchecked and any(n.endswith(".py") for n in saved))
-                if bundle.sha256 == latest and not again:
+                code_saved = any(name.endswith(".py") for name in saved)
+                check_again = WANTED in saved or (unchecked and code_saved)
+                if bundle.sha256 == latest and not check_again:
                     continue  # the file is not in the bundle, such as a page's build source
                 latest = bundle.sha256
-                if unchecked or again:
+                if unchecked or check_again:
                     facts, bundle = await read_app(self._app_dir)
                     latest, checked = bundle.sha256, server_part(bundle)
                 if _fixed(facts, bundle) == fixed:

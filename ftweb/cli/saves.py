@@ -14,13 +14,13 @@ from pathlib import Path
 from watchfiles import DefaultFilter, awatch
 
 from ftweb.app.loader import KEPT
-from ftweb.bridge.base.bundle import Bundle, make_bundle, own_files
+from ftweb.bridge.base.bundle import Bundle, files_to_bundle, make_bundle
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.packages import WANTED
 from ftweb.errors import AppLoadError
 
 type Stamps = set[tuple[Path, int, int]]
-"""Files, each with its time of change and its size."""
+"""Files, each with its modification time and size."""
 
 _SOURCE = DefaultFilter(ignore_dirs=(*DefaultFilter.ignore_dirs, KEPT))
 
@@ -32,10 +32,10 @@ _CATCH_UP_MS = 500
 
 
 def source_stamps(app_dir: Path) -> Stamps:
-    """Of code, pages and requirements. Other files may be written by the app's own import."""
+    """Stamp the code, pages and requirements. The app may write other files as it is imported."""
     paths = [
         path
-        for name, path in own_files(app_dir)
+        for name, path in files_to_bundle(app_dir)
         if name.endswith(".py") or name.startswith("pages/")
     ]
     stamps: Stamps = set()

@@ -148,13 +148,13 @@ def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
 
 
 def _all_files(app_dir: Path) -> Iterator[tuple[str, Path]]:
-    yield from own_files(app_dir)
-    for name, path in own_files(app_dir / PACKAGES):
+    yield from files_to_bundle(app_dir)
+    for name, path in files_to_bundle(app_dir / PACKAGES):
         yield f"{SITE}/{name}", path
 
 
-def own_files(app_dir: Path) -> Iterator[tuple[str, Path]]:
-    """The files of a bundle without its packages, each with its name in the bundle."""
+def files_to_bundle(app_dir: Path) -> Iterator[tuple[str, Path]]:
+    """The files in this directory that belong in a bundle, each with its relative name."""
     root = app_dir.resolve()
     for folder, directories, names in app_dir.walk():
         left_out = NOT_SENT if folder == app_dir else frozenset()
