@@ -23,7 +23,7 @@ def checkout(tmp_path: Path) -> Path:
     (tmp_path / "examples").mkdir()
     for name in ("pyproject.toml", ".oxlintrc.json", ".prettierrc.json", "examples/tsconfig.json"):
         shutil.copy(ROOT / name, tmp_path / name)
-    for name in (".venv", "node_modules"):
+    for name in (".venv", "node_modules", "static"):
         (tmp_path / name).symlink_to(ROOT / name)
     return tmp_path
 
@@ -41,6 +41,7 @@ def test_each_bad_file_is_reported_and_no_other(checkout: Path) -> None:
     good = {
         "new/good.py": "import neighbour\n\nCOUNT: int = neighbour.COUNT\n",
         "new/neighbour.py": "COUNT = 1\n",
+        "new/pages/good.js": 'import { connect } from "/ftweb/client.js";\n\nawait connect();\n',
         "new/web/good.tsx": "export const hello = <p>Hello</p>;\n",
         "new/tests/helper.py": UNTYPED_PYTHON,
         "new/tests/helper.js": UNTYPED_SCRIPT,
