@@ -1,12 +1,14 @@
 """Chaos: faults in random order for a while, then the ledger must be exact.
 
 Four phones cast numbered votes all the time. Each round begins with everybody back, then one or
-two faults strike, mostly the host: browsers killed, paused or cut off, tabs closed, reloaded or
-frozen, the bridge killed, paused or stopped. Or two or three phones leave together: closed, killed,
-locked or cut off. Sometimes the second fault strikes while the first is still being dealt with.
+two faults strike, mostly the host: browsers killed, paused or cut off, tabs closed, reloaded,
+hidden or frozen, the bridge killed, paused or stopped, a browser and the bridge killed at once. Or
+two or three phones leave together: closed, killed, locked or cut off. Sometimes the second fault
+strikes while the first is still being dealt with.
 
 After each round the phones that are left must get votes through again, and then those that return.
 A newcomer reads the ledger: each acknowledged vote once, none doubled, none that nobody cast.
+That includes the votes of a page that is gone, unless it left in a group.
 
 ``--seed`` chooses the faults; their effect still depends on timing, so a failure may not recur. The
 output lists its faults.
@@ -31,7 +33,7 @@ from shared.results import finish, machine, say, summary
 
 from tests.e2e import sleep
 from tests.e2e.classroom import APPS, Classroom, Tab, classroom
-from tests.e2e.ledger import voting
+from tests.e2e.ledger import Report, compare, report_of, voting
 
 PHONES = 4
 """With the laptop, the five tabs that can be members. Three are voters, and can leave together."""
@@ -41,7 +43,8 @@ STALLED_SECONDS = 60.0
 SETTLED_SECONDS = 1.5
 """The pause before a round's first fault, long enough to have five voters again."""
 
-OF_TABS = ("kill", "close", "reload", "freeze", "unplug", "pause browser")
+END_PAGES = ("kill", "kill with bridge", "close", "reload")
+OF_TABS = (*END_PAGES, "hide", "freeze", "unplug", "pause browser")
 OF_BRIDGES = ("kill bridge", "stop bridge", "pause bridge")
 OF_GROUPS = ("close group", "kill group", "lock group", "unplug group")
 
@@ -49,12 +52,16 @@ OF_GROUPS = ("close group", "kill group", "lock group", "unplug group")
 class Round:
     """One round's faults."""
 
-    def __init__(self, made: Classroom, chooser: random.Random) -> None:
+    def __init__(self, made: Classroom, chooser: random.Random, first: str | None) -> None:
         self.made = made
         self.chooser = chooser
+        self.first = first
+        """The first fault, if it is not left to chance."""
         self.done: list[str] = []
         self.silenced: set[str] = set()
         """Phones whose page, and with it the record of its votes, is gone."""
+        self.last_reports: list[Report] = []
+        """Such records, read just before the fault."""
         self.locked: list[Tab] = []
         self.unplugged: list[Tab] = []
 
@@ -74,18 +81,24 @@ class Round:
         hosts = [tab for tab in tabs if (await tab.status()).get("hosting")]
         victim = hosts[0] if hosts and chooser.random() < 0.7 else chooser.choice(tabs)
         fault = chooser.choice(OF_TABS + OF_BRIDGES + (OF_GROUPS if len(awake) > 2 else ()))
+        if self.first and not self.done:
+            fault, victim = self.first, chooser.choice(awake)
         if fault in OF_GROUPS:
             await self.to_group(fault, chooser.sample(awake, chooser.randint(2, len(awake) - 1)))
             return
         if victim is made.tabs.get("laptop") and fault == "unplug":
             fault = "kill"  # the laptop's cable is the bridge's: that is "pause bridge"
-        if fault in ("kill", "close", "reload", "freeze") and awake == [victim]:
+        if fault == "hide" and await victim.is_hidden():
+            fault = "pause browser"  # a page that was frozen cannot be shown again
+        if fault in (*END_PAGES, "freeze") and awake == [victim]:
             fault = "stop bridge"
         name = victim.device.name if fault in OF_TABS else "laptop"
         self.done.append(f"{fault}: {name}" if fault in OF_TABS else fault)
         say(f"  {self.done[-1]}")
+        if fault in END_PAGES and victim in self.voters():
+            self.last_reports.append(await report_of(victim, settled=False))
         await (self.to_tab(fault, victim) if fault in OF_TABS else self.to_bridge(fault))
-        if fault in ("kill", "close", "reload"):
+        if fault in END_PAGES:
             self.silenced.add(name)
 
     async def to_tab(self, fault: str, tab: Tab) -> None:
@@ -93,6 +106,13 @@ class Round:
         match fault:
             case "kill":
                 await self.made.kill_browser(tab)
+            case "kill with bridge":
+                await self.made.kill_browser(tab)
+                await self.to_bridge("kill bridge")
+            case "hide":
+                await sleep.hide([tab])
+                await asyncio.sleep(self.chooser.uniform(0.2, 7))
+                await sleep.show([tab])
             case "close":
                 await self.made.close_tab(tab)
             case "reload":
@@ -189,7 +209,8 @@ async def one_round(here: Round) -> dict[str, Any]:
         if here.locked or here.unplugged:
             await here.bring_back()
             passed &= await here.votes_pass()
-    votes = [vote for report in outcome.reports for vote in report.acknowledged]
+    gone = compare(here.last_reports, (await made.script())["state"])
+    votes = [vote for report in outcome.reports + gone.reports for vote in report.acknowledged]
     for phone in phones:  # close reloaded pages too: the next round opens new ones
         if phone.device.name in here.silenced and phone.device.running:
             await phone.page.close()
@@ -199,10 +220,10 @@ async def one_round(here: Round) -> dict[str, Any]:
         "longest": max(vote.done - vote.sent for vote in votes),
         "votes": len(votes),
         "stalled": int(not passed),
-        "lost": len(outcome.lost),
+        "lost": len(outcome.lost + gone.lost),
         "doubled": len(outcome.doubled),
-        "invented": len(outcome.invented),
-        "refused": sum(len(report.refused) for report in outcome.reports),
+        "invented": len(outcome.invented + gone.invented),
+        "refused": sum(len(report.refused) for report in outcome.reports + gone.reports),
         "unanswered": sum(r.cast - len(r.acknowledged) - len(r.refused) for r in outcome.reports),
     }
 
@@ -210,15 +231,15 @@ async def one_round(here: Round) -> dict[str, Any]:
 BAD = ("lost", "doubled", "invented", "refused", "unanswered", "stalled")
 
 
-async def measure(seconds: float, seed: int) -> tuple[dict[str, Any], bool]:
+async def measure(seconds: float, seed: int, firsts: list[str]) -> tuple[dict[str, Any], bool]:
     before, chooser = machine(), random.Random(seed)
     done: list[dict[str, Any]] = []
     end = time.monotonic() + seconds
     broken = None
     async with classroom(APPS / "ledger", phones=PHONES) as made:
-        while time.monotonic() < end:
+        while firsts or time.monotonic() < end:
             say(f"round {len(done) + 1}")
-            here = Round(made, chooser)
+            here = Round(made, chooser, firsts.pop(0) if firsts else None)
             try:
                 done.append(await one_round(here))
             except Exception as error:  # the class is in an unknown state, so the run ends
@@ -253,6 +274,13 @@ if __name__ == "__main__":
     )
     parser.add_argument("--seconds", type=float, default=120.0)
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**6))
+    parser.add_argument(
+        "--first",
+        nargs="+",
+        default=[],
+        choices=OF_TABS + OF_BRIDGES + OF_GROUPS,
+        help="begin one round with each of these faults, to a phone or the bridge",
+    )
     arguments = parser.parse_args()
-    result, ok = asyncio.run(measure(arguments.seconds, arguments.seed))
+    result, ok = asyncio.run(measure(arguments.seconds, arguments.seed, arguments.first))
     finish(result, ok=ok)
