@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import importlib
 import re
+import subprocess
+import sys
 from pathlib import Path
 from types import ModuleType
 
@@ -23,9 +25,13 @@ def test_the_tables_match_the_saved_runs(evaluation: ModuleType) -> None:
 
 def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
     page = evaluation.PAGE.read_text("utf-8")
-    for part in (*evaluation.PARTS, *evaluation.LONG_PARTS):
+    for part in evaluation.EXPERIMENTS:
         for key in evaluation.figures_of(part):
             assert f"<!-- figure: {part}.{key} -->" in page
+    for measure in evaluation.MEASURES.values():
+        assert f"<!-- figure: measures.{measure['place']} -->" in page
+    assert "<!-- figure: runs.all -->" in page
+    assert {path.stem for path in evaluation.DATA.iterdir()} <= set(evaluation.ALL_PARTS)
     shown = set(re.findall(r"\(evaluation/([^#]+)#", page))
     assert shown == {plot.name for plot in evaluation.PLOTS.glob("*.svg")}
 
@@ -41,10 +47,61 @@ def test_medians_that_do_not_repeat_become_a_range(evaluation: ModuleType) -> No
     assert row(latest, {"3": [119], "9": [120], "41": [2]}) == "| ours | 100 | 100–120 | 0–2 |"
 
 
-def test_the_last_two_runs_are_kept(evaluation: ModuleType, tmp_path: Path) -> None:
-    for run in range(3):
-        evaluation.keep("part", {"values": [run, 1e-05]}, tmp_path)
-    assert evaluation.runs_of("part", tmp_path) == [{"values": [2, 1e-05]}, {"values": [1, 1e-05]}]
+def test_the_last_two_runs_of_one_commit_are_shown(evaluation: ModuleType, tmp_path: Path) -> None:
+    def shown_after(commit: str, value: int) -> list[int]:
+        evaluation.keep("part", {"commit": commit, "ok": True, "values": [value, 1e-05]}, tmp_path)
+        return [run["values"][0] for run in evaluation.shown_runs("part", tmp_path)]
+
+    assert [shown_after("a", value) for value in range(3)] == [[0], [1, 0], [2, 1]]
+    assert shown_after("b", 3) == [3]
+    assert len(evaluation.runs_of("part", tmp_path)) == 4
+
+
+def test_failed_runs_are_counted_and_stop_no_other_part(
+    evaluation: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    programs = {
+        "peers": "raise SystemExit(3)",
+        "campus": """print('{"problems": ["got [1 2]"]}'); raise SystemExit(1)""",
+        "idle": "print('{}')",
+    }
+    for part in ("peers", "idle", "traffic"):
+        evaluation.keep(part, {"commit": "old", "ok": True, "figures": {}}, tmp_path)
+    run = evaluation.run
+    monkeypatch.setattr(evaluation, "run", lambda part: run(part, tmp_path))
+    monkeypatch.setattr(
+        evaluation, "command_of", lambda part: [sys.executable, "-c", programs[part]]
+    )
+    monkeypatch.setattr(evaluation, "commit", lambda: "new")
+    monkeypatch.setattr(evaluation, "publish", lambda: None)
+    monkeypatch.setattr(sys, "argv", ["evaluation.py", *programs])
+    with pytest.raises(SystemExit, match=r"peers, campus$"):
+        evaluation.main()
+    commits, failures = evaluation.commits_table(tmp_path), evaluation.failures_table(tmp_path)
+    assert commits.splitlines()[2:] == ["| new | idle |", "| old | traffic, peers |"]
+    assert failures.splitlines()[2:] == ["| peers | 1 of 2 | new |", "| campus | 1 of 1 | new |"]
+    assert evaluation.runs_of("campus", tmp_path)[0]["problems"] == ["got [1 2]"]
+
+
+def test_uncommitted_code_shows_in_the_commit(evaluation: ModuleType, tmp_path: Path) -> None:
+    git = ["git", "-C", tmp_path, "-c", "user.name=A", "-c", "user.email=a@example.org"]
+    subprocess.run([*git, "init", "-q"], check=True)
+    subprocess.run([*git, "commit", "-qm", "Begin", "--allow-empty", "--no-gpg-sign"], check=True)
+    (tmp_path / "docs").mkdir()
+    (tmp_path / "docs" / "evaluation.md").touch()
+    assert re.fullmatch(r"[0-9a-f]{8}", evaluation.commit(tmp_path))
+    (tmp_path / "app.py").touch()
+    assert evaluation.commit(tmp_path).endswith("-dirty")
+
+
+def test_a_measure_is_drawn_from_its_result(evaluation: ModuleType) -> None:
+    losses = importlib.import_module("shared.losses")
+    run = losses.run_of(losses.Outcome(), 0, {"first_acknowledged_vote": 1234}, []) | {"quiet": [5]}
+    row = evaluation.text_of("takeover_kill", losses.result_of([run]))
+    assert "| 1,234 ms | 1,234 ms | 5 ms |" in row
+    fill = importlib.import_module("shared.measures").fill
+    result = {"all": [{"a": 1000, "b": 2500}, {"a": 1000, "b": 500}]}
+    assert fill("{all.*.a}; {all.*.a|b/1e3}; {all.*.*}", result) == "1,000; 0.5–2.5; 500–2,500"
 
 
 def test_no_two_series_of_a_plot_share_a_colour(evaluation, tmp_path):
