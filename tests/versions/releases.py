@@ -1,4 +1,7 @@
-"""The releases that ``record_release.py`` has recorded: 0.1 is commit 6e7b3c5, 1.0 is 0744fcd."""
+"""The releases that ``record_release.py`` has recorded: 0.1 is commit 6e7b3c5, 1.0 is 0744fcd.
+
+1.1-final is 5fa39e1, which was released as 1.1. The record 1.1 is of an earlier commit.
+"""
 
 import zipfile
 from pathlib import Path

@@ -16,6 +16,8 @@ from tests.versions.releases import APPS, RELEASES, ROOT, unpack
 
 __all__ = ["runtime_dir"]
 
+SINCE_1_0 = [release for release in RELEASES if release != "0.1"]
+
 
 @pytest.fixture
 def opened(release, tmp_path, runtime_dir):
@@ -117,7 +119,7 @@ async def test_polls_keep_their_votes_and_no_warning_is_given(opened, caplog):
     assert caplog.messages == []
 
 
-@pytest.mark.parametrize("release", ["1.0"])
+@pytest.mark.parametrize("release", SINCE_1_0)
 async def test_a_saved_quiz_can_be_revealed(opened):
     async with opened("voting") as (_, teacher):
         key = teacher.open(teacher.state["_questions"]["p4"]["_sealed"])
@@ -126,7 +128,7 @@ async def test_a_saved_quiz_can_be_revealed(opened):
         assert "Ada" in json.dumps(state["lessons"]["l0"]["scores"]["leaders"])
 
 
-@pytest.mark.parametrize("release", ["1.0"])
+@pytest.mark.parametrize("release", SINCE_1_0)
 async def test_what_was_sealed_still_opens(opened):
     async with opened("quiz", hosted=False) as (_, teacher):
         assert teacher.open(teacher.state["quiz"]["sealed"]) == KEY
@@ -146,7 +148,7 @@ async def test_a_shared_file_can_be_downloaded_and_removed(opened):
         await teacher.wait_for(lambda state: state["files"][key].get("removed"), PATIENCE)
 
 
-@pytest.mark.parametrize("release", ["1.0"])
+@pytest.mark.parametrize("release", SINCE_1_0)
 async def test_a_device_is_still_the_same(opened):
     async with opened("files") as (running, teacher), running.student() as ada:
         await ada.send({"type": "delete", "file": next(iter(teacher.state["files"]))})

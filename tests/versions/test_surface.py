@@ -12,8 +12,8 @@ from tests.versions.releases import RELEASES, recorded_surface
 KINDS = ("python ", "command ", "error ", "frame ")
 
 
-def test_both_releases_are_recorded():
-    assert {"0.1", "1.0"} <= set(RELEASES)
+def test_all_releases_are_recorded():
+    assert {"0.1", "1.0", "1.1", "1.1-final"} <= set(RELEASES)
 
 
 @pytest.mark.parametrize("release", RELEASES)
