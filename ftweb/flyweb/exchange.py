@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import re
 from collections.abc import Awaitable, Callable, MutableMapping
 from typing import Any, Final, Literal
 
@@ -39,6 +40,17 @@ class RetryOnAnotherHostError(Exception):
 
 
 ASGI: Final = {"version": "3.0", "spec_version": "2.3"}
+
+
+def headers_of(message: Message) -> wire.Headers:
+    """A response's headers, without the padding and folding that HTTP ignores and h11 refuses.
+
+    Any other line end stays, to be refused: it could smuggle in a header.
+    """
+    return [
+        (bytes(name), re.sub(rb"\r?\n[ \t]+", b" ", bytes(value).strip()))
+        for name, value in message.get("headers", ())
+    ]
 
 
 def http_scope(opened: wire.OpenStream, state: dict[str, Any]) -> Scope:
@@ -200,7 +212,7 @@ class HttpExchange:
             await asyncio.sleep(0)
 
     def _start(self, message: Message) -> None:
-        headers = [(bytes(name), bytes(value)) for name, value in message.get("headers", ())]
+        headers = headers_of(message)
         status = int(message["status"])
         bodiless = self._opened.method == "HEAD" or status in (204, 304) or status < 200
         lengths = [value for name, value in headers if name.lower() == b"content-length"]

@@ -13,7 +13,7 @@ import re
 from typing import Any, Final
 
 from ftweb.flyweb import wire
-from ftweb.flyweb.exchange import ASGI, App, Message, Scope, http_scope
+from ftweb.flyweb.exchange import ASGI, App, Message, Scope, headers_of, http_scope
 from ftweb.flyweb.streams import Credit, Inbox, Receipts, Sender
 from ftweb.flyweb.wire import Kind
 from ftweb.limits import HTTP_UPLOAD_WINDOW
@@ -180,7 +180,7 @@ class WebSocketExchange:
             raise ClientDisconnected
 
     def _answer(self, message: Message) -> None:
-        headers = [(bytes(name), bytes(value)) for name, value in message.get("headers", ())]
+        headers = headers_of(message)
         match message["type"]:
             case "websocket.accept":
                 for name, value in headers:
