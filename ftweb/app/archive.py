@@ -8,6 +8,8 @@
    loses it.
 4. Replicas then drop the log up to that command, and the journal up to what the bridge had seen. So
    a phone that stands by later gets none of the requests that made the value.
+
+An app that has never called ``server.archive`` may keep anything under that name.
 """
 
 from __future__ import annotations
@@ -45,6 +47,13 @@ def path_of(key: str, member: str) -> str:
 def is_touched(patch: list[dict[str, Json]]) -> bool:
     """Whether a change may concern the archive."""
     return any(not one["path"] or one["path"].startswith(_ROOT) for one in patch)
+
+
+def is_used(patch: list[dict[str, Json]]) -> bool:
+    """Whether a change archives a value. The moves of a JSON Patch are not logged as moves."""
+    return any(
+        one["op"] == "move" and one["path"].split("/")[1::2] == [ARCHIVE, WAITING] for one in patch
+    )
 
 
 def is_current(state: Json, saved: ArchiveFile) -> bool:

@@ -69,6 +69,7 @@ class Machine:
         self.lineage = Lineage() if lineage is None else lineage
         self.helpers: trust.Helpers = {}
         self.door = Door()
+        self._archives = False
 
     @property
     def clock(self) -> int:
@@ -215,9 +216,14 @@ class Machine:
             if isinstance(result, commands.Request):
                 nothing["reply"] = None
             return msgspec.structs.replace(result, **nothing, error=_MISFIT)
+        self._archives = self._archives or archive.is_used(result.change)
         return result
 
     # --- reading ------------------------------------------------------------------------------
+
+    def to_archive(self) -> dict[str, Json]:
+        """The values for a bridge to save, by key. None wait if ``_archive`` is the app's own."""
+        return archive.waiting(self.state) if self._archives else {}
 
     def status_of(self, command: commands.Request) -> RequestStatus:
         """Classify a logged request. Only a new one takes effect."""
@@ -274,6 +280,9 @@ class Machine:
         content = self._content()
         version = 4 if "agenda" in content else 3
         saved = {"version": version, "applied_index": self.applied_index, **content}
+        if self._archives or archive.waiting(self.state):
+            # Not part of the digest: a log of ftweb 1.1 must still lead to its snapshots.
+            saved["archives"] = self._archives
         return payload.encode(saved).decode()
 
     def restore(self, text: str) -> None:
@@ -312,6 +321,9 @@ class Machine:
         self.lineage, self.agenda, self.version = lineage, agenda, version
         self.helpers = {one.device_id: one for one in helpers}
         self.door = door
+        # ftweb 1.1 did not say whether the app archives, but 1.0 never wrote version 4.
+        unfinished = content["version"] > 3 and archive.waiting(state)
+        self._archives = bool(content.get("archives", unfinished))
 
     def empty(self) -> Machine:
         """Return a new one with the same limits."""

@@ -17,7 +17,7 @@ from typing import Final
 
 import msgspec
 
-from ftweb.app import archive, payload
+from ftweb.app import payload
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.put_away import put_away
@@ -59,7 +59,7 @@ class Archivist:
 
     def _round(self) -> float | None:
         """Report the first value that is waiting. Returns when to look again, without news."""
-        waiting = archive.waiting(self._member.replica.machine.state)
+        waiting = self._member.replica.machine.to_archive()
         if not waiting:
             self._saved.clear()
             return None

@@ -26,7 +26,6 @@ from ftweb.app import (
     Sent,
     Server,
     SessionOpened,
-    archive,
     commands,
 )
 from ftweb.app.agenda import GIVEN_UP
@@ -266,7 +265,7 @@ class Room:
 
     def _archive(self) -> None:
         """Do what a bridge does, without the seal and the disk."""
-        for key, value in archive.waiting(self._machine.state).items():
+        for key, value in self._machine.to_archive().items():
             self.archived[key], data = clone(value), encode(value)
             file = describe("archive", "text/plain", [data], chunk_bytes=chunk_bytes_for(len(data)))
             saved = ArchiveFile(key=key, digest=digest(value), manifest=file.to_dict(), index=0)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ftweb.app import archive, commands, init_server, patch, payload
+from ftweb.app import Machine, archive, commands, init_server, patch, payload
 from ftweb.errors import FrameError
 from ftweb.limits import CHANGE_BYTES, JSON_DEPTH, MOVES
 from ftweb.protocol.frames import ArchiveFile
@@ -123,6 +123,37 @@ def test_an_apps_own_member_of_that_name_is_left_alone(own):
     assert (
         archive.waiting(Rig(server_of(lambda message: None, {"_archive": own})).machine.state) == {}
     )
+
+
+OWN = {"_archive": {"monday": {"about": "Office hours", "waiting": ["Ada"]}}}
+
+
+def test_an_app_that_never_archives_keeps_items_that_look_like_the_archives():
+    def handler(message):
+        server.commit_change([{"op": "move", "from": "/a", "path": "/_archive/monday/waiting"}])
+
+    server = server_of(handler, OWN | {"a": ["Ada"]})
+    with play(server) as room:
+        room.join("ada").send({})
+        assert (room.state, room.archived) == (OWN, {})
+
+
+@pytest.mark.parametrize("version", [1, 2])
+@pytest.mark.parametrize("used", [False, True])
+async def test_a_snapshot_says_whether_the_app_archives(used, version):
+    rig, _ = await run(lambda server: used and server.archive("k", "/a"), OWN | {"a": 1})
+    rig.machine.version = version
+    assert bool(rig.machine.copy().to_archive()) == used
+
+
+@pytest.mark.parametrize("release, version", [("1.0", 1), ("1.1", 2)])
+def test_what_waits_in_an_earlier_snapshot_is_archived_only_if_1_1_saved_it(release, version):
+    machine = Machine()
+    machine.state, machine.version = OWN, version
+    saved = payload.decode(machine.snapshot())
+    del saved["archives"]
+    machine.restore(payload.encode(saved).decode())
+    assert bool(machine.to_archive()) == (release == "1.1")
 
 
 def test_the_example_in_the_docs(tmp_path):
