@@ -1,7 +1,8 @@
 """Students' names in the run in progress.
 
 A name belongs to a device, and a student who changes address or browser is another device. That
-one can *claim* the name. If the presenter agrees, it gets the name and the ballots.
+one can *claim* the name. If the presenter agrees, it gets the name and the ballots. But the
+name may have been taken by another student, who keeps their ballots (:func:`_is_same_student`).
 """
 
 from __future__ import annotations
@@ -32,7 +33,11 @@ def give(state: Any, device_id: str, name: str) -> None:
     if _look(wanted) in map(_look, taken):
         raise Refusal("name_taken", "That name is taken.")
     names["_of"][device_id] = wanted
-    _claims(state).pop(device_id, None)
+    _forget_former(names, device_id)
+    claims = _claims(state)
+    for claimant, claimed in claims.copy().items():
+        if claimant == device_id or _look(claimed) == _look(wanted):  # it meant an earlier holder
+            del claims[claimant]
     if any(device_id in poll["_of"] for poll in scores.revealed(state)):
         scores.publish(state)
 
@@ -43,6 +48,7 @@ def remove(state: Any, device_id: str) -> None:
     if name := names["_of"].pop(device_id, None):
         names.setdefault("_removed", []).append(name)
         names.setdefault("_former", {})[device_id] = name
+        names.setdefault("_answered", {})[device_id] = _answered(state, device_id)
     scores.publish(state)
 
 
@@ -68,13 +74,41 @@ def answer(state: Any, device_id: str, name: str, *, allow: bool) -> None:
         return
     for holders in (names["_of"], names.get("_former", {})):
         for earlier in [device for device, held in holders.items() if held == name]:
+            if _is_same_student(state, name, earlier, device_id):
+                for poll in state["polls"].values():
+                    ballots.hand_over(poll, earlier, device_id)
             del holders[earlier]
-            for poll in state["polls"].values():
-                ballots.hand_over(poll, earlier, device_id)
+            _forget_former(names, earlier)
+    _forget_former(names, device_id)
     if name in names.get("_removed", ()):
         names["_removed"].remove(name)
     names["_of"][device_id] = name
     scores.publish(state)
+
+
+def _is_same_student(state: Any, name: str, earlier: str, device_id: str) -> bool:
+    """Whether a claimant may be the one who has used that name on the earlier device."""
+    names, answered = _names(state), _answered(state, earlier)
+    polls = [state["polls"][poll_id] for poll_id in answered]
+    both = sum(
+        poll.get("named", False) and poll["kind"] != "questions" and device_id in poll["_of"]
+        for poll in polls
+    )
+    if earlier in names["_of"]:
+        # Somebody who changes browser may answer the open question twice, but no second one.
+        return names["_of"][earlier] == name and both <= 1
+    # The presenter has removed the name, so any sign that its device is still in use decides.
+    since = set(answered) - set(names.get("_answered", {}).get(earlier, answered))
+    return not (both or since or earlier in _claims(state))
+
+
+def _answered(state: Any, device_id: str) -> list[str]:
+    return [poll_id for poll_id, poll in state["polls"].items() if device_id in poll["_of"]]
+
+
+def _forget_former(names: Any, device_id: str) -> None:
+    for member in ("_former", "_answered"):
+        names.get(member, {}).pop(device_id, None)
 
 
 def _names(state: Any) -> Any:
