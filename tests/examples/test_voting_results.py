@@ -95,9 +95,9 @@ def test_results_by_question_and_by_student(voting: Room, tmp_path: Path) -> Non
         "2,single?,single,closed,B,y,2,67,3,yes,,,",
         "3,multiple?,multiple,closed,A,x,2,100,2,yes,,,",
         "3,multiple?,multiple,closed,B,y,1,50,2,yes,,,",
-        "4,ranking?,ranking,closed,A,x,,,2,,3,2,",
-        "4,ranking?,ranking,closed,B,y,,,2,,1,5,",
-        "4,ranking?,ranking,closed,C,z,,,2,,1,5,",
+        "4,ranking?,ranking,closed,A,x,2,33,2,,3,2,",
+        "4,ranking?,ranking,closed,B,y,5,83,2,,1,5,",
+        "4,ranking?,ranking,closed,C,z,5,83,2,,1,5,",
         "5,text?,text,closed,,Secret,2,67,3,,,,",
         "5,text?,text,closed,,boo,1,33,3,,,,yes",
     ]

@@ -70,7 +70,7 @@ export function byQuestion(run, w = HEADINGS) {
     const ranking = poll.kind === "ranking";
     return all.map((row) => [
       ...[number, poll.question, poll.kind, poll.status, row.mark, row.label],
-      ...(ranking ? ["", ""] : [row.votes, Math.round(100 * share(poll, row))]),
+      ...[row.votes, Math.round(100 * share(poll, row))],
       ...[poll.voters, row.right ? w.cellYes : "", row.place ?? "", ranking ? row.votes : "", row.hidden ? w.cellYes : ""],
     ]);
   });
