@@ -100,7 +100,9 @@ def claim_name(source: Source, name: str, run: str | None = None) -> None:
 def tally(source: Source, poll_id: str) -> Reply:
     """Count a poll. Options without votes are listed too."""
     with server.change() as state:
-        poll = find_poll(state, poll_id, presenter=source.presenter)
+        poll = find_poll(state, poll_id)
+        if poll["kind"] in WRITTEN:  # what was written in another lesson is not for students
+            find_poll(state, poll_id, presenter=source.presenter)
         return {"poll_id": poll_id, "counts": ballots.count(poll), "voters": poll["voters"]}
 
 
@@ -118,6 +120,7 @@ def clock() -> float:
 def open_poll(poll_id: str) -> Reply:
     """Put a question on the screen and let people vote."""
     select_poll(poll_id)
+    runs.make_room(server)
     with server.change() as state:
         return ask(state, poll_id)
 
@@ -183,6 +186,7 @@ def show_finale() -> None:
 @server.on("keep_open", presenter=True)
 def keep_open(poll_id: str | None) -> None:
     """Take questions from the class during the whole lesson. None stops that."""
+    runs.make_room(server)
     with server.change() as state:
         if poll_id is not None:
             if lesson_of(state, poll_id) != state["lesson"]:
@@ -240,11 +244,19 @@ def settings(
 
 
 @server.on("start_run", presenter=True)
-@server.on("restart_lesson", presenter=True)
 def start_run(lesson_id: str, name: Title = "", tag: Tag | None = None) -> None:
     """Archive the results so far, and give a lesson to a new class."""
     runs.finish(server)
     runs.resume(server, lesson_id, name, tag)
+
+
+@server.on("restart_lesson", presenter=True)
+def restart_lesson(lesson_id: str, name: Title = "", tag: Tag | None = None) -> None:
+    """Use one lesson again. A name or a tag makes that a new class, which ends all lessons."""
+    if name or tag:
+        start_run(lesson_id, name, tag)
+    else:
+        runs.restart(server, lesson_id)
 
 
 @server.on("rename_run", presenter=True)
@@ -294,6 +306,7 @@ def create_poll(
     An edited question gets a new id, so that no vote for the old wording can count for it.
     """
     checked = questions.check(kind, question, options or [], key, seconds, picture)
+    runs.make_room(server)
     runs.check_room(server)
     with server.change() as state:
         lesson_id = (lesson_of(state, replaces) if replaces else lesson_id) or state["lesson"]

@@ -58,7 +58,7 @@ def polls_of(state: Any, lesson_id: str) -> Any:
 
 
 def find_poll(state: Any, poll_id: str, *, presenter: bool = True) -> Any:
-    """Return the poll that a message is about. Only a presenter can name one of a paused run."""
+    """Return the poll that a message is about. With ``presenter``, paused runs count too."""
     if poll_id in state["polls"]:
         return state["polls"][poll_id]
     polls = polls_of(state, lesson_of(state, poll_id))

@@ -5,6 +5,8 @@
 2. Switching to another lesson *pauses* it: it moves to ``_paused``, from where it can be resumed.
 3. *Finishing* archives it, and all paused ones too: a phone that stands by has the whole state.
 4. A presenter's page *reopens* an archived run by sending its contents back, in parts.
+5. *Restarting* finishes one lesson's run. The others stay paused, as scripts for ftweb 1.0 expect,
+   and the archive gets a copy of each under the same id, where scripts for 1.1 look for it.
 
 A run is far larger than one change may be, so it is moved, between ``change()`` blocks.
 """
@@ -14,18 +16,32 @@ from __future__ import annotations
 from typing import Any, Final
 
 import lessons
+import msgspec
 import scores
 
 from ftweb import Refusal, Server
 
 ARCHIVED: Final = 500
 """The most runs in the archive. Each is a file, and a bridge keeps 1,000 of those."""
-PAUSED_BYTES: Final = 1024 * 1024
-"""Paused runs are archived when the state has grown to this size, a quarter of its limit."""
+COPIED_BYTES: Final = 96 * 1024
+"""All copies of one restart. Unlike a move, they must fit into one state change."""
+PAUSED_BYTES: Final = 3072 * 1024
+"""Paused runs are archived beyond this size, so that they leave before questions are refused."""
 ROOMY_BYTES: Final = 3584 * 1024
 """Beyond this size no question is added or asked. The rest is room for the one that is open."""
 
 _LESSON_PARTS: Final = ("names", "scores", "quiz", "gained")
+
+
+def make_room(server: Server) -> None:
+    """Archive the oldest paused runs if the state is filling. No sooner: ``tally`` needs them."""
+    for lesson_id in _paused_lessons(server):
+        if (excess := server.state_bytes() - PAUSED_BYTES) <= 0:
+            return
+        with server.change() as state:
+            leaving = [item.copy() for item in state["_archive"].values() if "waiting" in item]
+        if len(msgspec.json.encode(leaving)) >= excess or not _archive(server, lesson_id):
+            return
 
 
 def check_room(server: Server) -> None:
@@ -48,22 +64,32 @@ def switch(server: Server, lesson_id: str) -> None:
             lessons.present(server, state, None)
             return
     pause(server)
-    with server.change() as state:
-        others = [other for other in state["_paused"] if other != lesson_id]
-    while len(others) > 1 and server.state_bytes() > PAUSED_BYTES and _has_place(server):
-        _archive(server, others.pop(0))
     resume(server, lesson_id)
+    make_room(server)
 
 
 def finish(server: Server) -> None:
     """Archive every run. :func:`resume` must follow."""
     pause(server)
-    with server.change() as state:
-        paused = list(state["_paused"])
-    for lesson_id in paused:
-        if not _has_place(server):
-            raise Refusal("archive_full", f"The archive has {ARCHIVED} classes: delete an old one.")
-        _archive(server, lesson_id)
+    for lesson_id in _paused_lessons(server):
+        if not _archive(server, lesson_id):
+            raise _archive_full()
+
+
+def restart(server: Server, lesson_id: str) -> None:
+    """Begin a new run of one lesson, and leave the other lessons theirs."""
+    pause(server)
+    room = COPIED_BYTES
+    for other in _paused_lessons(server):
+        if other != lesson_id:
+            room -= _archive_copy(server, other, room)
+        elif not _archive(server, lesson_id):
+            with server.change() as state:
+                run = state["_paused"][lesson_id]
+                if run["name"]:
+                    raise _archive_full()
+                delete(state, run["id"])  # as ftweb 1.0 did, whose scripts never empty an archive
+    resume(server, lesson_id)
 
 
 def pause(server: Server) -> None:
@@ -102,7 +128,8 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
             state["run"] = {"id": _new_id(state, tag), "_name": name, "_date": None}
             lesson.update(names={"_of": {}}, scores={"leaders": []})
             return
-        state["run"] = {"id": run["id"], "_name": run["name"], "_date": run["date"]}
+        run_id = _new_id(state, tag) if run["id"] in state["_archive"] else run["id"]
+        state["run"] = {"id": run_id, "_name": run["name"], "_date": run["date"]}
     server.move(f"/_paused/{lesson_id}/polls", "/polls")
     server.move(f"/_paused/{lesson_id}/names", f"/lessons/{lesson_id}/names")
     with server.change() as state:
@@ -126,6 +153,7 @@ def take_part(server: Server, run_id: str, part: int, path: list[str], value: An
             place.extend(value) if isinstance(value, list) else place.update(value)
         except (KeyError, TypeError, AttributeError):
             raise Refusal("bad_run", "This part does not fit the earlier ones.") from None
+    make_room(server)
     check_room(server)
 
 
@@ -138,6 +166,8 @@ def reopen(server: Server, run_id: str, parts: int) -> None:
         _archived(state, run_id)
         del state["_archive"][run_id]
         lesson_id = run["lesson_id"]
+        if state["_paused"].get(lesson_id, {}).get("id") == run_id:
+            del state["_paused"][lesson_id]
     finish(server)
     server.move("/_reopening/run", f"/_paused/{lesson_id}")
     with server.change() as state:
@@ -152,30 +182,61 @@ def delete(state: Any, run_id: str) -> None:
         if run["id"] == run_id:
             del state["_paused"][lesson_id]
             lessons.drop_passing(state, lesson_id)
-            return
-    _archived(state, run_id)
-    del state["_archive"][run_id]
+            break
+    else:
+        _archived(state, run_id)
+    state["_archive"].pop(run_id, None)
     if state.get("_reopening", {}).get("run_id") == run_id:
         del state["_reopening"]
 
 
-def _archive(server: Server, lesson_id: str) -> None:
-    """Archive a paused run. It must stand alone, since its lesson may be edited or deleted."""
+def _archive(server: Server, lesson_id: str) -> bool:
+    """Archive a paused run, in place of its copy. Return False if the archive is full."""
     with server.change() as state:
-        lesson, run = state["lessons"][lesson_id], state["_paused"][lesson_id]
-        polls = run["polls"]
-        run.update(title=lesson["_title"], order=[one for one in lesson["_order"] if one in polls])
-        about = {name: run[name] for name in ("lesson_id", "title", "name", "date")}
-        voters = [poll["voters"] for poll in polls.values()]
-        about |= {"students": max([len(run["names"]["_of"]), *voters]), "questions": len(polls)}
+        run = state["_paused"][lesson_id]
         run_id = run["id"]
+        state["_archive"].pop(run_id, None)
+        if len(state["_archive"]) >= ARCHIVED:
+            return False
+        about = _complete(state, run)
         lessons.drop_passing(state, lesson_id)
     server.archive(run_id, f"/_paused/{lesson_id}", about)
+    return True
 
 
-def _has_place(server: Server) -> bool:
+def _archive_copy(server: Server, lesson_id: str, room: int) -> int:
+    """Archive a copy of a paused run, if it has none and one fits. Return the bytes used."""
     with server.change() as state:
-        return len(state["_archive"]) < ARCHIVED
+        run = state["_paused"][lesson_id]
+        # The last place is for the run that ends.
+        if run["id"] in state["_archive"] or len(state["_archive"]) + 1 >= ARCHIVED:
+            return 0
+        copy = run.copy()
+        about = _complete(state, copy)
+        size = len(msgspec.json.encode([copy, about])) + 256  # with the operations around them
+        if size > room:
+            return 0
+        state["_copy"] = copy
+    server.archive(copy["id"], "/_copy", about)
+    return size
+
+
+def _complete(state: Any, run: Any) -> dict[str, Any]:
+    """Make a run stand alone, since its lesson may be edited or deleted. Return its summary."""
+    lesson, polls = state["lessons"][run["lesson_id"]], run["polls"]
+    run.update(title=lesson["_title"], order=[one for one in lesson["_order"] if one in polls])
+    about = {name: run[name] for name in ("lesson_id", "title", "name", "date")}
+    voters = [poll["voters"] for poll in polls.values()]
+    return about | {"students": max([len(run["names"]["_of"]), *voters]), "questions": len(polls)}
+
+
+def _paused_lessons(server: Server) -> list[str]:
+    with server.change() as state:
+        return list(state["_paused"])
+
+
+def _archive_full() -> Refusal:
+    return Refusal("archive_full", f"The archive has {ARCHIVED} classes: delete an old one.")
 
 
 def _archived(state: Any, run_id: str) -> None:

@@ -147,11 +147,17 @@ def test_a_full_semester_of_1_0_opens_whole_and_then_leaves_for_the_archive():
 
 
 def test_a_script_that_only_switches_lessons_never_fills_the_state():
-    with play(EXAMPLES / "voting", state=saved_by_1_0(lessons=9, students=400)) as room:
+    with play(EXAMPLES / "voting", state=saved_by_1_0(lessons=23, students=400)) as room:
         do(room, "select_lesson", lesson_id="l1")
-        assert len(json.dumps(room.state, separators=(",", ":"))) < STATE_BYTES / 4
-        assert len(room.archived) + len(room.state["_paused"]) == 8
+        assert len(json.dumps(room.state, separators=(",", ":"))) < STATE_BYTES * 0.76
+        assert len(room.archived) + len(room.state["_paused"]) == 22
         assert do(room, "tally", poll_id="p0-0")["voters"] == 400
+
+
+def test_paused_runs_make_room_for_the_lesson_in_progress():
+    with play(EXAMPLES / "voting", state=saved_by_1_0(lessons=19, students=400)) as room:
+        create(room)
+        assert list(room.archived) == ["r2", "r3"]
 
 
 # --- a student on another device ------------------------------------------------------------

@@ -31,7 +31,8 @@ export const hasBegun = (state) => Object.keys(state.polls).length + Object.keys
 export function earlierRuns(state) {
   const archived = Object.entries(state._archive).map(([id, item]) => ({ id, ...item.about }));
   const paused = Object.keys(state._paused).flatMap((id) => runOf(state, id) ?? []).map((run) => ({ ...about(run), paused: /** @type {const} */ (true) }));
-  return [...archived, ...paused].reverse().sort((a, b) => (b.date ?? 0) - (a.date ?? 0));
+  // A paused run may have a copy in the archive.
+  return [...archived.filter(({ id }) => !paused.some((run) => run.id === id)), ...paused].reverse().sort((a, b) => (b.date ?? 0) - (a.date ?? 0));
 }
 
 /** The ids of the runs that no bridge has saved yet. @param {VotingState} state */

@@ -13,6 +13,9 @@ export const LIMITS = {
 /** The share of a limit at which the presenter is warned. A class can fill the last two in a minute. */
 const NEAR = { archive: 0.9, names: 0.9, lessons: 0.9, questions: 0.9, storage: 0.8, answers: 0.7 };
 
+/** How many runs are archived, paused, or both. @param {VotingState} state */
+export const earlierCount = ({ _archive, _paused }) => Object.keys(_archive).length + Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
+
 /**
  * @param {VotingState} state
  * @param {string} lessonId the lesson that is being prepared
@@ -25,7 +28,7 @@ export function nearLimits(state, lessonId, bytes) {
   const gauge = (limit, used = 0, of = "") => ({ limit, of, used, most: LIMITS[limit] });
   return [
     gauge("storage", bytes),
-    gauge("archive", Object.keys(state._archive).length + Object.keys(state._paused).length),
+    gauge("archive", earlierCount(state)),
     gauge("names", Object.keys(state.lessons[state.lesson]?.names._of ?? {}).length),
     gauge("lessons", Object.keys(state.lessons).length),
     gauge("questions", state.lessons[lessonId]?._order.length, lessonId),

@@ -5,6 +5,7 @@ import { t } from "../lib/words.js";
 import { openArchive } from "./archive.js";
 import { endClass, startClass } from "./handover.js";
 import { caption, earlierRuns, hasBegun, inWords, runOf } from "./history.js";
+import { earlierCount } from "./limits.js";
 import { resultButtons } from "./results.js";
 import { attempt, press, tooLong, warn } from "./ui.js";
 import { viewedId } from "./viewed.js";
@@ -30,7 +31,7 @@ export function createRuns(connection) {
     const [viewed, begun] = [viewedId(state), hasBegun(state)];
     if (document.activeElement !== name && !name.hasAttribute("aria-busy")) name.value = state.run._name;
     setText(standing, `\u2068${lesson._title || t("untitled")}\u2069 · ${begun ? inWords(state.run._date) : t("notBegun")}`);
-    setText(archive, `${t("archive")} (${Object.keys(state._archive).length + Object.keys(state._paused).length})`);
+    setText(archive, `${t("archive")} (${earlierCount(state)})`);
     if (!begun && document.activeElement === end) archive.focus();
     end.hidden = !begun;
     press(start, () => startClass(connection, viewed));
