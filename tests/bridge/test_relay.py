@@ -18,8 +18,9 @@ from ftweb.limits import (
     PENDING_REQUESTS,
 )
 from ftweb.protocol import frames
-from ftweb.raft import Role
+from ftweb.raft import Role, Settings
 
+from . import conftest
 from .conftest import Bridge, Client, Tab, eventually
 
 
@@ -98,22 +99,22 @@ async def test_a_session_is_opened_once_per_client(hosted: tuple[Bridge, Tab]) -
     assert await (await bridge.join()).open_session() != first
 
 
-async def test_another_tab_takes_over_when_the_host_dies(hosted: tuple[Bridge, Tab]) -> None:
+async def test_another_tab_takes_over_when_the_host_dies(
+    hosted: tuple[Bridge, Tab], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """A reported loss must not wait for the election timeout, which here outlasts the test."""
     bridge, host = hosted
     client = await bridge.join()
     await client.request({"add": 1})
+    monkeypatch.setattr(conftest, "QUICK", Settings(election_timeout=600_000.0))
     second = await bridge.tab()
     await eventually(lambda: second.node_id in host.replica.status.successors)
     await eventually(lambda: second.replica.machine.state == {"count": 1, "seen": []})
-    loop = asyncio.get_running_loop()
-    killed = loop.time()
     await host.kill()
     await client.wait(frames.Status, lambda status: status.host == second.node_id)
-    took = loop.time() - killed
     client.send({"add": 1}, serial=1)  # repeated: the first host may have died before the reply
     reply = await client.request({"add": 1})
     assert reply.payload == {"count": 2}
-    assert took < 1.5, f"a reported loss must not wait for the election timeout ({took:.2f} s)"
 
 
 async def test_two_takeovers_in_a_row_lose_and_duplicate_nothing(

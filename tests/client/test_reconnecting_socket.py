@@ -22,12 +22,11 @@ Bridge = Any  # the fixture of conftest.py
 
 
 async def test_a_closed_port_fails_without_a_retry(free_port: Callable[[], int]) -> None:
-    started = time.monotonic()
+    """Retries would end in the timeout's message, "did not answer within"."""
     with pytest.raises(ConnectError, match="answers") as caught:
         async with connect(f"http://127.0.0.1:{free_port()}/#join=T"):
             pytest.fail("entered")
     assert caught.value.code == "connect_failed"
-    assert time.monotonic() - started < 5, "not tried again"
 
 
 async def test_a_wrong_token_raises_bad_token(bridge: Bridge) -> None:

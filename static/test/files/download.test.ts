@@ -60,10 +60,9 @@ test("a pause keeps every byte and does not penalise the holder", async () => {
   const asked = first.asked.length;
   assert.equal(asked, 4);
   first.breaksAfter = Infinity;
-  const before = performance.now();
+  assert.equal(all.holders.wait(0), 0, "the holder is not let alone for it");
   all.job.resume();
   await done;
-  assert.ok(performance.now() - before < 2000, "the holder is not let alone for it");
   assert.ok((await all.store.content()).equals(CONTENT));
   const again = first.asked.slice(asked);
   const starts = again.map((one) => Number(/bytes=(\d+)-/.exec(one)?.[1] ?? 0));
