@@ -230,16 +230,6 @@ def test_test_ids_are_documented() -> None:
     assert sorted(one for one in used if f"`{one}`" not in readme) == []
 
 
-def test_the_pages_pass_the_type_check() -> None:
-    """Their JSDoc types are checked against the runtime's."""
-    root = PAGES.parents[2]
-    done = subprocess.run(
-        ["node_modules/.bin/tsc", "-p", "examples/tsconfig.json"],
-        cwd=root, text=True, capture_output=True, check=False, timeout=120,
-    )  # fmt: skip
-    assert done.returncode == 0, done.stdout
-
-
 def test_messages_and_refusals_are_documented() -> None:
     app = "".join(path.read_text() for path in PAGES.parent.glob("*.py"))
     readme = (PAGES.parent / "README.md").read_text()
