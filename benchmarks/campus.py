@@ -36,10 +36,11 @@ from shared.light_client import Voter
 from shared.results import percentile, say
 
 from ftweb.bridge.base.capacity import raise_client_capacity
-from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, only_class, until
+from tests.e2e.classroom import APPS, Bridge, Classroom, FurtherBridge, until
 from tests.lan.browsers import Device
 from tests.lan.campus import SERVERS, Campus, NatsServer
 from tests.lan.lan import Host
+from tests.lan.lock import only_class
 
 FIGURES = {
     "wait": Figure("From a vote to its acknowledgement", "ms"),

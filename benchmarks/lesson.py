@@ -42,10 +42,11 @@ from shared.programs.ledger_server import RECONNECTING_CLIENT
 from shared.results import finish, machine, percentile, say, summary
 
 from tests.e2e import sleep
-from tests.e2e.classroom import APPS, PATIENCE, Classroom, Tab, only_class, until
+from tests.e2e.classroom import APPS, PATIENCE, Classroom, Tab, until
 from tests.e2e.ledger import Acknowledged, Report, compare
 from tests.lan.browsers import Device
 from tests.lan.lan import Lan
+from tests.lan.lock import only_class
 from tests.lan.wifi import BUSY
 
 SYSTEMS = ("ftweb", "plain")

@@ -37,6 +37,17 @@ async def presenter_continues(made: Classroom) -> float:
         return sleeping.now() - pressed
 
 
+async def thawed_phone_votes(made: Classroom) -> float:
+    """From thawing a page that the class has given up until its vote is answered."""
+    phone = made.phone_tabs[0]
+    await phone.device.set_lifecycle(phone.page, "frozen")
+    await made.presenter.until("s.participants < x", argument=len(made.tabs))
+    thawed = sleeping.now()
+    await phone.device.set_lifecycle(phone.page, "active")
+    assert await phone.send({"type": "vote", "n": 1}) == {"accepted": True}
+    return sleeping.now() - thawed
+
+
 async def measure(runs: int, folder: Path) -> dict[str, Any]:
     Device.reports_network = False
     before = machine()
@@ -70,6 +81,8 @@ async def measure(runs: int, folder: Path) -> dict[str, Any]:
                 note(f"laptop dies, {hidden} of 3 hidden", waited)
             await awake(made)
             note("newcomer after a restart", await sleeping.newcomer_after_a_restart(made))
+            await awake(made)
+            note("a frozen phone thaws", await thawed_phone_votes(made))
     async with classroom(apps["wait"], phones=2) as made:
         for _ in range(runs):
             await made.restore()

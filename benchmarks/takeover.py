@@ -64,7 +64,7 @@ async def thaw(made: Classroom, node: str, term: int) -> None:
     await asyncio.sleep(2)
     sleep.resume([made.presenter])
     await made.presenter.until("s.hosting && s.term > x", argument=term)
-    await made.settled()
+    await made.laptop_hosts()
     status = await made.presenter.status()
     assert (status["nodeId"], status["term"]) == (node, term + 2), f"after term {term}: {status}"
 

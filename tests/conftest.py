@@ -6,6 +6,7 @@ summary gives the reason. With ``FTWEB_SKIP=nothing`` it fails instead.
 
 from __future__ import annotations
 
+import contextlib
 import gc
 import os
 from asyncio.selector_events import BaseSelectorEventLoop
@@ -14,7 +15,9 @@ from collections.abc import Generator
 import pytest
 from hypothesis import HealthCheck, settings
 
+from tests.lan.diagnosis import describe_open
 from tests.lan.lan import MissingError, become_root, check_possible
+from tests.lan.lock import only_class
 
 # No deadlines: tests share the processor with browsers.
 settings.register_profile("ftweb", deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -54,13 +57,26 @@ def pytest_collection_finish() -> None:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_setup() -> Generator[None]:
+def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
+    if item.get_closest_marker("browser") or item.get_closest_marker("packaging"):
+        # Held to the end, since fixtures keep browsers open between tests.
+        lock = contextlib.ExitStack()
+        lock.enter_context(only_class())
+        item.session.config.add_cleanup(lock.close)
     return (yield from _skipping())
 
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_call() -> Generator[None]:
     return (yield from _skipping())
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport() -> Generator[None, pytest.TestReport, pytest.TestReport]:
+    report = yield
+    if report.failed and (text := describe_open()):
+        report.sections.append(("Pages and bridges", text))
+    return report
 
 
 def _skipping() -> Generator[None]:

@@ -43,10 +43,11 @@ from shared.experiment import Experiment
 from shared.figures import Figure, Measurements
 from shared.losses import kill_laptop
 
-from tests.e2e.classroom import APPS, Bridge, Classroom, Tab, only_class, until
+from tests.e2e.classroom import APPS, Bridge, Classroom, Tab, until
 from tests.e2e.ledger import Outcome, compare, report_of
 from tests.lan.browsers import Device
 from tests.lan.lan import Host, Lan
+from tests.lan.lock import only_class
 
 FIGURES = {
     "joining": Figure("Traffic until the whole class has joined", "kB", "tabs", "bars", log=True),

@@ -4,15 +4,14 @@ The laptop's tab is loaded from ``http://localhost``, the phones from the LAN ad
 insecure origin, as in a real class. Each device has its own browser process. All are Chromium,
 except those given as ``others``.
 
-Tests break things, so each one starts with :meth:`Classroom.restore`. After it the laptop's tab
-hosts, and every phone is connected and able to take over.
+Tests share classrooms through ``scenes.py``. They break things, so each one starts after
+:meth:`Classroom.restore` and :meth:`Classroom.settled`.
 """
 
 from __future__ import annotations
 
 import asyncio
 import contextlib
-import fcntl
 import json
 import os
 import shlex
@@ -22,7 +21,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from pathlib import Path
 from types import TracebackType
 from typing import Any, Self
@@ -30,9 +29,12 @@ from typing import Any, Self
 from playwright.async_api import Locator, Page, Playwright, async_playwright
 
 from ftweb.raft import Settings
+from tests.e2e.settling import LOOK, unsettled
 from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.device import AnyDevice, AnyPage
+from tests.lan.diagnosis import diagnosed, frames_of, last_lines, statuses
 from tests.lan.lan import Host, Lan
+from tests.lan.lock import only_class
 from tests.lan.one_machine import make_lan
 from tests.lan.playwright_browsers import other_browser
 
@@ -56,20 +58,20 @@ async def until(
             await asyncio.sleep(pause)
 
 
-def with_standbys(app: Path, standbys: int, folder: Path) -> Path:
-    """Copy an app into ``folder``, and set its number of standbys."""
+def with_code(app: Path, code: str, folder: Path) -> Path:
+    """Copy an app into ``folder``, and add code to it."""
     copy = shutil.copytree(app, folder / app.name)
-    with (copy / "app.py").open("a", encoding="utf-8") as code:
-        code.write(f"\nserver.standbys = {standbys}\n")
+    with (copy / "app.py").open("a", encoding="utf-8") as file:
+        file.write(f"\n{code}\n")
     return copy
+
+
+def with_standbys(app: Path, standbys: int, folder: Path) -> Path:
+    return with_code(app, f"server.standbys = {standbys}", folder)
 
 
 def with_mode(app: Path, on_quorum_loss: str, folder: Path) -> Path:
-    """Copy an app into ``folder``, and set what it does without a quorum."""
-    copy = shutil.copytree(app, folder / on_quorum_loss / app.name)
-    with (copy / "app.py").open("a", encoding="utf-8") as code:
-        code.write(f"\nserver.on_quorum_loss = {on_quorum_loss!r}\n")
-    return copy
+    return with_code(app, f"server.on_quorum_loss = {on_quorum_loss!r}", folder / on_quorum_loss)
 
 
 class Bridge:
@@ -110,6 +112,14 @@ class Bridge:
                     raise RuntimeError(f"ftweb ended with {self.process.returncode}: {said}")
                 await asyncio.sleep(0.02)  # polling a file: there is no event to wait for
         self.info = json.loads(text.splitlines()[0])
+
+    async def keep_running(self) -> None:
+        if not self.running:
+            await self.start()
+
+    @property
+    def running(self) -> bool:
+        return self.process is not None and self.process.poll() is None
 
     @property
     def join_url(self) -> str:
@@ -156,7 +166,8 @@ class Bridge:
 
     def kill(self) -> None:
         """Send SIGKILL, to simulate a power cut."""
-        assert self.process is not None
+        if not self.running:
+            return
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)
         self.process.wait()
@@ -223,11 +234,9 @@ class Tab:
                 script, arg=argument, timeout=timeout * 1000, polling=POLL_MS
             )
         except Exception as error:
-            with contextlib.suppress(Exception):
-                async with asyncio.timeout(2):
-                    error.add_note(f"{self.holder.name} waited for {condition!r}")
-                    error.add_note(f"its status: {await self.status()}")
-                    error.add_note("its log: " + "\n  ".join(self.holder.log[-30:]))
+            error.add_note(
+                f"{self.holder.name} waited for {condition!r}, with x = {argument!r:.200}"
+            )
             raise
         return await handle.json_value()
 
@@ -274,16 +283,27 @@ class Classroom:
         phones: int = 3,
         options: Sequence[str] = (),
         others: Sequence[str] = (),
+        laptops: int = 1,
+        port: int = 8765,
     ) -> None:
         self.lan = lan
         self.playwright = playwright
-        self.bridge = Bridge(lan.host("laptop"), app, options=options)
+        self.bridge = Bridge(lan.host("laptop"), app, port=port, options=options)
+        self.further = [
+            FurtherBridge(lan.host(f"laptop{number}"), self.bridge)
+            for number in range(2, laptops + 1)
+        ]
+        """The bridges of the other laptops, which have no tab."""
         self.laptop = Device(lan.host("laptop"), "laptop", LAPTOP)
         names = [f"phone{number}" for number in range(1, phones + 1)]
         self.phones = [Device(lan.host(name), name, PHONE) for name in names]
         self.others = [other_browser(playwright, name, lan.host(name), PHONE) for name in others]
         """Phones that run other browsers: "firefox", "webkit"."""
         self.tabs: dict[str, Tab] = {}
+
+    @property
+    def bridges(self) -> list[Bridge]:
+        return [self.bridge, *self.further]
 
     @property
     def devices(self) -> list[AnyDevice]:
@@ -298,14 +318,11 @@ class Classroom:
         return [self.tabs[phone.name] for phone in self.phones]
 
     async def __aenter__(self) -> Self:
-        try:
-            await asyncio.gather(
-                self.bridge.start(), *(device.start(self.playwright) for device in self.devices)
-            )
+        async with contextlib.AsyncExitStack() as stack:
+            stack.push_async_callback(self.close)
+            await stack.enter_async_context(diagnosed(self.describe))
             await self.restore()
-        except BaseException:
-            await self.close()
-            raise
+            self._stack = stack.pop_all()
         return self
 
     async def __aexit__(
@@ -314,11 +331,13 @@ class Classroom:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        await self.close()
+        await self._stack.__aexit__(kind, error, trace)
 
     async def close(self) -> None:
         await asyncio.gather(*(device.stop() for device in self.devices))
-        if self.bridge.process is not None and self.bridge.process.poll() is None:
+        for bridge in self.further:
+            bridge.kill()
+        if self.bridge.running:
             await self.bridge.stop()
 
     # --- tabs -------------------------------------------------------------------------
@@ -326,42 +345,67 @@ class Classroom:
     def url_for(self, device: AnyDevice) -> str:
         return self.bridge.presenter_url if device is self.laptop else self.bridge.join_url
 
-    async def open(self, device: AnyDevice) -> Tab:
-        """Open the device's tab. Waits only for the page to load."""
+    async def _start(self, device: AnyDevice) -> None:
         if not device.running:
+            self.tabs.pop(device.name, None)
             await device.stop()
             await device.start(self.playwright)
+
+    async def open(self, device: AnyDevice) -> Tab:
+        """Open the device's tab. Waits only for the page to load."""
+        await self._start(device)
         tab = Tab(device, await device.open(self.url_for(device)))
         self.tabs[device.name] = tab
         return tab
 
     async def restore(self) -> None:
-        """Restart what is down, reopen closed or hidden tabs, and wait for :meth:`settled`."""
-        if self.bridge.process is None or self.bridge.process.poll() is not None:
-            await self.bridge.start()
+        """Start what is down, reopen closed or hidden tabs, and wait for :meth:`laptop_hosts`."""
+        # All must have ended before an error closes the classroom.
+        started = (self.bridge.keep_running(), *map(self._start, self.devices))
+        for error in filter(None, await asyncio.gather(*started, return_exceptions=True)):
+            raise error
 
         async def back(device: AnyDevice) -> None:
             tab = self.tabs.get(device.name)
             if tab is not None and await tab.is_hidden():
                 await self.close_tab(tab)  # the freeze command leaves a page hidden for good
                 tab = None
-            if tab is None or tab.handle.is_closed() or not device.running:
+            if tab is None or tab.handle.is_closed():
                 tab = await self.open(device)
             await tab.until("s.ready && s.hostId", 60)
 
         await asyncio.gather(*(back(device) for device in self.devices))
-        await self.settled()
+        await self.laptop_hosts()
+        # Only now, since a bridge would send them pages that are not members yet.
+        for bridge in self.further:
+            await bridge.keep_running()
 
     async def settled(self, timeout: float = 60.0) -> None:
+        """Wait until roles and state have settled, as ``settling.py`` defines it."""
+        missing = ["nobody has answered"]
+
+        async def nothing_missing() -> bool:
+            looks = await asyncio.gather(
+                *(tab.evaluate(LOOK, tab.holder.host.home) for tab in self.tabs.values())
+            )
+            bridges = {bridge.host.name: await bridge.healthz() for bridge in self.bridges}
+            missing[:] = unsettled(dict(zip(self.tabs, looks, strict=True)), bridges)
+            return not missing
+
+        try:
+            await until(nothing_missing, timeout)
+        except TimeoutError:
+            raise TimeoutError("\n".join(["The class has not settled:", *missing])) from None
+
+    async def laptop_hosts(self, timeout: float = 60.0) -> None:
         """Wait until the laptop's tab hosts, and all tabs that have a place are successors."""
         await self.presenter.until("s.hosting && s.quorum", timeout)
-        statuses: dict[str, dict[str, Any]] = {}
 
         async def agreed() -> bool:
             """Reads the ids anew each time, since a tab may come back as a new node."""
             got = await asyncio.gather(*(tab.status() for tab in self.tabs.values()))
-            statuses.update(zip(self.tabs, got, strict=True))
-            host, nodes = statuses["laptop"].get("nodeId"), {one.get("nodeId") for one in got}
+            host = got[list(self.tabs).index("laptop")].get("nodeId")
+            nodes = {one.get("nodeId") for one in got}
             members = min(len(got), Settings().max_tabs)
             return all(
                 one.get("ready")
@@ -370,12 +414,7 @@ class Classroom:
                 for one in got
             )
 
-        try:
-            await until(agreed, timeout)
-        except TimeoutError as error:
-            for name, status in statuses.items():
-                error.add_note(f"{name}: {status}")
-            raise
+        await until(agreed, timeout)
 
     async def can_lose(self, voters: int) -> None:
         """Wait until the quorum would survive losing this many voters at once."""
@@ -387,9 +426,6 @@ class Classroom:
             await until(spare)
         except TimeoutError as error:
             error.add_note(f"{await self.bridge.healthz()}")
-            for tab in self.tabs.values():
-                seen = await tab.evaluate("document.visibilityState")
-                error.add_note(f"{tab.holder.name}, {seen}: {await tab.status()}")
             raise
 
     # --- who hosts --------------------------------------------------------------------
@@ -437,6 +473,17 @@ class Classroom:
 
     # --- checks -----------------------------------------------------------------------
 
+    async def describe(self) -> str:
+        """Each page's status, and the last lines of each console and each bridge."""
+        devices = [*dict.fromkeys([*self.devices, *(tab.holder for tab in self.tabs.values())])]
+        pages = [(name, tab.handle) for name, tab in self.tabs.items() if tab.holder in self.others]
+        for device in devices:
+            if isinstance(device, Device) and device.attached:
+                pages += [(device.name, frame) for frame in frames_of(device.browser)]
+        consoles = [f"console of {one.name}: {line}" for one in devices for line in one.log[-15:]]
+        logs = [last_lines(bridge.host.name, bridge.log) for bridge in self.bridges]
+        return "\n".join([*await statuses(pages), *consoles, *logs])
+
     def problems(self) -> list[str]:
         """Return and clear the errors that the pages have reported."""
         found = [problem for device in self.devices for problem in device.problems]
@@ -444,25 +491,20 @@ class Classroom:
             device.problems.clear()
         return found
 
-    async def script(self, *messages: Any, presenter: bool = False) -> dict[str, Any]:
+    async def script(
+        self, *messages: Any, presenter: bool = False, at: Bridge | None = None
+    ) -> dict[str, Any]:
         """Send messages from a new Python client. Return ``{"state": …, "replies": […]}``.
 
         The client runs on a separate host, or on the laptop if it is a presenter.
         """
-        host = self.bridge.host if presenter else self.lan.host("latecomer")
-        url = self.bridge.presenter_url if presenter else self.bridge.join_url
+        bridge = at or self.bridge
+        host = bridge.host if presenter else self.lan.host("latecomer")
+        url = bridge.presenter_url if presenter else bridge.join_url
         path = Path(__file__).with_name("script.py")
         said = await asyncio.to_thread(host.run, sys.executable, path, url, json.dumps(messages))
         got: dict[str, Any] = json.loads(said)
         return got
-
-
-@contextlib.contextmanager
-def only_class() -> Iterator[None]:
-    """Allow one classroom at a time across processes: two starve each other on two cores."""
-    with Path(__file__).open() as shared:  # a lock file could belong to another user
-        fcntl.flock(shared, fcntl.LOCK_EX)
-        yield
 
 
 @contextlib.asynccontextmanager
@@ -498,5 +540,4 @@ async def two_laptops(
             yield made, second
         finally:
             for bridge in (second, first):
-                if bridge.process is not None:
-                    bridge.kill()
+                bridge.kill()

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from playwright.async_api import TimeoutError as PlaywrightTimeout
 
-from tests.e2e.classroom import PATIENCE, Classroom, Tab
+from tests.e2e.classroom import PATIENCE, Bridge, Classroom, Tab
 
 
 class Acknowledged(NamedTuple):
@@ -125,6 +125,16 @@ async def _settled_state(reader: Tab, reports: Sequence[Report]) -> dict[str, An
     return state
 
 
+async def start_over(classroom: Classroom) -> None:
+    """Empty the ledger and the pages' records, so that no earlier vote can satisfy a check."""
+    for tab in classroom.tabs.values():
+        await tab.until("globalThis.votes?.waiting.size === 0")
+        await tab.evaluate("void Object.assign(votes, {next: 1, acknowledged: [], refused: []})")
+    async with asyncio.timeout(PATIENCE):
+        assert await classroom.presenter.send({"type": "clear"}) == {"cleared": True}
+    await classroom.presenter.until("Object.keys(connection.state.counted).length === 0")
+
+
 @contextlib.asynccontextmanager
 async def voting(
     classroom: Classroom,
@@ -132,11 +142,12 @@ async def voting(
     *,
     interval: int = 25,
     reader: Tab | None = None,
+    at: Bridge | None = None,
 ) -> AsyncIterator[Outcome]:
     """Keep the tabs voting during the block. The outcome is filled in on exit.
 
     A tab that is closed or killed loses its record, so its votes are only checked for duplicates. A
-    new client reads the ledger. Pass ``reader`` if no client can join.
+    new client reads the ledger, ``at`` a bridge. Pass ``reader`` if no client can join.
     """
     for tab in tabs:
         await tab.evaluate("interval => votes.start(interval)", interval)
@@ -147,7 +158,7 @@ async def voting(
     left = [tab for tab in tabs if tab in classroom.tabs.values()]
     reports = await asyncio.gather(*(report_of(tab) for tab in left))
     if reader is None:
-        state = (await classroom.script())["state"]
+        state = (await classroom.script(at=at))["state"]
     else:
         state = await _settled_state(reader, reports)
     vars(outcome).update(vars(compare(reports, state)))

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from tests.e2e import sleep
 from tests.e2e.classroom import APPS, Classroom, Tab, until, with_mode
-from tests.e2e.ledger import voting
+from tests.e2e.ledger import start_over, voting
 
 WATCH = """() => {
     globalThis.seen = new Set();
@@ -43,11 +43,9 @@ def now() -> float:
 async def awake(made: Classroom) -> None:
     """Wait until all pages are in view and final again, and the group has all its voters."""
     await made.restore()
-    await made.presenter.until("s.hosting && s.state === 'connected' && s.survivesLaptop", 60)
-    await made.can_lose(2 if len(made.phones) > 2 else 1)
-    await made.presenter.send({"type": "clear"})
-    for tab in made.tabs.values():
-        await tab.evaluate("Object.assign(votes, {next: 1, acknowledged: [], refused: []})")
+    await start_over(made)
+    await made.settled()
+    await made.presenter.until("s.survivesLaptop")
 
 
 async def leavers(made: Classroom) -> list[Tab]:
@@ -141,7 +139,7 @@ async def laptop_dies_in_a_lull(made: Classroom, *, hidden: int) -> float:
         await made.presenter.until("s.state === 'connected' && s.hosting", 60)
         # A page follows the bridge at once, but its node may hold on to the phones' epoch for ten
         # seconds. Only then does it hand in the votes that were acknowledged there.
-        await made.settled()
+        await made.laptop_hosts()
     outcome.assert_exactly_once()
     assert (await made.script())["state"]["counted"]["before"] == {"1": 1}
     return max(report.acknowledged[0].done for report in outcome.reports) - shown

@@ -15,20 +15,13 @@ from websockets.typing import Subprotocol
 
 from tests.e2e.accessibility import PROJECTOR, check_page
 from tests.e2e.classroom import PATIENCE, ROOT, Classroom
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.scenes import scene
 from tests.lan.browsers import PHONE, Device
 from tests.lan.playwright_browsers import other_browser
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = scene(ROOT / "examples" / "asgi", phones=1)
 
 MS = PATIENCE * 1000
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def classroom() -> AsyncIterator[Classroom]:
-    async with make_classroom(ROOT / "examples" / "asgi", phones=1) as made:
-        yield made
-        assert made.problems() == []
 
 
 def address(classroom: Classroom) -> str:
@@ -49,7 +42,7 @@ async def test_the_hosts_page_shows_the_laptops_other_network_too(classroom: Cla
         laptop.run("ip", "addr", "del", "198.51.100.9/24", "dev", "eth0")
 
 
-@pytest_asyncio.fixture(loop_scope="module")
+@pytest_asyncio.fixture(loop_scope="session")
 async def board(classroom: Classroom) -> AsyncIterator[Page]:
     """The board in the browser of a visitor, who never hosts."""
     reader = Device(classroom.lan.host("reader"), "reader", PHONE)
@@ -116,7 +109,6 @@ async def test_notes_and_search_survive_the_hosting_tab(classroom: Classroom, bo
     await expect(late.locator("li")).to_have_text(notes, timeout=MS)
 
 
-@pytest.mark.rare
 async def test_firefox_pins_a_note_and_follows_the_board(classroom: Classroom) -> None:
     visitor = classroom.lan.host("visitor")
     firefox = other_browser(classroom.playwright, "firefox", visitor, PHONE)

@@ -15,7 +15,7 @@ import pytest_asyncio
 from playwright.async_api import Playwright, async_playwright
 
 from tests.e2e import test_takeover as takeover
-from tests.e2e.classroom import APPS, Classroom, FurtherBridge, only_class
+from tests.e2e.classroom import APPS, Classroom, FurtherBridge
 from tests.e2e.ledger import voting
 from tests.e2e.sleeping import ledger_app
 from tests.e2e.test_partition import _merged_ledger
@@ -23,7 +23,7 @@ from tests.lan.campus import SERVERS, Campus, NatsServer
 from tests.lan.device import AnyDevice
 from tests.lan.test_campus import connected
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.release(part="networks")]
 
 
 class Rooms(Classroom):
@@ -34,27 +34,23 @@ class Rooms(Classroom):
         options = ("--nats", ",".join(server.url for server in self.servers))
         super().__init__(campus, playwright, app, phones=2, options=options)
         self.second = FurtherBridge(campus.host("laptop2", "room2"), self.bridge)
+        self.further = [self.second]
 
     def url_for(self, device: AnyDevice) -> str:
         return self.bridge.presenter_url if device is self.laptop else self.second.join_url
 
     async def restore(self) -> None:
-        if self.second.process is None:
-            await self.second.start()
-        for bridge in (self.bridge, self.second):
-            await connected(bridge, 2)
+        for bridge in self.bridges:
+            await bridge.keep_running()
         await super().restore()
-        await self.can_lose(2)  # five voters, three of them in the second room
-
-    async def close(self) -> None:
-        if self.second.process is not None:
-            self.second.kill()
-        await super().close()
+        for bridge in self.bridges:
+            await connected(bridge, 2)
+        await self.settled()  # five voters, three of them in the second room
 
 
 @contextlib.asynccontextmanager
 async def two_rooms(app: Path) -> AsyncIterator[Rooms]:
-    with only_class(), Campus() as campus:
+    with Campus() as campus:
         async with async_playwright() as playwright:
             made = Rooms(campus, playwright, app)
             async with made.servers[0], made.servers[1], made:

@@ -6,11 +6,15 @@ import asyncio
 import contextlib
 from collections.abc import AsyncIterator, Sequence
 
+import pytest
 from playwright.async_api import Expect, Locator
 
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
-from tests.e2e.classroom import ROOT, Bridge, Classroom, FurtherBridge, Tab, classroom, until
+from tests.e2e.classroom import ROOT, Bridge, Classroom, Tab, until
+from tests.e2e.scenes import scene
 from tests.lan import memory
+
+pytestmark = pytest.mark.release(part="apps")
 
 CHAT = ROOT / "examples" / "chat"
 LAYLA = "ليلى"
@@ -111,20 +115,19 @@ async def conversation(tabs: Sequence[Tab]) -> AsyncIterator[None]:
 # --- a lesson -------------------------------------------------------------------------------------
 
 
-async def test_a_lesson_by_keyboard_whose_host_is_killed() -> None:
-    async with classroom(CHAT, phones=2) as made:
-        teacher, (ada, layla) = made.presenter, made.phone_tabs
-        await everybody_joins(teacher, ada, layla)
-        await a_private_message_is_delivered_and_read(teacher, ada, layla)
-        await the_board_is_set_and_printed(teacher, ada, layla)
-        await the_teacher_moderates(teacher, ada, layla)
-        await made.can_lose(1)
-        async with conversation([ada, layla]):
-            await teacher.until("s.hosting")
-            await made.kill_browser(teacher)
-        await the_file_outlives_its_sender(layla)
-        await a_long_history_is_there_after_a_reload(ada, layla)
-        assert made.problems() == []
+@scene(CHAT, phones=2, fresh=True, spoils=True)
+async def test_a_lesson_by_keyboard_whose_host_is_killed(classroom: Classroom) -> None:
+    teacher, (ada, layla) = classroom.presenter, classroom.phone_tabs
+    await everybody_joins(teacher, ada, layla)
+    await a_private_message_is_delivered_and_read(teacher, ada, layla)
+    await the_board_is_set_and_printed(teacher, ada, layla)
+    await the_teacher_moderates(teacher, ada, layla)
+    await classroom.can_lose(1)
+    async with conversation([ada, layla]):
+        await teacher.until("s.hosting")
+        await classroom.kill_browser(teacher)
+    await the_file_outlives_its_sender(layla)
+    await a_long_history_is_there_after_a_reload(ada, layla)
 
 
 async def everybody_joins(teacher: Tab, ada: Tab, layla: Tab) -> None:
@@ -258,32 +261,17 @@ async def a_long_history_is_there_after_a_reload(ada: Tab, layla: Tab) -> None:
 # --- three laptops --------------------------------------------------------------------------------
 
 
-async def test_a_partition_then_two_laptops_killed_then_everything() -> None:
-    async with classroom(CHAT, phones=2) as made, contextlib.AsyncExitStack() as stack:
-        first, (near, far) = made.bridge, made.phone_tabs
-        second, third = (FurtherBridge(made.lan.host(f"laptop{n}"), first) for n in (2, 3))
-        bridges = [first, second, third]
-        await asyncio.gather(second.start(), third.start())
-        for bridge in bridges:
-            stack.callback(bridge.kill)
-        await register(made.presenter, "Base")
-        await together(made)
-        await both_sides_register_one_name(made, bridges)
-        async with conversation([near, far]):
-            await made.kill_browser(made.presenter)
-            first.kill()
-            second.kill()
-        await everything_is_killed_and_started_again(made, bridges)
-        assert made.problems() == []
-
-
-async def together(made: Classroom) -> None:
-    for tab in made.tabs.values():
-        await tab.until(
-            "s.state === 'connected' && s.ready && s.bridges.length === 3"
-            " && [s.nodeId, ...s.bridges].every(node => s.successors.includes(node))",
-            90,
-        )
+@scene(CHAT, phones=2, laptops=3, fresh=True, spoils=True)
+async def test_a_partition_then_two_laptops_killed_then_everything(classroom: Classroom) -> None:
+    near, far = classroom.phone_tabs
+    first, second, _ = bridges = classroom.bridges
+    await register(classroom.presenter, "Base")
+    await both_sides_register_one_name(classroom, bridges)
+    async with conversation([near, far]):
+        await classroom.kill_browser(classroom.presenter)
+        first.kill()
+        second.kill()
+    await everything_is_killed_and_started_again(classroom, bridges)
 
 
 async def both_sides_register_one_name(made: Classroom, bridges: Sequence[Bridge]) -> None:
@@ -307,7 +295,7 @@ async def both_sides_register_one_name(made: Classroom, bridges: Sequence[Bridge
     for tab in made.tabs.values():
         await expect(tab.page.locator("#messages b")).to_have_text(["Samira", "Sam"])
         assert await shown(tab) == ["From the near side", "From the far side"]
-    await together(made)
+    await made.settled(90)
 
 
 async def remembers_its_key(tab: Tab) -> None:

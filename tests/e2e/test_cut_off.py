@@ -5,22 +5,16 @@ from __future__ import annotations
 import asyncio
 import signal
 import time
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import Sequence
 
 import pytest
-import pytest_asyncio
 
 from ftweb.epochs import generation_of
-from tests.e2e.classroom import APPS, Classroom, Tab, classroom
+from tests.e2e.classroom import Classroom, Tab
 from tests.e2e.ledger import voting
+from tests.e2e.scenes import LEDGER, scene
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def made() -> AsyncIterator[Classroom]:
-    async with classroom(APPS / "ledger") as made:
-        yield made
+pytestmark = scene(LEDGER)
 
 
 EACH = 400
@@ -29,9 +23,7 @@ covers the 25 s that a side may wait for its epoch."""
 
 
 async def _begin(made: Classroom) -> int:
-    """Wait for channels, and mark every page to detect reloads. Return the epoch."""
-    await made.restore()
-    await asyncio.gather(*(tab.until("s.channels === 3", 60) for tab in made.tabs.values()))
+    """Mark every page to detect reloads. Return the epoch."""
     for tab in made.tabs.values():
         await tab.evaluate("globalThis.mark = 'the same page'")
     return int((await made.presenter.status())["epoch"])
@@ -55,94 +47,94 @@ async def _assert_merged(made: Classroom, epoch: int) -> None:
         assert await tab.evaluate("globalThis.mark") == "the same page"
 
 
-async def test_the_laptop_merges_with_the_phones_after_its_link_was_down(made: Classroom) -> None:
+async def test_the_laptop_merges_with_the_phones_after_its_link_was_down(
+    classroom: Classroom,
+) -> None:
     """Votes on both sides: the presenter's at the bridge, the phones' over data channels."""
-    before = await _begin(made)
-    everybody = list(made.tabs.values())
-    async with voting(made, everybody, interval=EACH) as outcome:
-        made.bridge.host.unplug()
+    before = await _begin(classroom)
+    everybody = list(classroom.tabs.values())
+    async with voting(classroom, everybody, interval=EACH) as outcome:
+        classroom.bridge.host.unplug()
         cut = time.time() * 1000
-        for tab in made.phone_tabs:
+        for tab in classroom.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.epoch === x", 60, before)
-        await made.presenter.until("s.state === 'provisional' && s.hosting", 60)
-        own = (await made.presenter.status())["epoch"]
+        await classroom.presenter.until("s.state === 'provisional' && s.hosting", 60)
+        own = (await classroom.presenter.status())["epoch"]
         assert generation_of(own) == generation_of(before) + 1
         await _acknowledged_since(everybody, cut + 8_000)
-        made.bridge.host.plug()
-        await _assert_merged(made, before)
+        classroom.bridge.host.plug()
+        await _assert_merged(classroom, before)
     outcome.assert_exactly_once()
-    assert made.problems() == []
 
 
-async def test_the_laptop_merges_with_the_phones_after_sleeping(made: Classroom) -> None:
+@pytest.mark.release(part="failover")
+async def test_the_laptop_merges_with_the_phones_after_sleeping(classroom: Classroom) -> None:
     """Its bridge is suspended. It wakes up still cut off, and continues alone."""
-    before = await _begin(made)
-    process = made.bridge.process
+    before = await _begin(classroom)
+    process = classroom.bridge.process
     assert process is not None
-    async with voting(made, list(made.tabs.values()), interval=EACH) as outcome:
+    async with voting(classroom, list(classroom.tabs.values()), interval=EACH) as outcome:
         process.send_signal(signal.SIGSTOP)
-        made.bridge.host.unplug()
-        for tab in made.phone_tabs:
+        classroom.bridge.host.unplug()
+        for tab in classroom.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.epoch === x", 60, before)
         process.send_signal(signal.SIGCONT)
-        await made.presenter.until("s.state === 'provisional' && s.hosting", 60)
-        made.bridge.host.plug()
-        await _assert_merged(made, before)
+        await classroom.presenter.until("s.state === 'provisional' && s.hosting", 60)
+        classroom.bridge.host.plug()
+        await _assert_merged(classroom, before)
     outcome.assert_exactly_once()
-    assert made.problems() == []
 
 
-async def test_a_bridge_restarted_out_of_reach_merges_with_the_phones(made: Classroom) -> None:
+async def test_a_bridge_restarted_out_of_reach_merges_with_the_phones(classroom: Classroom) -> None:
     """It finds nobody, starts its own epoch, and meets the phones later."""
-    before = await _begin(made)
-    everybody = list(made.tabs.values())
-    async with voting(made, everybody, interval=EACH) as outcome:
-        made.bridge.host.unplug()
-        made.bridge.kill()
-        for tab in made.phone_tabs:
+    before = await _begin(classroom)
+    everybody = list(classroom.tabs.values())
+    async with voting(classroom, everybody, interval=EACH) as outcome:
+        classroom.bridge.host.unplug()
+        classroom.bridge.kill()
+        for tab in classroom.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.epoch === x", 60, before)
-        await made.bridge.start()
+        await classroom.bridge.start()
         back = time.time() * 1000
-        await made.presenter.until("s.state === 'provisional' && s.hosting", 60)
+        await classroom.presenter.until("s.state === 'provisional' && s.hosting", 60)
         await _acknowledged_since(everybody, back + 6_000)
-        made.bridge.host.plug()
-        await _assert_merged(made, before)
+        classroom.bridge.host.plug()
+        await _assert_merged(classroom, before)
     outcome.assert_exactly_once()
-    assert made.problems() == []
 
 
+@scene(LEDGER, spoils=True)
 async def test_phones_that_also_lose_their_quorum_replay_their_votes(
-    made: Classroom,
+    classroom: Classroom,
 ) -> None:
     """Three phones continue without the laptop, and then two of them are killed.
 
     The third has no leader, so the laptop's epoch wins. Votes that only the phones acknowledged
     must count in it.
     """
-    await _begin(made)
-    last, *others = made.phone_tabs
-    everybody = list(made.tabs.values())
-    async with voting(made, everybody, interval=EACH, reader=made.presenter) as outcome:
-        made.bridge.host.unplug()
+    await _begin(classroom)
+    last, *others = classroom.phone_tabs
+    everybody = list(classroom.tabs.values())
+    async with voting(classroom, everybody, interval=EACH, reader=classroom.presenter) as outcome:
+        classroom.bridge.host.unplug()
         cut = time.time() * 1000
-        for tab in made.phone_tabs:
+        for tab in classroom.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum", 60)
-        await _acknowledged_since(made.phone_tabs, cut + 2_000)
-        await asyncio.gather(*(made.kill_browser(tab) for tab in others))
+        await _acknowledged_since(classroom.phone_tabs, cut + 2_000)
+        await asyncio.gather(*(classroom.kill_browser(tab) for tab in others))
         await last.until("!s.quorum", 60)
-        await made.presenter.until("s.state === 'provisional' && s.hosting", 60)
-        own = (await made.presenter.status())["epoch"]
-        made.bridge.host.plug()
-        for tab in (made.presenter, last):
+        await classroom.presenter.until("s.state === 'provisional' && s.hosting", 60)
+        own = (await classroom.presenter.status())["epoch"]
+        classroom.bridge.host.plug()
+        for tab in (classroom.presenter, last):
             await tab.until("s.bridge && s.quorum && s.epoch === x", 60, own)
-        await _acknowledged_since([made.presenter, last], time.time() * 1000)
+        await _acknowledged_since([classroom.presenter, last], time.time() * 1000)
         # Its page is answered at once; its node keeps its epoch for another ten seconds.
         acknowledged = await last.evaluate("votes.acknowledged.map(([number]) => number)")
-        await made.presenter.until(
+        await classroom.presenter.until(
             "x.numbers.every((number) => connection.state.counted[x.client]?.[number])",
             60,
             {"client": (await last.status())["clientId"], "numbers": acknowledged},
         )
     outcome.assert_exactly_once()
     assert await last.evaluate("globalThis.mark") == "the same page"
-    assert made.problems() == []

@@ -7,15 +7,13 @@ import contextlib
 import re
 import shutil
 import subprocess
-from collections.abc import AsyncIterator
 from pathlib import Path
 
 import pytest
-import pytest_asyncio
 from playwright.async_api import Locator, expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.classroom import Classroom, Tab, classroom, until
+from tests.e2e.classroom import Classroom, Tab, until
 from tests.e2e.files import (
     FILES,
     LARGE,
@@ -29,33 +27,9 @@ from tests.e2e.files import (
     shared,
     status_of,
 )
+from tests.e2e.scenes import scene
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-@pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def made() -> AsyncIterator[Classroom]:
-    async with classroom(FILES, phones=2) as found:
-        yield found
-
-
-@pytest_asyncio.fixture(autouse=True, loop_scope="module")
-async def restored(made: Classroom) -> AsyncIterator[None]:
-    await made.restore()
-    yield
-    await made.restore()  # a test may have killed the presenter's tab
-    await clear(made)
-    assert made.problems() == []
-
-
-async def clear(made: Classroom) -> None:
-    """Delete all files, as the presenter does."""
-    rows = made.presenter.get("file")
-    for key in await rows.evaluate_all("rows => rows.map(row => row.dataset.key)"):
-        row = made.presenter.page.locator(f'[data-key="{key}"]')
-        await row.get_by_test_id("remove").press("Enter")
-        await row.get_by_test_id("delete").press("Enter")
-        await row.wait_for(state="detached")
+pytestmark = [scene(FILES, phones=2), pytest.mark.usefixtures("no_files")]
 
 
 async def press(tab: Tab, target: Locator, key: str = "Enter") -> None:
@@ -71,9 +45,9 @@ async def press(tab: Tab, target: Locator, key: str = "Enter") -> None:
     pytest.fail(f"The keyboard does not reach {target}.")
 
 
-async def test_the_code_leads_to_the_laptops_other_network_too(made: Classroom) -> None:
-    made.lan.demand_hosts()
-    presenter, laptop = made.presenter, made.bridge.host
+async def test_the_code_leads_to_the_laptops_other_network_too(classroom: Classroom) -> None:
+    classroom.lan.demand_hosts()
+    presenter, laptop = classroom.presenter, classroom.bridge.host
     laptop.run("ip", "addr", "add", "198.51.100.9/24", "dev", "eth0")
     try:
         await presenter.get("join-other").click()
@@ -83,13 +57,13 @@ async def test_the_code_leads_to_the_laptops_other_network_too(made: Classroom) 
 
 
 async def test_everybody_sees_it_at_once_and_gets_the_right_bytes(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     path = await asyncio.to_thread(content, tmp_path, "Übung – “1”.pdf", 3_000_000, 1)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
     notes, picture = tmp_path / "ملخص الدرس.txt", tmp_path / "photo.png"
-    await made.presenter.get("join-qr").screenshot(path=picture)
+    await classroom.presenter.get("join-qr").screenshot(path=picture)
     notes.write_text("مرحبا <b>!</b>\n" * 80, "utf-8")
     await check_page(one.page, "files-empty")
     await press(one, one.page.get_by_label("Share as"), "A")
@@ -97,7 +71,7 @@ async def test_everybody_sees_it_at_once_and_gets_the_right_bytes(
     async with one.page.expect_file_chooser() as chooser:
         await press(one, one.get("choose"), "Space")
     await (await chooser.value).set_files([path, notes])
-    await share(made.presenter, picture)
+    await share(classroom.presenter, picture)
     for each, who in ((path, "Ada"), (notes, "Ada"), (picture, "Presenter")):
         await shared(two, each.name)
         sharer = two.get("file").filter(has_text=each.name).locator(".sharer")
@@ -116,17 +90,17 @@ async def test_everybody_sees_it_at_once_and_gets_the_right_bytes(
     row = two.get("file").filter(has_text=path.name)
     await row.locator(".facts", has_text="2 devices").wait_for(timeout=30_000)
     await check_page(one.page, "files-phone")
-    await check_page(made.presenter.page, "files-presenter", PROJECTOR)
+    await check_page(classroom.presenter.page, "files-presenter", PROJECTOR)
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="files")
 async def test_reading_uploading_and_downloading_can_be_cancelled(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     huge = tmp_path / "lecture.mov"
     with huge.open("wb") as file:
         file.truncate(2_000_000_000)  # sparse
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     await one.get("choose").set_input_files(huge)
     await one.page.get_by_text(re.compile(r"Reading, [\d.]+ MB of 2.0 GB")).wait_for()
     await one.get("pause").press("Enter")
@@ -149,24 +123,24 @@ async def test_reading_uploading_and_downloading_can_be_cancelled(
     await one.get("cancel").click()
     await two.page.locator("#problem", has_text="wrong.raw was deleted").wait_for()
     await check_page(two.page, "files-problem")
-    for tab in made.tabs.values():
+    for tab in classroom.tabs.values():
         await tab.get("file").wait_for(state="detached")
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="files")
 async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     path = await asyncio.to_thread(content, tmp_path, "lecture.mp4", LARGE, 2)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
     await share(one, path)
     await shared(two, path.name)
     await two.get("get").click()
     await past(two, 0.05)
-    made.bridge.kill()
+    classroom.bridge.kill()
     await two.page.locator(".state", has_text="Waiting").wait_for(timeout=20_000)
-    await made.bridge.start()
+    await classroom.bridge.start()
     await past(two, 0.3)
     await two.get("pause").click()
     await two.page.locator(".state", has_text="Paused").wait_for()
@@ -175,8 +149,8 @@ async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
     await check_page(one.page, "files-removed")
     await two.get("resume").click()
     await past(two, 0.5)
-    made.bridge.kill()
-    await made.bridge.start()
+    classroom.bridge.kill()
+    await classroom.bridge.start()
     got = await saved(folder, path.name, LARGE)
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
     await two.get("file").wait_for(state="detached")
@@ -185,22 +159,22 @@ async def test_a_download_outlives_its_bridge_a_pause_and_a_removal(
 
 
 async def test_downloads_survive_the_tab_that_shared_the_file(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     """That tab also hosts. It is killed while a page and curl are downloading."""
     path = await asyncio.to_thread(content, tmp_path, "lecture.mp4", LARGE, 7)
-    _, two = made.phone_tabs
+    _, two = classroom.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
-    await share(made.presenter, path)
+    await share(classroom.presenter, path)
     await shared(two, path.name)
     target = tmp_path / "got"
-    file_id = await file_id_of(made)
-    url = f"http://{made.bridge.host.address}:{made.bridge.port}/ftweb/files/{file_id}"
+    file_id = await file_id_of(classroom)
+    url = f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/ftweb/files/{file_id}"
     curl = ["curl", "-sS", "--noproxy", "*", "--limit-rate", "40M", "-o", str(target), url]
-    running = made.lan.host("latecomer").popen(*curl)
+    running = classroom.lan.host("latecomer").popen(*curl)
     await two.get("get").click()
     await past(two, 0.05)
-    await made.kill_browser(made.presenter)
+    await classroom.kill_browser(classroom.presenter)
     got = await saved(folder, path.name, LARGE)
     right = await asyncio.to_thread(digest, path)
     assert await asyncio.to_thread(digest, got) == right
@@ -228,13 +202,12 @@ CLEAN = {
 }
 
 
-@pytest.mark.rare
-async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) -> None:
+async def test_names_and_contents_of_all_kinds(classroom: Classroom, tmp_path: Path) -> None:
     (tmp_path / "more").mkdir()
     paths = [tmp_path / name for name in NAMES] + [tmp_path / "more" / "same-1.txt"]
     for path, data in zip(paths, [*NAMES.values(), b"the same name"], strict=True):
         path.write_bytes(data)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     await one.get("choose").set_input_files(paths)
     shown = two.page.locator(".name")
     await two.page.wait_for_function(
@@ -265,25 +238,25 @@ async def test_names_and_contents_of_all_kinds(made: Classroom, tmp_path: Path) 
     assert not (folder.parent / "up.txt").exists()
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="files")
 async def test_a_sharer_who_left_halfway_can_resume_the_upload(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     """Others wait meanwhile; only what is missing is sent, and there is one file in the list."""
     path = await asyncio.to_thread(content, tmp_path, "photo.raw", 8 << 20, 13)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
     one.device.host.slow_down(4_000)
     try:
         await share(one, path)
         await two.get("get").click()
         await past(two, 0.1)
-        await made.kill_browser(one)
+        await classroom.kill_browser(one)
     finally:
         one.device.host.slow_down(0)
     await two.page.locator(".state", has_text="Waiting").wait_for(timeout=20_000)
     await two.until("s.hostId && s.state === 'connected'")
-    one = await made.open(one.holder)
+    one = await classroom.open(one.holder)
     await one.page.locator(".name", has_text=path.name).wait_for()
     await two.page.locator(".state", has_text="The sharer has left").wait_for()
     await check_page(two.page, "files-stopped")
@@ -294,16 +267,18 @@ async def test_a_sharer_who_left_halfway_can_resume_the_upload(
     assert await one.get("file").count() == 1
 
 
-@pytest.mark.rare
-async def test_curl_resumes_after_the_bridge_is_killed(made: Classroom, tmp_path: Path) -> None:
+@pytest.mark.release(part="files")
+async def test_curl_resumes_after_the_bridge_is_killed(
+    classroom: Classroom, tmp_path: Path
+) -> None:
     path = await asyncio.to_thread(content, tmp_path, "handout.zip", LARGE, 3)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     await share(one, path)
     await shared(two, path.name)
-    file_id = await file_id_of(made)
+    file_id = await file_id_of(classroom)
     target = tmp_path / "got.zip"
-    host = made.lan.host("latecomer")
-    url = f"http://{made.bridge.host.address}:{made.bridge.port}/ftweb/files/{file_id}"
+    host = classroom.lan.host("latecomer")
+    url = f"http://{classroom.bridge.host.address}:{classroom.bridge.port}/ftweb/files/{file_id}"
     curl = ["curl", "-sS", "--noproxy", "*", "-C", "-", "-o", str(target), url]
     first = host.popen(*curl, "--limit-rate", "60M", stderr=subprocess.DEVNULL)
 
@@ -311,43 +286,43 @@ async def test_curl_resumes_after_the_bridge_is_killed(made: Classroom, tmp_path
         return target.exists() and target.stat().st_size > LARGE // 20
 
     await until(begun, pause=0.01)
-    made.bridge.kill()
+    classroom.bridge.kill()
     assert await asyncio.to_thread(first.wait, 10) == 18, "a partial file, as curl says"
     had = target.stat().st_size
     assert 0 < had < LARGE
-    await made.bridge.start()
+    await classroom.bridge.start()
     await asyncio.to_thread(host.run, *curl)
     assert target.stat().st_size == LARGE
     assert await asyncio.to_thread(digest, target) == await asyncio.to_thread(digest, path)
 
 
-@pytest.mark.rare
-async def test_tabs_give_a_bridge_back_what_it_lost(made: Classroom, tmp_path: Path) -> None:
+@pytest.mark.release(part="files")
+async def test_tabs_give_a_bridge_back_what_it_lost(classroom: Classroom, tmp_path: Path) -> None:
     path = await asyncio.to_thread(content, tmp_path, "slides.pdf", 5_000_000, 4)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     await share(one, path)
     await shared(two, path.name)
     await two.page.locator(".facts", has_text="2 devices").wait_for(timeout=60_000)
-    file_id = await file_id_of(made)
-    made.bridge.kill()
-    await asyncio.to_thread(shutil.rmtree, made.bridge.data / "files")
-    await made.bridge.start()
+    file_id = await file_id_of(classroom)
+    classroom.bridge.kill()
+    await asyncio.to_thread(shutil.rmtree, classroom.bridge.data / "files")
+    await classroom.bridge.start()
 
     async def back() -> bool:
-        status = await status_of(made, file_id)
+        status = await status_of(classroom, file_id)
         return bool(status.get("complete"))
 
     await until(back, 60)
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="files")
 async def test_replacing_a_file_restarts_its_download_with_a_notice(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     (tmp_path / "new").mkdir()
     old = await asyncio.to_thread(content, tmp_path, "plan.bin", LARGE, 5)
     new = await asyncio.to_thread(content, tmp_path / "new", "plan.bin", 2_000_000, 6)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     folder = await saving_to(two, tmp_path / "two")
     await share(one, old)
     await shared(two, old.name)
@@ -362,14 +337,14 @@ async def test_replacing_a_file_restarts_its_download_with_a_notice(
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, new)
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="files")
 async def test_a_new_version_that_cannot_be_stored_is_not_shown_as_saved(
-    made: Classroom, tmp_path: Path
+    classroom: Classroom, tmp_path: Path
 ) -> None:
     (tmp_path / "new").mkdir()
     old = await asyncio.to_thread(content, tmp_path, "notes.bin", 100_000, 7)
     new = await asyncio.to_thread(content, tmp_path / "new", "notes.bin", 100_000, 8)
-    one, two = made.phone_tabs
+    one, two = classroom.phone_tabs
     await share(one, old)
     await shared(two, old.name)
     (worker,) = [worker for worker in two.page.workers if "files-worker" in worker.url]

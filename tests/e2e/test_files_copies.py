@@ -11,10 +11,11 @@ from pathlib import Path
 
 import pytest
 
-from tests.e2e.classroom import APPS, Classroom, Tab, classroom, until
+from tests.e2e.classroom import APPS, Classroom, Tab, until
 from tests.e2e.files import content, digest, file_id_of, saved, saving_to, status_of
+from tests.e2e.scenes import scene
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.release(part="files")
 
 SIZE = 5_000_000
 
@@ -41,25 +42,26 @@ async def holds(tab: Tab, path: Path) -> bool:
     return await asyncio.to_thread(digest, path) in held
 
 
-async def test_a_file_survives_losing_its_sharer_and_the_bridges_disk(tmp_path: Path) -> None:
+@scene(APPS / "shelf", phones=2, fresh=True, spoils=True)
+async def test_a_file_survives_losing_its_sharer_and_the_bridges_disk(
+    classroom: Classroom, tmp_path: Path
+) -> None:
     path = await asyncio.to_thread(content, tmp_path, "slides.pdf", SIZE, 31)
-    async with classroom(APPS / "shelf", phones=2) as made:
-        one, two = made.phone_tabs
-        third = made.presenter
-        await share(one, path)
-        file_id = await file_id_of(made)
-        await kept_by(made, file_id, 2)
-        assert await holds(two, path), "the phone, for the laptop may be lost with its bridge"
-        assert not await holds(third, path), "one more, not all"
+    one, two = classroom.phone_tabs
+    third = classroom.presenter
+    await share(one, path)
+    file_id = await file_id_of(classroom)
+    await kept_by(classroom, file_id, 2)
+    assert await holds(two, path), "the phone, for the laptop may be lost with its bridge"
+    assert not await holds(third, path), "one more, not all"
 
-        await made.kill_browser(one)
-        made.bridge.kill()
-        await asyncio.to_thread(shutil.rmtree, made.bridge.data / "files")
-        await made.bridge.start()
-        await kept_by(made, file_id, 1)
+    await classroom.kill_browser(one)
+    classroom.bridge.kill()
+    await asyncio.to_thread(shutil.rmtree, classroom.bridge.data / "files")
+    await classroom.bridge.start()
+    await kept_by(classroom, file_id, 1)
 
-        folder = await saving_to(third, tmp_path / "third")
-        await third.evaluate("fetchFirst()")
-        got = await saved(folder, path.name, SIZE)
-        assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
-        assert made.problems() == []
+    folder = await saving_to(third, tmp_path / "third")
+    await third.evaluate("fetchFirst()")
+    got = await saved(folder, path.name, SIZE)
+    assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)

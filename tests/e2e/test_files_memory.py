@@ -8,26 +8,30 @@ import random
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
 from ftweb.limits import FILE_TAB_BYTES
-from tests.e2e.classroom import Tab, classroom
+from tests.e2e.classroom import Classroom, Tab
 from tests.e2e.files import FILES, digest, saved, saving_to, share, shared
+from tests.e2e.scenes import scene
 from tests.lan import memory
 
+pytestmark = pytest.mark.release(part="files")
 
-async def test_a_large_file_is_not_held_in_memory(tmp_path: Path) -> None:
+
+@scene(FILES, phones=2, fresh=True, spoils=True)
+async def test_a_large_file_is_not_held_in_memory(classroom: Classroom, tmp_path: Path) -> None:
     """The file is larger than a tab's memory bound in docs/files.md."""
     size = 450_000_000
     path = await asyncio.to_thread(large_content, tmp_path, "lecture.mp4", size)
-    async with classroom(FILES, phones=2) as made:
-        one, two = made.phone_tabs
-        folder = await saving_to(two, tmp_path / "two")
-        with taking(one) as sharing:
-            await share(one, path)
-            await shared(two, path.name)
-        with taking(two) as fetching:
-            await two.get("get").click()
-            got = await saved(folder, path.name, size)
-        assert made.problems() == []
+    one, two = classroom.phone_tabs
+    folder = await saving_to(two, tmp_path / "two")
+    with taking(one) as sharing:
+        await share(one, path)
+        await shared(two, path.name)
+    with taking(two) as fetching:
+        await two.get("get").click()
+        got = await saved(folder, path.name, size)
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
     for added in (sharing, fetching):
         assert 0 < added["renderer"] < FILE_TAB_BYTES / 1e6

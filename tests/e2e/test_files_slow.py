@@ -5,16 +5,22 @@ from __future__ import annotations
 import asyncio
 from pathlib import Path
 
-from tests.e2e.classroom import classroom
+import pytest
+
+from tests.e2e.classroom import Classroom
 from tests.e2e.files import FILES, content, share, shared
+from tests.e2e.scenes import scene
+
+pytestmark = pytest.mark.release(part="files")
 
 
-async def test_a_slow_upload_does_not_time_out(tmp_path: Path) -> None:
+@scene(FILES, phones=2)
+@pytest.mark.usefixtures("no_files")
+async def test_a_slow_upload_does_not_time_out(classroom: Classroom, tmp_path: Path) -> None:
     """At 2 Mbit/s each of four chunks takes 16 s, four times the stall timeout."""
     path = await asyncio.to_thread(content, tmp_path, "photo.raw", 4 << 20, 12)
-    async with classroom(FILES, phones=2) as made:
-        one, two = made.phone_tabs
-        one.device.host.slow_down(2_000)
-        await share(one, path)
-        await shared(two, path.name)
-        assert made.problems() == []
+    one, two = classroom.phone_tabs
+    one.device.host.slow_down(2_000)
+    await share(one, path)
+    await shared(two, path.name)
+    one.device.host.slow_down(0)

@@ -16,15 +16,15 @@ import pytest_asyncio
 import uvicorn
 
 from tests.e2e.classroom import Classroom, Tab, until
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.scenes import scene
 from tests.flyweb.http_cases import CASES, DIFFERENT, GUARDED, Case, ask, comparable
 from tests.flyweb.websocket_cases import CONVERSATIONS, differences
 from tests.flyweb.websocket_client import Conversation, talk
 from tests.lan.lan import Host
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
 REFERENCE = Path(__file__).parents[1] / "flyweb" / "reference"
+
+pytestmark = scene(REFERENCE, phones=2)
 
 FILE_TIMES = frozenset({"etag", "last-modified"})
 """Headers that depend on when a file was unpacked, so they differ between the servers."""
@@ -49,20 +49,7 @@ def content(size: int) -> bytes:
     return (pattern * (size // len(pattern) + 1))[:size]
 
 
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared() -> AsyncIterator[Classroom]:
-    async with make_classroom(REFERENCE, phones=2) as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    await shared.restore()
-    yield shared
-    assert shared.problems() == []
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
+@pytest_asyncio.fixture(loop_scope="session", scope="module")
 async def direct() -> AsyncIterator[int]:
     """Port of uvicorn with the app, in this process."""
     listener = socket.create_server(("127.0.0.1", 0))
@@ -224,6 +211,7 @@ async def test_a_download_outlives_its_tab(classroom: Classroom, tmp_path: Path)
     assert path.read_bytes() == content(size)
 
 
+@pytest.mark.release(part="http")
 async def test_curl_resumes_an_interrupted_download(classroom: Classroom, tmp_path: Path) -> None:
     size = 60_000_000
     path = tmp_path / "file"
@@ -241,6 +229,7 @@ def ids_of(stream: str) -> list[int]:
     return [int(line[4:]) for line in whole.splitlines() if line.startswith("id: ")]
 
 
+@pytest.mark.release(part="http")
 async def test_curl_resumes_events_from_the_last_id(classroom: Classroom, tmp_path: Path) -> None:
     path = tmp_path / "events"
     listening = asyncio.create_task(curl(classroom, "-N", "-o", path, "URL/ticks"))

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from tests.e2e.classroom import APPS, Classroom, Tab, classroom
+from tests.e2e.classroom import APPS, Classroom, Tab
+from tests.e2e.scenes import scene
 from tests.lan.browsers import PHONE, Device
 
 
@@ -16,22 +17,21 @@ async def phone(made: Classroom, name: str) -> Tab:
     return tab
 
 
-async def test_only_an_admitted_phone_can_take_over() -> None:
-    async with classroom(APPS / "guarded", phones=0) as made:
-        ada, bob = await phone(made, "phone1"), await phone(made, "phone2")
-        assert await ada.get("helper-number").inner_text() == "1"
-        assert await bob.send({"add": 1}) == {"count": 1}
+@scene(APPS / "guarded", phones=0, fresh=True, spoils=True)
+async def test_only_an_admitted_phone_can_take_over(classroom: Classroom) -> None:
+    ada, bob = await phone(classroom, "phone1"), await phone(classroom, "phone2")
+    assert await ada.get("helper-number").inner_text() == "1"
+    assert await bob.send({"add": 1}) == {"count": 1}
 
-        await made.presenter.page.get_by_role("button", name="Let in: Phone 1").click()
-        await ada.until("s.successors.includes(s.nodeId)")
-        await made.kill_browser(made.presenter)
-        await ada.until("s.hosting")
-        assert await bob.send({"add": 1}) == {"count": 2}
+    await classroom.presenter.page.get_by_role("button", name="Let in: Phone 1").click()
+    await ada.until("s.successors.includes(s.nodeId)")
+    await classroom.kill_browser(classroom.presenter)
+    await ada.until("s.hosting")
+    assert await bob.send({"add": 1}) == {"count": 2}
 
-        await made.open(made.laptop)
-        await made.presenter.page.get_by_role("button", name="Remove: Phone 1").click()
-        await made.presenter.until("s.hosting")
-        await ada.until("!s.ready")
-        assert await bob.send({"add": 1}) == {"count": 3}
-        assert (await bob.status())["bootMilliseconds"] is None, "Python has run there"
-        assert made.problems() == []
+    await classroom.open(classroom.laptop)
+    await classroom.presenter.page.get_by_role("button", name="Remove: Phone 1").click()
+    await classroom.presenter.until("s.hosting")
+    await ada.until("!s.ready")
+    assert await bob.send({"add": 1}) == {"count": 3}
+    assert (await bob.status())["bootMilliseconds"] is None, "Python has run there"

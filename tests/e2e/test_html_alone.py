@@ -5,11 +5,11 @@ import re
 from urllib.parse import urljoin
 
 import pytest
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import expect
 
 from ftweb.testing.classroom import opened
-from tests.e2e.classroom import APPS, PATIENCE, only_class
-from tests.lan.browsers import find_chromium
+from tests.e2e.classroom import APPS, PATIENCE
+from tests.lan.diagnosis import sync_chromium
 
 MS = PATIENCE * 1000
 
@@ -24,10 +24,7 @@ def number(page):
 
 @pytest.fixture(scope="module")
 def room(tmp_path_factory):
-    with only_class(), sync_playwright() as playwright:
-        browser = playwright.chromium.launch(
-            executable_path=find_chromium(playwright), args=["--no-sandbox"]
-        )
+    with sync_chromium() as browser:
         context, complaints = browser.new_context(), []
         context.on("console", lambda said: said.type == "error" and complaints.append(said.text))
         with opened(APPS / "html_alone", tmp_path_factory.mktemp("data"), context) as made:

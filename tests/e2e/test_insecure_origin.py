@@ -5,10 +5,8 @@ from __future__ import annotations
 import re
 from typing import Any
 
-from playwright.async_api import async_playwright
-
 from tests.e2e.classroom import ROOT
-from tests.lan.browsers import find_chromium
+from tests.lan.diagnosis import chromium
 
 
 async def test_features_are_missing_as_the_documentation_says() -> None:
@@ -22,13 +20,9 @@ async def test_features_are_missing_as_the_documentation_says() -> None:
     async def serve(route: Any) -> None:
         await route.fulfill(body="<p>a page", content_type="text/html")
 
-    async with async_playwright() as playwright:
-        browser = await playwright.chromium.launch(
-            executable_path=find_chromium(playwright), args=["--no-sandbox"]
-        )
+    async with chromium() as browser:
         page = await browser.new_page()
         await page.route("http://192.0.2.1/", serve)  # nothing is sent there
         await page.goto("http://192.0.2.1/")
         found = {name: await page.evaluate(f"{name} !== undefined") for name in missing + there}
-        await browser.close()
     assert found == dict.fromkeys(missing, False) | dict.fromkeys(there, True)

@@ -7,11 +7,11 @@ import shutil
 import time
 
 import pytest
-import pytest_asyncio
 
-from tests.e2e.classroom import APPS, classroom, until
+from tests.e2e.classroom import APPS, until
+from tests.e2e.scenes import scene
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = scene(APPS / "timers")
 
 SECOND_VERSION = """
 @server.upgrade(2)
@@ -19,20 +19,6 @@ def count_runs(state):
     state["ran"] = {name.upper(): times for name, times in state["ran"].items()}
     state["upgrades"] = state.get("upgrades", 0) + 1
 """
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared(tmp_path_factory):
-    app = shutil.copytree(APPS / "timers", tmp_path_factory.mktemp("jobs") / "timers")
-    async with classroom(app) as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def made(shared):
-    await shared.restore()
-    yield shared
-    assert shared.problems() == []
 
 
 def alarm(name, seconds):
@@ -51,12 +37,11 @@ async def turns_of(tab):
 
 
 @pytest.mark.parametrize("offset", [-0.03, 0.003])
-async def test_the_host_is_killed_just_before_or_after_a_job_is_due(made, offset):
-    await made.can_lose(1)
-    phone, name = made.phone_tabs[0], f"killed at {offset}"
+async def test_the_host_is_killed_just_before_or_after_a_job_is_due(classroom, offset):
+    phone, name = classroom.phone_tabs[0], f"killed at {offset}"
     due = await phone.send(alarm(name, 1.5))
     await asyncio.sleep(due + offset - time.time())
-    await made.kill_browser(made.presenter)
+    await classroom.kill_browser(classroom.presenter)
     await phone.until("x in connection.state.ran", argument=name)
     (ran,) = await runs_of(phone, name)
     assert ran >= due - 0.001
@@ -64,40 +49,43 @@ async def test_the_host_is_killed_just_before_or_after_a_job_is_due(made, offset
     assert await turns_of(phone) == "+"
 
 
-async def test_a_reload_is_no_leaving_but_a_closed_tab_is(made):
-    stays, goes = made.phone_tabs[:2]
+@pytest.mark.release(part="failover")
+async def test_a_reload_is_no_leaving_but_a_closed_tab_is(classroom):
+    stays, goes = classroom.phone_tabs[:2]
     device = await goes.evaluate("connection.deviceId")
     await stays.page.reload()
     await stays.until("globalThis.connection?.state")
-    await made.close_tab(goes)
+    await classroom.close_tab(goes)
     await stays.until("connection.state.turns[x] === '+-'", argument=device)
     assert await turns_of(stays) == "+"
-    await made.restore()
+    await classroom.restore()
     await stays.until("connection.state.turns[x] === '+-+'", argument=device)
 
 
-async def test_a_job_that_hangs_is_given_up_and_named(made):
-    phone = made.phone_tabs[0]
+async def test_a_job_that_hangs_is_given_up_and_named(classroom):
+    phone = classroom.phone_tabs[0]
     await phone.send(alarm("hangs", 0))
     assert await runs_of(phone, "hangs") == []
 
     async def named():
-        log = await asyncio.to_thread(made.bridge.log.read_text)
+        log = await asyncio.to_thread(classroom.bridge.log.read_text)
         return "ring failed (handler_timeout)" in log
 
     await until(named)
 
 
-async def test_a_job_outlives_a_restart_with_an_upgrade(made):
-    phone, code = made.phone_tabs[0], made.bridge.app / "app.py"
+@scene(APPS / "timers", spoils=True)
+async def test_a_job_outlives_a_restart_with_an_upgrade(classroom, tmp_path):
+    classroom.bridge.app = shutil.copytree(classroom.bridge.app, tmp_path / "timers")
+    phone, code = classroom.phone_tabs[0], classroom.bridge.app / "app.py"
     await phone.send(alarm("before", 0))
     await runs_of(phone, "before")
     await phone.send(alarm("across", 6))
-    await made.bridge.stop()
+    await classroom.bridge.stop()
     second = code.read_text().replace("leave_after=8", "leave_after=8, version=2")
     code.write_text(second + SECOND_VERSION)
-    await made.restore()
+    await classroom.restore()
     await phone.until("connection.state.upgrades === 1 && 'BEFORE' in connection.state.ran")
     await phone.until("'across' in connection.state.ran || 'ACROSS' in connection.state.ran")
     assert len(await runs_of(phone, "across") + await runs_of(phone, "ACROSS")) == 1
-    assert "Upgraded the data from version 1 to 2" in made.bridge.log.read_text()
+    assert "Upgraded the data from version 1 to 2" in classroom.bridge.log.read_text()

@@ -8,11 +8,13 @@ import signal
 import time
 
 import pytest
-from playwright.async_api import async_playwright
 
-from tests.e2e.classroom import APPS, Classroom, Tab, only_class, until
+from tests.e2e.classroom import Classroom, Tab, until
 from tests.e2e.ledger import voting
-from tests.lan.lan import Lan
+from tests.e2e.scenes import LEDGER, scene
+from tests.e2e.test_no_mdns import without_multicast
+
+pytestmark = pytest.mark.release(part="failover")
 
 SLEEP = 60.0
 """Seconds until the last phones wake. Chromium's connections fail within 30."""
@@ -53,18 +55,18 @@ def _signal(tab: Tab, number: int) -> None:
     os.killpg(tab.device.process.pid, number)
 
 
-async def _sleep_and_vote_again(made: Classroom) -> None:
-    phones = made.phone_tabs
+@scene(LEDGER, lan=without_multicast, spoils=True)
+async def test_the_laptop_dies_while_all_phones_sleep(classroom: Classroom) -> None:
+    """They wake at different times, on a network where no ``.local`` name resolves."""
+    phones = classroom.phone_tabs
     first, *others = phones
     for tab in phones:
-        await tab.until("s.channels === 3")
         await _has_spares(tab, 3)
-    await made.can_lose(2)
-    async with voting(made, phones, interval=250, reader=first) as outcome:
+    async with voting(classroom, phones, interval=250, reader=first) as outcome:
         for tab in phones:
             _signal(tab, signal.SIGSTOP)
-        made.bridge.kill()
-        await made.kill_browser(made.presenter)
+        classroom.bridge.kill()
+        await classroom.kill_browser(classroom.presenter)
         # Otherwise the first phone's packets would wait for them in their sockets.
         for tab in others:
             tab.device.host.link_down()
@@ -81,17 +83,3 @@ async def _sleep_and_vote_again(made: Classroom) -> None:
     outcome.assert_exactly_once()
     for tab in phones:
         await _has_spares(tab, 2)  # for the next sleep; the one to the laptop has been tried
-    assert made.problems() == []
-
-
-@pytest.mark.rare
-async def test_the_laptop_dies_while_all_phones_sleep() -> None:
-    """They wake at different times, on a network where no ``.local`` name resolves."""
-    with only_class(), Lan() as lan:
-        for name in ("laptop", "phone1", "phone2", "phone3"):
-            lan.host(name).block_multicast()
-        async with (
-            async_playwright() as playwright,
-            Classroom(lan, playwright, APPS / "ledger") as made,
-        ):
-            await _sleep_and_vote_again(made)

@@ -3,29 +3,14 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator
 
 import pytest
-import pytest_asyncio
 
 from ftweb.replica.runner import NEW_HOST_MS
-from tests.e2e.classroom import APPS, Classroom
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.classroom import APPS, PATIENCE, Classroom
+from tests.e2e.scenes import scene
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared() -> AsyncIterator[Classroom]:
-    async with make_classroom(APPS / "hang") as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    await shared.restore()
-    yield shared
-    assert shared.problems() == []
+pytestmark = scene(APPS / "hang")
 
 
 async def test_a_handler_that_raises_changes_nothing_and_its_sender_is_told(
@@ -50,7 +35,7 @@ async def test_a_handler_that_hangs_ends_one_worker_and_not_one_host_after_anoth
 
     hanging = asyncio.create_task(one.send({"type": "hang"}))
     meanwhile = asyncio.create_task(two.send({"type": "count"}))
-    async with asyncio.timeout(15):
+    async with asyncio.timeout(PATIENCE):
         assert (await hanging)["error"] == "handler_timeout"
         assert (await meanwhile)["count"] == counted + 1
     # The sender's connection still works.
@@ -72,6 +57,7 @@ IN_A_CROWD = """async newFor => {
 }"""
 
 
+@pytest.mark.release(part="failover")
 async def test_a_request_that_hangs_a_busy_host_is_found_by_the_next(classroom: Classroom) -> None:
     one, *_ = tabs = [*classroom.phone_tabs, classroom.presenter]
     before = {(await tab.status())["nodeId"] for tab in tabs}
@@ -83,12 +69,13 @@ async def test_a_request_that_hangs_a_busy_host_is_found_by_the_next(classroom: 
     assert len(before - {(await tab.status())["nodeId"] for tab in tabs}) <= 2
 
 
+@pytest.mark.release(part="failover")
 async def test_the_sender_of_a_hanging_request_may_be_the_host_itself(
     classroom: Classroom,
 ) -> None:
     presenter, phone = classroom.presenter, classroom.phone_tabs[0]
     counted = (await phone.send({"type": "count"}))["count"]
-    async with asyncio.timeout(15):
+    async with asyncio.timeout(PATIENCE):
         assert (await presenter.send({"type": "hang"}))["error"] == "handler_timeout"
         assert (await presenter.send({"type": "count"}))["count"] == counted + 1
     await classroom.settled()

@@ -22,8 +22,9 @@ from playwright.sync_api import expect, sync_playwright
 
 from ftweb.testing.classroom import opened
 from tests.docs.test_tutorial import first_version
-from tests.e2e.classroom import APPS, PATIENCE, ROOT, only_class
-from tests.lan.browsers import find_chromium
+from tests.e2e.classroom import APPS, PATIENCE, ROOT
+from tests.lan.browsers import QUICK_START, find_chromium
+from tests.lan.diagnosis import sync_chromium
 
 CONFTEST = """\
 import pytest
@@ -31,7 +32,7 @@ import pytest
 
 @pytest.fixture(scope="session")
 def browser_type_launch_args():
-    return {{"executable_path": {path!r}, "args": ["--no-sandbox"]}}
+    return {{"executable_path": {path!r}, "args": [{quick!r}]}}
 """
 
 
@@ -62,15 +63,14 @@ def passed(app: Path) -> str:
     """Run an app's own tests as its author would, and return pytest's output."""
     with sync_playwright() as playwright:
         path = find_chromium(playwright)  # may differ from Playwright's own
-    (app / "conftest.py").write_text(CONFTEST.format(path=path))
-    with only_class():
-        done = subprocess.run(
-            [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"],
-            cwd=app,
-            capture_output=True,
-            text=True,
-            env={key: value for key, value in os.environ.items() if not key.startswith("PYTEST")},
-        )
+    (app / "conftest.py").write_text(CONFTEST.format(path=path, quick=QUICK_START))
+    done = subprocess.run(
+        [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"],
+        cwd=app,
+        capture_output=True,
+        text=True,
+        env={key: value for key, value in os.environ.items() if not key.startswith("PYTEST")},
+    )
     assert done.returncode == 0, done.stdout
     return done.stdout
 
@@ -86,6 +86,7 @@ def test_a_new_app_passes_its_tests(app: Path) -> None:
     assert "2 passed" in passed(app)
 
 
+@pytest.mark.release(part="install")
 def test_a_new_typescript_app_passes_its_tests(tmp_path: Path) -> None:
     app = tmp_path / "mine"
     command = [sys.executable, "-m", "ftweb", "new", str(app), "--template", "typescript"]
@@ -96,6 +97,7 @@ def test_a_new_typescript_app_passes_its_tests(tmp_path: Path) -> None:
     assert "2 passed" in passed(app)
 
 
+@pytest.mark.release(part="install")
 def test_the_tutorials_app_passes_the_tutorials_tests(app: Path) -> None:
     (app / "pages" / "presenter.html").unlink()
     for name, text in first_version().items():
@@ -106,6 +108,7 @@ def test_the_tutorials_app_passes_the_tutorials_tests(app: Path) -> None:
     subprocess.run(simulated, check=True)
 
 
+@pytest.mark.release(part="install")
 def test_the_queue_passes_its_tests(tmp_path: Path) -> None:
     app = shutil.copytree(ROOT / "examples" / "queue", tmp_path / "queue")
     assert "2 passed" in passed(app)
@@ -136,14 +139,12 @@ def vite(app: Path, bridge: int) -> Iterator[int]:
             process.terminate()
 
 
+@pytest.mark.release(part="install")
 def test_react_and_svelte_draw_the_state(tmp_path: Path) -> None:
     app = shutil.copytree(APPS / "frameworks", tmp_path / "app")
     install(app)
     build(app)
-    with only_class(), sync_playwright() as playwright:
-        browser = playwright.chromium.launch(
-            executable_path=find_chromium(playwright), args=["--no-sandbox"]
-        )
+    with sync_chromium() as browser:
         context = browser.new_context(bypass_csp=True)
         with opened(app, tmp_path / "data", context) as room:
             page, other = room.join().page, room.join().page

@@ -6,31 +6,22 @@ fills in the real address, so channels still open.
 
 from __future__ import annotations
 
-import asyncio
-from collections.abc import AsyncIterator
 from typing import Any
 
-import pytest
-import pytest_asyncio
-from playwright.async_api import async_playwright
-
-from tests.e2e.classroom import APPS, Classroom
+from tests.e2e.classroom import Classroom
 from tests.e2e.ledger import voting
+from tests.e2e.scenes import LEDGER, scene
 from tests.lan.lan import Lan
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+def without_multicast() -> Lan:
+    lan = Lan()
+    for name in ("laptop", "phone1", "phone2", "phone3"):
+        lan.host(name).block_multicast()  # before any page can have asked for a name
+    return lan
 
 
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def made() -> AsyncIterator[Classroom]:
-    with Lan() as lan:
-        for name in ("laptop", "phone1", "phone2", "phone3"):
-            lan.host(name).block_multicast()  # before any page can have asked for a name
-        async with (
-            async_playwright() as playwright,
-            Classroom(lan, playwright, APPS / "ledger") as made,
-        ):
-            yield made
+pytestmark = scene(LEDGER, lan=without_multicast, spoils=True)
 
 
 DESCRIBE = """async remote => {
@@ -61,10 +52,10 @@ def _candidates(description: dict[str, Any]) -> list[str]:
 
 
 async def test_channels_open_where_no_name_can_be_resolved_and_carry_votes_without_a_bridge(
-    made: Classroom,
+    classroom: Classroom,
 ) -> None:
     """As a control, a hand-made connection that uses the offered names must stay closed."""
-    one, other, _ = made.phone_tabs
+    one, other, _ = classroom.phone_tabs
     offer = await one.evaluate(DESCRIBE, None)
     answer = await other.evaluate(DESCRIBE, offer)
     for description in (offer, answer):
@@ -72,13 +63,12 @@ async def test_channels_open_where_no_name_can_be_resolved_and_carry_votes_witho
         assert all(name.endswith(".local") for name in _candidates(description))
     await one.evaluate("answer => byHand.setRemoteDescription(answer)", answer)
 
-    await asyncio.gather(*(tab.until("s.channels === 3") for tab in made.tabs.values()))
-    async with voting(made, made.phone_tabs, interval=100, reader=one) as outcome:
-        for tab in made.phone_tabs:
+    async with voting(classroom, classroom.phone_tabs, interval=100, reader=one) as outcome:
+        for tab in classroom.phone_tabs:
             await tab.until("votes.acknowledged.length >= 10")
-        made.bridge.kill()
-        gone = await made.kill_browser(made.presenter)
-        for tab in made.phone_tabs:
+        classroom.bridge.kill()
+        gone = await classroom.kill_browser(classroom.presenter)
+        for tab in classroom.phone_tabs:
             await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
             await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=gone + 2000)
     outcome.assert_exactly_once()
@@ -87,4 +77,3 @@ async def test_channels_open_where_no_name_can_be_resolved_and_carry_votes_witho
     # It opens once it has a real address.
     await one.evaluate(FILL_IN, [other.holder.host.address, answer])
     await one.until("byHand.iceConnectionState === 'connected'")
-    assert made.problems() == []

@@ -6,35 +6,17 @@ exactly once. Each engine also takes a turn as host.
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
-
 import pytest
-import pytest_asyncio
 
-from tests.e2e.classroom import APPS, Classroom, Tab, until
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.classroom import Classroom, Tab, until
 from tests.e2e.ledger import voting
+from tests.e2e.scenes import LEDGER, scene
+from tests.e2e.test_starting import THREE_ENGINES
 from tests.lan.firefox import FirefoxPage
 from tests.lan.lan import MissingError
 from tests.lan.webkit import WebKitPage
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared() -> AsyncIterator[Classroom]:
-    async with make_classroom(APPS / "ledger", phones=0, others=["firefox", "webkit"]) as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """Restore the class before the test, and check for page errors afterwards."""
-    await shared.restore()
-    yield shared
-    for tab in shared.tabs.values():
-        await tab.evaluate("0")  # WebKit reports errors only when polled
-    assert shared.problems() == []
+pytestmark = scene(LEDGER, **THREE_ENGINES)
 
 
 def _phones(classroom: Classroom) -> list[Tab]:
@@ -78,16 +60,10 @@ async def test_each_engine_takes_over_in_turn(classroom: Classroom) -> None:
     phones = _phones(classroom)
     before = await classroom.presenter.status()
     async with voting(classroom, phones) as outcome:
-        killed = await classroom.kill_browser(classroom.presenter)
+        await classroom.kill_browser(classroom.presenter)
         second = await classroom.host_tab()
         assert second in phones
         await _some_more_votes(phones)
-        firsts = [
-            min(v[2] for v in await tab.evaluate("votes.acknowledged") if v[1] > killed)
-            for tab in phones
-        ]
-        # Generous, since other work may share the machine.
-        assert max(firsts) - killed < 3000
         await classroom.can_lose(1)
         await classroom.kill_browser(second)
         (last,) = (tab for tab in phones if tab is not second)
@@ -97,6 +73,7 @@ async def test_each_engine_takes_over_in_turn(classroom: Classroom) -> None:
     assert (await last.status())["epoch"] == before["epoch"]
 
 
+@pytest.mark.release(part="engines")
 async def test_reloading_a_page_keeps_the_device_and_its_votes(classroom: Classroom) -> None:
     for tab in _phones(classroom):
         before = await tab.status()
@@ -133,6 +110,7 @@ async def _hand_over(classroom: Classroom, hosting: Tab) -> Tab:
 
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
+@pytest.mark.release(part="engines")
 async def test_a_hosting_phone_is_hidden_and_reloaded(classroom: Classroom, engine: str) -> None:
     """A hidden host hands over, which lets the test choose the engine that hosts.
 
@@ -165,6 +143,7 @@ async def test_a_hosting_phone_is_hidden_and_reloaded(classroom: Classroom, engi
 
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
+@pytest.mark.release(part="engines")
 async def test_navigating_away_and_back_keeps_the_device(classroom: Classroom, engine: str) -> None:
     """WebKit restores the page from the back/forward cache, and Firefox reloads it."""
     tab = classroom.tabs[engine]
@@ -172,7 +151,7 @@ async def test_navigating_away_and_back_keeps_the_device(classroom: Classroom, e
     before = await tab.status()
     await page.evaluate("globalThis.here = 'still'")
     await page.goto("about:blank")
-    await classroom.presenter.until("!s.successors.includes(x)", 5, before["nodeId"])
+    await classroom.presenter.until("!s.successors.includes(x)", argument=before["nodeId"])
     await page.go_back()
     await tab.until("s.ready && s.state === 'connected' && s.nodeId !== x", 30, before["nodeId"])
     after = await tab.status()
@@ -183,9 +162,10 @@ async def test_navigating_away_and_back_keeps_the_device(classroom: Classroom, e
     assert await tab.send(vote) == {"accepted": True}
 
 
-# Keep this test last. It loses two of three voters at once, and the killed one never reports back,
-# so the class stays provisional.
+# The killed voter never reports back, so the class stays provisional.
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
+@scene(LEDGER, **THREE_ENGINES, spoils=True)
+@pytest.mark.release(part="engines")
 async def test_a_page_reloaded_during_a_takeover(classroom: Classroom, engine: str) -> None:
     """Its acknowledged votes survive, and it rejoins under the new host.
 

@@ -6,18 +6,17 @@ import asyncio
 import base64
 import hashlib
 import random
-from collections.abc import AsyncIterator
 from pathlib import Path
 
 import pytest
-import pytest_asyncio
 
-from tests.e2e.classroom import Classroom, Tab, classroom
+from tests.e2e.classroom import Classroom, Tab
 from tests.e2e.files import FILES, content, digest, saved, saving_to, share
+from tests.e2e.scenes import OTHER_ENGINES, scene
 from tests.lan.firefox import FirefoxDevice
 from tests.lan.playwright_browsers import PlaywrightDevice
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [scene(FILES, phones=1, others=OTHER_ENGINES), pytest.mark.release(part="engines")]
 
 SIZE = 3_000_000
 
@@ -31,12 +30,6 @@ DROP = """([name, data]) => {
 
 ROW = """[...document.querySelectorAll("[data-testid=file]")]
     .find(row => row.querySelector(".name").textContent === x)"""
-
-
-@pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def made() -> AsyncIterator[Classroom]:
-    async with classroom(FILES, phones=1, others=["firefox", "webkit"]) as found:
-        yield found
 
 
 async def _drop(tab: Tab, name: str, seed: int) -> str:
@@ -64,22 +57,21 @@ async def _get(tab: Tab, name: str) -> None:
 
 @pytest.mark.parametrize("engine", ["firefox", "webkit"])
 async def test_a_dropped_file_reaches_another_browser(
-    made: Classroom, tmp_path: Path, engine: str
+    classroom: Classroom, tmp_path: Path, engine: str
 ) -> None:
     name = f"from {engine}.mp4"
-    right = await _drop(made.tabs[engine], name, 1)
-    (phone,) = made.phone_tabs
+    right = await _drop(classroom.tabs[engine], name, 1)
+    (phone,) = classroom.phone_tabs
     folder = await saving_to(phone, tmp_path / "phone")
     await _says(phone, name, ".facts", "on the laptop")
     await _get(phone, name)
     assert await asyncio.to_thread(digest, await saved(folder, name, SIZE)) == right
-    assert made.problems() == []
 
 
-async def test_firefox_saves_what_chromium_shared(made: Classroom, tmp_path: Path) -> None:
+async def test_firefox_saves_what_chromium_shared(classroom: Classroom, tmp_path: Path) -> None:
     path = await asyncio.to_thread(content, tmp_path, "for firefox.mp4", SIZE, 2)
-    (phone,) = made.phone_tabs
-    firefox = made.tabs["firefox"]
+    (phone,) = classroom.phone_tabs
+    firefox = classroom.tabs["firefox"]
     assert isinstance(firefox.holder, FirefoxDevice | PlaywrightDevice)
     await share(phone, path)
     await _says(firefox, path.name, ".facts", "on the laptop")
@@ -87,4 +79,3 @@ async def test_firefox_saves_what_chromium_shared(made: Classroom, tmp_path: Pat
     await _says(firefox, path.name, ".state", "Saved")
     got = await saved(firefox.holder.downloads, path.name, SIZE)
     assert await asyncio.to_thread(digest, got) == await asyncio.to_thread(digest, path)
-    assert made.problems() == []

@@ -2,27 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
 from pathlib import Path
 
 import pytest
-import pytest_asyncio
 from playwright.async_api import expect
 
 from tests.e2e.classroom import VOTING, Classroom, Tab
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.scenes import OTHER_ENGINES, scene
 from tests.lan.device import PHONE
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def classroom() -> AsyncIterator[Classroom]:
-    async with make_classroom(VOTING, phones=0, others=["firefox", "webkit"]) as made:
-        yield made
-        for tab in made.tabs.values():
-            await tab.evaluate("0")  # WebKit reports errors only when polled
-        assert made.problems() == []
+pytestmark = [
+    scene(VOTING, phones=0, others=OTHER_ENGINES, fresh=True, spoils=True),
+    pytest.mark.release(part="engines"),
+]
 
 
 def option(option_id: str) -> str:

@@ -3,16 +3,15 @@
 from __future__ import annotations
 
 import asyncio
-from pathlib import Path
 from typing import Any
 
 import pytest
 
 from ftweb.epochs import generation_of
-from tests.e2e.classroom import Classroom, FurtherBridge, Tab, two_laptops, until
-from tests.e2e.sleeping import ledger_app
+from tests.e2e.classroom import Classroom, FurtherBridge, Tab, until
+from tests.e2e.scenes import LEDGER, WAIT, scene
 
-pytestmark = pytest.mark.asyncio
+pytestmark = pytest.mark.release(part="failover")
 
 
 async def _vote_then_partition(made: Classroom, second: FurtherBridge) -> tuple[Tab, Tab]:
@@ -44,41 +43,43 @@ async def _merged_ledger(made: Classroom, second: FurtherBridge, tabs: list[Tab]
     return counted
 
 
-async def test_votes_on_both_sides_count_once_after_the_heal(tmp_path: Path) -> None:
-    async with two_laptops(ledger_app(tmp_path, "continue"), phones=2) as (made, second):
-        before = (await made.presenter.status())["epoch"]
-        near, far = await _vote_then_partition(made, second)
-        vote = {"type": "vote", "n": 2}
-        assert await near.send(vote | {"voter": "near"}) == {"accepted": True}
-        async with asyncio.timeout(60):
-            assert await far.send(vote | {"voter": "far"}) == {"accepted": True}
-            assert await far.send(vote | {"voter": "far", "n": 3}) == {"accepted": True}
-        apart = (await near.status())["epoch"], (await far.status())["epoch"]
-        assert apart[0] != apart[1], "both have gone on"
-        assert max(map(generation_of, apart)) > generation_of(before)
-        assert (await far.status())["provisional"]
-        made.lan.heal()
-        counted = await _merged_ledger(made, second, [made.presenter, near, far])
-        assert counted["near"] == {"1": 1, "2": 1}
-        assert counted["far"] == {"1": 1, "2": 1, "3": 1}
-        assert await far.send(vote | {"voter": "far", "n": 4}) == {"accepted": True}
-        assert made.problems() == []
+@scene(LEDGER, phones=2, laptops=2, spoils=True)
+async def test_votes_on_both_sides_count_once_after_the_heal(classroom: Classroom) -> None:
+    (second,) = classroom.further
+    before = (await classroom.presenter.status())["epoch"]
+    near, far = await _vote_then_partition(classroom, second)
+    vote = {"type": "vote", "n": 2}
+    assert await near.send(vote | {"voter": "near"}) == {"accepted": True}
+    async with asyncio.timeout(60):
+        assert await far.send(vote | {"voter": "far"}) == {"accepted": True}
+        assert await far.send(vote | {"voter": "far", "n": 3}) == {"accepted": True}
+    apart = (await near.status())["epoch"], (await far.status())["epoch"]
+    assert apart[0] != apart[1], "both have gone on"
+    assert max(map(generation_of, apart)) > generation_of(before)
+    assert (await far.status())["provisional"]
+    classroom.lan.heal()
+    counted = await _merged_ledger(classroom, second, [classroom.presenter, near, far])
+    assert counted["near"] == {"1": 1, "2": 1}
+    assert counted["far"] == {"1": 1, "2": 1, "3": 1}
+    assert await far.send(vote | {"voter": "far", "n": 4}) == {"accepted": True}
 
 
-async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(tmp_path: Path) -> None:
-    async with two_laptops(ledger_app(tmp_path, "wait"), phones=2) as (made, second):
-        epoch = (await made.presenter.status())["epoch"]
-        near, far = await _vote_then_partition(made, second)
-        vote = {"type": "vote", "n": 2}
-        assert await near.send(vote | {"voter": "near"}) == {"accepted": True}
-        await far.until("s.state === 'no-quorum' && !s.quorum", 60)
-        kept = asyncio.create_task(far.send(vote | {"voter": "far"}))
-        await far.until("s.pending === 1")
-        made.lan.heal()
-        async with asyncio.timeout(60):
-            assert await kept == {"accepted": True}
-        counted = await _merged_ledger(made, second, [made.presenter, near, far])
-        assert counted["near"] == {"1": 1, "2": 1}
-        assert counted["far"] == {"1": 1, "2": 1}
-        assert (await far.status())["epoch"] == epoch, "nobody has gone on alone"
-        assert made.problems() == []
+@scene(LEDGER, code=WAIT, phones=2, laptops=2, spoils=True)
+async def test_in_wait_mode_the_minority_holds_its_votes_until_the_heal(
+    classroom: Classroom,
+) -> None:
+    (second,) = classroom.further
+    epoch = (await classroom.presenter.status())["epoch"]
+    near, far = await _vote_then_partition(classroom, second)
+    vote = {"type": "vote", "n": 2}
+    assert await near.send(vote | {"voter": "near"}) == {"accepted": True}
+    await far.until("s.state === 'no-quorum' && !s.quorum", 60)
+    kept = asyncio.create_task(far.send(vote | {"voter": "far"}))
+    await far.until("s.pending === 1")
+    classroom.lan.heal()
+    async with asyncio.timeout(60):
+        assert await kept == {"accepted": True}
+    counted = await _merged_ledger(classroom, second, [classroom.presenter, near, far])
+    assert counted["near"] == {"1": 1, "2": 1}
+    assert counted["far"] == {"1": 1, "2": 1}
+    assert (await far.status())["epoch"] == epoch, "nobody has gone on alone"

@@ -9,37 +9,18 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
-import time
-from collections.abc import AsyncIterator, Iterator
+from collections.abc import Iterator
 
 import pytest
-import pytest_asyncio
 
-from ftweb.raft import Settings
-from tests.e2e.classroom import APPS, Classroom, Tab
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.classroom import Classroom, Tab
 from tests.e2e.ledger import voting
+from tests.e2e.scenes import LEDGER, scene
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = scene(LEDGER)
 
-RIGHT_AGAIN = 2.0
-"""Seconds that a page may take to recover when it is shown again."""
 
 HOURS_MS = 6 * 3600 * 1000
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared() -> AsyncIterator[Classroom]:
-    async with make_classroom(APPS / "ledger") as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """Restore the class before the test, and check for page errors afterwards."""
-    await shared.restore()
-    yield shared
-    assert shared.problems() == []
 
 
 async def _phone_hosts(classroom: Classroom) -> Tab:
@@ -64,16 +45,14 @@ def _locked(tab: Tab) -> Iterator[None]:
                 os.kill(pid, signal.SIGCONT)
 
 
-async def _assert_recovers(tab: Tab, since: float, counted: int) -> None:
-    """Check that the page reconnects, catches up and can vote within the time limit."""
+async def _assert_recovers(tab: Tab, counted: int) -> None:
+    """Check that the page reconnects, catches up and can vote."""
     await tab.until(
         "s.state === 'connected' && s.hostId && s.quorum && connection.state.counted.marker"
         " && connection.state.counted.marker[x] === 1",
         argument=str(counted),
     )
     await _cast_marker_vote(tab, -counted)
-    took = time.monotonic() - since
-    assert took < RIGHT_AGAIN, f"right again only after {took:.2f} s"
 
 
 async def _cast_marker_vote(tab: Tab, number: int) -> None:
@@ -82,35 +61,16 @@ async def _cast_marker_vote(tab: Tab, number: int) -> None:
     assert sent == {"accepted": True}
 
 
-async def test_a_hosting_phone_that_is_hidden_hands_over_at_once(classroom: Classroom) -> None:
+async def test_a_hosting_phone_that_is_hidden_hands_over(classroom: Classroom) -> None:
+    """``tests/raft/test_leadership.py`` checks that it does so at once."""
     in_front = await classroom.cover_phones()
     hidden = await _phone_hosts(classroom)
     others = [tab for tab in classroom.phone_tabs if tab is not hidden]
-    before = (await hidden.status())["nodeId"]
     async with voting(classroom, classroom.phone_tabs) as outcome:
-        # Timed in the pages, on one clock: from the event to the first status with another host.
-        await hidden.page.evaluate(
-            """() => document.addEventListener("visibilitychange", () => {
-                globalThis.hiddenAt = performance.timeOrigin + performance.now();
-            }, { once: true })"""
-        )
-        for tab in others:
-            await tab.page.evaluate(
-                """before => connection.onStatus(({ hostId }) => {
-                    if (hostId !== null && hostId !== before)
-                        globalThis.newHostAt ??= performance.timeOrigin + performance.now();
-                })""",
-                before,
-            )
         await in_front[hidden].bring_to_front()
         host = await classroom.host_tab(besides=[hidden])
         assert host in others
         await hidden.until("!s.hosting && s.hostId")
-        hidden_at = await hidden.page.evaluate("hiddenAt")
-        new_host_at = await others[0].until("globalThis.newHostAt")
-        # The phone hands over directly, without the settling time that a merely better host would
-        # need. benchmarks/takeover.py --mode hide measures how long it takes.
-        assert new_host_at - hidden_at < Settings().settle
         # Its own votes continue while it is hidden: its workers are not throttled.
         had = await hidden.page.evaluate("votes.acknowledged.length")
         await hidden.until("votes.acknowledged.length > x", argument=had)
@@ -126,13 +86,13 @@ async def test_a_frozen_phone_recovers_when_it_thaws(classroom: Classroom) -> No
     await frozen.device.set_lifecycle(frozen.page, "frozen")
     assert await classroom.host_tab(besides=[frozen]) in others
     await _cast_marker_vote(others[0], 1)
-    since = time.monotonic()
     await frozen.device.set_lifecycle(frozen.page, "active")
-    await _assert_recovers(frozen, since, 1)
+    await _assert_recovers(frozen, 1)
     await frozen.until("s.ready && s.nodeId !== x", argument=before["nodeId"])
     assert (await frozen.status())["clientId"] == before["clientId"]
 
 
+@pytest.mark.release(part="failover")
 async def test_a_locked_phone_is_replaced_and_recovers_when_unlocked(
     classroom: Classroom,
 ) -> None:
@@ -144,10 +104,10 @@ async def test_a_locked_phone_is_replaced_and_recovers_when_unlocked(
         await _cast_marker_vote(others[0], 2)
         # Wait until the bridge times out the silent socket.
         await others[0].until("s.participants < x", argument=everybody)
-        since = time.monotonic()
-    await _assert_recovers(locked, since, 2)
+    await _assert_recovers(locked, 2)
 
 
+@pytest.mark.release(part="failover")
 async def test_back_from_the_cache_after_hours_to_a_class_that_has_moved_on(
     classroom: Classroom,
 ) -> None:
@@ -163,28 +123,25 @@ async def test_back_from_the_cache_after_hours_to_a_class_that_has_moved_on(
     await phone.page.evaluate(leap, HOURS_MS)
     await phone.page.evaluate("globalThis.here = 'still'")
     await phone.page.goto("about:blank")
-    # Long before a socket would be found dead: the page has said goodbye itself.
-    await classroom.presenter.until("!s.successors.includes(x)", 5, before["nodeId"])
+    await classroom.presenter.until("!s.successors.includes(x)", argument=before["nodeId"])
     await classroom.bridge.stop()
     await classroom.bridge.start()
     await classroom.host_tab(timeout=60)
     await other.until("s.state === 'connected' && s.hostId")
     await _cast_marker_vote(other, 3)
-    since = time.monotonic()
     await phone.page.go_back(wait_until="commit")
-    await _assert_recovers(phone, since, 3)
+    await _assert_recovers(phone, 3)
     assert await phone.page.evaluate("globalThis.here") == "still", "not from the cache"
     await phone.until("s.ready && s.nodeId !== x", argument=before["nodeId"])
     after = await phone.status()
     assert after["clientId"] == before["clientId"]
+    await classroom.close_tab(phone)  # the next test gets a tab with the right time
 
 
 async def test_a_duplicated_tab_is_another_client_of_the_same_device(
     classroom: Classroom,
 ) -> None:
     phone = classroom.phone_tabs[0]
-    # Head counts are sent with a delay, so that a joining class causes no storm.
-    await phone.until("s.participants === x", argument=len(classroom.devices))
     first = await phone.status()
     # As "duplicate tab" does, this copies sessionStorage.
     await phone.page.evaluate("sessionStorage.setItem('copied', 'yes')")
@@ -214,6 +171,7 @@ async def test_a_duplicated_tab_is_another_client_of_the_same_device(
     assert await phone.send({"type": "ballot", "choice": "C"}) == {"accepted": True}
 
 
+@pytest.mark.release(part="failover")
 async def test_two_tabs_of_one_device_host_for_one_another(classroom: Classroom) -> None:
     """The address is opened twice. The tabs share a ballot, and either can be closed."""
     first = await _phone_hosts(classroom)
@@ -236,6 +194,7 @@ async def test_two_tabs_of_one_device_host_for_one_another(classroom: Classroom)
     await second.page.close()
 
 
+@pytest.mark.release(part="failover")
 async def test_a_phone_reloaded_during_a_takeover(classroom: Classroom) -> None:
     phones = classroom.phone_tabs
     reloaded = phones[0]

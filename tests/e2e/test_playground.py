@@ -15,10 +15,10 @@ from pathlib import Path
 import httpx
 import pytest
 import pytest_asyncio
-from playwright.async_api import FrameLocator, Page, async_playwright, expect
+from playwright.async_api import FrameLocator, Page, expect
 
-from tests.e2e.classroom import PATIENCE, ROOT, only_class
-from tests.lan.browsers import find_chromium
+from tests.e2e.classroom import PATIENCE, ROOT
+from tests.lan.diagnosis import chromium
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 
@@ -70,17 +70,13 @@ async def playground(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[
     command += ["--data", str(home / "data")]
     terminal = home / "terminal.txt"
     with (
-        only_class(),
         terminal.open("wb") as said,
         subprocess.Popen(command, stdout=subprocess.PIPE, stderr=said, text=True) as process,  # noqa: ASYNC220
     ):
         assert process.stdout is not None
         try:
             url = json.loads(await asyncio.to_thread(process.stdout.readline))["playground"]
-            async with async_playwright() as playwright:
-                browser = await playwright.chromium.launch(
-                    executable_path=find_chromium(playwright), args=["--no-sandbox"]
-                )
+            async with chromium(terminal) as browser:
                 page = await browser.new_page(viewport={"width": 1500, "height": 1400})
                 errors: list[str] = []
                 page.on("pageerror", lambda error: errors.append(str(error)))

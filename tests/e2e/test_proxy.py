@@ -14,7 +14,7 @@ from playwright.async_api import async_playwright
 
 from ftweb.limits import JOIN_CODE_FIRST, JOIN_CODE_GUESSES
 from tests.bridge.certificates import make_certificate
-from tests.e2e.classroom import APPS, ROOT, Classroom, only_class, until
+from tests.e2e.classroom import APPS, ROOT, Classroom, until
 from tests.e2e.ledger import voting
 from tests.lan.lan import Lan, MissingError
 
@@ -75,6 +75,7 @@ def curl(host, *words):
 
 
 async def votes_and_shares_through_a_takeover(made):
+    await made.settled()
     one, other = made.phone_tabs
     assert (await one.status())["bridge"].startswith("https://")
     async with voting(made, made.phone_tabs, reader=other) as outcome:
@@ -90,8 +91,9 @@ async def votes_and_shares_through_a_takeover(made):
 
 
 @pytest.mark.parametrize("name", ["nginx", "caddy"])
+@pytest.mark.release(part="proxies")
 async def test_a_class_that_reaches_only_the_proxy(name, tmp_path):
-    with only_class(), Lan() as lan:
+    with Lan() as lan:
         laptop, proxy, crowd = lan.host("laptop"), lan.host("proxy"), lan.host("crowd")
         public = f"https://{proxy.address}"
         outside = [lan.host("phone1"), lan.host("phone2"), crowd]
@@ -134,7 +136,7 @@ async def test_a_class_that_reaches_only_the_proxy(name, tmp_path):
 
 
 async def test_a_class_with_a_certificate(tmp_path):
-    with only_class(), Lan() as lan:
+    with Lan() as lan:
         cert, key = make_certificate(tmp_path, lan.host("laptop").address)
         options = ("--certfile", str(cert), "--keyfile", str(key))
         async with (

@@ -17,10 +17,10 @@ from websockets.asyncio.client import ClientConnection, connect
 from websockets.exceptions import ConnectionClosed, InvalidStatus
 from websockets.typing import Subprotocol
 
-from ftweb.limits import PAGE_SILENCE_SECONDS
-from tests.e2e.classroom import APPS, ROOT, Bridge, until
+from tests.e2e.classroom import APPS, PATIENCE, ROOT, Bridge, Classroom, until
 from tests.lan.avahi import Avahi, Service
-from tests.lan.browsers import LAPTOP, PHONE, Device
+from tests.lan.browsers import PHONE, Device
+from tests.lan.diagnosis import diagnosed
 from tests.lan.lan import Host, Lan
 from tests.lan.one_machine import make_lan
 from tests.lan.playwright_browsers import other_browser
@@ -41,15 +41,13 @@ class Setting:
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
 async def setting() -> AsyncIterator[Setting]:
     with make_lan() as lan:
-        laptop = lan.host("laptop")
-        bridge, device = Bridge(laptop, APPS / "board"), Device(laptop, "laptop", LAPTOP)
         async with async_playwright() as playwright:
-            made = Setting(lan, playwright, bridge, device)
-            await made.bridge.start()
-            await made.device.start(playwright)
-            yield made
-            await made.device.stop()
-            await made.bridge.stop()
+            # It is never restored: each test opens its own pages.
+            room = Classroom(lan, playwright, APPS / "board", phones=0)
+            await asyncio.gather(room.bridge.start(), room.laptop.start(playwright))
+            async with diagnosed(room.describe):
+                yield Setting(lan, playwright, room.bridge, room.laptop)
+            await room.close()
 
 
 class Board:
@@ -180,6 +178,7 @@ async def test_the_server_ends_with_its_page(board: Board) -> None:
     await until(gone)
 
 
+@pytest.mark.release(part="http")
 async def test_the_server_is_announced_until_its_page_closes(board: Board) -> None:
     """Read back by Avahi on another host."""
     await board.publish()
@@ -208,6 +207,7 @@ async def test_the_server_is_announced_until_its_page_closes(board: Board) -> No
 
 
 @pytest.mark.parametrize("how", ["killed", "frozen", "unplugged"])
+@pytest.mark.release(part="http")
 async def test_the_server_is_withdrawn_when_its_page_is_lost_silently(
     setting: Setting, how: str
 ) -> None:
@@ -231,8 +231,7 @@ async def test_the_server_is_withdrawn_when_its_page_is_lost_silently(
             else:
                 host.unplug()
 
-            # Four seconds of silence, and the second for which a goodbye still counts.
-            async with asyncio.timeout(PAGE_SILENCE_SECONDS + 3):
+            async with asyncio.timeout(PATIENCE):
                 assert await asyncio.to_thread(next, there, None) is False
             with pytest.raises((ConnectionRefusedError, TimeoutError)):
                 await asyncio.to_thread(board.outsider.connect, board.address, board.port)
@@ -278,6 +277,7 @@ async def test_a_phones_page_takes_over_with_the_state(setting: Setting, board: 
         await phone.stop()
 
 
+@pytest.mark.release(part="http")
 async def test_firefox_on_another_host_uses_it(setting: Setting, board: Board) -> None:
     await board.publish()
     playwright = setting.playwright

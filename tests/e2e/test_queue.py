@@ -4,11 +4,15 @@ from __future__ import annotations
 
 import re
 
+import pytest
 from playwright.async_api import Page, expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.classroom import PATIENCE, ROOT, Bridge, Classroom, Tab, two_laptops
+from tests.e2e.classroom import PATIENCE, ROOT, Bridge, Classroom, Tab
+from tests.e2e.scenes import scene
 from tests.lan.browsers import PHONE, Device
+
+pytestmark = pytest.mark.release(part="apps")
 
 WAIT = 1000 * PATIENCE
 ADA, LAYLA = "Ada: Recursion in exercise 3", "ليلى: سؤال عن الواجب"
@@ -25,17 +29,17 @@ LISTEN = """() => {
 """Counts the tones that were played to their end."""
 
 
-async def test_office_hours() -> None:
-    async with two_laptops(ROOT / "examples" / "queue", phones=1) as (made, second):
-        (ada,) = made.phone_tabs
-        colleague = await arrive(made, "laptop2", second.presenter_url)
-        await ada_joins(ada, made.presenter)
-        layla = await the_laptop_leaves_and_returns(made, second, colleague)
-        await made.close_tab(colleague)
-        assistant = await the_phone_leaves_and_returns(made, ada, layla)
-        await the_queue_is_served(assistant, ada, layla)
-        await a_prankster_copies_a_seal(assistant, ada, layla)
-        assert made.problems() == []
+@scene(ROOT / "examples" / "queue", phones=1, laptops=2, fresh=True, spoils=True)
+async def test_office_hours(classroom: Classroom) -> None:
+    (second,) = classroom.further
+    (ada,) = classroom.phone_tabs
+    colleague = await arrive(classroom, "laptop2", second.presenter_url)
+    await ada_joins(ada, classroom.presenter)
+    layla = await the_laptop_leaves_and_returns(classroom, second, colleague)
+    await classroom.close_tab(colleague)
+    assistant = await the_phone_leaves_and_returns(classroom, ada, layla)
+    await the_queue_is_served(assistant, ada, layla)
+    await a_prankster_copies_a_seal(assistant, ada, layla)
 
 
 async def ada_joins(ada: Tab, assistant: Tab) -> None:
@@ -50,7 +54,7 @@ async def ada_joins(ada: Tab, assistant: Tab) -> None:
 
 async def the_laptop_leaves_and_returns(made: Classroom, second: Bridge, colleague: Tab) -> Tab:
     """It takes its bridge with it. Return the student who joined meanwhile."""
-    await made.settled()
+    await made.laptop_hosts()
     made.bridge.host.link_down()
     await colleague.until("s.hosting")
     layla = await arrive(made, "layla", second.join_url)

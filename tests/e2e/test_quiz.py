@@ -9,7 +9,8 @@ from typing import Any
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.classroom import ROOT, Tab, classroom
+from tests.e2e.classroom import ROOT, Classroom, Tab
+from tests.e2e.scenes import scene
 from tests.lan import memory
 from tests.lan.traffic import Traffic
 
@@ -52,43 +53,43 @@ async def choose(tab: Tab, question: int, option: int) -> None:
     await expect(tab.page.locator(place)).to_contain_text("Recorded")
 
 
-async def test_no_phone_has_the_key_before_the_reveal() -> None:
+@scene(ROOT / "examples" / "quiz", phones=2, fresh=True, spoils=True)
+async def test_no_phone_has_the_key_before_the_reveal(classroom: Classroom) -> None:
     async with contextlib.AsyncExitStack() as stack:
-        made = await stack.enter_async_context(classroom(ROOT / "examples" / "quiz", phones=2))
-        made.lan.demand_hosts()
-        heard = [stack.enter_context(Traffic(phone.host)) for phone in made.phones]
+        classroom.lan.demand_hosts()
+        heard = [stack.enter_context(Traffic(phone.host)) for phone in classroom.phones]
 
         async def has(text: str) -> list[tuple[bool, bool]]:
             """For each phone: whether the text is in its memory, and whether it was sent there."""
 
             def look() -> list[tuple[bool, bool]]:
-                pids = [phone.process.pid for phone in made.phones if phone.process]
+                pids = [phone.process.pid for phone in classroom.phones if phone.process]
                 pairs = zip(pids, heard, strict=True)
                 return [(memory.holds(pid, text), traffic.had(text)) for pid, traffic in pairs]
 
             return await asyncio.to_thread(look)
 
-        one, two = made.phone_tabs
+        one, two = classroom.phone_tabs
         await check_page(one.page, "quiz-waiting")
-        await write_quiz(made.presenter)
+        await write_quiz(classroom.presenter)
         await choose(one, 0, 1)
         await choose(two, 0, 0)
         await check_page(one.page, "quiz-answering")
-        await check_page(made.presenter.page, "quiz-running", PROJECTOR)
-        key: dict[str, Any] = await made.presenter.evaluate(KEY)
+        await check_page(classroom.presenter.page, "quiz-running", PROJECTOR)
+        key: dict[str, Any] = await classroom.presenter.evaluate(KEY)
 
-        await made.can_lose(1)
-        await made.kill_browser(made.presenter)
-        assert await made.host_tab() in (one, two)
+        await classroom.can_lose(1)
+        await classroom.kill_browser(classroom.presenter)
+        assert await classroom.host_tab() in (one, two)
         await choose(one, 1, 2)
-        made.bridge.kill()
-        await made.bridge.start()
+        classroom.bridge.kill()
+        await classroom.bridge.start()
         await choose(two, 1, 0)
-        assert await made.host_tab() in (one, two)
+        assert await classroom.host_tab() in (one, two)
         assert await has(key["sealed"]) == [(True, True)] * 2  # control: the search works
         assert await has(key["salt"]) == [(False, False)] * 2
 
-        presenter = await made.open(made.laptop)
+        presenter = await classroom.open(classroom.laptop)
         await presenter.get("reveal").click()
         for tab in (one, two):
             await expect(tab.get("score")).to_have_text("1 of 2 correct")
@@ -98,4 +99,3 @@ async def test_no_phone_has_the_key_before_the_reveal() -> None:
         assert await has(key["salt"]) == [(True, True)] * 2
         await check_page(one.page, "quiz-score")
         await check_page(presenter.page, "quiz-revealed", PROJECTOR)
-        assert made.problems() == []

@@ -5,9 +5,9 @@ import shutil
 
 import pytest
 import pytest_asyncio
-from playwright.async_api import async_playwright, expect
+from playwright.async_api import expect
 
-from tests.lan.browsers import QUICK_START, find_chromium
+from tests.lan.diagnosis import chromium
 from tests.versions import surface
 from tests.versions.lessons import QUESTION, give_lesson, running, without_chance
 from tests.versions.releases import APPS, RELEASES, ROOT, recorded_surface, unpack
@@ -30,18 +30,16 @@ def receive(message, source):
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def chromium():
-    async with async_playwright() as playwright:
-        options = {"executable_path": find_chromium(playwright), "args": [QUICK_START]}
-        async with await playwright.chromium.launch(**options) as launched:
-            yield launched
+async def launched():
+    async with chromium() as browser:
+        yield browser
 
 
 @pytest_asyncio.fixture(loop_scope="module")
-async def profile(chromium):
+async def profile(launched):
     """A browser profile whose pages must raise no error."""
     errors = []
-    async with await chromium.new_context() as context:
+    async with await launched.new_context() as context:
         context.on("weberror", lambda event: errors.append(event.error))
         yield context
     assert errors == []
@@ -64,7 +62,13 @@ async def test_nothing_has_gone_from_routes_outputs_and_javascript(profile, tmp_
         assert surface.gone(recorded, today) == []
 
 
-@pytest.mark.parametrize("release, name", APPS)
+RECORDED = pytest.mark.release(part="recorded")
+
+
+@pytest.mark.parametrize(
+    "release, name",
+    [pytest.param(old, app, marks=[] if app == "voting" else RECORDED) for old, app in APPS],
+)
 async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path):
     old = unpack(release, tmp_path)
     app, packages = old / "examples" / name, ROOT / "examples" / name / ".ftweb"

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
-from pathlib import Path
+
+import pytest
 
 from tests.e2e import sleeping
-from tests.e2e.classroom import APPS, Classroom, Tab, classroom
-from tests.e2e.sleeping import awake, ledger_app
+from tests.e2e.classroom import Classroom, Tab
+from tests.e2e.scenes import LEDGER, WAIT, scene
+from tests.e2e.sleeping import awake
 
 FINAL = {"connected", "taking-over"}
 """The states that a page may see if no reply was provisional, and no quorum missing for long."""
@@ -21,22 +23,21 @@ async def announced_departures_cost_no_final_reply(made: Classroom) -> None:
         assert (await sleeping.lock_together(made, last_frames=last_frames)).states <= FINAL
 
 
-async def test_four_of_five_phones_leave_an_app_that_continues() -> None:
-    async with classroom(APPS / "ledger", phones=5) as made:
-        await announced_departures_cost_no_final_reply(made)
-        await awake(made)
-        gone = await sleeping.leavers(made)
-        (student,) = (tab for tab in made.phone_tabs if tab not in gone)
-        async with sleeping.out_of_range(gone) as leave:
-            waited = await sleeping.while_gone(made, gone, leave)
-            assert waited.states - FINAL == {"provisional"}
-            # The tab that catches up first hosts the new epoch for a while.
-            await made.presenter.until("s.hosting && s.state === 'provisional'")
-            await student.until("!s.hosting && s.state === 'provisional'")
-            assert (await student.status())["text"] == "Connected."
-            assert "out of reach" in (await made.presenter.status())["text"]
-        await made.presenter.until("s.state === 'connected'", 60)
-        assert made.problems() == []
+@scene(LEDGER, phones=5)
+async def test_four_of_five_phones_leave_an_app_that_continues(classroom: Classroom) -> None:
+    await announced_departures_cost_no_final_reply(classroom)
+    await awake(classroom)
+    gone = await sleeping.leavers(classroom)
+    (student,) = (tab for tab in classroom.phone_tabs if tab not in gone)
+    async with sleeping.out_of_range(gone) as leave:
+        waited = await sleeping.while_gone(classroom, gone, leave)
+        assert waited.states - FINAL == {"provisional"}
+        # The tab that catches up first hosts the new epoch for a while.
+        await classroom.presenter.until("s.hosting && s.state === 'provisional'")
+        await student.until("!s.hosting && s.state === 'provisional'")
+        assert (await student.status())["text"] == "Connected."
+        assert "out of reach" in (await classroom.presenter.status())["text"]
+    await classroom.presenter.until("s.state === 'connected'", 60)
 
 
 async def stalled_vote(made: Classroom, number: int) -> asyncio.Task[object]:
@@ -55,55 +56,56 @@ async def reload_out_of_range(made: Classroom, tab: Tab) -> None:
     await tab.page.goto(made.bridge.join_url)
 
 
-async def test_four_of_five_phones_leave_an_app_that_waits(tmp_path: Path) -> None:
-    async with classroom(ledger_app(tmp_path, "wait"), phones=5) as made:
-        presenter = made.presenter
-        await announced_departures_cost_no_final_reply(made)
+@scene(LEDGER, code=WAIT, phones=5)
+async def test_four_of_five_phones_leave_an_app_that_waits(classroom: Classroom) -> None:
+    presenter = classroom.presenter
+    await announced_departures_cost_no_final_reply(classroom)
 
-        await awake(made)
-        await presenter.evaluate(sleeping.WATCH)
-        gone = await sleeping.leavers(made)
-        async with sleeping.out_of_range(gone) as leave:
-            await leave()
-            vote = await stalled_vote(made, 1)
-            assert "out of range" in (await presenter.status())["text"]
-        assert await vote == {"accepted": True}
+    await awake(classroom)
+    await presenter.evaluate(sleeping.WATCH)
+    gone = await sleeping.leavers(classroom)
+    async with sleeping.out_of_range(gone) as leave:
+        await leave()
+        vote = await stalled_vote(classroom, 1)
+        assert "out of range" in (await presenter.status())["text"]
+    assert await vote == {"accepted": True}
 
-        await awake(made)
-        gone = await sleeping.leavers(made)
-        async with sleeping.out_of_range(gone) as leave:
-            await leave()
-            vote = await stalled_vote(made, 2)
-            await reload_out_of_range(made, gone[0])
-            assert await asyncio.wait_for(vote, 30) == {"accepted": True}
-        assert "provisional" not in await presenter.evaluate("[...seen]")
+    await awake(classroom)
+    gone = await sleeping.leavers(classroom)
+    async with sleeping.out_of_range(gone) as leave:
+        await leave()
+        vote = await stalled_vote(classroom, 2)
+        await reload_out_of_range(classroom, gone[0])
+        assert await asyncio.wait_for(vote, 30) == {"accepted": True}
+    assert "provisional" not in await presenter.evaluate("[...seen]")
 
-        await awake(made)
-        gone = await sleeping.leavers(made)
-        (student,) = (tab for tab in made.phone_tabs if tab not in gone)
-        async with sleeping.out_of_range(gone) as leave:
-            await leave()
-            vote = await stalled_vote(made, 3)
-            await student.evaluate("connection.continueWithoutThem()")
-            await student.until("s.state === 'no-quorum'")
-            assert not vote.done()
-            await presenter.evaluate("connection.continueWithoutThem()")
-            assert await asyncio.wait_for(vote, 30) == {"accepted": True}
-            await presenter.until("s.state === 'provisional'")
-        await presenter.until("s.state === 'connected'", 60)
-        assert made.problems() == []
-
-
-async def test_the_laptop_dies_in_a_lull_and_restarts() -> None:
-    async with classroom(APPS / "ledger") as made:
-        for hidden in (2, 3):
-            await awake(made)
-            await sleeping.laptop_dies_in_a_lull(made, hidden=hidden)
-        await awake(made)
-        await sleeping.newcomer_after_a_restart(made)
-        assert made.problems() == []
+    await awake(classroom)
+    gone = await sleeping.leavers(classroom)
+    (student,) = (tab for tab in classroom.phone_tabs if tab not in gone)
+    async with sleeping.out_of_range(gone) as leave:
+        await leave()
+        vote = await stalled_vote(classroom, 3)
+        await student.evaluate("connection.continueWithoutThem()")
+        await student.until("s.state === 'no-quorum'")
+        assert not vote.done()
+        await presenter.evaluate("connection.continueWithoutThem()")
+        assert await asyncio.wait_for(vote, 30) == {"accepted": True}
+        await presenter.until("s.state === 'provisional'")
+    await presenter.until("s.state === 'connected'", 60)
 
 
-async def test_one_of_two_phones_is_put_away_and_then_the_host_is_lost(tmp_path: Path) -> None:
-    async with classroom(ledger_app(tmp_path, "wait"), phones=2) as made:
-        assert (await sleeping.one_put_away_then_the_host_is_lost(made)).states <= FINAL
+@scene(LEDGER)
+async def test_the_laptop_dies_in_a_lull_and_restarts(classroom: Classroom) -> None:
+    for hidden in (2, 3):
+        await awake(classroom)
+        await sleeping.laptop_dies_in_a_lull(classroom, hidden=hidden)
+    await awake(classroom)
+    await sleeping.newcomer_after_a_restart(classroom)
+
+
+@scene(LEDGER, code=WAIT, phones=2, spoils=True)
+@pytest.mark.release(part="failover")
+async def test_one_of_two_phones_is_put_away_and_then_the_host_is_lost(
+    classroom: Classroom,
+) -> None:
+    assert (await sleeping.one_put_away_then_the_host_is_lost(classroom)).states <= FINAL

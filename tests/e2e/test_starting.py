@@ -3,19 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-import shutil
-from collections.abc import AsyncIterator
 
-import pytest
-import pytest_asyncio
-
-from tests.e2e.classroom import APPS, VOTING, Bridge, Classroom, Tab
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.classroom import VOTING, Bridge, Classroom, Tab
+from tests.e2e.scenes import LEDGER, OTHER_ENGINES, scene
 from tests.e2e.weight import STANDBY_LIMIT, fetch, watch
 from tests.lan.browsers import PHONE, Device
 from tests.lan.traffic import Traffic
-
-pytestmark = pytest.mark.asyncio(loop_scope="module")
 
 ONLY_RESTORED = """
 import sys, time
@@ -25,22 +18,17 @@ time.sleep(0.001)  # switches stacks in browsers that can
 """
 """With this in the app, a tab gets ready only if its Python came from the snapshot."""
 
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def classroom(tmp_path_factory: pytest.TempPathFactory) -> AsyncIterator[Classroom]:
-    app = shutil.copytree(APPS / "ledger", tmp_path_factory.mktemp("starting") / "app")
-    (app / "app.py").write_text((app / "app.py").read_text() + ONLY_RESTORED)
-    async with make_classroom(app, phones=0, others=["firefox", "webkit"]) as made:
-        yield made
+THREE_ENGINES = {"code": ONLY_RESTORED, "phones": 0, "others": OTHER_ENGINES}
 
 
+@scene(LEDGER, **THREE_ENGINES)
 async def test_every_browser_starts_from_the_snapshot(classroom: Classroom) -> None:
     for tab in classroom.tabs.values():
         assert (await tab.status())["ready"]
         assert await tab.send({"type": "vote", "n": 1}) == {"accepted": True}
-    assert classroom.problems() == []
 
 
+@scene(LEDGER, phones=0, spoils=True)
 async def test_tabs_that_open_together_download_each_file_once(classroom: Classroom) -> None:
     classroom.lan.demand_hosts()
     phone = Device(classroom.lan.host("phone"), "phone", PHONE)
@@ -58,6 +46,7 @@ async def test_tabs_that_open_together_download_each_file_once(classroom: Classr
     assert not traffic.had(".asm.wasm ")
 
 
+@scene(LEDGER, phones=0)
 async def test_a_standby_of_the_voting_app_downloads_at_most_7_mb(classroom: Classroom) -> None:
     classroom.lan.demand_hosts()
     bridge = Bridge(classroom.lan.host("other"), VOTING, options=["--no-mdns"])

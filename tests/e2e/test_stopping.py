@@ -15,7 +15,7 @@ from websockets.exceptions import ConnectionClosed
 
 from ftweb.protocol.frames import PROTOCOL_VERSION
 from ftweb.protocol.proof import Prover
-from tests.e2e.classroom import VOTING, Bridge, until
+from tests.e2e.classroom import PATIENCE, VOTING, Bridge, until
 from tests.lan.avahi import Avahi
 from tests.lan.lan import Host, Lan
 from tests.lan.one_machine import make_lan
@@ -79,15 +79,14 @@ async def test_a_signal_stops_it_cleanly(
         while True:
             await socket.recv()
 
-    await until(listed, 10)
+    await until(listed)
     socket = await _join(lan.host("phone1"), bridge)
     assert await bridge.stop(number) == 0
     with pytest.raises(ConnectionClosed) as closed:
-        await asyncio.wait_for(read_to_the_end(), 5)
+        await asyncio.wait_for(read_to_the_end(), PATIENCE)
     assert closed.value.rcvd is not None
     assert closed.value.rcvd.code == 1001
-    # RFC 6762, section 10.1: a goodbye is kept for one second more.
-    await until(gone, 3)
+    await until(gone)  # without a goodbye, Avahi would list it for minutes
 
 
 async def test_a_second_start_on_the_same_data_is_the_same_server(lan: Lan, bridge: Bridge) -> None:

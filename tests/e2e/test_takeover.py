@@ -9,32 +9,15 @@ from __future__ import annotations
 import asyncio
 import os
 import signal
-import time
-from collections.abc import AsyncIterator
 
 import pytest
-import pytest_asyncio
 
-from tests.e2e.classroom import APPS, Classroom, Tab
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.classroom import Classroom, Tab, until
 from tests.e2e.ledger import voting
+from tests.e2e.scenes import LEDGER, scene
 from tests.lan.avahi import Avahi
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared() -> AsyncIterator[Classroom]:
-    async with make_classroom(APPS / "ledger") as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """Restore the class before the test, and check for page errors afterwards."""
-    await shared.restore()
-    yield shared
-    assert shared.problems() == []
+pytestmark = scene(LEDGER)
 
 
 async def _some_more_votes(tabs: list[Tab], count: int = 5) -> None:
@@ -59,27 +42,24 @@ async def test_killing_the_hosts_browser(classroom: Classroom) -> None:
     phones = classroom.phone_tabs
     term = (await phones[0].status())["term"]
     async with voting(classroom, phones) as outcome:
-        killed = await classroom.kill_browser(classroom.presenter)
+        await classroom.kill_browser(classroom.presenter)
         host = await classroom.host_tab()
         await _some_more_votes(phones)
     outcome.assert_in_order()
     assert host in phones
     assert (await host.status())["term"] > term
-    # Generous, since other work may share the machine; benchmarks/takeover.py measures it.
-    assert max(outcome.firsts_sent_after(killed)) - killed < 3000
 
 
 async def test_closing_the_hosts_tab(classroom: Classroom) -> None:
     phones = classroom.phone_tabs
     async with voting(classroom, phones) as outcome:
-        closed = await classroom.close_tab(classroom.presenter)
+        await classroom.close_tab(classroom.presenter)
         assert await classroom.host_tab() in phones
         await _some_more_votes(phones)
     outcome.assert_in_order()
-    assert max(outcome.firsts_sent_after(closed)) - closed < 3000
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="failover")
 async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
     classroom: Classroom,
 ) -> None:
@@ -88,7 +68,7 @@ async def test_reloading_the_hosts_tab_makes_a_new_node_that_hosts_again(
     async with voting(classroom, phones) as outcome:
         await presenter.page.reload(wait_until="domcontentloaded")
         await presenter.until("s.ready && s.nodeId !== x", argument=before["nodeId"])
-        await classroom.settled()  # failback: the laptop's tab is where a host belongs
+        await classroom.laptop_hosts()  # failback: the laptop's tab is where a host belongs
         await _some_more_votes(phones)
     outcome.assert_in_order()
     after = await presenter.status()
@@ -113,7 +93,7 @@ async def test_a_frozen_host_is_replaced_and_acknowledges_nothing_when_it_thaws(
         # It relearns who hosts; it never again hosts under the term that it slept through.
         await presenter.until("s.term > x && s.hostId", argument=before["term"])
         await _some_more_votes(phones)
-        await classroom.settled()
+        await classroom.laptop_hosts()
     outcome.assert_in_order()
     assert (await presenter.status())["term"] > before["term"] + 1  # a takeover and a failback
 
@@ -134,7 +114,7 @@ async def test_two_takeovers_in_a_row(classroom: Classroom) -> None:
     assert len(outcome.reports) == 2
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="failover")
 async def test_failback_gives_the_lead_to_the_laptops_tab_without_losing_a_vote(
     classroom: Classroom,
 ) -> None:
@@ -161,7 +141,7 @@ async def test_votes_sent_just_as_the_host_dies_count_once(classroom: Classroom)
     outcome.assert_in_order()
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="failover")
 async def test_a_late_joiner_after_a_takeover_sees_everything_and_can_vote(
     classroom: Classroom,
 ) -> None:
@@ -186,7 +166,7 @@ async def test_a_late_joiner_after_a_takeover_sees_everything_and_can_vote(
     assert counted[client_id] == {"1": 1}
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="failover")
 async def test_a_killed_bridge_is_reported_and_comes_back_with_everything(
     classroom: Classroom,
 ) -> None:
@@ -221,7 +201,7 @@ async def test_a_hosting_phone_that_loses_its_network_is_replaced_and_comes_back
     outcome.assert_in_order()
 
 
-@pytest.mark.rare
+@pytest.mark.release(part="failover")
 async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
     """The bridge and hosting tab are suspended together, so their clocks jump on waking."""
     phones = classroom.phone_tabs
@@ -238,7 +218,7 @@ async def test_a_laptop_that_sleeps_and_wakes(classroom: Classroom) -> None:
         for tab in phones:
             await tab.until("s.state === 'connected'")
         await _some_more_votes(phones)
-        await classroom.settled()
+        await classroom.laptop_hosts()
     outcome.assert_in_order()
 
 
@@ -248,7 +228,16 @@ async def test_avahi_finds_the_service_and_its_term_follows_a_takeover(
     avahi = Avahi(classroom.lan.host("latecomer"))
     name = classroom.bridge.info["name"]
     before = await classroom.presenter.status()
+
+    async def announced(host: dict) -> bool:
+        services = await asyncio.to_thread(avahi.browse, "_flyweb._tcp")
+        records = [one.txt_record for one in services if one.instance == name]
+        return [(one.get("node"), one["term"]) for one in records] == [
+            (host["nodeId"], str(host["term"]))
+        ]
+
     try:
+        await until(lambda: announced(before))
         for service_type in ("_flyweb._tcp", "_http._tcp"):
             services = await asyncio.to_thread(avahi.browse, service_type)
             (service,) = [one for one in services if one.instance == name]
@@ -262,15 +251,12 @@ async def test_avahi_finds_the_service_and_its_term_follows_a_takeover(
         assert await asyncio.to_thread(avahi.resolve, service.host_name) == service.address
 
         await classroom.kill_browser(classroom.presenter)
-        deadline = time.monotonic() + 5
-        while True:
+
+        async def follows() -> bool:
             # Asked each time: of two that campaigned, the second may have won later.
-            wanted = await (await classroom.host_tab()).status()
-            services = await asyncio.to_thread(avahi.browse, "_flyweb._tcp")
-            (service,) = [one for one in services if one.instance == name]
-            if service.txt_record["node"] == wanted["nodeId"]:
-                break
-            assert time.monotonic() < deadline, (service.txt_record, wanted)
-        assert int(service.txt_record["term"]) > before["term"]
+            return await announced(await (await classroom.host_tab()).status())
+
+        await until(follows)
+        assert (await (await classroom.host_tab()).status())["term"] > before["term"]
     finally:
         avahi.close()

@@ -10,14 +10,11 @@ import sys
 from collections.abc import AsyncIterator, Awaitable, Callable
 from pathlib import Path
 
-import pytest
-from playwright.async_api import Expect, Locator, Page, async_playwright
+from playwright.async_api import Expect, Locator, Page
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.classroom import PATIENCE, ROOT, only_class
-from tests.lan.browsers import find_chromium
-
-pytestmark = pytest.mark.rare
+from tests.e2e.classroom import PATIENCE, ROOT
+from tests.lan.diagnosis import chromium
 
 expect = Expect()
 expect.set_options(timeout=1000 * PATIENCE)
@@ -39,37 +36,32 @@ type Join = Callable[[int], Awaitable[Page]]
 async def running(app: str, data: Path) -> AsyncIterator[tuple[Page, Join]]:
     """Yield the presenter's page, which hosts, and a function that opens a phone's."""
     command = ["-m", "ftweb", "dev", app, "--json", "--port", "0", "--data", str(data / "data")]
-    with only_class():
-        process = await asyncio.create_subprocess_exec(
-            sys.executable, *command, stdout=asyncio.subprocess.PIPE, cwd=ROOT / "examples"
-        )
-        try:
-            started = json.loads(await process.stdout.readline())
-            port = started["port"]
-            async with async_playwright() as playwright:
-                browser = await playwright.chromium.launch(
-                    executable_path=find_chromium(playwright), args=["--no-sandbox"]
-                )
-                laptop, phones = [await browser.new_context(has_touch=True) for _ in range(2)]
-                errors: list[str] = []
-                for context in (laptop, phones):
-                    context.on("weberror", lambda error: errors.append(str(error.error)))
-                await phones.route("**/standby.js", lambda _: None)  # no phone needs to host
+    process = await asyncio.create_subprocess_exec(
+        sys.executable, *command, stdout=asyncio.subprocess.PIPE, cwd=ROOT / "examples"
+    )
+    try:
+        started = json.loads(await process.stdout.readline())
+        port = started["port"]
+        async with chromium() as browser:
+            laptop, phones = [await browser.new_context(has_touch=True) for _ in range(2)]
+            errors: list[str] = []
+            for context in (laptop, phones):
+                context.on("weberror", lambda error: errors.append(str(error.error)))
+            await phones.route("**/standby.js", lambda _: None)  # no phone needs to host
 
-                async def join(number: int) -> Page:
-                    page = await phones.new_page()
-                    await page.goto(f"http://phone{number}.localhost:{port}{started['join']}")
-                    return page
+            async def join(number: int) -> Page:
+                page = await phones.new_page()
+                await page.goto(f"http://phone{number}.localhost:{port}{started['join']}")
+                return page
 
-                page = await laptop.new_page()
-                await page.goto(f"http://localhost:{port}{started['presenter']}")
-                await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
-                yield page, join
-                assert errors == []
-                await browser.close()
-        finally:
-            process.terminate()
-            await process.communicate()
+            page = await laptop.new_page()
+            await page.goto(f"http://localhost:{port}{started['presenter']}")
+            await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
+            yield page, join
+            assert errors == []
+    finally:
+        process.terminate()
+        await process.communicate()
 
 
 async def click_twice(button: Locator, *, touch: bool = False) -> None:

@@ -10,38 +10,36 @@ import pytest_asyncio
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
-from tests.e2e.classroom import ROOT, Tab, classroom, until
+from tests.e2e.classroom import ROOT, VOTING, Tab, until
+from tests.e2e.scenes import scene
 from tests.lan.browsers import PHONE as PHONE_SIZE
 from tests.lan.browsers import Device
 from tests.lan.lan import MissingError
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [scene(VOTING, phones=0), pytest.mark.release(part="networks")]
 
 
-@pytest_asyncio.fixture(scope="module", loop_scope="module")
-async def made():
-    async with classroom(phones=0) as found:
-        found.lan.demand_hosts()
-        yield found
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def phone(made, request):
-    device = Device(made.lan.host("phone"), request.node.name[:40], PHONE_SIZE)
-    await device.start(made.playwright)
+@pytest_asyncio.fixture(loop_scope="session")
+async def phone(classroom, request):
+    classroom.lan.demand_hosts()
+    device = Device(classroom.lan.host("phone"), request.node.name[:40], PHONE_SIZE)
+    await device.start(classroom.playwright)
+    classroom.phones.append(device)
     yield device
+    classroom.phones.remove(device)
     await device.stop()
 
 
-async def test_a_firewall_gets_advice_until_a_phone_arrives(made, phone):
+@scene(VOTING, phones=0, fresh=True)
+async def test_a_firewall_gets_advice_until_a_phone_arrives(classroom, phone):
     if (nft := shutil.which("nft", path="/usr/sbin:/usr/bin")) is None:
         raise MissingError("This test needs nft (Debian and Ubuntu: apt install nftables).")
-    laptop, presenter = made.bridge.host, made.presenter
+    laptop, presenter = classroom.bridge.host, classroom.presenter
     chain = "add chain inet class door { type filter hook input priority 0; }"
-    drop = 'add rule inet class door iifname "eth0" tcp dport 8765 drop'
+    drop = f'add rule inet class door iifname "eth0" tcp dport {classroom.bridge.port} drop'
     laptop.run(nft, f"add table inet class; {chain}; {drop}")
     with pytest.raises(TimeoutError):
-        await asyncio.to_thread(phone.host.connect, laptop.address, 8765, 1)
+        await asyncio.to_thread(phone.host.connect, laptop.address, classroom.bridge.port, 1)
     advice = presenter.get("unreached")
     await expect(advice).to_be_hidden()
     await expect(advice).to_be_visible(timeout=60_000)
@@ -49,30 +47,31 @@ async def test_a_firewall_gets_advice_until_a_phone_arrives(made, phone):
     await expect(advice).to_contain_text("keep devices apart")
     command = await advice.locator("code").inner_text()
     await check_page(presenter.page, "unreached", PROJECTOR)
-    await until(lambda: asyncio.to_thread(lambda: command in made.bridge.log.read_text()))
+    await until(lambda: asyncio.to_thread(lambda: command in classroom.bridge.log.read_text()))
 
     await presenter.page.get_by_role("button", name="A\N{EN DASH}D").click()
     await expect(presenter.page.locator("body > .unreached")).to_be_in_viewport()
     await check_page(presenter.page, "unreached-question", PROJECTOR)
 
     def doctor():
-        return json.loads(laptop.run(*made.lan.ftweb, "doctor", "--json"))["firewall"]
+        port = ("--port", str(classroom.bridge.port))
+        return json.loads(laptop.run(*classroom.lan.ftweb, "doctor", "--json", *port))["firewall"]
 
     assert (await asyncio.to_thread(doctor))["command"] == command
     laptop.run(nft, *shlex.split(command.removeprefix("sudo nft")))
     assert (await asyncio.to_thread(doctor))["status"] == "ok"
-    await phone.open(made.bridge.join_url)
+    await phone.open(classroom.bridge.join_url)
     await expect(advice).to_be_hidden()
     await until(
         lambda: asyncio.to_thread(
-            lambda: "has reached this laptop now" in made.bridge.log.read_text()
+            lambda: "has reached this laptop now" in classroom.bridge.log.read_text()
         )
     )
-    assert made.problems() == []
+    laptop.run(nft, "delete table inet class")
 
 
-async def test_the_wifi_code_comes_first_and_stays_on_the_laptop(made):
-    presenter, name, password = made.presenter, "<b>Raum 7;", "correct horse"
+async def test_the_wifi_code_comes_first_and_stays_on_the_laptop(classroom):
+    presenter, name, password = classroom.presenter, "<b>Raum 7;", "correct horse"
     await presenter.page.get_by_role("button", name="Yes / No").first.click()
     await presenter.page.locator("#corner").click()
     await presenter.get("wifi").click()
@@ -93,22 +92,21 @@ async def test_the_wifi_code_comes_first_and_stays_on_the_laptop(made):
     await check_page(presenter.page, "wifi-phone", PHONE)
     await check_page(presenter.page, "wifi", {"width": 1280, "height": 720})
     await expect(presenter.page.locator(".join-dialog > button")).to_be_in_viewport()
-    saved = [path.read_bytes() for path in made.bridge.data.rglob("*") if path.is_file()]
+    saved = [path.read_bytes() for path in classroom.bridge.data.rglob("*") if path.is_file()]
     assert not any(password.encode() in content for content in saved)
     await presenter.get("wifi").click()
     await presenter.get("wifi-name").fill("")
     await presenter.get("wifi-save").click()
     await expect(presenter.get("wifi-qr")).to_be_hidden()
-    assert made.problems() == []
 
 
-async def test_the_presenters_page_keeps_the_screen_on(made):
-    page = await made.laptop.context.new_page()
+async def test_the_presenters_page_keeps_the_screen_on(classroom):
+    page = await classroom.laptop.context.new_page()
     await page.add_init_script(
         "navigator.wakeLock.request = async kind => (globalThis.asked = kind, { release() {} })"
     )
-    await page.goto(made.bridge.presenter_url)
-    await Tab(made.laptop, page).until("globalThis.asked === 'screen'")
+    await page.goto(classroom.bridge.presenter_url)
+    await Tab(classroom.laptop, page).until("globalThis.asked === 'screen'")
     await page.close()
 
 
@@ -132,15 +130,17 @@ def in_node_worker(script):
     }};"""
 
 
-async def test_a_page_whose_socket_is_blocked_says_so(made, phone):
+async def test_a_page_whose_socket_is_blocked_says_so(classroom, phone):
     blocked = """self.blocked = true;
         self.WebSocket = class extends WebSocket {
-            constructor(url) { super(blocked ? url.replace(":8765", ":8764") : url); }
+            constructor(url) { super(blocked ? url.replace(`:${location.port}`, ":8764") : url); }
         };"""
-    tab = await with_script(phone, made.bridge.join_url, blocked)
+    tab = await with_script(phone, classroom.bridge.join_url, blocked)
     notice = tab.get("blocked")
     await expect(notice).to_contain_text("connection does not open", timeout=30_000)
-    by_name = made.bridge.join_url.replace(made.bridge.host.address, "classroom-vote.local")
+    by_name = classroom.bridge.join_url.replace(
+        classroom.bridge.host.address, "classroom-vote.local"
+    )
     await expect(notice.get_by_role("link")).to_have_attribute("href", by_name)
     await check_page(tab.page, "blocked")
     await tab.page.workers[0].evaluate("self.blocked = false")
@@ -156,13 +156,13 @@ async def test_a_page_whose_socket_is_blocked_says_so(made, phone):
     ],
     ids=["lockdown", "old"],
 )
-async def test_a_browser_that_cannot_host_says_so_and_takes_part(made, phone, script):
-    tab = await with_script(phone, made.bridge.join_url, in_node_worker(script))
+async def test_a_browser_that_cannot_host_says_so_and_takes_part(classroom, phone, script):
+    tab = await with_script(phone, classroom.bridge.join_url, in_node_worker(script))
     await tab.until("s.standby === 'unable' && s.state === 'connected'")
     assert "too old or too locked down" in (await tab.status())["error"]["message"]
 
 
-async def test_a_failed_download_of_the_webassembly_is_tried_again(made, phone):
+async def test_a_failed_download_of_the_webassembly_is_tried_again(classroom, phone):
     """The compressed binary fails for good, and the plain one once."""
     once = """const { fetch } = self;
         self.fetch = (url, options) =>
@@ -173,18 +173,18 @@ async def test_a_failed_download_of_the_webassembly_is_tried_again(made, phone):
             self.failed = true;
             throw new TypeError("network error");
         };"""
-    tab = await with_script(phone, made.bridge.join_url, in_node_worker(once))
+    tab = await with_script(phone, classroom.bridge.join_url, in_node_worker(once))
     await tab.until("s.ready", 60)
     (worker,) = [one for one in tab.page.workers if one.url.startswith("blob:")]
     assert await worker.evaluate("self.failed")
 
 
-async def test_an_ipad_is_recognised_in_the_worker(made, phone):
+async def test_an_ipad_is_recognised_in_the_worker(classroom, phone):
     ipad = """Object.defineProperties(navigator, {
         platform: { value: "MacIntel" }, maxTouchPoints: { value: 5 },
     });"""
     await phone.context.add_init_script(ipad)
-    tab = Tab(phone, await phone.open(made.bridge.join_url))
+    tab = Tab(phone, await phone.open(classroom.bridge.join_url))
     await tab.until("s.ready", 60)
     (worker,) = [one for one in tab.page.workers if "node-worker" in one.url]
     assert await worker.evaluate("navigator.maxTouchPoints") == 5

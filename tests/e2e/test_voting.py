@@ -12,38 +12,22 @@ import io
 import json
 import re
 import sys
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import Sequence
 from pathlib import Path
 
 import pytest
-import pytest_asyncio
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import check_page
 from tests.e2e.classroom import VOTING, Classroom, Tab, until
-from tests.e2e.classroom import classroom as make_classroom
+from tests.e2e.scenes import scene
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = scene(VOTING)
 
-expect.set_options(timeout=15_000)
 
 HOSTILE = (
     "<img src=x onerror=\"globalThis.hit=1\"><script>hit=1</script> ${hit} {{hit}} 'x' & <i>B</i>"
 )
-
-
-@pytest_asyncio.fixture(loop_scope="module", scope="module")
-async def shared() -> AsyncIterator[Classroom]:
-    async with make_classroom(VOTING) as made:
-        yield made
-
-
-@pytest_asyncio.fixture(loop_scope="module")
-async def classroom(shared: Classroom) -> AsyncIterator[Classroom]:
-    """Restore the class before the test, and check for page errors afterwards."""
-    await shared.restore()
-    yield shared
-    assert shared.problems() == []
 
 
 async def create(

@@ -3,11 +3,11 @@
 import asyncio
 from pathlib import Path
 
-import pytest
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import check_page
-from tests.e2e.classroom import PATIENCE, classroom, until
+from tests.e2e.classroom import VOTING, until
+from tests.e2e.scenes import scene
 from tests.e2e.test_voting_lesson import step
 
 LESSONS = Path(__file__).parents[1] / "vectors" / "lessons"
@@ -38,18 +38,15 @@ DROP = """text => {
 LOADED = "performance.getEntriesByType('resource').some(one => one.name.includes('questions'))"
 
 
-@pytest.mark.rare
-async def test_importing_and_exporting(tmp_path):
-    expect.set_options(timeout=PATIENCE * 1000)
-    async with classroom(phones=1) as made:
-        await made.presenter.page.set_viewport_size(LAPTOP)
-        await made.presenter.get("manage").locator("summary").click()
-        assert not await made.presenter.evaluate(LOADED)
-        await flagged_and_mended(made)
-        await exported(made, tmp_path)
-        await beside_an_open_question(made)
-        assert not await made.phone_tabs[0].evaluate(LOADED)
-        assert made.problems() == []
+@scene(VOTING, phones=1, fresh=True, spoils=True)
+async def test_importing_and_exporting(classroom, tmp_path):
+    await classroom.presenter.page.set_viewport_size(LAPTOP)
+    await classroom.presenter.get("manage").locator("summary").click()
+    assert not await classroom.presenter.evaluate(LOADED)
+    await flagged_and_mended(classroom)
+    await exported(classroom, tmp_path)
+    await beside_an_open_question(classroom)
+    assert not await classroom.phone_tabs[0].evaluate(LOADED)
 
 
 def file(name, content):

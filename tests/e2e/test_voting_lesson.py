@@ -9,7 +9,8 @@ from pathlib import Path
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.classroom import PATIENCE, VOTING, Classroom, Tab, classroom, until
+from tests.e2e.classroom import VOTING, Classroom, Tab, until
+from tests.e2e.scenes import scene
 from tests.e2e.test_voting import create, recorded
 
 STATE = "import('/ftweb/client.js').then(({ connect }) => connect()).then(({ state }) => state)"
@@ -18,19 +19,18 @@ FITS = """stage.scrollHeight <= stage.clientHeight && stage.scrollWidth <= stage
     && parseFloat(getComputedStyle(stage).fontSize) >= x"""
 
 
-async def test_a_whole_lesson(tmp_path: Path) -> None:
-    expect.set_options(timeout=PATIENCE * 1000)
-    async with classroom(phones=2) as made:
-        await prepare(made, tmp_path)
-        await quiz(made)
-        await ranking_and_cloud(made)
-        await questions(made)
-        await results(made, tmp_path)
-        await edit_and_reuse(made, tmp_path)
-        await crowded_slides(made)
-        await remote_in_arabic(made)
-        assert made.problems() == []
-        await offline(made)
+@scene(VOTING, phones=2, fresh=True, spoils=True)
+async def test_a_whole_lesson(classroom: Classroom, tmp_path: Path) -> None:
+    await prepare(classroom, tmp_path)
+    await quiz(classroom)
+    await ranking_and_cloud(classroom)
+    await questions(classroom)
+    await results(classroom, tmp_path)
+    await edit_and_reuse(classroom, tmp_path)
+    await crowded_slides(classroom)
+    await remote_in_arabic(classroom)
+    assert classroom.problems() == []
+    await offline(classroom)
 
 
 async def check_pages(made: Classroom, name: str) -> None:

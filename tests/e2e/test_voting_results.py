@@ -15,7 +15,8 @@ import openpyxl
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
-from tests.e2e.classroom import PATIENCE, Classroom, Tab, classroom, until
+from tests.e2e.classroom import VOTING, Classroom, Tab, until
+from tests.e2e.scenes import scene
 
 OPEN = """async () => {
     globalThis.connection = await (await import("/ftweb/client.js")).connect();
@@ -61,22 +62,23 @@ def lecture() -> dict[str, Any]:
     return about | {"order": list(polls), "polls": polls, "names": names}
 
 
-async def test_a_lecture_is_reviewed_archived_marked_and_reopened(tmp_path: Path) -> None:
-    expect.set_options(timeout=PATIENCE * 1000)
-    async with classroom(phones=0) as made:
-        teacher = made.presenter
-        await teacher.evaluate(OPEN)
-        await teacher.get("quick").first.click()
-        await teacher.get("end-class").click()
-        await teacher.get("confirm-delete").click()
-        await expect(teacher.get("archive")).to_have_text("Archive (1)")
-        await teacher.evaluate(SEED, lecture())
-        await lists_and_alerts(made)
-        await second_class(teacher)
-        await mark(made, tmp_path)
-        await reopen(teacher)
-        assert made.problems() == []
-        await without_its_file(made)
+@scene(VOTING, phones=0, fresh=True, spoils=True)
+async def test_a_lecture_is_reviewed_archived_marked_and_reopened(
+    classroom: Classroom, tmp_path: Path
+) -> None:
+    teacher = classroom.presenter
+    await teacher.evaluate(OPEN)
+    await teacher.get("quick").first.click()
+    await teacher.get("end-class").click()
+    await teacher.get("confirm-delete").click()
+    await expect(teacher.get("archive")).to_have_text("Archive (1)")
+    await teacher.evaluate(SEED, lecture())
+    await lists_and_alerts(classroom)
+    await second_class(teacher)
+    await mark(classroom, tmp_path)
+    await reopen(teacher)
+    assert classroom.problems() == []
+    await without_its_file(classroom)
 
 
 async def lists_and_alerts(made: Classroom) -> None:

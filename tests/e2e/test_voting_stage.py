@@ -15,14 +15,14 @@ from pathlib import Path
 from typing import Any
 
 import pytest
-from playwright.async_api import Browser, Page, async_playwright, expect
+from playwright.async_api import Browser, Page, expect
 
 from ftweb.app.loader import load_app
 from ftweb.bridge import BridgeConfig
 from tests.bridge.conftest import QUICK, Bridge, Client
 from tests.e2e.accessibility import PHONE, PROJECTOR, check_page
-from tests.e2e.classroom import PATIENCE, VOTING
-from tests.lan.browsers import find_chromium
+from tests.e2e.classroom import VOTING
+from tests.lan.diagnosis import chromium
 
 KEY = "010:salt"
 QUIZ = {"sealed": "", "commitment": hashlib.sha256(KEY.encode()).hexdigest()}
@@ -88,7 +88,6 @@ def named(name: str) -> dict[str, Any]:
 
 @pytest.fixture
 async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
-    expect.set_options(timeout=PATIENCE * 1000)
     server = load_app(VOTING)
     config = BridgeConfig.create(
         name="classroom-vote", app_dir=VOTING, data_dir=tmp_path / "data", host="127.0.0.1",
@@ -100,11 +99,9 @@ async def hall(tmp_path: Path) -> AsyncIterator[Hall]:
     try:
         await (await bridge.tab(server, bridge.prover(presenter=True))).hosts()
         teacher = await bridge.join(bridge.prover(presenter=True))
-        async with async_playwright() as playwright:
-            browser = await playwright.chromium.launch(executable_path=find_chromium(playwright))
+        async with chromium() as browser:
             made = Hall(bridge, teacher, browser, [])
             yield made
-            await browser.close()
         assert made.errors == []
     finally:
         await bridge.stop()

@@ -7,12 +7,16 @@ import io
 import re
 from pathlib import Path
 
+import pytest
 from playwright.async_api import expect
 
 from tests.e2e.accessibility import PROJECTOR, check_page
-from tests.e2e.classroom import PATIENCE, ROOT, Classroom, Tab, classroom
+from tests.e2e.classroom import ROOT, VOTING, Classroom, Tab
+from tests.e2e.scenes import scene
 from tests.e2e.test_voting_lesson import saved, write
 from tests.lan.browsers import Device
+
+pytestmark = pytest.mark.release(part="apps")
 
 LAPTOP = {"width": 1366, "height": 768}
 LESSON = """# Deserts
@@ -35,40 +39,39 @@ globalThis.WebSocket = class extends WebSocket {
 CONNECTION = "import('/ftweb/client.js').then(({ connect }) => connect())"
 
 
-async def test_two_classes_have_one_lesson(tmp_path: Path) -> None:
-    expect.set_options(timeout=PATIENCE * 1000)
-    async with classroom(phones=2) as made:
-        (tmp_path / "deserts.md").write_text(LESSON)
-        await made.presenter.get("import").set_input_files(tmp_path / "deserts.md")
-        await expect(made.presenter.get("select-poll")).to_have_count(2)
-        await check_page(made.presenter.page, "week-imported", LAPTOP)
-        await made.presenter.page.locator("#notice-close").click()
-        first_link = await start_class(made, "7a", "keep")
-        first = made.phone_tabs
-        for tab, language in zip(first, ("de", "ar"), strict=True):
-            await speak(tab, language)
-        await teach(made, "7a", {"Lovelace": ("1", "Timbuktu"), "مريم": ("0", "Riyadh")}, first)
+@scene(VOTING, phones=2, fresh=True, spoils=True)
+async def test_two_classes_have_one_lesson(classroom: Classroom, tmp_path: Path) -> None:
+    (tmp_path / "deserts.md").write_text(LESSON)
+    await classroom.presenter.get("import").set_input_files(tmp_path / "deserts.md")
+    await expect(classroom.presenter.get("select-poll")).to_have_count(2)
+    await check_page(classroom.presenter.page, "week-imported", LAPTOP)
+    await classroom.presenter.page.locator("#notice-close").click()
+    first_link = await start_class(classroom, "7a", "keep")
+    first = classroom.phone_tabs
+    for tab, language in zip(first, ("de", "ar"), strict=True):
+        await speak(tab, language)
+    await teach(classroom, "7a", {"Lovelace": ("1", "Timbuktu"), "مريم": ("0", "Riyadh")}, first)
 
-        await made.can_lose(1)
-        await made.kill_browser(made.presenter)
-        await made.host_tab()
-        await made.restore()
+    await classroom.can_lose(1)
+    await classroom.kill_browser(classroom.presenter)
+    await classroom.host_tab()
+    await classroom.restore()
 
-        second_link = await start_class(made, "7b", "shut")
-        for tab in first:
-            await expect(tab.get("refused")).to_be_visible()
-            await made.close_tab(tab)
-        late = await visit(made.phones[0], first_link, "en")
-        await expect(late.get("refused")).to_contain_text("This link does not work any more")
-        await late.page.context.close()
-        await second_class(made, second_link)
-        assert made.problems() == []
+    second_link = await start_class(classroom, "7b", "shut")
+    for tab in first:
+        await expect(tab.get("refused")).to_be_visible()
+        await classroom.close_tab(tab)
+    late = await visit(classroom.phones[0], first_link, "en")
+    await expect(late.get("refused")).to_contain_text("This link does not work any more")
+    await late.page.context.close()
+    await second_class(classroom, second_link)
+    assert classroom.problems() == []
 
-        await made.kill_browser(made.presenter)
-        made.bridge.kill()
-        await made.bridge.start()
-        await made.open(made.laptop)
-        await mark(made, tmp_path)
+    await classroom.kill_browser(classroom.presenter)
+    classroom.bridge.kill()
+    await classroom.bridge.start()
+    await classroom.open(classroom.laptop)
+    await mark(classroom, tmp_path)
 
 
 async def speak(tab: Tab, language: str) -> None:

@@ -10,18 +10,17 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import AsyncIterator, Callable
+from collections.abc import Callable
 from typing import Any
 
 import pytest
 from websockets.sync.client import connect
 
 from ftweb.app.loader import packages_of
-from tests.e2e.classroom import APPS, Classroom, classroom, until
+from tests.e2e.classroom import APPS, Classroom, until
+from tests.e2e.scenes import scene
 from tests.flyweb.http_cases import GUARDED
 from tests.lan.lan import Host
-
-pytestmark = pytest.mark.asyncio
 
 WERKZEUG = """
 from werkzeug.serving import make_server
@@ -79,37 +78,29 @@ class Visitor:
         self.seen.append(re.sub(r'(session=|sid=|"sid":")[^;&"\']+', r"\1…", repr(answer)))
 
 
-@contextlib.asynccontextmanager
-async def compared(
-    app: str, usual: str, visit: Callable[[Visitor], None]
-) -> AsyncIterator[tuple[Classroom, Visitor]]:
+async def compared(made: Classroom, usual: str, visit: Callable[[Visitor], None]) -> Visitor:
     """Visit an app under its usual server and in a tab, and compare. Then hand out the tab's."""
-    async with classroom(APPS / app, phones=0) as made:
-        laptop = made.bridge.host
-        address = f"127.0.0.1:{made.bridge.port}"  # both get the same Host header
-        with laptop.popen(
-            *(sys.executable, "-B", "-c", usual),
-            stdout=subprocess.PIPE,
-            env={"PYTHONPATH": os.fspath(packages_of(APPS / app))},
-            cwd=APPS / app,
-        ) as process:
-            try:
-                port = int(await asyncio.to_thread(process.stdout.readline))
-                direct = Visitor(laptop, port, address)
-                await asyncio.to_thread(visit, direct)
-            finally:
-                process.kill()
-        node = (await made.presenter.status())["nodeId"]
-        tab = Visitor(laptop, made.bridge.port, address)
+    laptop = made.bridge.host
+    address = f"127.0.0.1:{made.bridge.port}"  # both get the same Host header
+    with laptop.popen(
+        *(sys.executable, "-B", "-c", usual),
+        stdout=subprocess.PIPE,
+        env={"PYTHONPATH": os.fspath(packages_of(made.bridge.app))},
+        cwd=made.bridge.app,
+    ) as process:
         try:
-            await asyncio.to_thread(visit, tab)
-            for got, expected in zip(tab.seen, direct.seen, strict=True):
-                assert got == expected
-            assert (await made.presenter.status())["nodeId"] == node
-            yield made, tab
-        except Exception as error:
-            error.add_note("\n".join(made.laptop.log[-60:]))
-            raise
+            port = int(await asyncio.to_thread(process.stdout.readline))
+            direct = Visitor(laptop, port, address)
+            await asyncio.to_thread(visit, direct)
+        finally:
+            process.kill()
+    node = (await made.presenter.status())["nodeId"]
+    tab = Visitor(laptop, made.bridge.port, address)
+    await asyncio.to_thread(visit, tab)
+    for got, expected in zip(tab.seen, direct.seen, strict=True):
+        assert got == expected
+    assert (await made.presenter.status())["nodeId"] == node
+    return tab
 
 
 def visit_pages(visitor: Visitor, notes: str) -> None:
@@ -163,36 +154,41 @@ def visit_asgi(visitor: Visitor) -> None:
         visitor.note(packets)
 
 
-async def test_flask_answers_as_under_werkzeug_and_changes_the_state() -> None:
-    async with compared("flask", WERKZEUG, visit_flask) as (made, tab):
-        node = (await made.presenter.status())["nodeId"]
-        for line, status in (
-            ("POST /guests", 200),
-            ("POST /guests?refuse", 409),
-            ("POST /sleep", 500),
-            ("GET /thread", 500),
-        ):
-            assert (await asyncio.to_thread(tab.ask, line, "name=Ada", FORM))[0] == status
-        assert (await made.script())["state"] == {"guests": ["Ada"]}
-        assert (await made.presenter.status())["nodeId"] == node
+@scene(APPS / "flask", phones=0, fresh=True)
+async def test_flask_answers_as_under_werkzeug_and_changes_the_state(classroom: Classroom) -> None:
+    tab = await compared(classroom, WERKZEUG, visit_flask)
+    node = (await classroom.presenter.status())["nodeId"]
+    for line, status in (
+        ("POST /guests", 200),
+        ("POST /guests?refuse", 409),
+        ("POST /sleep", 500),
+        ("GET /thread", 500),
+    ):
+        assert (await asyncio.to_thread(tab.ask, line, "name=Ada", FORM))[0] == status
+    assert (await classroom.script())["state"] == {"guests": ["Ada"]}
+    assert (await classroom.presenter.status())["nodeId"] == node
 
 
-async def test_asgi_apps_answer_as_under_uvicorn_and_only_blocking_costs_the_host() -> None:
-    async with compared("web_apps", UVICORN, visit_asgi) as (made, tab):
-        node = (await made.presenter.status())["nodeId"]
-        assert await asyncio.to_thread(tab.ask, "POST /count?before=1.5") == (200, "1")
-        status, text = await asyncio.to_thread(tab.ask, "POST /count?after=30")
-        assert (status, "POST /count was not done" in text) == (504, True)
-        told = await made.script({"type": "wait"})
-        assert "Handler wait took longer" in str(told["replies"])
-        assert told["state"] == {"count": 1}
-        assert (await made.presenter.status())["nodeId"] == node
+@scene(APPS / "web_apps", phones=0, fresh=True)
+@pytest.mark.release(part="http")
+async def test_asgi_apps_answer_as_under_uvicorn_and_only_blocking_costs_the_host(
+    classroom: Classroom,
+) -> None:
+    tab = await compared(classroom, UVICORN, visit_asgi)
+    node = (await classroom.presenter.status())["nodeId"]
+    assert await asyncio.to_thread(tab.ask, "POST /count?before=1.5") == (200, "1")
+    status, text = await asyncio.to_thread(tab.ask, "POST /count?after=30")
+    assert (status, "POST /count was not done" in text) == (504, True)
+    told = await classroom.script({"type": "wait"})
+    assert "Handler wait took longer" in str(told["replies"])
+    assert told["state"] == {"count": 1}
+    assert (await classroom.presenter.status())["nodeId"] == node
 
-        assert "handler_timeout" in str((await made.script({"type": "block"}))["replies"])
-        await made.presenter.until("s.hosting && s.nodeId !== x", 60, node)
-        assert (await asyncio.to_thread(tab.ask, "POST /block"))[0] == 503
+    assert "handler_timeout" in str((await classroom.script({"type": "block"}))["replies"])
+    await classroom.presenter.until("s.hosting && s.nodeId !== x", 60, node)
+    assert (await asyncio.to_thread(tab.ask, "POST /block"))[0] == 503
 
-        async def named() -> bool:
-            return "The route 'POST /block' blocked" in made.bridge.log.read_text()
+    async def named() -> bool:
+        return "The route 'POST /block' blocked" in classroom.bridge.log.read_text()
 
-        await until(named)
+    await until(named)

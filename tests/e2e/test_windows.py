@@ -15,11 +15,11 @@ import pytest
 import pytest_asyncio
 from playwright.async_api import async_playwright
 
-from tests.e2e.classroom import APPS, ROOT, Classroom, only_class
+from tests.e2e.classroom import APPS, ROOT, Classroom
 from tests.e2e.ledger import voting
 from tests.lan.lan import Lan, MissingError
 
-pytestmark = pytest.mark.asyncio(loop_scope="module")
+pytestmark = [pytest.mark.asyncio(loop_scope="module"), pytest.mark.release(part="windows")]
 
 PYTHON = ROOT / "build" / "windows"
 FIREWALL = r"HKLM\SYSTEM\CurrentControlSet\Services\SharedAccess\Parameters\FirewallPolicy"
@@ -32,14 +32,14 @@ def on_windows(path):
 @pytest_asyncio.fixture(scope="module", loop_scope="module")
 async def made(tmp_path_factory):
     if not ((PYTHON / ".ftweb").exists() and shutil.which("wine")):
-        raise MissingError("These tests need Wine and Windows' Python: scripts/setup more.")
+        raise MissingError("These tests need Wine and Windows' Python: scripts/setup release.")
     home = tmp_path_factory.mktemp("windows") / "Jürgens Übungen 7b"
     build = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", home]
     await asyncio.to_thread(subprocess.run, build, cwd=ROOT, check=True)
     with zipfile.ZipFile(next(home.glob("*.whl"))) as wheel:
         wheel.extractall(home / "site")
     app = shutil.copytree(APPS / "ledger", home / "Wahl für alle")
-    with only_class(), Lan() as lan:
+    with Lan() as lan:
         wine = (
             # Python under Wine cannot use a Linux file as a standard stream, only a pipe.
             *("bash", "-c", 'exec "$@" < <(:) > >(cat) 2> >(cat >&2)', "-"),
@@ -57,6 +57,7 @@ async def made(tmp_path_factory):
             classroom = Classroom(lan, playwright, app, phones=2)
             classroom.bridge.data = home / "Gespeichert äöü"
             async with classroom:
+                await classroom.settled()
                 yield classroom
                 classroom.bridge.kill()
 

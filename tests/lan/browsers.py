@@ -184,6 +184,10 @@ class Device(PlaywrightBrowser):
         return server, server.sockets[0].getsockname()[1]
 
     @property
+    def attached(self) -> bool:
+        return self.running and self._browser is not None
+
+    @property
     def context(self) -> BrowserContext:
         """The browser's own context: a normal profile, not a private window."""
         assert self._browser is not None, "start() first"

@@ -13,7 +13,12 @@ from tests.lan.browsers import LAPTOP, PHONE, Device
 from tests.lan.lan import Lan
 from tests.lan.probe import Probe
 
-pytestmark = [pytest.mark.lan, pytest.mark.browser, pytest.mark.asyncio(loop_scope="module")]
+pytestmark = [
+    pytest.mark.lan,
+    pytest.mark.browser,
+    pytest.mark.release(part="harness"),
+    pytest.mark.asyncio(loop_scope="module"),
+]
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")

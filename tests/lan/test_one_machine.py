@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-pytestmark = [pytest.mark.lan, pytest.mark.browser]
+pytestmark = [pytest.mark.lan, pytest.mark.browser, pytest.mark.release(part="harness")]
 
 NO_RIGHTS = (
     "setpriv",

@@ -15,7 +15,12 @@ from tests.lan.lan import Lan, LanError
 from tests.lan.probe import Probe
 from tests.lan.webkit import WebKitDevice, find_webkit
 
-pytestmark = [pytest.mark.lan, pytest.mark.browser, pytest.mark.asyncio(loop_scope="module")]
+pytestmark = [
+    pytest.mark.lan,
+    pytest.mark.browser,
+    pytest.mark.release(part="harness"),
+    pytest.mark.asyncio(loop_scope="module"),
+]
 
 type Other = FirefoxDevice | WebKitDevice
 

@@ -65,10 +65,12 @@ def installed(url, tmp_path_factory):
 
 
 @pytest.mark.browser
+@pytest.mark.release(part="install")
 async def test_the_installed_voting_app_counts_a_vote(installed, tmp_path):
     await count_a_vote(installed / "bin", tmp_path)
 
 
+@pytest.mark.release(part="install")
 def test_the_same_source_gives_the_same_bytes(installed):
     def hashes(folder):
         return {path.name: hashlib.sha256(path.read_bytes()).digest() for path in folder.iterdir()}

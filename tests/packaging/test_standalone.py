@@ -24,7 +24,7 @@ from tests.lan.one_machine import make_lan
 
 SECONDS = 90
 
-pytestmark = [pytest.mark.packaging, pytest.mark.lan]
+pytestmark = [pytest.mark.packaging, pytest.mark.lan, pytest.mark.release(part="standalone")]
 
 
 class Desktop:

@@ -16,9 +16,8 @@ from pathlib import Path
 
 import httpx
 import pytest
-from playwright.async_api import async_playwright
 
-from tests.lan.browsers import QUICK_START, find_chromium
+from tests.lan.diagnosis import chromium
 from tests.packaging.voting import count_a_vote
 
 ROOT = Path(__file__).resolve().parent.parent.parent
@@ -28,6 +27,12 @@ PYTHONS = subprocess.run(
     ["sh", ROOT / "scripts" / "find_python", "--all"], capture_output=True, text=True, check=True
 ).stdout.split()
 """One of each minor version on this machine."""
+
+OTHER_PYTHONS = [
+    pytest.param(python, marks=pytest.mark.release(part="pythons"))
+    for python in PYTHONS
+    if Path(python).resolve() != Path(sys.executable).resolve()
+]
 
 pytestmark = pytest.mark.packaging
 
@@ -46,7 +51,7 @@ def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
     return path
 
 
-@pytest.fixture(scope="module", params=PYTHONS)
+@pytest.fixture(scope="module", params=[sys.executable, *OTHER_PYTHONS])
 def installed(
     wheel: Path, tmp_path_factory: pytest.TempPathFactory, request: pytest.FixtureRequest
 ) -> Path:
@@ -149,10 +154,7 @@ async def test_the_voting_app_counts_a_vote(installed: Path, tmp_path: Path) -> 
 @pytest.mark.parametrize("running", ["quiz", "files", "asgi"], indirect=True)
 async def test_a_tab_hosts_each_built_in_app(running: dict[str, object]) -> None:
     async with (
-        async_playwright() as playwright,
-        await playwright.chromium.launch(
-            executable_path=find_chromium(playwright), args=[QUICK_START]
-        ) as browser,
+        chromium() as browser,
         httpx.AsyncClient(verify=False, base_url=f"http://127.0.0.1:{running['port']}") as client,
         asyncio.timeout(SECONDS),
     ):

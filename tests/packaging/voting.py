@@ -1,8 +1,8 @@
 """Uses an installed ftweb as a teacher would, away from the work tree."""
 
-from playwright.async_api import async_playwright, expect
+from playwright.async_api import expect
 
-from tests.lan.browsers import QUICK_START, find_chromium
+from tests.lan.diagnosis import chromium
 from tests.versions.lessons import QUESTION, SECONDS, running
 
 
@@ -11,10 +11,7 @@ async def count_a_vote(scripts, home):
     alone = {"cwd": home, "env": {"PATH": str(scripts), "HOME": str(home)}}
     async with (
         running("voting", home / "data", [scripts / "ftweb"], **alone) as bridge,
-        async_playwright() as playwright,
-        await playwright.chromium.launch(
-            executable_path=find_chromium(playwright), args=[QUICK_START]
-        ) as browser,
+        chromium() as browser,
         bridge.teacher() as teacher,
     ):
         presenter, phone = await browser.new_page(), await browser.new_page()

@@ -37,6 +37,7 @@ def receive(message: Any, source: Any) -> Any:
             with server.change() as state:
                 state["counted"] = {}
                 state["overtaken"] = []
+                state["ballots"] = {}
             return {"cleared": True}
         case kind:
             raise ftweb.Refusal("unknown_type", f"The ledger knows no {kind}.")
