@@ -2,10 +2,10 @@
 # The work is in scripts/, one script a job; this file only names the jobs.
 
 .DEFAULT_GOAL := help
-.PHONY: help setup demo check test test-more lint docs build standalone release bench evaluation clean distclean
+.PHONY: help setup demo check test test-more test-release lint docs build standalone release bench evaluation clean distclean
 
 help: ## This list
-	@awk 'BEGIN {FS = ":.*## "} /^[a-z-]+:.*## / {printf "  make %-10s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk 'BEGIN {FS = ":.*## "} /^[a-z-]+:.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 setup: ## Set up everything for demo and test: .venv, node_modules, static/dist, test tools
 	@sh scripts/setup test
@@ -22,9 +22,13 @@ test: ## Set up, and check all that the README promises (ARGS="…": these tests
 	@sh scripts/setup test
 	@sh scripts/test $(or $(ARGS),readme)
 
-test-more: ## All other tests: commands, attacks, further browsers, rare faults, installing, schedules
-	@sh scripts/setup more
+test-more: ## What else any change can break: commands, attacks, further browsers, rare faults, installing, schedules
+	@sh scripts/setup test
 	@sh scripts/test more
+
+test-release: ## What rarely changes: Windows, proxies and so on (PARTS="…": only these, see CONTRIBUTING.md)
+	@sh scripts/setup release $(PARTS)
+	@sh scripts/test release $(PARTS)
 
 lint: ## Only ruff, import-linter, mypy, tsc, oxlint, prettier
 	@sh scripts/setup test
@@ -46,13 +50,14 @@ standalone: ## One file in dist/ that needs no Python: a double click starts the
 	@.venv/bin/python scripts/build_standalone.py dist
 	@ls -l dist/ftweb
 
-release: ## Both of these, the source archive, licences and checksums, in dist/
+release: ## Run test-release, then put both of these, the source archive, licences and checksums in dist/
+	@$(MAKE) --no-print-directory test-release PARTS=
 	@sh scripts/setup standalone
 	@sh scripts/release
 
-bench: ## All benchmarks; each prints JSON (see docs/evaluation.md)
+bench: ## Run our own measures and redraw docs/evaluation.md (PARTS="…": only these)
 	@sh scripts/setup test
-	@sh scripts/bench
+	@sh scripts/bench $(PARTS)
 
 evaluation: ## Repeat the papers' experiments and redraw docs/evaluation.md (PARTS="…": only these)
 	@sh scripts/setup test

@@ -176,6 +176,7 @@ def test_the_voting_apps_invariants_hold() -> None:
         ),
     ],
 )
+@pytest.mark.release(part="planted")
 def test_a_broken_example_is_found(line: str, broken: str, invariant: str, tmp_path: Path) -> None:
     sources = {path.name: path.read_text(encoding="utf-8") for path in VOTING.glob("*.py")}
     assert any(line in text for text in sources.values())

@@ -36,6 +36,7 @@ def without_a_bug(aim: Callable[[Plan], Plan] | None, seed: int) -> Violation | 
 
 
 @pytest.mark.parametrize("name", BUGS)
+@pytest.mark.release(part="planted")
 def test_planted_bug_is_caught(
     name: str, monkeypatch: pytest.MonkeyPatch, record_property: Callable[[str, object], None]
 ) -> None:

@@ -80,6 +80,7 @@ def test_a_scripted_test_catches_it(plant: Callable[[Patch], None], monkeypatch:
 
 
 @pytest.mark.parametrize("plant", CAUGHT, ids=lambda plant: plant.__name__)
+@pytest.mark.release(part="planted")
 def test_no_schedule_shows_it(plant: Callable[[Patch], None], monkeypatch: Patch) -> None:
     logging.disable(logging.CRITICAL)
     try:

@@ -51,7 +51,13 @@ def test_cut_off_schedules_cover_the_expected_events() -> None:
         assert counted[kind] >= CHUNK // 3, kind
 
 
-@pytest.mark.parametrize("first", range(CHUNK, 300, CHUNK))
+@pytest.mark.parametrize(
+    "first",
+    [
+        pytest.param(first, marks=[] if first < 100 else pytest.mark.release(part="schedules"))
+        for first in range(CHUNK, 300, CHUNK)
+    ],
+)
 def test_bridges_that_were_apart_lose_nothing(first: int) -> None:
     run_chunk(draw_apart, first)
 

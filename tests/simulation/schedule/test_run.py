@@ -18,16 +18,19 @@ SCHEDULES = int(os.environ.get("FTWEB_SIMULATE", "2000"))
 """A minute or so on two idle cores. ``FTWEB_SIMULATE=100000 pytest tests/simulation`` runs more."""
 
 
-def test_no_schedule_shows_a_violation() -> None:
-    summary = run_many(range(FIRST, FIRST + SCHEDULES), jobs=os.cpu_count() or 1)
+@pytest.mark.parametrize(
+    "schedules", [500, pytest.param(SCHEDULES, marks=pytest.mark.release(part="schedules"))]
+)
+def test_no_schedule_shows_a_violation(schedules: int) -> None:
+    summary = run_many(range(FIRST, FIRST + schedules), jobs=os.cpu_count() or 1)
     print(json.dumps(summary.to_json()))
     assert [str(found.violation) for found in summary.violations] == []
     # The schedules must be eventful, or the check above proves little.
-    assert summary.with_votes >= 0.95 * SCHEDULES
-    assert summary.with_five_nodes >= 0.99 * SCHEDULES
-    assert summary.with_host_change >= 0.5 * SCHEDULES
+    assert summary.with_votes >= 0.95 * schedules
+    assert summary.with_five_nodes >= 0.99 * schedules
+    assert summary.with_host_change >= 0.5 * schedules
     rare = {
-        kind for kind in (*KINDS, *AIMED, *BY_THE_WAY) if summary.counts[kind] < 0.01 * SCHEDULES
+        kind for kind in (*KINDS, *AIMED, *BY_THE_WAY) if summary.counts[kind] < 0.01 * schedules
     }
     assert rare == set(), "each is to happen 1,000 times in 100,000 schedules"
 

@@ -14,8 +14,11 @@ from ftweb.simulation.schedule.runner import run_many
 from ftweb.simulation.schedule.sleep import LOCK_MS, LOCKS, draw_sleep
 
 
-def test_lessons_lose_nothing_and_cover_the_expected_events() -> None:
-    summary = run_many(range(500), jobs=2, sleeping=True)
+@pytest.mark.parametrize(
+    "lessons", [300, pytest.param(500, marks=pytest.mark.release(part="schedules"))]
+)
+def test_lessons_lose_nothing_and_cover_the_expected_events(lessons: int) -> None:
+    summary = run_many(range(lessons), jobs=2, sleeping=True)
     assert [f"seed {one.seed}: {one.violation}" for one in summary.violations] == []
     counted: Counter[str] = summary.counts
     expected = ["resignations", "group leaves", "laptop dies", "forgery", "epochs begun by tabs"]

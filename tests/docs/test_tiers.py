@@ -1,0 +1,92 @@
+"""``.ci/run`` keeps a test of each promise, and what it leaves out is in a documented part."""
+
+import re
+import subprocess
+import sys
+
+from tests.versions.releases import RELEASES, ROOT
+
+GUARANTEES = {
+    "Acknowledged means durable": [
+        "e2e/test_no_bridge.py::test_the_bridge_comes_back_and_nothing_is_lost",
+        "bridge/data/test_check.py::test_a_kill_alone_loses_nothing",
+    ],
+    "Exactly once": ["e2e/test_takeover.py::test_votes_sent_just_as_the_host_dies_count_once"],
+    "All or nothing": ["e2e/test_misbehaving_app.py::test_a_handler_that_raises_changes_nothing"],
+    "Jobs run once": ["e2e/test_jobs.py::test_the_host_is_killed_just_before_or_after"],
+    "In order": ["e2e/test_takeover.py::test_killing_the_hosts_browser"],
+    "Linearizable requests": ["simulation/schedule/test_run.py::test_no_schedule_shows"],
+    "One host": ["e2e/test_takeover.py::test_a_frozen_host_is_replaced"],
+    "Liveness": [
+        "bridge/test_relay.py::test_another_tab_takes_over_when_the_host_dies",
+        "e2e/test_takeover.py::test_a_hosting_phone_that_loses_its_network_is_replaced",
+    ],
+    "Requests survive a reload": ["e2e/test_phone_lifecycle.py::test_a_vote_that_did_not_get_out"],
+    "Live state is ordered, not instantaneous": [
+        "bridge/test_stream.py::test_changes_are_coalesced_and_nothing_is_left_out"
+    ],
+    "Messages arrive once": ["bridge/test_stream.py::test_messages_missed_between_two_sockets"],
+    "No impersonation": ["attacks/test_forged_requests.py::test_a_client_cannot_send_another"],
+    "What is hidden is not sent": ["attacks/test_hidden_state.py::test_no_hidden_byte_reaches"],
+    "Sealed values stay sealed": ["e2e/test_quiz.py::test_no_phone_has_the_key_before_the_reveal"],
+    "Files arrive intact": [
+        "e2e/test_files.py::test_downloads_survive_the_tab_that_shared_the_file",
+        "files/test_transfer.py::test_a_wrong_chunk_is_discarded",
+    ],
+    "How many losses are survived": ["e2e/test_takeover.py::test_two_takeovers_in_a_row"],
+    "When nothing happens": ["raft/test_rest.py::test_tabs_replace_a_laptop_that_has_silently"],
+    "When phones sleep": [
+        "e2e/test_sleeping.py::test_four_of_five_phones_leave_an_app_that_continues"
+    ],
+    "When the laptop can be lost": [
+        "e2e/test_bridge_lost.py::test_the_first_laptop_is_killed",
+        "e2e/test_sleeping.py::test_the_laptop_dies_in_a_lull_and_restarts",
+    ],
+    "When no bridge is left": ["e2e/test_no_bridge.py::test_the_laptop_dies_and_the_phones"],
+    "When a majority is gone for good": [
+        "e2e/test_sleeping.py::test_four_of_five_phones_leave_an_app_that_waits",
+        "e2e/test_cut_off.py::test_the_laptop_merges_with_the_phones_after_its_link_was_down",
+        "e2e/test_changed_outcome.py::test_a_voter_is_told",
+    ],
+}
+"""The promises and sections of docs/guarantees.md, and how the ids of their tests begin."""
+
+OF_EACH_RELEASE = [
+    "versions/test_data.py::test_the_state_is_whole[{}-voting",
+    "versions/test_surface.py::test_nothing_has_gone[{}]",
+    "e2e/test_releases.py::test_nothing_has_gone_from_routes_outputs_and_javascript",
+    "e2e/test_releases.py::test_an_example_gives_the_same_lesson[{}-voting]",
+]
+
+
+def found(pattern, path):
+    return set(re.findall(pattern, (ROOT / path).read_text("utf-8"), re.MULTILINE))
+
+
+def test_each_guarantee_names_its_tests():
+    page = "docs/guarantees.md"
+    promised = found(r"^\*\*(.+?)\.\*\*", page) | found(r"^## (.+)", page)
+    assert promised - {"Promises", "Not promised"} == GUARANTEES.keys()
+
+
+def test_none_of_them_is_left_to_a_release():
+    wanted = {name for names in GUARANTEES.values() for name in names}
+    wanted |= {name.format(release) for name in OF_EACH_RELEASE for release in RELEASES}
+    wanted |= found(r"`tests/(\S+::\w+)`", "docs/security.md")
+    files = sorted({f"tests/{name.partition('::')[0]}" for name in wanted})
+    command = [sys.executable, "-m", "pytest", "--collect-only", "-q", "-m", "not release", *files]
+    collected = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    assert sorted(name for name in wanted if f"tests/{name}" not in collected) == []
+
+
+def test_each_part_is_run_and_documented():
+    marked = {
+        (path.relative_to(ROOT).parts[1], part)
+        for path in ROOT.glob("tests/**/test_*.py")
+        for part in found(r'mark\.release\b(?:\(part="(\w+)"\))?', path)
+    }
+    run = set(" ".join(found(r'^parts="(?:\$parts)?(.+)"', "scripts/test")).split())
+    assert {part for _, part in marked} == run == found(r"^\| `(\w+)` \|", "CONTRIBUTING.md")
+    for folder, part in marked:  # scripts/test looks for them only here
+        simulated = part in ("schedules", "planted")
+        assert folder in (["simulation"] if simulated else ["e2e", "lan", "packaging"])
