@@ -1,6 +1,6 @@
 """Runs tsc, oxlint, prettier and mypy on ``examples/`` in the current directory.
 
-Every file that git does not ignore is checked, unless ``lint_exempt.txt`` names it. Tests need no
+Every source file is checked, unless ``lint_exempt.txt`` names it. Tests need no
 types. ruff is not run here, since it covers the whole repository.
 """
 
@@ -14,6 +14,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 EXEMPT = Path(__file__).with_name("lint_exempt.txt")
+GENERATED = {"node_modules", "build", "dist", "test-results"}
 SCRIPTS = {".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx"}
 FORMATTED = {*SCRIPTS, ".css", ".html", ".json"}
 PRETTIER = "node_modules/.bin/prettier --log-level warn"
@@ -21,10 +22,13 @@ OXLINT = "node_modules/.bin/oxlint --deny-warnings"
 
 
 def checked_files() -> list[Path]:
-    command = ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard", "examples"]
-    names = set(subprocess.check_output(command, encoding="utf-8").split("\0"))
-    names -= set(EXEMPT.read_text("utf-8").splitlines())
-    return [Path(name) for name in sorted(names) if Path(name).is_file()]
+    """Does not ask git, since a source archive has no repository."""
+    exempt = set(map(Path, EXEMPT.read_text("utf-8").splitlines()))
+    found: set[Path] = set()
+    for folder, inner, names in Path("examples").walk():
+        inner[:] = [name for name in inner if name not in GENERATED and not name.startswith(".")]
+        found |= {folder / name for name in names}
+    return sorted(found - exempt)
 
 
 def is_test(path: Path) -> bool:

@@ -19,7 +19,6 @@ UNTYPED_SCRIPT = "export const same = (value) => value;\n"
 @pytest.fixture
 def checkout(tmp_path: Path) -> Path:
     """Has the project's tools and settings, and no example."""
-    subprocess.run(["git", "init", "-q", tmp_path], check=True)
     (tmp_path / "examples").mkdir()
     for name in ("pyproject.toml", ".oxlintrc.json", ".prettierrc.json", "examples/tsconfig.json"):
         shutil.copy(ROOT / name, tmp_path / name)
@@ -46,6 +45,7 @@ def test_each_bad_file_is_reported_and_no_other(checkout: Path) -> None:
         "new/tests/helper.py": UNTYPED_PYTHON,
         "new/tests/helper.js": UNTYPED_SCRIPT,
         "voting/good.py": "import names\n\nCOUNT: int = names.COUNT\n",
+        "new/.ftweb/site-packages/fetched.py": UNTYPED_PYTHON,
         # These two are exempt.
         "voting/names.py": f"COUNT = 1\n{UNTYPED_PYTHON}",
         "voting/pages/voter.js": "debugger\n",
