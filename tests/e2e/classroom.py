@@ -380,13 +380,19 @@ class Classroom:
         for bridge in self.further:
             await bridge.keep_running()
 
-    async def settled(self, timeout: float = 60.0) -> None:
-        """Wait until roles and state have settled, as ``settling.py`` defines it."""
+    async def settled(self, timeout: float = 60.0, *, channels: bool = True) -> None:
+        """Wait until roles and state have settled, as ``settling.py`` defines it.
+
+        Turn ``channels`` off on a network that keeps devices apart.
+        """
         missing = ["nobody has answered"]
 
         async def nothing_missing() -> bool:
             looks = await asyncio.gather(
-                *(tab.evaluate(LOOK, tab.holder.host.home) for tab in self.tabs.values())
+                *(
+                    tab.evaluate(LOOK, channels and tab.holder.host.home)
+                    for tab in self.tabs.values()
+                )
             )
             bridges = {bridge.host.name: await bridge.healthz() for bridge in self.bridges}
             missing[:] = unsettled(dict(zip(self.tabs, looks, strict=True)), bridges)

@@ -75,7 +75,6 @@ def curl(host, *words):
 
 
 async def votes_and_shares_through_a_takeover(made):
-    await made.settled()
     one, other = made.phone_tabs
     assert (await one.status())["bridge"].startswith("https://")
     async with voting(made, made.phone_tabs, reader=other) as outcome:
@@ -109,6 +108,7 @@ async def test_a_class_that_reaches_only_the_proxy(name, tmp_path):
             playwright = await stack.enter_async_context(async_playwright())
             made = Classroom(lan, playwright, APPS / "ledger", phones=2, options=options)
             await stack.enter_async_context(made)
+            await made.settled(channels=False)
             assert curl(crowd, f"{public}/metrics", f"{public}/ftweb/metrics") == ["404", "404"]
             await votes_and_shares_through_a_takeover(made)
 
@@ -143,4 +143,5 @@ async def test_a_class_with_a_certificate(tmp_path):
             async_playwright() as playwright,
             Classroom(lan, playwright, APPS / "ledger", phones=2, options=options) as made,
         ):
+            await made.settled()
             await votes_and_shares_through_a_takeover(made)
