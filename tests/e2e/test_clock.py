@@ -10,19 +10,31 @@ from tests.e2e.scenes import scene
 
 pytestmark = pytest.mark.release(part="failover")
 
+CLOCK = """
+@server.on("time")
+def tell_time(go_wrong: bool):
+    if go_wrong:
+        host = server._clock.__self__
+        host.clock_moved(-365 * 24 * 3600 * 1000)
+    with server.change() as state:
+        state["total"] += 1
+        return {"time": server.time(), "asked": state["total"]}
+"""
+"""Tells the shared time. A request can make the host put it a year ahead."""
 
-@scene(APPS / "clock", phones=2, fresh=True, spoils=True)
+
+@scene(APPS / "tally", code=CLOCK, phones=2, fresh=True, spoils=True)
 async def test_a_restart_corrects_the_clock_while_the_phones_go_on(classroom):
     phone = classroom.phone_tabs[0]
     asked = itertools.count(1)
 
-    async def ahead(message="ask"):
-        reply = await phone.send(message)
+    async def ahead(*, go_wrong=False):
+        reply = await phone.send({"type": "time", "go_wrong": go_wrong})
         assert reply["asked"] == next(asked)
         return reply["time"] - time.time()
 
     async def is_wrong():
-        await ahead("go wrong")
+        await ahead(go_wrong=True)
         return await ahead() > 300 * 24 * 3600
 
     async def is_right():

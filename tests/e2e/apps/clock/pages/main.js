@@ -1,4 +1,0 @@
-// Tests drive the connection themselves.
-import { connect } from "/ftweb/client.js";
-
-globalThis.connection = await connect();
