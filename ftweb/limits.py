@@ -161,8 +161,8 @@ PRESENCE_REPORT: Final = 500
 # --- epochs -------------------------------------------------------------------------------
 
 LINEAGE: Final = 256
-"""Ancestors kept for an epoch; the oldest is dropped first. Each bridge restart adds one, so this
-covers years of lessons in 20 kB of a snapshot."""
+"""Ancestors kept for an epoch, in 40 kB of a snapshot. Each bridge restart adds one. Of the older
+half, those that no other bridge had are dropped first."""
 
 KNOWN_BRIDGES: Final = 256
 """Bridges that ever belonged to one history: the largest group, and a replacement for each."""
@@ -171,9 +171,14 @@ OPEN_EPOCHS: Final = 16
 """Earlier epochs that are tracked because their voters may still be running. A bridge adds one
 whenever it begins an epoch without hearing from them. The oldest is dropped first."""
 
-OPEN_EPOCH_SECONDS: Final = 3600.0
-"""A restarted bridge stops waiting for old voters if its last entry is this old: the lesson is
-over, and its tabs are closed."""
+SETTLE_SECONDS: Final = 3600.0
+"""How long missing bridges and voters are awaited. After that the lesson is over, and what was done
+in it never runs again."""
+
+REMNANT_CHANGES: Final = 32
+REMNANT_SECONDS: Final = 300.0
+"""A laptop that was switched off a moment after the others has at most so many changes of its own,
+so soon after the last shared one. They are set aside without asking anybody."""
 
 CLOCK_AHEAD_SECONDS: Final = 300.0
 """A shared clock that is further ahead of the laptop's is put back. Devices differ by less, and

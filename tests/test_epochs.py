@@ -14,17 +14,13 @@ from ftweb.epochs import (
     SALTS,
     Fork,
     Summary,
-    Verdict,
-    begins,
+    Work,
     common_ancestor,
     first_index,
     generation_of,
-    is_awaited,
-    judge,
     next_epoch,
 )
-
-LEAVES = {Verdict.JOIN, Verdict.ASIDE}
+from ftweb.rejoin.verdict import LEAVES, Verdict, begins, is_awaited, judge
 
 
 @dataclass(frozen=True)
@@ -60,6 +56,7 @@ def trees(draw: Any, *, quorum: bool | None = None, journal: bool | None = None)
                 epoch=epoch,
                 lineage=forks,
                 since=since,
+                work=Work(),
                 term=draw(st.integers(1, 3)),
                 index=base + draw(st.integers(1, 4)),
                 quorum=draw(st.booleans()) if quorum is None else quorum,
@@ -162,7 +159,7 @@ def test_a_branch_that_cannot_be_replayed_beats_one_that_can() -> None:
     assert judge(settled, provisional) is Verdict.STAY
     assert judge(provisional, settled) is Verdict.JOIN
     both = branch(2, 4, 100, since=0)
-    assert judge(settled, both) is Verdict.ASIDE
+    assert judge(settled, both) is Verdict.APART
     assert judge(both, settled) is Verdict.STAY
 
 
@@ -173,7 +170,7 @@ def test_a_journal_must_reach_back_to_the_common_ancestor() -> None:
     partly = Summary(
         bridge="p", epoch=later, lineage=forks, since=child.epoch, term=1, index=9, quorum=True
     )
-    assert judge(partly, branch(2, 4, 100, since=0)) is Verdict.ASIDE
+    assert judge(partly, branch(2, 4, 100, since=0)) is Verdict.APART
     whole = msgspec.structs.replace(partly, since=ROOT)
     assert judge(whole, branch(2, 4, 100, since=0)) is Verdict.JOIN
     assert common_ancestor(whole, branch(2, 4, 100)) == ROOT
@@ -190,7 +187,7 @@ def test_a_newcomer_joins() -> None:
 def test_two_beginnings_of_one_server_are_told_apart() -> None:
     one = Summary(bridge="a", epoch=next_epoch(0, 1), quorum=True)
     other = Summary(bridge="b", epoch=next_epoch(0, 2), quorum=True)
-    assert judge(one, other) is Verdict.ASIDE
+    assert judge(one, other) is Verdict.APART
     assert judge(other, one) is Verdict.STAY
 
 

@@ -8,7 +8,7 @@ kind                  when
 ``request``           a request was handled, or is answered with an error
 ``runs``              jobs have run, or devices have come or gone
 ``setup``             the host's app has other timers, or another ``leave_after``, than the log
-``bridges``           a bridge joins the history, or a missing one returns
+``bridges``           a bridge joins the history, or a missing one returns or is overdue
 ``archived``          a bridge has saved a value that the app has archived
 ``clock``             a restarted bridge has shown that the shared clock is far ahead
 ====================  ======================================================================
@@ -109,6 +109,8 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     """Another epoch issued the session number, and this one adopts it."""
     replay: bool = False
     """It was handled before, in an epoch that has been given up."""
+    accepted: Count = 0
+    """When that was, if it is known."""
     outcome: bool = False
     """That epoch gave the client a different answer, so send it the new one."""
     early: bool = False
@@ -158,6 +160,8 @@ class Bridges(_Command, frozen=True, kw_only=True, tag="bridges"):
     """Bridges that were missing when the epoch began, and have finished replaying."""
     left: list[FinalPosition] = []
     """Voters that have left an earlier epoch for good."""
+    settled: Count = 0
+    """Whoever went missing when this epoch was left, or an earlier one, is awaited no more."""
 
 
 class SetClock(_Command, frozen=True, kw_only=True, tag="clock"):

@@ -130,7 +130,7 @@ class Door:
         """The door once a request has been answered."""
         if read(command.request) is None or command.error is not None:
             return self
-        return self.including([msgspec.structs.replace(Replayable.of(command), reply=None)])
+        return self.including([msgspec.structs.replace(Replayable.of(command), reply=None, at=0)])
 
     def to_json(self) -> list[Json]:
         content: list[Json] = msgspec.to_builtins(self.requests)

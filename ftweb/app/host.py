@@ -46,6 +46,7 @@ from ftweb.errors import AppLoadError, FtwebError
 from ftweb.limits import (
     EARLY_REQUESTS,
     HANDLER_SECONDS,
+    SESSION_SECONDS,
     STATE_BYTES,
 )
 from ftweb.protocol import frames
@@ -359,7 +360,8 @@ class Host:
         """Update the head's sessions as applying the command will, and mark it as pending."""
         replay = forward.replay is not None
         if adopt or replay:
-            command = msgspec.structs.replace(command, adopt=adopt, replay=replay)
+            first = _accepted(forward, command.at)
+            command = msgspec.structs.replace(command, adopt=adopt, replay=replay, accepted=first)
         answer = self._sessions.answer(
             client_id=command.client_id,
             session=command.session,
@@ -460,4 +462,14 @@ def _transaction(
     else:  # timers, arrivals and departures recur, so they need their time
         once = cause.kind == "job" and agenda.is_scheduled(cause.key)
         request, origin = None, (cause.id, 0 if once else at)
-    return Transaction(state, request, at=at, chance=draw, agenda=agenda, origin=origin)
+    transaction = Transaction(state, request, at=at, chance=draw, agenda=agenda, origin=origin)
+    if isinstance(cause, Forward):
+        transaction.accepted = _accepted(cause, at) or at
+    return transaction
+
+
+def _accepted(forward: Forward, at: int) -> int:
+    """When a replayed request was first accepted; else 0. The other side's clock may have been
+    ahead, and cutting that off would spoil the time between two requests. But a phone may name any
+    time, so it is bounded."""
+    return 0 if forward.replay is None else min(forward.replay.at, at + 1000 * SESSION_SECONDS)

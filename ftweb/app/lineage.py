@@ -5,7 +5,7 @@ epochs meet, even after a restart.
 
 - ``forks`` are the ancestors, each with the point at which this branch left it
   (:mod:`ftweb.epochs`).
-- ``bridges`` are all the bridges that ever held this history; a log entry adds a bridge before it
+- ``bridges`` are the bridges that hold this history; a log entry adds a bridge before it
   gets any other entry. ``unheard`` are those that were missing when this epoch began and are still
   missing: they may have an epoch of their own.
 - ``open_epochs`` are earlier epochs that voters may be continuing among themselves, from tab to tab
@@ -16,24 +16,33 @@ epochs meet, even after a restart.
 - Requests that were in the saved log when the epoch began are in the journal too, since nobody
   knows which of them a quorum had accepted. Sessions filter out the duplicates. This applies even
   if an entry in that log had made the previous epoch firm.
-- Requests whose results have been archived leave the journal, and a bridge keeps them instead
-  (:mod:`ftweb.app.archive`). They still count towards its limit.
 - Once no bridge is unheard and no open epoch may commit, the epoch is firm and the journal is
   dropped.
-- A full journal is dropped as well. From then on the epoch is firm: it is not given up for another
-  one.
+- History *settles*: nobody is awaited for more than SETTLE_SECONDS. A bridge that is overdue is
+  forgotten, and joins anew when it returns. Only bridges watch that time, since tabs without one
+  have nothing but their journal.
+- It settles at once when the journal is full, and when a value has been archived. That value must
+  not change, and no later standby may get the requests that made it (:mod:`ftweb.app.archive`).
 """
 
 from __future__ import annotations
 
+import copy
 from collections.abc import Sequence
 from typing import Annotated, Any
 
 import msgspec
 
-from ftweb.app import commands, payload
-from ftweb.epochs import GAP, Fork
-from ftweb.limits import JOURNAL_CHARS, JOURNAL_REQUESTS, KNOWN_BRIDGES, LINEAGE, OPEN_EPOCHS
+from ftweb.app import archive, commands, payload, trust
+from ftweb.epochs import GAP, Fork, Mark, Position, Work
+from ftweb.limits import (
+    JOURNAL_CHARS,
+    JOURNAL_REQUESTS,
+    KNOWN_BRIDGES,
+    LINEAGE,
+    OPEN_EPOCHS,
+    SETTLE_SECONDS,
+)
 from ftweb.protocol.frames import Count, Failure, FinalPosition, Id, RequestId
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Index, Json
@@ -50,6 +59,10 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The sender's proof, without which it is not replayed (:mod:`ftweb.app.provenance`)."""
     reply: Any = None
     error: Failure | None = None
+    at: Count = 0
+    """When it was first accepted, in milliseconds since 1970; 0 in data of ftweb 1.1."""
+    withheld: bool = False
+    """An HTTP request that had an effect, but that the log could not keep."""
 
     @classmethod
     def of(cls, command: commands.Request) -> Replayable:
@@ -61,6 +74,12 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             proof=command.proof,
             reply=command.reply,
             error=command.error,
+            at=command.accepted or command.at,
+            withheld=(
+                command.request is None
+                and not command.proof
+                and bool(command.outbox or _is_work(command))
+            ),
         )
 
     @property
@@ -71,6 +90,19 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     def weight(self) -> int:
         """Its length as JSON."""
         return payload.weight(msgspec.to_builtins(self))
+
+
+def _is_work(command: commands.Request) -> bool:
+    """Whether a request leaves something behind. Orders for the door and for helpers do."""
+    if command.change or command.scheduled or command.cancelled:
+        return True
+    asked = command.request
+    is_built_in = type(asked) is dict and "ftweb" in asked
+    return is_built_in and command.error is None and type(trust.read(asked)) is not trust.Offer
+
+
+def _one_more(count: int) -> int:
+    return min(count + 1, payload.SAFE_INTEGER)  # a host that lied may have gone right up to it
 
 
 class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
@@ -135,8 +167,9 @@ class Lineage:
         self.since = 0
         """The journal holds everything since this epoch was left; 0: there is none."""
         self.journal: list[Replayable] = []
-        self.put_away = 0
-        """The weight of the journal's first requests, which only a bridge has."""
+        self.work = Work()
+        self._missing_since: dict[str, int] = {}
+        """The last epoch in which each unheard bridge was heard."""
         self._tail: tuple[int, list[Replayable]] | None = None
         """The epoch and requests of a saved log, while that log is being applied."""
 
@@ -144,12 +177,25 @@ class Lineage:
         """A new one with the same limits."""
         return Lineage(most=self._most, chars=self._most_chars)
 
+    def copy(self) -> Lineage:
+        """An independent copy."""
+        other = self.empty()
+        vars(other).update({name: copy.copy(value) for name, value in vars(self).items()})
+        return other
+
     # --- reading ------------------------------------------------------------------------------
 
     @property
     def provisional(self) -> bool:
         """Whether missing members of the group may have committed something else."""
         return bool(self.unheard or self.open_epochs)
+
+    def overdue(self, now: float) -> int:
+        """The last epoch whose members have been awaited long enough; 0 if there is none. A clock
+        that was put back must not keep them awaited, so the future counts like the past."""
+        forks = (fork for fork in self.forks if fork.epoch >= self.since and self.provisional)
+        late = (fork.epoch for fork in forks if abs(now - fork.at) > 1000 * SETTLE_SECONDS)
+        return max(late, default=0)
 
     def wants(self, left: FinalPosition) -> bool:
         """Whether this report comes from a voter that is still unaccounted for."""
@@ -174,20 +220,52 @@ class Lineage:
 
     def fork(self, fork: Fork, bridge: str, old: OpenEpoch | None = None) -> None:
         """Record that a bridge begins a new epoch. ``old`` describes the one before."""
-        self.forks.append(fork)
-        del self.forks[:-LINEAGE]
         self._join(bridge)
-        self.unheard = [other for other in self.bridges if other != bridge]
+        self._missing_since = {
+            other: self._missing_since.get(other, 0) if other in self.unheard else fork.epoch
+            for other in self.bridges
+            if other != bridge
+        }
+        self.unheard = list(self._missing_since)
+        shared = fork.epoch in self._missing_since.values()
+        self.forks.append(msgspec.structs.replace(fork, work=self.work.last, shared=shared))
+        if len(self.forks) > LINEAGE:
+            # A bridge that returns after months must still find where it parted.
+            self.forks.remove(min(self.forks[: LINEAGE // 2], key=lambda one: one.shared))
         if old is not None and old.may_commit:
             self.open_epochs.append(old)
             del self.open_epochs[:-OPEN_EPOCHS]
         tail, self._tail = self._tail, None
         if not self.provisional:
-            self._settle()
+            self._become_firm()
         elif not self.since and tail is not None:
             self.since, self.journal = tail
             self._chars = sum(item.weight for item in self.journal)
             self._bound()
+
+    def apply(self, command: commands.Command, position: Position) -> None:
+        """Follow a command that has taken effect."""
+        work, replace = self.work, msgspec.structs.replace
+        match command:
+            case commands.Request():
+                self.record(command)
+                if _is_work(command):
+                    last = Mark(
+                        position, command.accepted or command.at, _one_more(work.last.count)
+                    )
+                    finished = last if archive.is_used(command.change) else work.finished
+                    self.work = replace(work, last=last, finished=finished)
+            case commands.Runs() if any(run.change for run in command.runs):
+                self.work = replace(work, runs=_one_more(work.runs))
+            case commands.Genesis():
+                self.work = Work(last=Mark(position, command.at))
+                self.heard(command.bridges, [])
+            case commands.Bridges():
+                self.heard(command.joined, command.heard, command.left)
+                self.settle(command.settled)
+            case commands.Archived():
+                self.settle(position[0])
+                self._tail = self._tail and (self._tail[0], [])
 
     def record(self, command: commands.Request) -> None:
         """Add a request to the journal, if one is being kept."""
@@ -201,20 +279,24 @@ class Lineage:
             self._chars += item.weight
             self._bound()
 
-    def drop_through(self, last: RequestId) -> None:
-        """Drop the journal up to a request, since a bridge has saved that much."""
-        count = next((at for at, item in enumerate(self.journal, 1) if item.id == last), 0)
-        self.put_away += sum(item.weight for item in self.journal[:count])
-        del self.journal[:count]
+    def settle(self, through: int) -> None:
+        """Stop awaiting whoever went missing when this epoch was left, or an earlier one."""
+        if not through:
+            return
+        gone = {one for one in self.unheard if self._missing_since.get(one, 0) <= through}
+        self.bridges = [bridge for bridge in self.bridges if bridge not in gone]
+        self.unheard = [bridge for bridge in self.unheard if bridge not in gone]
+        self.open_epochs = [old for old in self.open_epochs if old.epoch > through]
+        later = [fork.epoch for fork in self.forks if fork.epoch > through]
+        if self.provisional and later:
+            self.since = max(self.since, later[0])
+        else:
+            self._become_firm()
 
     def _bound(self) -> None:
         """Drop a full journal, which makes the epoch firm."""
         if len(self.journal) > self._most or self._chars > self._most_chars:
-            self._settle()
-
-    def forget_open_epochs(self) -> None:
-        """Drop the open epochs, once they are too old to have any open tabs."""
-        self.open_epochs = []
+            self._become_firm()
 
     def heard(
         self, joined: list[str], heard: list[str], left: Sequence[FinalPosition] = ()
@@ -229,7 +311,7 @@ class Lineage:
             self.open_epochs = [epoch.without(one) for epoch in self.open_epochs]
         self.open_epochs = [epoch for epoch in self.open_epochs if epoch.may_commit]
         if not self.provisional:
-            self._settle()
+            self._become_firm()
 
     def _join(self, bridge: str) -> None:
         if not bridge or bridge in self.bridges:
@@ -239,12 +321,13 @@ class Lineage:
             firm = [other for other in self.bridges if other not in self.unheard]
             self.bridges.remove(firm[0] if firm else self.bridges[0])
 
-    def _settle(self) -> None:
+    def _become_firm(self) -> None:
+        self._missing_since = {}
         self.unheard = []
         self.open_epochs = []
         self.since = 0
         self.journal = []
-        self._chars = self.put_away = 0
+        self._chars = 0
 
     # --- snapshots ----------------------------------------------------------------------------
 
@@ -258,9 +341,11 @@ class Lineage:
                 "rests": self.open_epochs,
                 "since": self.since,
                 "journal": self.journal,
+                "missing_since": self._missing_since,
+                "work": self.work,
             }
         )
-        return content | ({"put_away": self.put_away} if self.put_away else {})
+        return content
 
     def load(self, data: Any) -> None:
         """Load the output of :meth:`to_json`.
@@ -275,5 +360,6 @@ class Lineage:
         journal = msgspec.convert(data["journal"], list[Replayable])
         self.since, self.open_epochs = int(data["since"]), open_epochs
         self.forks, self.bridges, self.unheard, self.journal = forks, bridges, unheard, journal
-        self.put_away = msgspec.convert(data.get("put_away", 0), Count)
-        self._chars = self.put_away + sum(item.weight for item in journal)
+        self._missing_since = msgspec.convert(data.get("missing_since", {}), dict[str, Count])
+        self.work = msgspec.convert(data.get("work", {}), Work)
+        self._chars = sum(item.weight for item in journal)

@@ -23,6 +23,7 @@ from ftweb.app.door import Door
 from ftweb.app.effects import Changed, ChangedReply, Effect, Ran, Replied, Sent, SessionOpened
 from ftweb.app.lineage import Lineage
 from ftweb.app.sessions import ACKNOWLEDGED, EXPIRED, CachedReply, RequestStatus, Sessions
+from ftweb.epochs import Mark, Position, Work
 from ftweb.errors import CODES, FrameError, StorageError
 from ftweb.protocol.frames import Failure, Helper
 from ftweb.raft.types import Index, Json
@@ -78,12 +79,15 @@ class Machine:
 
     # --- applying -----------------------------------------------------------------------------
 
-    def apply(self, index: Index, data: commands.Command | Json) -> list[Effect]:
+    def apply(
+        self, index: Index, data: commands.Command | Json, *, epoch: int = 0, term: int = 0
+    ) -> list[Effect]:
         """Apply the command of a committed log entry.
 
         Args:
             index: the entry's index, higher than the last one applied.
             data: the entry's data. The caller must not modify it afterwards.
+            epoch, term: the entry's, if this history may be compared with another.
 
         Returns:
             The effects to release to clients.
@@ -102,7 +106,7 @@ class Machine:
             )
         match command:
             case commands.Request():  # the most common case
-                effects = self._request(index, command)
+                effects = self._request(command, (epoch, term, index))
             case commands.Genesis():
                 effects = self._begin(index, command)
             case commands.Open():
@@ -117,13 +121,14 @@ class Machine:
                 effects = []
             case commands.Bridges():
                 self.sessions.advance(command.at)
-                self.lineage.heard(command.joined, command.heard, command.left)
                 effects = []
             case commands.SetClock():
                 self.correct_clock(command.at)
                 effects = []
             case commands.Archived():
                 effects = self._archived(index, command)
+        if type(command) is not commands.Request:
+            self.lineage.apply(command, (epoch, term, index))
         self.applied_index = index
         return effects
 
@@ -137,11 +142,11 @@ class Machine:
         self.guid, self.name, self.bundle = command.guid, command.name, command.bundle
         self.state, self.version = payload.clone(command.state), command.version
         self.sessions.advance(command.at)
-        self.lineage.heard(command.bridges, [])
         whole = {"op": "replace", "path": "", "value": command.state}
         return [Changed(index=index, patch=[whole])]
 
-    def _request(self, index: Index, command: commands.Request) -> list[Effect]:
+    def _request(self, command: commands.Request, position: Position) -> list[Effect]:
+        index = position[2]
         effects: list[Effect] = []
         status = self.status_of(command)
         if status is RequestStatus.NEW:
@@ -163,7 +168,7 @@ class Machine:
             replay=command.replay,
         )
         if status is RequestStatus.NEW:
-            self.lineage.record(command)
+            self.lineage.apply(command, position)
             self.helpers = trust.after(self.helpers, command)
             self.door = self.door.after(command)
         if command.outcome:
@@ -202,8 +207,6 @@ class Machine:
         if not (change := archive.change(self.state, command.saved)):
             return []
         self.state = patch.apply(self.state, change)
-        if command.saved.journaled is not None:
-            self.lineage.drop_through(command.saved.journaled)
         return [Changed(index=index, patch=change)]
 
     def _change_state[R: (commands.Request, commands.Run)](self, index: Index, result: R) -> R:
@@ -308,6 +311,8 @@ class Machine:
             door = Door.load(content.get("door", []))
             state: Json = content["state"]
             index = int(content["applied_index"])
+            if "work" not in content.get("lineage", ()):
+                lineage.work = _unrecorded_work(sessions, lineage, index)
             if any(helper.number > index for helper in helpers):
                 raise ValueError("more devices have offered to help than there were requests")
             guid, name, bundle = (str(content[key]) for key in ("guid", "name", "bundle"))
@@ -354,6 +359,12 @@ class Machine:
         if self.agenda or self.version > 1 or self.door.latest:
             content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
         return content
+
+
+def _unrecorded_work(sessions: Sessions, lineage: Lineage, index: Index) -> Work:
+    """What a snapshot of ftweb 1.1 or earlier shows of its work."""
+    own = (number for number in sessions.with_requests() if not lineage.is_foreign(number, index))
+    return Work(last=Mark(at=sessions.clock), unrecorded=index, last_session=max(own, default=0))
 
 
 def sent(index: Index, result: commands.Request | commands.Run, first: int = 0) -> list[Sent]:

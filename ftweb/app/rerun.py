@@ -173,7 +173,7 @@ class Rerun:
             acknowledged=logged.acknowledged,
             payload=logged.request,
             proof=logged.proof,
-            replay=EarlierReply() if logged.replay else None,
+            replay=EarlierReply(at=logged.accepted) if logged.replay else None,
         )
         try:
             own = await self._dry_host().dry_run(forward, at=logged.at, seed=logged.seed or 0)

@@ -392,6 +392,15 @@ class Server:
         transaction = self._running()
         return (self._clock() if transaction is None else transaction.at) / 1000
 
+    def accepted_at(self) -> float:
+        """When the running request was first accepted.
+
+        That is :meth:`time`, unless the request runs again after a partition. Use it for what must
+        come out the same then, such as dates and points for speed.
+        """
+        transaction = self._running()
+        return self.time() if transaction is None else transaction.accepted / 1000
+
     @property
     def random(self) -> Random:
         """Random numbers for the running handler: ``server.random.choice(names)``.

@@ -150,6 +150,10 @@ class Sessions:
         session = self._sessions.get(client_id)
         return session.numbers[0] if session else None
 
+    def with_requests(self) -> list[Index]:
+        """The numbers of the sessions that have made a request."""
+        return [one.numbers[0] for one in self._sessions.values() if one.floor or one.replies]
+
     def knows(self, client_id: str, session: Index) -> bool:
         """Whether a client's session has this number."""
         found = self._sessions.get(client_id)

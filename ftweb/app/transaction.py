@@ -69,7 +69,7 @@ class Transaction:
         self._jobs_made = self._jobs_chars = 0
         self.recorder = Recorder(root)
         self.request = request
-        self.at = at
+        self.at = self.accepted = at
         self.seed: int | None = None
         self._chance = chance
         self.outbox: list[Outgoing] = []

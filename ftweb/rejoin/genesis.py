@@ -10,8 +10,8 @@
    (:mod:`ftweb.app.lineage`).
 4. Other bridges may continue the old epoch. So may tabs, over data channels, if enough voters are
    neither this bridge nor known to have left (:class:`ftweb.app.lineage.OpenEpoch`). Count who has
-   left to know whether the old epoch can still commit. After OPEN_EPOCH_SECONDS without an entry it
-   is presumed dead.
+   left to know whether the old epoch can still commit. After SETTLE_SECONDS without an entry it
+   is presumed dead, and a bridge that starts then awaits no other bridge either.
 5. The first host stays preferred in the new epoch, unless the old one is dead: the next lesson may
    be given from another device.
 6. The shared clock is put back if it is far ahead of this bridge's. Hosts only move it forward,
@@ -22,7 +22,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -33,7 +33,7 @@ from ftweb.app.lineage import OpenEpoch, Replayable
 from ftweb.app.machine import sent
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
-from ftweb.limits import OPEN_EPOCH_SECONDS
+from ftweb.limits import SETTLE_SECONDS
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
 from ftweb.raft.configuration import from_data, to_data
@@ -70,6 +70,8 @@ def build_epoch(
     own: Collection[str] = (),
     left: Iterable[FinalPosition] = (),
     earlier: Sequence[Replayable] = (),
+    running: bool = False,
+    upgrade: Callable[[Machine], None] | None = None,
 ) -> Saved:
     """Build a new epoch's initial replica, without side effects.
 
@@ -83,6 +85,8 @@ def build_epoch(
         own: this bridge's earlier node ids.
         left: nodes that are known to have left an epoch.
         earlier: requests from before the saved snapshot, to be journaled too.
+        running: the bridge has taken part in the saved epoch until now.
+        upgrade: brings the saved state to the app's version.
 
     Raises:
         StorageError: the saved replica cannot be trusted.
@@ -99,19 +103,21 @@ def build_epoch(
     if machine.guid:
         machine.guid, machine.name, machine.bundle = genesis.guid, genesis.name, genesis.bundle
         assert saved is not None
+        if upgrade is not None:
+            upgrade(machine)
         term, index = end_of(saved)
-        base = first_index(index, epoch)
-        machine.applied_index = base
-        old: OpenEpoch | None = open_epoch_of(saved, own=own, left=left)
-        if at - machine.clock > 1000 * OPEN_EPOCH_SECONDS:
-            machine.lineage.forget_open_epochs()
-            old = None
-        elif before := last_configurations(saved):
+        base = machine.applied_index = first_index(index, epoch)
+        lineage, is_dead = machine.lineage, at - machine.clock > 1000 * SETTLE_SECONDS
+        if not is_dead and (before := last_configurations(saved)):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
         machine.correct_clock(int(at))
-        machine.lineage.fork(
-            Fork(epoch=saved.epoch, term=term, index=index, base=base), genesis.bridge, old
-        )
+        if genesis.bridge:
+            lineage.settle(lineage.overdue(at))
+        fork = Fork(epoch=saved.epoch, term=term, index=index, base=base, at=int(at))
+        old = None if is_dead else open_epoch_of(saved, own=own, left=left)
+        lineage.fork(fork, genesis.bridge, old)
+        if is_dead and not running:
+            lineage.settle(saved.epoch)
         snapshot = build(
             last_index=base,
             last_term=_FIRST_TERM,
@@ -161,7 +167,7 @@ def replayed(saved: Saved, machine: Machine, earlier: Sequence[Replayable] = ())
         machine.lineage.start_journal(saved.epoch, earlier)
         for entry in saved.entries:
             if entry.kind is EntryKind.COMMAND:
-                machine.apply(entry.index, entry.data)
+                machine.apply(entry.index, entry.data, epoch=saved.epoch, term=entry.term)
     except FtwebError as error:
         raise StorageError(
             f"The saved replica cannot be loaded: {error}", code="storage_untrusted"

@@ -9,11 +9,11 @@ phase          what it waits for
 ``Running``    Nothing.
 ``NoQuorum``   The voters. A new epoch begins if they are silent and the app wants to continue, if a
                presenter says so, or if another epoch waits to join this one.
-``Joining``    Another epoch survives (:func:`ftweb.epochs.judge`). A new replica catches up with it
-               in memory, while the old one stays on disk. Then one transaction replaces the old one
-               with the new one and the old epoch's journal. If the other epoch cannot be reached
-               for ARRIVE_SECONDS, a new epoch begins from the old replica. Until one or the other
-               has happened, no request is answered.
+``Joining``    Another epoch survives (:mod:`ftweb.rejoin.verdict`). A new replica catches up with
+               it in memory, while the old one stays on disk. Then the old one is copied, and one
+               transaction replaces it with the new one and the old epoch's journal. If the other
+               epoch cannot be reached for ARRIVE_SECONDS, a new epoch begins from the old replica.
+               Until one or the other has happened, no request is answered.
 ``Replaying``  The requests of epochs that were given up (:mod:`ftweb.rejoin.replay`). Newer
                requests of the same clients wait, so that an old vote does not replace a newer one.
 =============  ===================================================================================
@@ -28,8 +28,9 @@ running without it (:mod:`ftweb.app.lineage`). Besides the cases above, one begi
 2. To *overrule* a leader that has sent a forged request or a disputed result. The tabs' claims for
    that epoch are ignored from then on. They follow the bridge, and their signed requests are
    replayed (:mod:`ftweb.rejoin.recall`).
+3. To upgrade a history of an older version of the app, which this bridge has joined.
 
-Of several linked bridges only one begins (:func:`ftweb.epochs.begins`), and the others join it.
+Of several linked bridges only one begins, and the others join it.
 """
 
 from __future__ import annotations
@@ -46,7 +47,7 @@ import msgspec
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Replied, Sent
 from ftweb.app.provenance import ProofVerifier
-from ftweb.epochs import Summary, Verdict, begins, common_ancestor, is_awaited, is_plausible, judge
+from ftweb.epochs import Summary, common_ancestor
 from ftweb.errors import FtwebError, StorageError
 from ftweb.limits import (
     ARRIVE_SECONDS,
@@ -54,14 +55,28 @@ from ftweb.limits import (
     LISTEN_LONGER_SECONDS,
     LISTEN_SECONDS,
     QUORUM_LOSS_SECONDS,
+    SETTLE_SECONDS,
 )
 from ftweb.protocol import frames
 from ftweb.rejoin import resignation
+from ftweb.rejoin.aside import Conflict, OwnWork
 from ftweb.rejoin.departures import Departures
 from ftweb.rejoin.genesis import unsent_messages
+from ftweb.rejoin.history import History
 from ftweb.rejoin.recall import RecallSource, RequestRecovery
 from ftweb.rejoin.replay import Replay
 from ftweb.rejoin.restart import Startup
+from ftweb.rejoin.verdict import (
+    Verdict,
+    begins,
+    best_goal,
+    is_awaited,
+    is_behind,
+    is_contained,
+    is_plausible,
+    judge,
+    own_work,
+)
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
 
@@ -78,7 +93,8 @@ WITHHOLD_SECONDS: Final = 10.0
 """How long requests that tabs recall may keep the state from newcomers. Without a limit, one phone
 could keep them out by recalling its own requests without end."""
 
-_LEAVES: Final = (Verdict.JOIN, Verdict.ASIDE)
+WATCH_SECONDS: Final = 1.0
+"""How often a running bridge looks for who is overdue, and for work to report to other epochs."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +120,11 @@ class Joining:
     since: float
     seen: float
     """When the goal was last reachable."""
+    copies: bool = False
+    """The old replica has yet to be copied."""
+    aside: OwnWork | None = None
+    """Its work, if no journal has all of that."""
+    replays: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,20 +181,8 @@ class Relaying(Protocol):
     def withhold_state(self, behind: bool) -> None:
         """Set whether the replica's state is known to lack acknowledged requests."""
 
-
-def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
-    """Summarize a replica's history. ``bridge`` is the reporting bridge, or a tab's node."""
-    node, lineage = replica.node, replica.machine.lineage
-    return Summary(
-        bridge=bridge,
-        epoch=replica.epoch,
-        lineage=list(lineage.forks),
-        since=lineage.since,
-        term=node.last_term,
-        index=node.last_index,
-        applied=node.applied_index,
-        quorum=quorum,
-    )
+    def conflicts_changed(self) -> None:
+        """Tell the presenters of :attr:`EpochLife.conflicts`."""
 
 
 class EpochLife:
@@ -205,7 +214,14 @@ class EpochLife:
         self._replica = replica
         self._loop = loop
         self._continues = continues
-        self._replay = Replay(self._storage.durable, replica, verifier)
+        self.replay = Replay(self._storage.durable, replica, verifier, startup.keeper)
+        self._keeper = startup.keeper
+        self._history = History(replica, bridge)
+        self.conflicts: list[Conflict] = []
+        self._decision = (0, 0)
+        """The epochs of the history that a person keeps, and of the one to set aside."""
+        self._reported: tuple[object, int] = (None, 0)
+        """The work that bridges in other epochs know of."""
         self.recovery = RequestRecovery(replica)
         self.phase: Phase = Listening(loop.time()) if startup.listens else Running()
         self._overruled: set[int] = set()
@@ -241,20 +257,20 @@ class EpochLife:
     @property
     def replaying(self) -> bool:
         """Whether this bridge is joining an epoch or has requests left to replay."""
-        return isinstance(self.phase, Joining) or bool(self._replay.backlog)
+        return isinstance(self.phase, Joining) or bool(self.replay.backlog)
 
     def holds(self, client_id: str) -> bool:
         """Whether a client's new requests have to wait."""
         if self._firm_by is not None and self._replica.machine.lineage.provisional:
             return True
-        return type(self.phase) is Joining or self._replay.backlog.has_some_of(client_id)
+        return type(self.phase) is Joining or self.replay.backlog.has_some_of(client_id)
 
     def summary(self) -> Summary:
         """This bridge's history, now."""
         has_history = isinstance(self.phase, Listening) or self._replica.machine.guid
         if isinstance(self.phase, Joining) or not has_history:
             return Summary(bridge=self._bridge, epoch=0)
-        return summary_of(self._replica, bridge=self._bridge, quorum=self._has_quorum())
+        return self._history.summary(quorum=self._has_quorum())
 
     # --- events -------------------------------------------------------------------------------
 
@@ -268,7 +284,7 @@ class EpochLife:
     def applied(self, effects: Sequence[Effect]) -> None:
         """The replica has applied an entry."""
         if self.replaying:
-            self._replay.applied(effects)
+            self.replay.applied(effects)
             if Replied in map(type, effects):
                 self.review_soon()
 
@@ -283,7 +299,7 @@ class EpochLife:
         if not self.replaying:
             self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
-        saved = self._replay.add_recalled(connection, items, caught_up=caught_up)
+        saved = self.replay.add_recalled(connection, items, caught_up=caught_up)
         self._enter(self.phase)
         self.review_soon()
         self.recovery.finish(connection, frame, kept=saved)
@@ -298,6 +314,11 @@ class EpochLife:
         if not self._relay.reach.has_quorum():
             self._forced = self._replica.epoch
             self.review_soon()
+
+    def decide(self, *, keep: int, drop: int) -> None:
+        """A person has chosen between two histories, each named by an epoch that it was in."""
+        self._decision = keep, drop
+        self.review_soon()
 
     # --- transitions --------------------------------------------------------------------------
 
@@ -320,6 +341,29 @@ class EpochLife:
         if not isinstance(self.phase, Running) or self._firm_by is not None:
             self._wake(REVIEW_SECONDS)
 
+    def _watch(self, mine: Summary) -> None:
+        """Follow what changes a verdict without any event: the time, and this bridge's work."""
+        rivals = [other for other in self._histories() if other.epoch not in (0, mine.epoch)]
+        report = (mine.work, mine.since) if rivals else None
+        before, self._reported = self._reported, (report, self._replica.overdue())
+        if before != self._reported and any(self._reported):
+            self._relay.announce_history()
+        if rivals or self._replica.machine.lineage.provisional:
+            self._wake(WATCH_SECONDS)
+        conflicts = [
+            Conflict(
+                bridge=other.bridge,
+                epoch=other.epoch,
+                mine=own_work(mine, other),
+                theirs=own_work(other, mine),
+            )
+            for other in rivals
+            if judge(mine, other) is Verdict.APART
+        ]
+        if conflicts != self.conflicts:
+            self.conflicts = conflicts
+            self._relay.conflicts_changed()
+
     def _next(self, phase: Phase, now: float) -> Phase:
         if self._firm_by is not None and not isinstance(phase, Joining):
             self._review_hold(self._firm_by, now)
@@ -332,9 +376,11 @@ class EpochLife:
             self._replica.turn()  # it takes the entries that came before the refused one
             return self._begin_epoch(hold=True)
         others = self._others(mine)
-        if (goal := _best_goal(mine, others)) is not None and self._start_join(mine, goal):
-            claimed = goal not in self._histories()
-            return Joining(goal, claimed, since=now, seen=now)
+        self._watch(mine)
+        if (goal := best_goal(mine, others) or self._chosen(mine)) is not None:
+            return self._start_join(mine, goal, now)
+        if self._replica.machine.guid and self._records.is_outdated(mine.version):
+            return self._begin_epoch()
         if (resigned := self._proof(mine, others)) is not None:
             _log.info("Enough voters have resigned; continuing in a new epoch.")
             return self._begin_epoch(resigned, hold=True)
@@ -346,7 +392,7 @@ class EpochLife:
         if not mine.quorum:
             return phase if isinstance(phase, NoQuorum) else NoQuorum(now)
         self._forced = 0
-        return Replaying() if self._replay.backlog else Running()
+        return Replaying() if self.replay.backlog else Running()
 
     def _enter(self, phase: Phase) -> None:
         self.phase = phase
@@ -379,8 +425,8 @@ class EpochLife:
         return [*self._histories(), *claims]
 
     def _continue_replay(self, now: float) -> None:
-        if self._replay.backlog:
-            for forward in self._replay.advance(self._relay.reach.host(), now):
+        if self.replay.backlog:
+            for forward in self.replay.advance(self._relay.reach.host(), now):
                 self._relay.replay(forward)
 
     def _review_hold(self, deadline: float, now: float) -> None:
@@ -421,10 +467,12 @@ class EpochLife:
         if mine.quorum:
             return False
         if isinstance(phase, Listening):
-            patience = LISTEN_LONGER_SECONDS if reach.tabs_reach_majority() else LISTEN_SECONDS
+            worth_it = reach.tabs_reach_majority() or is_behind(mine, self._histories())
+            patience = LISTEN_LONGER_SECONDS if worth_it else LISTEN_SECONDS
             late = now - phase.since >= patience and not self._replica.status.quorum
             # Tabs that have begun an epoch which does not survive will never make it a member.
-            found = any(judge(mine, one) is Verdict.STAY and one.quorum for one in others)
+            stays = (Verdict.STAY, Verdict.APART)
+            found = any(judge(mine, one) in stays and one.quorum for one in others)
             return late or found or mine.epoch == self._forced
         if mine.epoch != self._forced:
             leaderless = isinstance(phase, NoQuorum) and now - phase.since >= QUORUM_LOSS_SECONDS
@@ -460,7 +508,9 @@ class EpochLife:
         node_id = self._records.new_node_id() if restarted else replica.node_id
         epoch, departed = replica.epoch, self._relay.departures.all(self._relay.others())
         earlier = [one for one in departed if left is None or one.epoch != epoch]
-        first = self._records.build_next_epoch(node_id, [*earlier, *(left or ())])
+        first = self._records.build_next_epoch(
+            node_id, [*earlier, *(left or ())], running=not restarted
+        )
         messages = [] if restarted else unsent_messages(replica)
         if hold and not self._continues and not replica.machine.lineage.provisional:
             self._firm_by = self._loop.time() + FIRM_SECONDS
@@ -473,38 +523,48 @@ class EpochLife:
 
     # --- joining another epoch ----------------------------------------------------------------
 
-    def _start_join(self, mine: Summary, goal: Summary) -> bool:
+    def _chosen(self, mine: Summary) -> Summary | None:
+        """The history for which a person has given up this one, once it can be joined."""
+        keep, drop = self._decision
+        kept = (other for other in self._histories() if keep in other.path and other.quorum)
+        apart = (other for other in kept if judge(mine, other) is Verdict.APART)
+        return next(apart, None) if drop in mine.path else None
+
+    def _start_join(self, mine: Summary, goal: Summary, now: float) -> Joining:
         """Start a new replica in the other epoch, with a new node id: the old node has voted
-        elsewhere. Returns False if this bridge must stay apart."""
-        if judge(mine, goal) is Verdict.ASIDE:
-            _log.warning(
-                "Others continued without this bridge, and its requests cannot be replayed there,"
-                " so its saved data is set aside."
-            )
-            try:
-                self._records.keep_aside()
-            except StorageError as error:
-                _log.error("%s This bridge stays apart.", error.message)
-                return False
-        node_id, backlog = self._records.new_node_id(), self._replay.backlog
-        backlog.add(self._records.whole_journal(self._replica.machine.lineage))
+        elsewhere."""
+        verdict, work = judge(mine, goal), own_work(mine, goal)
+        is_recent = abs(self._replica.clock.wall() - work.last) <= 1000 * SETTLE_SECONDS
+        phase = Joining(
+            goal,
+            claimed=goal not in self._histories(),
+            since=now,
+            seen=now,
+            copies=not is_contained(mine, goal),
+            aside=None if verdict is Verdict.JOIN else work,
+            replays=verdict is Verdict.JOIN or (verdict is Verdict.ASIDE and is_recent),
+        )
+        node_id, backlog = self._records.new_node_id(), self.replay.backlog
+        if phase.replays:
+            logged = self._history.logged_since(goal) if phase.aside else []
+            backlog.add(self._history.journal() or logged)
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
-        self._replay.start_over()
+        self.replay.start_over()
         self._overruled.discard(goal.epoch)  # another bridge vouches for it
-        self._enter(Joining(goal, claimed=False, since=0.0, seen=0.0))
+        self._enter(phase)
         self._storage.leave()
         self._replica.begin(Saved(epoch=goal.epoch), node_id=node_id)
         if goal.epoch <= mine.epoch:
             self._relay.replace_nodes()
         self._relay.announce_history()
-        return True
+        return phase
 
     def _continue_join(self, phase: Joining, now: float) -> Phase:
         replica, goal = self._replica, phase.goal
         if goal.epoch in self._overruled:
             return self._abort_join(phase)
         if replica.machine.guid and replica.epoch == goal.epoch and replica.node.is_current:
-            if phase.claimed and self._replay.has_forgery(replica.machine.lineage.journal):
+            if phase.claimed and self.replay.has_forgery(replica.machine.lineage.journal):
                 return self._abort_join(phase)  # it came in a snapshot, past the relay's check
             return self._finish_join(phase, now)
         if any(other.epoch == goal.epoch for other in self._others(self.summary())):
@@ -516,15 +576,22 @@ class EpochLife:
 
     def _finish_join(self, phase: Joining, now: float) -> Phase:
         try:
-            self._storage.arrive(self._replay.as_json())
+            if phase.copies and phase.aside is not None:
+                self._keeper.set_aside(phase.aside, replayed=phase.replays)
+            elif phase.copies:
+                self._keeper.keep_copy()
+            phase = replace(phase, copies=False)
+            self._storage.arrive(self.replay.as_json())
         except StorageError as error:
             _log.error("%s", error.message)
             return phase  # the old replica stays until a later attempt succeeds
         if not (
-            self._continues or self._replay.backlog or self._replica.machine.lineage.open_epochs
+            self._continues or self.replay.backlog or self._replica.machine.lineage.open_epochs
         ):
             self._firm_by = now + FIRM_SECONDS
-        self.phase = Replaying()
+        self.phase, self._decision = Replaying(), (0, 0)
+        if self._records.is_outdated(self._replica.machine.version):
+            return self._begin_epoch()  # at once, so that no page is sent the old shape
         self._relay.announce_history()
         self.review_soon()
         return self.phase
@@ -535,16 +602,9 @@ class EpochLife:
         _log.warning("The others cannot be joined; continuing from this bridge's own data.")
         self._storage.give_up()
         self._misled |= phase.claimed
-        self._replay.reload()  # the restored machine has the requests of its own journal
+        self.replay.reload()  # the restored machine has the requests of its own journal
         following = self._begin_epoch()
         # Tabs that went on by themselves have the only logs, and keep them if they follow.
         self._relay.replace_nodes(only_later=phase.claimed)
         self._relay.announce_history()
         return following
-
-
-def _best_goal(mine: Summary, others: Sequence[Summary]) -> Summary | None:
-    """The history to join, if any. One that will itself be given up is the last choice."""
-    goals = [other for other in others if judge(mine, other) in _LEAVES]
-    best = [goal for goal in goals if not any(judge(goal, other) in _LEAVES for other in goals)]
-    return next(iter(best or goals), None)

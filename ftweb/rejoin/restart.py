@@ -16,9 +16,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Protocol
 
-from ftweb.app.lineage import Lineage, OpenEpoch, Replayable
+from ftweb.app.lineage import OpenEpoch
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import HardState, NodeId
+from ftweb.rejoin.aside import Keeper
 from ftweb.rejoin.genesis import last_configurations, open_epoch_of
 from ftweb.replica.storage import Durable, Saved, SwitchableStorage
 
@@ -32,21 +33,20 @@ class Records(Protocol):
     def own_nodes(self) -> list[str]:
         """This bridge's most recent node ids."""
 
-    def build_next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
+    def build_next_epoch(
+        self, node_id: NodeId, left: Iterable[FinalPosition] = (), *, running: bool = False
+    ) -> Saved:
         """Build the start of the next epoch from the saved replica. Only its number is saved.
 
         Args:
             node_id: its first voter.
             left: nodes that are known to have left an epoch.
+            running: the bridge has taken part in the saved epoch until now.
         """
 
-    def keep_aside(self) -> None:
-        """Keep a copy of saved data that cannot be merged."""
-
-    def whole_journal(self, lineage: Lineage) -> list[Replayable]:
-        """The journal, with the requests that the bridge has put away
-        (:mod:`ftweb.app.archive`)."""
-        return lineage.journal
+    def is_outdated(self, version: int) -> bool:
+        """Whether the next epoch would upgrade a state of this version."""
+        return False
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -56,12 +56,13 @@ class Startup:
     node_id: NodeId
     storage: SwitchableStorage
     records: Records
+    keeper: Keeper
     listens: bool
     before: OpenEpoch | None
     """Where the saved log ended; None if nothing was saved."""
 
 
-def prepare(storage: Durable, records: Records, *, has_app: bool) -> Startup:
+def prepare(storage: Durable, records: Records, keeper: Keeper, *, has_app: bool) -> Startup:
     """Save what the replica starts from.
 
     Raises:
@@ -79,6 +80,7 @@ def prepare(storage: Durable, records: Records, *, has_app: bool) -> Startup:
         node_id=node_id,
         storage=SwitchableStorage(storage),
         records=records,
+        keeper=keeper,
         listens=listens,
         before=open_epoch_of(saved) if saved else None,
     )

@@ -143,7 +143,7 @@ def _check_configuration(data: Json) -> None:
 
 def _check_history(lineage: dict[str, Json], epoch: int) -> None:
     """Check that other bridges would accept a summary of this history."""
-    known = {"lineage": lineage["forks"], "since": lineage["since"]}
+    known = {"lineage": lineage["forks"], "since": lineage["since"], "work": lineage["work"]}
     try:
         msgspec.convert({"bridge": "this", "epoch": epoch, **known}, Summary)
     except msgspec.ValidationError as error:

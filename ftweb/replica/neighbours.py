@@ -3,8 +3,8 @@
 - The directory says which nodes are there. A bridge may become a member only after a log entry has
   added it to this history: it may begin another epoch later, so all replicas must know it before it
   gets entries.
-- Leader only: log which bridges are present, which missing ones have returned, and which voters
-  have left earlier epochs (:mod:`ftweb.app.lineage`). The same change is logged once.
+- Leader only: log which bridges are present, which missing ones have returned or are overdue, and
+  which voters have left earlier epochs (:mod:`ftweb.app.lineage`). The same change is logged once.
 """
 
 from __future__ import annotations
@@ -21,6 +21,7 @@ class Neighbours:
     def __init__(self) -> None:
         self._nodes: list[frames.NodeInfo] = []
         self._departures: list[frames.FinalPosition] = []
+        self._settled = 0
         self._bridges: dict[str, bool] = {}
         """The bridges in the directory, and whether they still replay."""
         self.guests: frozenset[str] = frozenset()
@@ -35,6 +36,7 @@ class Neighbours:
         self.laptops_time = frame.clock or self.laptops_time
         if frame.epoch == epoch:  # otherwise its bridges belong to another epoch
             self._bridges = {info.bridge: info.replaying for info in frame.nodes if info.bridge}
+            self._settled = frame.settled
 
     @property
     def bridges(self) -> int:
@@ -59,9 +61,10 @@ class Neighbours:
         joined = [bridge for bridge in here if bridge not in lineage.bridges]
         heard = [b for b, replaying in here.items() if b in lineage.unheard and not replaying]
         left = [one for one in self._departures if lineage.wants(one)]
-        if not (joined or heard or left):
+        settled = self._settled if lineage.provisional and self._settled >= lineage.since else 0
+        if not (joined or heard or left or settled):
             return None  # the common case
-        command = commands.Bridges(joined=joined, heard=heard, left=left, at=0)
+        command = commands.Bridges(joined=joined, heard=heard, left=left, settled=settled, at=0)
         return None if (epoch, term, command) == self._proposed else command
 
     def proposed(self, command: commands.Bridges, *, epoch: int, term: int) -> None:

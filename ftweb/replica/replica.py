@@ -218,6 +218,15 @@ class Replica:
         after = max(after, self._archivist_had)
         return self.retained.requests(log, after=after, upto=self._compacted)
 
+    def overdue(self) -> int:
+        """:meth:`ftweb.app.lineage.Lineage.overdue`, by this machine's clock."""
+        return self.machine.lineage.overdue(self.clock.wall())
+
+    def forget_log(self) -> None:
+        """Replace all applied entries with a snapshot, in the next turn."""
+        self._archived = self.node.applied_index
+        self.wakeups.need_turn()
+
     def next_deadline(self) -> float:
         """When the next turn is due if no frame arrives, in monotonic milliseconds."""
         return (
@@ -391,7 +400,7 @@ class Replica:
             return
         bridges = len(self.machine.lineage.bridges)
         command = commands.parse(entry.data)
-        effects = self.machine.apply(entry.index, command)
+        effects = self.machine.apply(entry.index, command, epoch=self.epoch, term=entry.term)
         if type(command) is commands.Archived and effects:
             self._archived, self._archivist_had = entry.index, command.saved.index
         if len(self.machine.lineage.bridges) != bridges:

@@ -133,7 +133,7 @@ def branch(lineage: Lineage, unapplied: Iterable[Entry]) -> Branch:
         unapplied: the entries after those that the machine has applied.
     """
     items: list[Replayable] = []
-    whole, chars = lineage.since > 0 and not lineage.put_away, 0
+    whole, chars = lineage.since > 0, 0
     for item in chain(lineage.journal, _requests(unapplied)):
         chars += item.weight
         if len(items) == JOURNAL_REQUESTS or chars > JOURNAL_CHARS:

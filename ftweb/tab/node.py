@@ -37,7 +37,7 @@ from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId, Role
 from ftweb.rejoin import tab_epochs
 from ftweb.rejoin.genesis import build_epoch
-from ftweb.rejoin.life import summary_of
+from ftweb.rejoin.history import summary_of
 from ftweb.replica.driver import drive
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica

@@ -62,12 +62,13 @@ class Page:
         assert isinstance(opened, SessionOpened)
         self._session = opened.session
 
-    def send(self, message: Any, *, replayed: bool = False) -> Any:
+    def send(self, message: Any, *, replayed: bool = False, accepted_at: float = 0.0) -> Any:
         """Send a message to the app's handler, and return its reply.
 
         Args:
             message: any JSON value.
             replayed: treat it as accepted in another partition, and replayed after a merge.
+            accepted_at: when that partition accepted it, for ``server.accepted_at()``.
 
         Raises:
             RequestError: it was refused, or the handler failed; ``code`` says why. Nothing has
@@ -90,7 +91,9 @@ class Page:
                 serial=self._serial,
                 acknowledged=self._serial - 1,
                 payload=message,
-                replay=EarlierReply() if replayed else None,
+                replay=EarlierReply(at=round(1000 * accepted_at))
+                if replayed or accepted_at
+                else None,
             )
         )
         assert isinstance(reply, Replied)

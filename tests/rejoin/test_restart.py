@@ -6,6 +6,7 @@ from pathlib import Path
 
 import pytest
 
+from ftweb.bridge.data.set_aside import FolderKeeper
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId
@@ -54,7 +55,8 @@ def test_a_restart_keeps_the_log_and_clears_the_vote(tmp_path: Path) -> None:
         before = saved((BRIDGE,), (BRIDGE, TAB))
         storage.save(before)
         genesis = AppIdentity(guid="g", name="vote", bundle="b", initial_state={})
-        assert prepare(storage, RecordFiles(storage, genesis, tmp_path), has_app=True).listens
+        records, keeper = RecordFiles(storage, genesis, tmp_path), FolderKeeper(storage, tmp_path)
+        assert prepare(storage, records, keeper, has_app=True).listens
         after = storage.load()
         assert after is not None
         assert (after.epoch, after.entries) == (7, before.entries)

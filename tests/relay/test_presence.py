@@ -8,7 +8,7 @@ import pytest
 
 import ftweb
 from ftweb.app import commands
-from ftweb.limits import CLOCK_AHEAD_SECONDS, OPEN_EPOCH_SECONDS
+from ftweb.limits import CLOCK_AHEAD_SECONDS, SETTLE_SECONDS
 from ftweb.protocol import frames
 from ftweb.relay.presence import UNHEARD_SECONDS
 from ftweb.simulation.checks.workload import Votes
@@ -152,7 +152,7 @@ def test_presence_and_jobs_go_on_without_a_bridge():
     assert lesson.left == [f"-{gone.device}"]
 
 
-@pytest.mark.parametrize("break_seconds, left", [(60, False), (OPEN_EPOCH_SECONDS + 60, True)])
+@pytest.mark.parametrize("break_seconds, left", [(60, False), (SETTLE_SECONDS + 60, True)])
 def test_the_last_lessons_devices_are_not_waited_for(break_seconds, left):
     app = App()
     app.leave_after = 50

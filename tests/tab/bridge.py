@@ -9,6 +9,7 @@ from collections.abc import Callable, Sequence
 from pathlib import Path
 
 from ftweb.app import Effect, Replied, SessionOpened
+from ftweb.bridge.data.set_aside import FolderKeeper
 from ftweb.bridge.replica.bootstrap import RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol import codec, frames
@@ -49,7 +50,8 @@ class Bridge(Listener):
     def __init__(self, folder: Path, *, state: object) -> None:
         storage = SqliteStorage(folder / "replica.sqlite")
         genesis = AppIdentity(guid="a" * 32, name="test", bundle="b" * 64, initial_state=state)
-        node_id = prepare(storage, RecordFiles(storage, genesis, folder), has_app=True).node_id
+        records, keeper = RecordFiles(storage, genesis, folder), FolderKeeper(storage, folder)
+        node_id = prepare(storage, records, keeper, has_app=True).node_id
         self.replica = Replica(node_id=node_id, storage=storage, clock=CLOCK, listener=self)
         self.storage = storage
         self.effects: list[Effect] = []

@@ -1,4 +1,4 @@
-"""Upgrades the saved data to the app's version, before the bridge starts.
+"""Upgrades the saved data to the app's version: at the start, and after joining an older history.
 
 The upgraded state begins a new epoch, in one save. So a crash leaves either the old data or the
 new, and no page is ever sent the old shape. The bridge does not listen for tabs first: they end
@@ -7,10 +7,10 @@ their nodes when they meet another version of the app.
 
 from __future__ import annotations
 
-import dataclasses
 import logging
 import tempfile
 import time
+from functools import partial
 from pathlib import Path
 
 from ftweb.app import Machine, load_app
@@ -22,47 +22,39 @@ from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.copies import COPIES
 from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
 from ftweb.bridge.replica.sqlite import SqliteStorage
-from ftweb.raft.snapshot import build
 from ftweb.rejoin.genesis import replayed
 
 _log = logging.getLogger(__name__)
 
 
-def upgrade_saved(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> None:
-    """Do nothing unless the bridge has the app, and the data is of another version.
+def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> RecordFiles:
+    """Return a bridge's records. If it has the app, first upgrade data of an older version.
 
     Raises:
         AppLoadError: ``data_too_new`` or ``upgrade_failed``; nothing was changed.
         StorageError: the data cannot be trusted, or no copy of it can be kept.
     """
-    saved = None if config.app_dir is None else storage.load()
-    if saved is None or config.app_dir is None:
+    upgrade = None if config.app_dir is None else partial(_upgrade, storage, config)
+    records = RecordFiles(storage, identity_of(config, bundle), config.data_dir, upgrade)
+    saved = None if upgrade is None else storage.load()
+    if saved is not None and (old := replayed(saved, Machine())).guid:
+        check_not_newer(old.version, config.version)
+        if records.is_outdated(old.version):
+            storage.save(records.build_next_epoch(records.new_node_id()))
+    return records
+
+
+def _upgrade(storage: SqliteStorage, config: BridgeConfig, machine: Machine) -> None:
+    old = machine.version
+    if config.app_dir is None or old >= config.version:
         return
-    old = replayed(saved, Machine())
-    if not old.guid or old.version == config.version:
-        return
-    check_not_newer(old.version, config.version)
-    state = upgraded(config.checks or load_app(config.app_dir), old.state, old.version)
-    copy = _keep_copy(storage, config)
-    records = RecordFiles(storage, identity_of(config, bundle), config.data_dir)
-    first = records.build_next_epoch(records.new_node_id())
-    before = first.snapshot
-    assert before is not None
-    machine = Machine()
-    machine.restore(before.data)
-    machine.state, machine.version = state, config.version
-    snapshot = build(
-        last_index=before.last_index,
-        last_term=before.last_term,
-        configuration=before.configuration,
-        data=machine.snapshot(),
-    )
-    storage.save(dataclasses.replace(first, snapshot=snapshot))
+    machine.state = upgraded(config.checks or load_app(config.app_dir), machine.state, old)
+    machine.version = config.version
     _log.info(
         "Upgraded the data from version %d to %d. The old data is kept in %s.",
-        old.version,
+        old,
         config.version,
-        copy,
+        _keep_copy(storage, config),
     )
 
 

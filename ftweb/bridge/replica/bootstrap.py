@@ -16,15 +16,14 @@ from __future__ import annotations
 import logging
 import secrets
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any, Final
 
-from ftweb.app.lineage import Lineage, Replayable
+from ftweb.app import Machine
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import write_private
-from ftweb.bridge.replica.put_away import whole_journal
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import SALTS, next_epoch
 from ftweb.protocol.frames import FinalPosition
@@ -44,10 +43,17 @@ OWN_NODES: Final = 16
 
 class RecordFiles(Records):
     """The records in a data directory. The initial state in ``genesis`` is used only if nothing was
-    saved."""
+    saved. ``upgrade`` brings an older state to the version of ``genesis``."""
 
-    def __init__(self, storage: SqliteStorage, genesis: AppIdentity, data_dir: Path) -> None:
+    def __init__(
+        self,
+        storage: SqliteStorage,
+        genesis: AppIdentity,
+        data_dir: Path,
+        upgrade: Callable[[Machine], None] | None = None,
+    ) -> None:
         self._storage = storage
+        self._upgrade = upgrade
         self._genesis = genesis
         self._data_dir = data_dir
 
@@ -59,12 +65,13 @@ class RecordFiles(Records):
     def own_nodes(self) -> list[str]:
         return own_nodes(self._data_dir)
 
-    def build_next_epoch(self, node_id: NodeId, left: Iterable[FinalPosition] = ()) -> Saved:
+    def build_next_epoch(
+        self, node_id: NodeId, left: Iterable[FinalPosition] = (), *, running: bool = False
+    ) -> Saved:
         saved = self._storage.load()
         before = max(saved.epoch if saved else 0, last_epoch(self._data_dir))
         epoch = next_epoch(before, secrets.randbelow(SALTS))
-        _keep(self._data_dir, EPOCH_FILE, str(epoch))
-        return build_epoch(
+        first = build_epoch(
             saved,
             self._genesis,
             epoch=epoch,
@@ -72,13 +79,14 @@ class RecordFiles(Records):
             at=time.time() * 1000,
             own=self.own_nodes(),
             left=left,
+            running=running,
+            upgrade=self._upgrade,
         )
+        _keep(self._data_dir, EPOCH_FILE, str(epoch))
+        return first
 
-    def whole_journal(self, lineage: Lineage) -> list[Replayable]:
-        return whole_journal(self._data_dir, lineage)
-
-    def keep_aside(self) -> None:
-        self._storage.keep_aside()
+    def is_outdated(self, version: int) -> bool:
+        return self._upgrade is not None and version < self._genesis.version
 
 
 def identity_of(config: BridgeConfig, bundle: str) -> AppIdentity:

@@ -14,7 +14,7 @@ from ftweb.bridge.replica.bootstrap import EPOCH_FILE, RecordFiles
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.epochs import first_index, generation_of
 from ftweb.errors import LimitError, StorageError
-from ftweb.limits import OPEN_EPOCH_SECONDS
+from ftweb.limits import SETTLE_SECONDS
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId
 from ftweb.raft.snapshot import is_intact
 from ftweb.rejoin.genesis import AppIdentity, build_epoch
@@ -219,7 +219,7 @@ def test_ids_are_random(tmp_path: Path) -> None:
     assert all(len(node_id) == 32 for node_id in ids)
 
 
-@pytest.mark.parametrize("pause, first_host", [(60, "phone"), (OPEN_EPOCH_SECONDS + 1, "")])
+@pytest.mark.parametrize("pause, first_host", [(60, "phone"), (SETTLE_SECONDS + 1, "")])
 def test_the_first_host_outlives_a_restart_but_not_the_lesson(
     pause: float, first_host: str
 ) -> None:

@@ -1,0 +1,71 @@
+"""Describes a replica's history to others, and collects the requests that only it may have."""
+
+from __future__ import annotations
+
+import msgspec
+
+from ftweb.app import commands
+from ftweb.app.lineage import Lineage, Replayable
+from ftweb.epochs import Summary
+from ftweb.raft import EntryKind
+from ftweb.replica.replica import Replica
+
+
+def summary_of(replica: Replica, *, bridge: str, quorum: bool) -> Summary:
+    """Summarize a history as a tab does, without its work. ``bridge`` is the tab's node."""
+    node, lineage = replica.node, replica.machine.lineage
+    return Summary(
+        bridge=bridge,
+        epoch=replica.epoch,
+        lineage=list(lineage.forks),
+        since=lineage.since,
+        term=node.last_term,
+        index=node.last_index,
+        applied=node.applied_index,
+        quorum=quorum,
+    )
+
+
+class History:
+    """A bridge's history up to the end of its log. After a restart none of that log is applied."""
+
+    def __init__(self, replica: Replica, bridge: str) -> None:
+        self._replica = replica
+        self._bridge = bridge
+        self._known: tuple[tuple[int, ...], Lineage] = ((), Lineage())
+
+    def summary(self, *, quorum: bool) -> Summary:
+        replica, lineage = self._replica, self._lineage()
+        return msgspec.structs.replace(
+            summary_of(replica, bridge=self._bridge, quorum=quorum),
+            since=lineage.since,
+            work=lineage.work,
+            version=replica.machine.version,
+            voters=len(replica.node.configuration.voters),
+        )
+
+    def journal(self) -> list[Replayable]:
+        """The requests that have not settled."""
+        return self._lineage().journal
+
+    def logged_since(self, other: Summary) -> list[Replayable]:
+        """The requests that the log still has from after the other branch parted."""
+        replica = self._replica
+        parted = other.fork_from(replica.epoch)
+        log = replica.node.entries_after(0)
+        return replica.retained.requests(
+            log, after=parted.index if parted else 0, upto=replica.node.last_index
+        )
+
+    def _lineage(self) -> Lineage:
+        replica, node, overdue = self._replica, self._replica.node, self._replica.overdue()
+        moment = (replica.epoch, node.applied_index, node.last_term, node.last_index, overdue)
+        if moment != self._known[0]:
+            lineage = replica.machine.lineage.copy()
+            lineage.settle(overdue)
+            for entry in node.entries_after(node.applied_index):
+                if entry.kind is EntryKind.COMMAND:
+                    position = replica.epoch, entry.term, entry.index
+                    lineage.apply(commands.parse(entry.data), position)
+            self._known = moment, lineage
+        return self._known[1]

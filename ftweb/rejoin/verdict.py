@@ -1,0 +1,271 @@
+"""Decides which of two histories survives when they meet (:mod:`ftweb.epochs`).
+
+- **Work decides.** The branch with less at :class:`Stake` gives way. If both would lose settled
+  work, they stay apart until a person decides.
+- **Stakes only rise**, and each bridge knows its own better than the other's. So two bridges never
+  both give way because of a late report.
+- **If neither would lose anything**, the one with more of the last common ancestor's log, by (term,
+  index), survives. An epoch that *is* the ancestor has the whole log. This also holds for an idle
+  group with several voters, whose tabs could give a final reply while its bridge is leaving.
+- **An upgrade is no work**, since a bridge with the newer app can repeat it. But the older version
+  gives way if that costs nothing, or if the upgrade has only just left it.
+- **Nothing to lose.** A bridge may simply join if it lacks a quorum and its log of an ancestor ends
+  before the other branch left it.
+- A bridge moves to the other epoch only while that one has a quorum; otherwise both wait. If only
+  the side that would move has a quorum, the other's voters may have gone there for good. The other
+  side then begins a new epoch that can be joined (:func:`is_awaited`).
+- **Claims by tabs.** A tab that continued without a bridge reports its history too, but anybody can
+  open a tab. So what it says of its work does not count, and the rest only if an honest group could
+  have it (:func:`is_plausible`). A bridge follows a claim only with a journal of all its own work.
+"""
+
+from __future__ import annotations
+
+import enum
+import math
+from collections.abc import Iterable
+from typing import Final
+
+from ftweb.epochs import LEAP, Fork, Mark, Summary, Work, common_ancestor, generation_of
+from ftweb.limits import REMNANT_CHANGES, REMNANT_SECONDS
+from ftweb.rejoin.aside import OwnWork
+
+
+class Stake(enum.IntEnum):
+    """What a branch has that another lacks."""
+
+    NOTHING = 0
+    JOURNAL = 1
+    """Work that can run again in the other branch."""
+    DOUBT = 2
+    """A few entries of ftweb 1.1 or earlier, most likely elections."""
+    REMNANT = 3
+    """A little firm work from just after the two parted."""
+    SETTLED = 4
+    """More firm work, or any that has archived a value."""
+
+
+class Verdict(enum.Enum):
+    """What a bridge does about another one's history."""
+
+    TOGETHER = "together"
+    """They are in the same epoch."""
+    STAY = "stay"
+    JOIN = "join"
+    """Give up our epoch and replay its journal in the other one."""
+    ASIDE = "aside"
+    """The same, but set its data aside first, since no journal has all of its work."""
+    WAIT = "wait"
+    """The other epoch survives, but cannot be joined until it has a quorum."""
+    APART = "apart"
+    """Neither gives way until a person decides."""
+
+
+LEAVES: Final = (Verdict.JOIN, Verdict.ASIDE)
+
+
+def judge(mine: Summary, theirs: Summary) -> Verdict:
+    """Decide what ``mine`` does on meeting ``theirs``. At most one side is told to move."""
+    if mine.epoch == theirs.epoch:
+        return Verdict.TOGETHER
+    if not theirs.epoch:
+        return Verdict.STAY
+    if not mine.epoch or is_contained(mine, theirs):
+        verdict = Verdict.JOIN
+    elif mine.work is None or theirs.work is None:
+        verdict = _by_journals(mine, theirs)
+    else:
+        verdict = _by_work(mine, theirs)
+    return Verdict.WAIT if verdict in LEAVES and not theirs.quorum else verdict
+
+
+def _by_journals(mine: Summary, theirs: Summary) -> Verdict:
+    if _rank(mine, theirs) > _rank(theirs, mine):
+        return Verdict.STAY
+    return Verdict.JOIN if _can_replay(mine, theirs) else Verdict.APART
+
+
+def _by_work(mine: Summary, theirs: Summary) -> Verdict:
+    my_stake, their_stake = stake(mine, theirs), stake(theirs, mine)
+    gives_way = Verdict.JOIN if my_stake <= Stake.JOURNAL else Verdict.ASIDE
+    if _follows_upgrade(mine, my_stake, theirs):
+        return gives_way
+    if _follows_upgrade(theirs, their_stake, mine):
+        return Verdict.STAY
+    loses = my_stake < their_stake
+    if max(my_stake, their_stake) > Stake.JOURNAL:
+        if my_stake == their_stake:
+            return Verdict.APART
+    elif my_stake == their_stake or _may_go_on(mine if loses else theirs):
+        loses = _rank(mine, theirs) < _rank(theirs, mine)
+    return gives_way if loses else Verdict.STAY
+
+
+def _follows_upgrade(one: Summary, its_stake: Stake, other: Summary) -> bool:
+    """A busy bridge always has a remnant when it hears of an upgrade, however often that is
+    repeated."""
+    most = Stake.REMNANT if _can_replay(other, one) else Stake.JOURNAL
+    return one.version < other.version and its_stake <= most
+
+
+def _may_go_on(one: Summary) -> bool:
+    return one.quorum and one.voters > 1
+
+
+def _rank(one: Summary, other: Summary) -> tuple[float, ...]:
+    """The higher rank survives."""
+    firm = not _can_replay(one, other)
+    runs = one.work.runs if firm and one.work is not None and other.work is not None else 0
+    ancestor = common_ancestor(one, other)
+    if not ancestor:
+        # The server was started from scratch twice, perhaps after losing its data directory. Any
+        # consistent order will do.
+        return firm, runs, one.path[0]
+    if (fork := one.fork_from(ancestor)) is None:
+        return firm, runs, math.inf
+    return firm, runs, fork.term, fork.index, one.path[one.path.index(ancestor) + 1]
+
+
+def _can_replay(one: Summary, other: Summary) -> bool:
+    """Whether the journal reaches back to the common ancestor, and would archive nothing again."""
+    if one.work is not None and _is_own(one.work.finished, one, other):
+        return False
+    return one.since in one.path and one.since <= common_ancestor(one, other)
+
+
+def is_contained(one: Summary, other: Summary) -> bool:
+    """Whether ``one`` lacks a quorum, and all of its log is in the other branch."""
+    fork = other.fork_from(one.epoch)
+    return not one.quorum and fork is not None and _end(one) <= _end(fork)
+
+
+# --- work -------------------------------------------------------------------------------------
+
+
+def stake(one: Summary, other: Summary) -> Stake:
+    """What ``one`` would lose by giving way."""
+    work = one.work or Work()
+    return max(_recorded_stake(work, one, other), _unrecorded_stake(work, one, other))
+
+
+def _recorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
+    if not _is_own(work.last, one, other):
+        return Stake.NOTHING
+    if _is_own(work.finished, one, other):
+        return Stake.SETTLED
+    firm = _last_work(one, one.since)
+    if not _is_own(firm, one, other):
+        return Stake.JOURNAL
+    shared = _last_shared_work(one, other)
+    few = firm.count - shared.count <= REMNANT_CHANGES
+    soon = abs(firm.at - shared.at) <= 1000 * REMNANT_SECONDS
+    return Stake.REMNANT if few and soon else Stake.SETTLED
+
+
+def _unrecorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
+    """Of a snapshot of ftweb 1.1, only the number of entries and the sessions are known."""
+    if not work.unrecorded:
+        return Stake.NOTHING
+    if not (ancestor := common_ancestor(one, other)):
+        return Stake.SETTLED
+    forks = [fork for fork in one.lineage if fork.epoch >= ancestor]
+    ends = [*(fork.index for fork in forks), one.index]
+    shared: float = ends[0]
+    if _end(one.fork_from(ancestor) or one) > (theirs := _reach(other, ancestor)):
+        shared = min(theirs[1], shared - 1)  # a later term may have the shorter log
+    spans = zip([shared, *(fork.base for fork in forks)], ends, strict=True)
+    entries = sum(max(0, min(end, work.unrecorded) - start) for start, end in spans)
+    if entries > REMNANT_CHANGES or work.last_session > shared:
+        return Stake.SETTLED
+    return Stake.DOUBT if entries else Stake.NOTHING
+
+
+def own_work(one: Summary, other: Summary) -> OwnWork:
+    """What ``one`` has and the other lacks, for people."""
+    last, shared = _last_work(one, one.epoch), _last_shared_work(one, other)
+    counted = shared.at or not (one.work and one.work.unrecorded)
+    recorded = _unrecorded_stake(one.work or Work(), one, other) is Stake.NOTHING
+    changes = max(0, last.count - shared.count) if counted and recorded else 0
+    return OwnWork(changes=changes, after=shared.at, last=last.at)
+
+
+def _is_own(mark: Mark, one: Summary, other: Summary) -> bool:
+    """Whether the other branch lacks this work. By Raft's argument it has all that a quorum had
+    accepted before its log ended."""
+    ancestor = common_ancestor(one, other)
+    return mark.count > 0 and mark.position > (ancestor, *_reach(other, ancestor))
+
+
+def _reach(one: Summary, ancestor: int) -> tuple[float, float]:
+    """How much a branch has of an ancestor. A group that still runs it has everything."""
+    if (fork := one.fork_from(ancestor)) is not None:
+        return _end(fork)
+    return (math.inf, math.inf) if one.quorum else _end(one)
+
+
+def _last_work(one: Summary, epoch: int) -> Mark:
+    """The last work before a branch left an epoch; its very last if it has not."""
+    fork = one.fork_from(epoch)
+    return (one.work or Work()).last if fork is None else fork.work
+
+
+def _last_shared_work(one: Summary, other: Summary) -> Mark:
+    if not (ancestor := common_ancestor(one, other)):
+        return Mark()
+    marks = _last_work(one, ancestor), _last_work(other, ancestor)
+    return min(marks, key=lambda mark: mark.position)
+
+
+# --- among several ----------------------------------------------------------------------------
+
+
+def is_plausible(told: Summary, mine: Summary) -> bool:
+    """Whether a bridge with history ``mine`` can believe what a tab has ``told`` it."""
+    if told.work is not None:
+        return False
+    if not mine.epoch or told.epoch == mine.epoch:
+        return True
+    return (
+        common_ancestor(mine, told) != 0
+        and generation_of(told.epoch) <= generation_of(mine.epoch) + LEAP
+        and judge(mine, told) is not Verdict.APART
+    )
+
+
+def best_goal(mine: Summary, others: Iterable[Summary]) -> Summary | None:
+    """The history to join, if any. One that will itself be given up is the last choice."""
+    goals = [other for other in others if judge(mine, other) in LEAVES]
+    best = [goal for goal in goals if not any(judge(goal, other) in LEAVES for other in goals)]
+    return min(best or goals, key=lambda goal: judge(mine, goal) is Verdict.ASIDE, default=None)
+
+
+def begins(mine: Summary, linked: list[Summary]) -> bool:
+    """Whether a bridge whose quorum is gone for good is the one to begin a new epoch.
+
+    Among linked bridges in the same epoch, the one with the longest log begins. The others then
+    have nothing of their own and join it. A bridge that can join an existing epoch does
+    that instead.
+    """
+    for other in linked:
+        verdict = judge(mine, other)
+        if verdict in LEAVES:
+            return False
+        if verdict is Verdict.TOGETHER and (
+            other.quorum or (_end(other), mine.bridge) > (_end(mine), other.bridge)
+        ):
+            return False
+    return not mine.quorum and mine.epoch != 0
+
+
+def is_awaited(mine: Summary, linked: Iterable[Summary]) -> bool:
+    """Whether a bridge with a quorum is waiting to join this history."""
+    return any(other.quorum and judge(other, mine) is Verdict.WAIT for other in linked)
+
+
+def is_behind(mine: Summary, linked: Iterable[Summary]) -> bool:
+    """Whether a linked bridge has work that this one could still take over at no loss."""
+    return any(stake(mine, other) is Stake.NOTHING < stake(other, mine) for other in linked)
+
+
+def _end(log: Summary | Fork) -> tuple[int, int]:
+    return log.term, log.index
