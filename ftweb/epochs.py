@@ -71,7 +71,7 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
 
     position: tuple[Count, Count, Count] = (0, 0, 0)
     at: Count = 0
-    """When it was first accepted, in milliseconds since 1970."""
+    """In milliseconds since 1970. A replay counts as first accepted, but never turns it back."""
     count: Count = 0
     """How much work there was up to here."""
 

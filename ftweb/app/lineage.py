@@ -250,9 +250,8 @@ class Lineage:
             case commands.Request():
                 self.record(command)
                 if _is_work(command):
-                    last = Mark(
-                        position, command.accepted or command.at, _one_more(work.last.count)
-                    )
+                    at = max(command.accepted, work.last.at) if command.accepted else command.at
+                    last = Mark(position, at, _one_more(work.last.count))
                     finished = last if archive.is_used(command.change) else work.finished
                     self.work = replace(work, last=last, finished=finished)
             case commands.Runs() if any(run.change for run in command.runs):

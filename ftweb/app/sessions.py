@@ -221,6 +221,12 @@ class Sessions:
             self.clock = max(at, self.time)
         return wrong
 
+    def forget_replies(self) -> None:
+        """Drop all kept replies. The sessions stay, so nothing can run twice."""
+        for client_id, session in list(self._sessions.items()):
+            if session.replies:
+                self._raise_floor(self._to_change(client_id), max(session.replies))
+
     def open(self, client_id: str, index: Index) -> Index:
         """Open a session numbered ``index`` unless the client has one. Returns its number."""
         return self._use(client_id, index).numbers[0]

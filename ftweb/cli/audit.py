@@ -115,7 +115,9 @@ async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
 
 def _content(machine: Machine) -> bytes:
     """Encode the parts of the machine that a new epoch does not change."""
-    sessions = {**machine.sessions.to_json(), "clock": 0}
+    table = machine.sessions.copy()
+    table.forget_replies()
+    sessions = {**table.to_json(), "clock": 0}
     ours = [machine.helpers, machine.agenda.to_json(), machine.door.to_json()]
     return payload.encode([machine.state, sessions, *ours])
 

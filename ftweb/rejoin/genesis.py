@@ -33,7 +33,7 @@ from ftweb.app.lineage import OpenEpoch, Replayable
 from ftweb.app.machine import sent
 from ftweb.epochs import Fork, first_index
 from ftweb.errors import FtwebError, StorageError
-from ftweb.limits import SETTLE_SECONDS
+from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
 from ftweb.protocol.frames import FinalPosition
 from ftweb.raft import Configuration, Entry, EntryKind, HardState, NodeId, Snapshot
 from ftweb.raft.configuration import from_data, to_data
@@ -110,6 +110,8 @@ def build_epoch(
         lineage, is_dead = machine.lineage, at - machine.clock > 1000 * SETTLE_SECONDS
         if not is_dead and (before := last_configurations(saved)):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
+        if at - machine.clock > 1000 * SESSION_SECONDS and not running:
+            machine.sessions.forget_replies()  # they may show what the app has deleted
         machine.correct_clock(int(at))
         if genesis.bridge:
             lineage.settle(lineage.overdue(at))

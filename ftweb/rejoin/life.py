@@ -547,7 +547,7 @@ class EpochLife:
         node_id, backlog = self._records.new_node_id(), self.replay.backlog
         if phase.replays:
             logged = self._history.logged_since(goal) if phase.aside else []
-            backlog.add(self._history.journal() or logged)
+            self.replay.add_own(self._history.journal() or logged, shared_until=work.after)
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
         self.replay.start_over()
         self._overruled.discard(goal.epoch)  # another bridge vouches for it

@@ -32,6 +32,8 @@ def counting() -> Any:
             key = message["id"]
             state["runs"][key] = state["runs"].get(key, 0) + 1
             state["order"].append(key)
+            if message.get("timed"):
+                state["times"] = [server.accepted_at(), server.time()]
             if message.get("refuse"):
                 raise Refusal("no", "Not that one.")
             return {"place": len(state["order"])}
@@ -79,7 +81,7 @@ def again(item: Replayable) -> Any:
         serial=item.serial,
         payload=item.request,
         refuse=item.error,
-        replay=EarlierReply(payload=item.reply, error=item.error),
+        replay=EarlierReply(payload=item.reply, error=item.error, at=item.at),
     )
 
 
@@ -112,6 +114,19 @@ async def test_a_fork_is_provisional_until_all_other_bridges_are_heard_from() ->
     assert (lineage.provisional, lineage.since, lineage.journal) == (False, 0, [])
     assert lineage.bridges == ["b1", "b2", "b3"]
     fork.host.assert_in_step()
+
+
+async def test_a_request_keeps_its_first_time_through_two_merges():
+    root, fork = await two()
+    await fork.ask("ada", session_of(fork, "ada"), 1, {"id": "one", "timed": True})
+    first, now = fork.machine.state["times"]
+    assert first == now
+    between = root.fork(9, "b1")
+    for loser, winner in ((fork, between), (between, root)):
+        winner.time = loser.time + 60_000
+        await winner.replay(loser.machine.lineage.journal[-1])
+        accepted, now = winner.machine.state["times"]
+        assert accepted == first <= now - 60
 
 
 def test_a_requests_weight_is_its_encoded_size() -> None:

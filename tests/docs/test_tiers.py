@@ -48,6 +48,10 @@ GUARANTEES = {
         "e2e/test_cut_off.py::test_the_laptop_merges_with_the_phones_after_its_link_was_down",
         "e2e/test_changed_outcome.py::test_a_voter_is_told",
     ],
+    "When a laptop returns": [
+        "bridge/test_returning.py::test_classes_survive_a_move",
+        "bridge/test_returning.py::test_points_and_dates_of_finished_classes_stay",
+    ],
 }
 """The promises and sections of docs/guarantees.md, and how the ids of their tests begin."""
 

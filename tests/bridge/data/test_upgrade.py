@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import logging
+import time
 
 import pytest
 
@@ -128,7 +129,11 @@ async def test_a_job_that_fails_is_reported_in_the_terminal_as_text(config, capl
     assert "Job fail raised ValueError: a  [2J b. Nothing was changed." in report
 
 
-async def test_a_bridge_says_so_if_another_has_gone_on_with_the_old_version(config, caplog):
+@pytest.mark.parametrize("days, text", [(0, "x"), (7, "X")])
+async def test_what_another_bridge_did_with_the_old_version_is_kept(
+    config, monkeypatch, days, text
+):
+    """It runs again in the new version during a lesson, and is upgraded later."""
     first = version_of(config, 1)
     await first.start()
     other = first.another("other")
@@ -138,13 +143,19 @@ async def test_a_bridge_says_so_if_another_has_gone_on_with_the_old_version(conf
         await tab.hosts()
         await eventually(lambda: len(tab.replica.status.voters) == 3)
         await tab.open_session()  # which commits these voters
+        epoch = tab.replica.epoch
         await first.stop()
         assert (await tab.request({"type": "grow"})).error is None
+        real = time.time
+        monkeypatch.setattr(time, "time", lambda: real() + days * 24 * 3600)
         first = version_of(dataclasses.replace(config, links=(other.origin,)), 2)
         await first.start()
-        await eventually(lambda: "have gone on with version 1 of the app" in caplog.text)
-        await (await first.join()).wait(frames.State)
+        page = await other.join()
+        await tab.wait(frames.Status, lambda status: status.epoch > epoch)
+        await tab.kill()  # as a page ends its node when it meets another version
+        await first.tab(load_app(config.app_dir))
+        expected = {"count": 0, "seen": [text * 100_000], "upgrades": 1}
+        await eventually(lambda: page.state() == expected)
     finally:
         await other.stop()
         await first.stop()
-    assert (await lesson(version_of(config, 2)))["seen"] == ["X" * 100_000]
