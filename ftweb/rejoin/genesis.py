@@ -107,19 +107,12 @@ def build_epoch(
             upgrade(machine)
         term, index = end_of(saved)
         base = machine.applied_index = first_index(index, epoch)
-        lineage, is_dead = machine.lineage, at - machine.clock > 1000 * SETTLE_SECONDS
+        is_dead = at - machine.clock > 1000 * SETTLE_SECONDS
         if not is_dead and (before := last_configurations(saved)):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)
-        if at - machine.clock > 1000 * SESSION_SECONDS and not running:
-            machine.sessions.forget_replies()  # they may show what the app has deleted
-        machine.correct_clock(int(at))
-        if genesis.bridge:
-            lineage.settle(lineage.overdue(at))
         fork = Fork(epoch=saved.epoch, term=term, index=index, base=base, at=int(at))
         old = None if is_dead else open_epoch_of(saved, own=own, left=left)
-        lineage.fork(fork, genesis.bridge, old)
-        if is_dead and not running:
-            lineage.settle(saved.epoch)
+        _leave(machine, fork, genesis.bridge, old, running=running)
         snapshot = build(
             last_index=base,
             last_term=_FIRST_TERM,
@@ -134,6 +127,23 @@ def build_epoch(
         snapshot=snapshot,
         entries=entries,
     )
+
+
+def _leave(
+    machine: Machine, fork: Fork, bridge: str, old: OpenEpoch | None, *, running: bool
+) -> None:
+    """Record the fork, and forget what has had its time."""
+    lineage = machine.lineage
+    # A running bridge was not away, even if its clock is far ahead of the host's.
+    away = 0 if running else (fork.at - machine.clock) / 1000
+    machine.correct_clock(fork.at)
+    if bridge:
+        lineage.settle(lineage.overdue(fork.at))
+    lineage.fork(fork, bridge, old)
+    if away > SETTLE_SECONDS:
+        lineage.settle(fork.epoch)
+    if away > SESSION_SECONDS:
+        machine.sessions.forget_replies()  # they may show what the app has deleted
 
 
 def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tuple[Entry, Entry]:
