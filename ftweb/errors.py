@@ -45,6 +45,7 @@ CODES: Final[dict[str, str]] = {
     "bad_target": "The target of an HTTP request does not begin with a slash (HTTP 400).",
     "head_too_large": "The request line and headers of an HTTP request are too long (HTTP 431).",
     "other_server": "The other bridge belongs to another server (4409); use another --data.",
+    "copied_bridge": "Another bridge has this one's id, so this one takes a new id (4409).",
     "same_bridge": "That bridge is this one, or has a copy of its data directory (4409).",
     "one_bridge_only": "An app with active replication runs with one bridge only (4409).",
     "node_id_in_use": "That node id is taken by another connection.",

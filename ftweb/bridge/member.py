@@ -11,12 +11,13 @@ from typing import Final
 
 from ftweb.app import Changed, Effect, Ran, archive
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of, tell_of_saved
+from ftweb.bridge.replica.bootstrap import tell_of_saved
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
 from ftweb.protocol.proof import Verifier
-from ftweb.rejoin.restart import prepare
+from ftweb.rejoin.aside import Keeper
+from ftweb.rejoin.restart import Records, prepare
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Registry
 from ftweb.relay.identity import RelayInfo
@@ -50,18 +51,19 @@ class Member(Listener):
         *,
         config: BridgeConfig,
         storage: SqliteStorage,
+        records: Records,
+        keeper: Keeper,
         here: RelayInfo,
         registry: Registry,
         verifier: Verifier,
         on_news: Callable[[News], None],
     ) -> None:
         loop = asyncio.get_running_loop()
-        records = RecordFiles(storage, identity_of(config, here.bundle), config.data_dir)
         self._version = None if config.app_dir is None else config.version
         self._reported: dict[str, float] = {}
         """Until when each function's failures go unreported."""
         self.archive_changed = asyncio.Event()
-        start = prepare(storage, records, has_app=config.app_dir is not None)
+        start = prepare(storage, records, keeper, has_app=config.app_dir is not None)
         self.replica = Replica(
             node_id=start.node_id,
             storage=start.storage,
@@ -120,13 +122,13 @@ class Member(Listener):
         self.relay.refused(sender, error)
 
     def _check_version(self) -> None:
-        """Say once that the joined history is of another version than this bridge's app."""
+        """Say once that the joined history is newer than this bridge's app."""
         machine = self.replica.machine
-        if self._version not in (None, machine.version) and machine.guid:
+        if self._version is not None and self._version < machine.version:
             self._version = None
             _log.error(
                 "Other bridges have gone on with version %d of the app, so no tab here can host. "
-                "Stop them, and start this one again with the newer app.",
+                "Start this one again with the newer app.",
                 machine.version,
             )
 

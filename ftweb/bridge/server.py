@@ -30,15 +30,18 @@ from ftweb.bridge.base.started import Started, describe
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.data.download import BackupDownload
-from ftweb.bridge.data.upgrade import upgrade_saved
+from ftweb.bridge.data.set_aside import FolderKeeper
+from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.group.group import Group
+from ftweb.bridge.group.twins import renew_bridge_id
 from ftweb.bridge.health import Health
 from ftweb.bridge.member import Member
+from ftweb.bridge.notices import Notices
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
 from ftweb.bridge.playground import Playground
 from ftweb.bridge.replica.archive import ArchivingStorage
-from ftweb.bridge.replica.bootstrap import next_start
+from ftweb.bridge.replica.bootstrap import next_start, own_nodes
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import HttpServer, uvicorn_config
 from ftweb.bridge.sockets.listener import listen, report_unless_reset
@@ -79,6 +82,30 @@ async def serve(
         StorageError: the data directory or the replica in it is not usable.
         FtwebError: ``port_in_use``, ``cannot_listen`` or ``bad_certificate``.
     """
+    stop = stop or asyncio.Event()
+    with _stop_on_signals(stop) as signalled:
+        while True:
+            inherited = own_nodes(config.data_dir)
+            port = await _serve_once(config, on_ready, on_moved, playground, stop)
+            if stop.is_set():
+                return signalled.is_set()
+            bridge_id = renew_bridge_id(config.data_dir, inherited)
+            config = dataclasses.replace(config, port=port, bridge_id=bridge_id)
+            on_ready = _ignore
+
+
+def _ignore(_: Started) -> None:
+    pass
+
+
+async def _serve_once(
+    config: BridgeConfig,
+    on_ready: Callable[[Started], None],
+    on_moved: Callable[[Started], None],
+    playground: Playground | None,
+    stop: asyncio.Event,
+) -> int:
+    """Run until told to stop, or until the bridge needs a new id. Returns its port."""
     bundle = config.bundle or make_bundle(config.app_dir or Path())
     assets = Assets(runtime_dir=config.runtime_dir or find_runtime(), bundle=bundle)
     make_private(config.data_dir)
@@ -87,7 +114,6 @@ async def serve(
         open_storage = ArchivingStorage if config.audit else SqliteStorage
         storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
         listener = stack.enter_context(listen(config.host, config.port))
-        upgrade_saved(storage, config, bundle.tab_sha256)
         port: int = listener.getsockname()[1]
         bridge = _Bridge(
             config=config,
@@ -98,7 +124,8 @@ async def serve(
             storage=storage,
             playground=playground,
         )
-        return await bridge.run(listener, on_ready, stop or asyncio.Event())
+        await bridge.run(listener, on_ready, stop)
+    return port
 
 
 class _Bridge:
@@ -115,6 +142,8 @@ class _Bridge:
         storage: SqliteStorage,
         playground: Playground | None,
     ) -> None:
+        records = open_records(storage, config, bundle.tab_sha256)
+        self._keeper = FolderKeeper(storage, config.data_dir)
         self._config = config
         self._on_moved = on_moved
         self._home = _home(bundle)
@@ -134,6 +163,8 @@ class _Bridge:
         self._member = Member(
             config=config,
             storage=storage,
+            records=records,
+            keeper=self._keeper,
             here=here,
             registry=registry,
             verifier=verifier,
@@ -175,8 +206,8 @@ class _Bridge:
         listener: socket.socket,
         on_ready: Callable[[Started], None],
         stop: asyncio.Event,
-    ) -> bool:
-        """Serve on a listening socket until told to stop. Returns whether a signal came."""
+    ) -> None:
+        """Serve on a listening socket."""
 
         async def follow_addresses() -> None:
             async for addresses in address_readings():
@@ -188,7 +219,13 @@ class _Bridge:
         tls = config.certificate.context if config.certificate else None
         server = HttpServer(uvicorn_config(self._web.app, config.proxy), listener, tls)
         copier = Copier(self._storage, self._config)
-        with _stop_on_signals(stop) as signalled, _quiet_resets(), contextlib.closing(copier):
+        notices = Notices(
+            self._member.relay,
+            self._keeper,
+            data_dir=config.data_dir,
+            local_url=self._started.local_url,
+        )
+        with _quiet_resets(), contextlib.closing(copier):
             async with asyncio.TaskGroup() as tasks:
                 replica = tasks.create_task(self._member.run(), name="replica")
                 http = tasks.create_task(server.serve(sockets=[]), name="http")
@@ -197,12 +234,15 @@ class _Bridge:
                 links = tasks.create_task(self._group.run_links(), name="links")
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
                 copying = tasks.create_task(copier.run(), name="dated copies")
+                telling = tasks.create_task(notices.run(), name="notices")
+                ends = [tasks.create_task(end.wait()) for end in (stop, self._group.needs_new_id)]
                 try:
                     on_ready(self._started)
-                    await stop.wait()
-                    _log.info("Stopping.")
+                    await asyncio.wait(ends, return_when=asyncio.FIRST_COMPLETED)
+                    _log.info("Stopping." if stop.is_set() else "Restarting.")
                 finally:
-                    mdns.cancel()
+                    for task in (mdns, telling, *ends):
+                        task.cancel()
                     await asyncio.wait([mdns])  # the goodbye
                     await self._web.close()
                     links.cancel()  # not earlier, or pages would hear that no other bridge is left
@@ -215,7 +255,6 @@ class _Bridge:
                     for connection in list(server.server_state.connections):
                         connection.transport.abort()  # downloads that outlasted STOP_SECONDS
                     self._member.close()
-        return signalled.is_set()
 
     def _move(self, addresses: tuple[str, ...]) -> None:
         """Show these addresses from now on."""
@@ -302,6 +341,8 @@ def _relay_info(
         guid=config.guid,
         bundle=bundle.tab_sha256,
         whole_bundle=bundle.sha256,
+        has_app=config.app_dir is not None,
+        laptop=socket.gethostname().partition(".")[0] or "laptop",
         runtime_url=assets.runtime_url,
         join_url=started.join_url,
         join_code=started.join_code,

@@ -18,6 +18,7 @@ import click
 from ftweb.app.door import Door
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.check import load_keys
+from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.group.join import (
     Presenter,
     ask,
@@ -28,6 +29,7 @@ from ftweb.bridge.group.join import (
     parse_presenter,
     remember_nats,
 )
+from ftweb.bridge.replica.sqlite import in_use
 from ftweb.cli.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
 from ftweb.cli.network import NetworkOptions, check_nats
@@ -168,6 +170,8 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
         return known
     if data_dir is None:
         data_dir = joined_data_dir(welcome.name, welcome.guid)
+    if is_in_use(data_dir):
+        raise in_use(data_dir)
     await join(presenter, welcome, data_dir)
     others = [origin for origin in known_bridges(data_dir) if origin != presenter.origin]
     keep_bridges(data_dir, (presenter.origin, *others))

@@ -611,6 +611,49 @@ def restore(file: Path, app: Path | None, name: str | None, data: Path | None, f
     restore_backup(file, DataOptions(data=data, app=app, name=name), force=force)
 
 
+@cli.command("open")
+@click.argument("path", metavar="PATH", type=_FILE)
+@click.option("--app", metavar="APP_DIR", type=_FILE, help="The app; default: the data's own.")
+@click.option("--no-browser", is_flag=True, help="Do not open the presenter's page.")
+@click.option(
+    "--json", "as_json", is_flag=True, help="A line of JSON for each request, or as `ftweb run`."
+)
+def open_(path: Path, app: Path | None, no_browser: bool, as_json: bool) -> None:
+    """Look at what was set aside, or at a backup.
+
+    A list of requests is printed. Of saved data, a copy is served until Ctrl-C, so that you can
+    look and export. Only this laptop reaches the copy, and it never merges with the real data.
+
+    \b
+    Examples:
+      ftweb open saved/set-aside/2026-03-09-1015-4f2a9c
+      ftweb open term.zip
+    """
+    from ftweb.cli.opening import open_saved
+
+    open_saved(path, app=app, open_browser=not (no_browser or as_json), as_json=as_json)
+
+
+@cli.command()
+@click.argument("laptop", metavar="LAPTOP")
+@click.option("--at", metavar="HOST:PORT", required=True, help="The running bridge.")
+@click.option("--data", metavar="DIR", type=_FILE, required=True, help="Its data directory.")
+@click.option("--yes", is_flag=True, help="Do not ask first.")
+def keep(laptop: str, at: str, data: Path, yes: bool) -> None:
+    """Choose whose results to keep, after laptops were used apart.
+
+    The terminal of each running bridge prints this command, once for each LAPTOP. The other
+    laptops set their data aside, where `ftweb open` shows it.
+
+    \b
+    Examples:
+      ftweb keep 4f2a9c01 --at localhost:8765 --data ./saved
+    """
+    from ftweb.cli.keep import keep_results
+
+    keep_results(laptop, at=at, data=data, yes=yes)
+
+
 def main(arguments: Sequence[str] | None = None) -> None:
     """Run the ``ftweb`` command and exit. ``arguments`` defaults to the process's own."""
     try:

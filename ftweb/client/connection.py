@@ -265,6 +265,15 @@ class Connection:
         reply (``status.provisional``). Returns a function that unsubscribes."""
         return _subscribe(self._on_outcome, handler)
 
+    def answer_notice(self, notice: str, choice: str = "") -> None:
+        """Dismiss one of ``status.notices``, or take one of its choices; both by their ids.
+
+        The notice goes once that has taken effect. Nothing is sent again after a reconnect.
+        """
+        self._check_open()
+        if self._send_frame is not None:
+            self._send_frame(frames.Answer(notice=notice, choice=choice))
+
     # --- for the reconnecting socket ------------------------------------------------------
 
     def attach(self, send_frame: Callable[[frames.Frame], None], nonce: str) -> None:

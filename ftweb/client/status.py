@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ftweb.client.session import ClientSession
+from ftweb.protocol.frames import Notice
 
 type State = Literal["connected", "provisional", "taking-over", "offline", "no-quorum"]
 
@@ -34,6 +35,8 @@ class ConnectionStatus:
     """The number of our unanswered requests."""
     locked: bool = False
     """The presenter keeps newcomers out."""
+    notices: tuple[Notice, ...] = ()
+    """What a presenter must know or decide; see ``Connection.answer_notice``."""
 
 
 def status_of(session: ClientSession) -> ConnectionStatus:
@@ -63,4 +66,5 @@ def status_of(session: ClientSession) -> ConnectionStatus:
         standbys=status.standbys if status else 0,
         pending=session.pending,
         locked=bool(welcome and welcome.door and welcome.door.locked),
+        notices=tuple(welcome.notices) if welcome else (),
     )

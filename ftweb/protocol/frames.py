@@ -23,6 +23,7 @@ state / change        bridge → client    whole state; then JSON Patches from i
 resync                client → bridge    send the whole state again
 status                bridge → client    who hosts, who succeeds, is there a quorum, head count
 continue              client → bridge    a presenter: go on without the missing voters
+answer                client → bridge    a presenter dismisses a notice, or takes a choice
 volunteer             client → bridge    this page would stand by
 invite                bridge → client    load Python and start a node
 node_up / node_update client → bridge    a replica runs in this tab / changed
@@ -41,6 +42,7 @@ signal                client → client    half of what opens a data channel bet
 link_hello            bridge → bridge    open a link; both sides are already authenticated
 link_welcome          bridge → bridge    linked: what a newcomer has to know of the server
 link_state            bridge → bridges   which nodes and clients are behind that bridge
+decision              bridge → bridge    which history a presenter keeps
 routed                bridge → bridge    a frame for a node or bridge further on
 ====================  =================  ====================================================
 """
@@ -53,6 +55,7 @@ import msgspec
 
 from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
+from ftweb.epochs import Work as Work
 from ftweb.limits import ID_CHARS, SIGNAL_CHARS, STANDBYS, VOTERS
 from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
@@ -131,8 +134,30 @@ class Door(msgspec.Struct, frozen=True, kw_only=True):
     """The same for the devices that are here. Presenters only."""
 
 
+class Choice(msgspec.Struct, frozen=True, kw_only=True):
+    """One laptop's results, which a presenter may keep."""
+
+    id: Id
+    text: str
+    command: str
+    """Takes this choice, in a terminal on the bridge's laptop."""
+
+
+class Notice(msgspec.Struct, frozen=True, kw_only=True):
+    """Something that presenters must know or decide after devices have met again."""
+
+    id: Id
+    kind: str
+    """``data`` or ``requests``: they were set aside. ``conflict``: laptops have different results.
+    ``app``: a laptop has another version of the app."""
+    text: str
+    command: str = ""
+    """Opens what was set aside. Only such a notice can be dismissed."""
+    choices: list[Choice] = []
+
+
 class Welcome(_Frame, frozen=True, tag="welcome"):
-    """Answers a hello, and is sent again whenever the door changes."""
+    """Answers a hello, and is sent again whenever the door or the notices change."""
 
     version: Count
     client_id: Id
@@ -160,6 +185,8 @@ class Welcome(_Frame, frozen=True, tag="welcome"):
     ticket: str = ""
     """For this device's next hello. Only bridges give one, and not to presenters."""
     door: Door | None = None
+    notices: list[Notice] = []
+    """Presenters only. Pages ignore those of a relaying tab."""
 
 
 class Error(_Frame, frozen=True, tag="error"):
@@ -305,6 +332,13 @@ class Continue(_Frame, frozen=True, tag="continue"):
     """A presenter does not want to wait for missing voters: begin a provisional epoch."""
 
 
+class Answer(_Frame, frozen=True, tag="answer"):
+    """A presenter takes one of a notice's choices, or dismisses the notice."""
+
+    notice: Id
+    choice: Annotated[str, msgspec.Meta(max_length=ID_CHARS)] = ""
+
+
 # --- nodes --------------------------------------------------------------------------------
 class Volunteer(_Frame, frozen=True, tag="volunteer"):
     """This page would stand by. Sent to each bridge, and again when the page is hidden or shown."""
@@ -403,6 +437,8 @@ class Directory(_Frame, frozen=True, tag="directory"):
     clock: Count = 0
     """The laptop's time in milliseconds since 1970, for a while after its bridge has started. A
     host whose shared clock is far ahead of it puts that back."""
+    settled: Count = 0
+    """Whoever went missing when this epoch was left, or an earlier one, is awaited no more."""
 
 
 class Lost(_Frame, frozen=True, tag="lost"):
@@ -466,6 +502,8 @@ class EarlierReply(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
 
     payload: Any = None
     error: Failure | None = None
+    at: Count = 0
+    """When the request was first accepted, in milliseconds since 1970; 0 if that is unknown."""
 
 
 class Presence(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -486,7 +524,7 @@ class ArchiveFile(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
     index: Count
     """The last entry that the bridge had applied."""
     journaled: RequestId | None = None
-    """The bridge has saved the journal up to this request."""
+    """Ignored. It appears only in logs of ftweb 1.1."""
 
 
 class Forward(_Frame, frozen=True, tag="forward"):
@@ -621,6 +659,19 @@ class LinkState(_Frame, frozen=True, tag="link_state"):
     """Used to decide which epoch survives (:mod:`ftweb.epochs`)."""
     left: list[FinalPosition] = []
     """As in ``directory``."""
+    laptop: str = ""
+    """Its machine's name. Empty up to ftweb 1.1, which knows neither notices nor decisions."""
+    app: str = ""
+    """The SHA-256 of its bundle, if it has the app's own files."""
+    notices: list[Notice] = []
+
+
+class Decision(_Frame, frozen=True, tag="decision"):
+    """A presenter keeps the history with the epoch ``keep``. The receiver sets its own aside if
+    that has the epoch ``drop``. This replaces any earlier decision."""
+
+    keep: Count
+    drop: Count
 
 
 class Routed(_Frame, frozen=True, tag="routed"):
@@ -635,8 +686,8 @@ class Routed(_Frame, frozen=True, tag="routed"):
 type Frame = (
     Challenge | Hello | Welcome | Error | Ping | Pong | Bye
     | OpenSession | Session | Request | Reply | Outcome | Message
-    | State | Change | Resync | Status | Continue | Volunteer | Invite
+    | State | Change | Resync | Status | Continue | Answer | Volunteer | Invite
     | NodeUp | NodeUpdate | NodeDown | Directory | Lost | Enter | Resign | NewApp
     | Recall | Recalled | Forward | Forwards | Raft | Signal
-    | LinkHello | LinkWelcome | LinkState | Routed
+    | LinkHello | LinkWelcome | LinkState | Decision | Routed
 )  # fmt: skip

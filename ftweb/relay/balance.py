@@ -51,7 +51,7 @@ class Balance:
 
     def consider(self) -> None:
         """Ask some clients to move, if it is time. Call this every second."""
-        others = {each.bridge: each.clients for each in self._links.routes.bridges}
+        others = {each.bridge: each.clients for each in self._links.routes.partners}
         now = self._loop.time()
         if others.keys() != self._with:
             self._with, self._since = others.keys(), now

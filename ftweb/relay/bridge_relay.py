@@ -132,6 +132,17 @@ class BridgeRelay(Relay, LinkListener):
         )
         self.announce(News.NODES | News.URGENT | News.STATUS)
 
+    def post(self, *, own: list[frames.Notice], shown: list[frames.Notice]) -> None:
+        """Put notices on the board, and pass on what has changed."""
+        if own != self.board.own:
+            self.board.own = own
+            self.links.tell()
+        if shown != self.board.shown:
+            self.board.shown = shown
+            for connection in self._registry:
+                if connection.presenter:
+                    self._welcome(connection)
+
     # --- clients ------------------------------------------------------------------------------
 
     def leave(self, connection: Connection) -> None:
@@ -164,6 +175,8 @@ class BridgeRelay(Relay, LinkListener):
             self._stream.set_visible(connection, frame.visible)
         elif type(frame) is frames.Continue and connection.presenter:
             self.life.stop_waiting()
+        elif type(frame) is frames.Answer and connection.presenter:
+            self.board.answers.append(frame)
         else:
             super()._handle(connection, frame, text)
 
@@ -267,7 +280,9 @@ class BridgeRelay(Relay, LinkListener):
         status, info = self._replica.status, self.info
         return msgspec.structs.replace(
             super()._describe_status(),
-            bridges=bridges(info, self._replica.node_id, self._registry, self.others()),
+            bridges=bridges(
+                info, self._replica.node_id, self._registry, self.links.routes.partners
+            ),
             covered=cover.survives_laptop(
                 status, self.reach, self._registry, continues=info.continues
             ),
@@ -295,6 +310,12 @@ class BridgeRelay(Relay, LinkListener):
     def announce_history(self) -> None:
         self.announce(News.NODES | News.URGENT)
         self._recall_from_all()
+
+    def conflicts_changed(self) -> None:
+        apart = frozenset(conflict.bridge for conflict in self.life.conflicts)
+        if apart != self.links.routes.apart:
+            self.links.routes.apart = apart
+            self.announce(News.STATUS | News.NODES)
 
     def replace_nodes(self, *, only_later: bool = False) -> None:
         epoch = self._replica.epoch
@@ -355,6 +376,9 @@ class BridgeRelay(Relay, LinkListener):
             devices=devices[:LINK_DEVICES],
             history=self.life.summary(),
             left=self.departures.wanted([]),
+            laptop=self.info.laptop,
+            app=self.info.whole_bundle if self.info.has_app else "",
+            notices=self.board.own,
         )
 
     def clock(self) -> float:
@@ -388,6 +412,10 @@ class BridgeRelay(Relay, LinkListener):
                 self._nodes.losses.tell(frame.node_id)
             case frames.Signal():
                 signaling.arrived(frame, self._registry)
+            case frames.Answer():
+                self.board.answers.append(frame)
+            case frames.Decision():
+                self.life.decide(keep=frame.keep, drop=frame.drop)
             case _:
                 _log.debug("A %s frame came over a link.", type(frame).__name__)
 

@@ -48,6 +48,7 @@ CLOSE_CODES = {
     "version_mismatch": 4409,
     "other_server": 4409,
     "same_bridge": 4409,
+    "copied_bridge": 4409,
     "one_bridge_only": 4409,
     "rate_limited": 4429,
     "too_many_connections": 4503,

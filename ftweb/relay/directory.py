@@ -95,6 +95,7 @@ class NodeDirectory:
             epoch=self._replica.epoch,
             left=left,
             clock=int(self._replica.clock.wall()) if tells_time else 0,
+            settled=self._replica.overdue() if own is not None else 0,
         )
         leader = self._registry.with_node(self._replica.status.leader_id)
         if leader is not None:

@@ -112,7 +112,7 @@ class DoorWatch:
         if not door.latest:
             return None
         if client.presenter:
-            devices.update(device for state in routes.bridges for device in state.devices)
+            devices.update(device for state in routes.partners for device in state.devices)
             devices.update(c.device_id[:DEVICE_CHARS] for c in self._registry if not c.presenter)
         return frames.Door(
             locked=door.locked,

@@ -49,6 +49,10 @@ class RelayInfo:
     """The hash of the bundle that tabs load."""
     whole_bundle: str = ""
     """The same for other bridges, which serve all pages."""
+    has_app: bool = False
+    """It made the bundle from the app's own files."""
+    laptop: str = ""
+    """The machine's name, for people."""
     runtime_url: str
     join_url: str
     join_code: str = ""
@@ -84,7 +88,13 @@ class Hosting(Record, frozen=True, kw_only=True):
 
 
 def welcome(
-    info: RelayInfo, connection: Connection, *, node_id: str, time: int, door: frames.Door | None
+    info: RelayInfo,
+    connection: Connection,
+    *,
+    node_id: str,
+    time: int,
+    door: frames.Door | None,
+    notices: Sequence[frames.Notice] = (),
 ) -> frames.Welcome:
     """The answer to a client's hello. ``node_id`` is the relay's current node id."""
     return frames.Welcome(
@@ -105,6 +115,7 @@ def welcome(
         time=time,
         ticket=connection.ticket,
         door=door,
+        notices=list(notices) if connection.presenter else [],
     )
 
 

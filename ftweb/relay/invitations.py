@@ -156,7 +156,7 @@ class Invitations:
             addresses[device if page.local else page.address] += 1
         if further_tabs := [page for page in self._waiting if _device(page) in devices]:
             return further_tabs
-        share = math.ceil(self._places / (1 + len(self._reach.routes.bridges)))
+        share = math.ceil(self._places / (1 + len(self._reach.routes.partners)))
         places = max(share, self._places - self._devices_elsewhere())
         pages = list(self._waiting)
         if len(devices) >= places + self._replacements(devices, places):

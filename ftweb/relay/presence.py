@@ -21,9 +21,9 @@ from ftweb.alarm import Alarm
 from ftweb.limits import (
     DEVICE_CHARS,
     LINK_DEVICES,
-    OPEN_EPOCH_SECONDS,
     PING_SECONDS,
     PRESENCE_REPORT,
+    SETTLE_SECONDS,
 )
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import Registry
@@ -81,7 +81,7 @@ class PresenceWatch:
         replica, machine = self._replica, self._replica.machine
         if self._starting and replica.node.last_index <= machine.applied_index:
             idle = (replica.clock.wall() - machine.clock - machine.agenda.leave_after) / 1000
-            over = idle > OPEN_EPOCH_SECONDS
+            over = idle > SETTLE_SECONDS
             self._away = dict.fromkeys(machine.agenda.present if over else (), math.inf)
         self.review_soon()
 
@@ -133,7 +133,7 @@ class PresenceWatch:
 
     def _elsewhere(self) -> Callable[[str], bool]:
         """Whether a device may be at another bridge. A full list says nothing beyond its end."""
-        lists = [state.devices for state in self._reach.routes.bridges]
+        lists = [state.devices for state in self._reach.routes.partners]
         named = {device for devices in lists for device in devices}
         end = min((devices[-1] for devices in lists if len(devices) == LINK_DEVICES), default=None)
         return lambda device: device[:DEVICE_CHARS] in named or (end is not None and device > end)

@@ -39,6 +39,7 @@ from ftweb.relay.identity import Hosting, RelayInfo, participants, welcome
 from ftweb.relay.links import Links
 from ftweb.relay.news import News
 from ftweb.relay.nodes import NODE_FRAMES, Nodes
+from ftweb.relay.notices import Board
 from ftweb.relay.presence import PresenceWatch
 from ftweb.relay.reach import Reach
 from ftweb.relay.requests import Requests
@@ -74,6 +75,7 @@ class Relay(Listener):
         provisional: bool = False,
     ) -> None:
         self.info = info
+        self.board = Board()
         self._replica = replica
         self._registry = registry
         self._loop = loop
@@ -144,7 +146,16 @@ class Relay(Listener):
     def _welcome(self, connection: Connection) -> None:
         node_id, time = self._replica.node_id, self._replica.time.for_clients()
         door = self._door.describe(connection, self.reach.routes)
-        connection.send(welcome(self.info, connection, node_id=node_id, time=time, door=door))
+        connection.send(
+            welcome(
+                self.info,
+                connection,
+                node_id=node_id,
+                time=time,
+                door=door,
+                notices=self.board.shown,
+            )
+        )
 
     def leave(self, connection: Connection) -> None:
         """A client's connection has ended."""
@@ -200,8 +211,8 @@ class Relay(Listener):
             case frames.Bye():
                 connection.leaving = True
                 connection.wire.close(1000, "bye")
-            case frames.Pong() | frames.Continue() | frames.Recalled():
-                pass  # only a bridge acts on the last two
+            case frames.Pong() | frames.Continue() | frames.Answer() | frames.Recalled():
+                pass  # only a bridge acts on the last three
             case _:
                 raise FrameError(f"A client may not send a {frame.__struct_config__.tag} frame.")
 
@@ -352,7 +363,7 @@ class Relay(Listener):
 
     def _describe_status(self) -> frames.Status:
         status, reach, registry = self._replica.status, self.reach, self._registry
-        others, helpers = reach.routes.bridges, self.trust.helpers
+        others, helpers = reach.routes.partners, self.trust.helpers
         return frames.Status(
             epoch=status.epoch,
             term=status.term,

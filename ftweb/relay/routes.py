@@ -59,12 +59,17 @@ class Routes:
         self._next: dict[str, str] = {}
         self._cost: dict[str, float] = {}
         self._nodes: dict[str, Remote] = {}
+        self.apart: frozenset[str] = frozenset()
+        """Bridges that run another history until a person decides."""
+        self.own_start = 0
+        """The latest start that others know under this bridge's id."""
 
     # --- in ---------------------------------------------------------------------------------
 
     def update(self, state: frames.LinkState, now: float) -> bool:
         """Record a bridge's report; False if it is old, is our own, or there is no room."""
         if state.bridge == self._bridge:
+            self.own_start = max(self.own_start, state.start)
             return False
         known = self._known.get(state.bridge)
         if known is not None:
@@ -158,6 +163,11 @@ class Routes:
     def bridges(self) -> list[frames.LinkState]:
         """The latest reports of the other reachable bridges, nearest first."""
         return [self._known[bridge].state for bridge in sorted(self._cost, key=self._rank)]
+
+    @property
+    def partners(self) -> list[frames.LinkState]:
+        """Those of them that serve the same class."""
+        return [state for state in self.bridges if state.bridge not in self.apart]
 
     @property
     def ever(self) -> list[frames.LinkState]:

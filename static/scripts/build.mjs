@@ -97,6 +97,8 @@ const inFolder = await Promise.all(
     "join-help.css",
     "join-help.ts",
     "math.css",
+    "notices.css",
+    "notices.ts",
     "qr.ts",
     "questions-worker.ts",
     "rtc.ts",

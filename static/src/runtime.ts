@@ -82,9 +82,9 @@ export class Runtime {
     this.#socket = new ReconnectingSocket(this.#bridges, clock, {
       hello: (target, challenge) => this.#hello(target, challenge),
       welcomed: (welcome, target) => this.#handleWelcome(welcome, target),
-      welcomedAgain: ({ door, join_url, join_code }) =>
+      welcomedAgain: ({ door, join_url, join_code, notices }) =>
         this.#updateWelcome(
-          isTab(this.#status.facts.via) ? { door } : { door, join_url, join_code },
+          isTab(this.#status.facts.via) ? { door } : { door, join_url, join_code, notices },
         ),
       received: (frame) => this.#handleFrame(frame),
       clockMeasured: () => {
@@ -149,6 +149,9 @@ export class Runtime {
         break;
       case "continue":
         this.#socket.send({ type: "continue" });
+        break;
+      case "answer":
+        this.#socket.send({ type: "answer", notice: message.notice, choice: message.choice });
         break;
       case "leave":
         this.#leave();

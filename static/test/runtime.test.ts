@@ -405,6 +405,16 @@ test("the presenter's join address follows the laptop's new address", async (t) 
   assert.equal(after?.another, false);
 });
 
+test("a page follows the notices", async (t) => {
+  const { page, peer } = await joined(t);
+  const notices = [{ id: "n", kind: "data", text: "Aside.", command: "ftweb open x", choices: [] }];
+  const shown = (): number | undefined => page.of("status").at(-1)?.status.notices.length;
+  peer.say({ ...WELCOME, notices });
+  await until(() => shown() === 1, "the notice");
+  peer.say(WELCOME);
+  await until(() => shown() === 0, "its end");
+});
+
 test("a page follows the door, and comes back with its ticket", async (t) => {
   const { bridge, page, peer } = await joined(t, {}, { ticket: "0.ticket" });
   const door = { locked: true, latest: 1, began: 0, called: 0, removed: [], devices: [] };

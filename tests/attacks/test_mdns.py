@@ -40,7 +40,11 @@ async def test_fake_bridges_do_not_crowd_out_a_real_one() -> None:
     async with (
         await asyncio.start_server(bridge, "127.0.0.1", 0) as server,
         Dialer(
-            links=cast(Links, NoLinks()), contexts=TlsContexts("x" * 22), hello=HELLO, own=()
+            needs_new_id=asyncio.Event(),
+            links=cast(Links, NoLinks()),
+            contexts=TlsContexts("x" * 22),
+            hello=HELLO,
+            own=(),
         ) as dialer,
     ):
         for port in range(1, 4 * LINKED_BRIDGES):

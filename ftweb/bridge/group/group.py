@@ -84,7 +84,6 @@ class Group:
             start=here.start,
             guid=config.guid,
         )
-        self._dialer = Dialer(links=relay.links, contexts=contexts, hello=hello, own=here.urls)
         self._saved_origins: tuple[str, ...] = ()
         self._publisher: Publisher | None = None
         self.local_name: str | None = None
@@ -100,6 +99,15 @@ class Group:
         self._changed = asyncio.Event()
         self.endpoint = LinkEndpoint(
             config=config, here=here, presenter_page=presenter_page, relay=relay, contexts=contexts
+        )
+        self.needs_new_id = self.endpoint.needs_new_id
+        """Set when this bridge has met its twin (:mod:`.twins`)."""
+        self._dialer = Dialer(
+            links=relay.links,
+            contexts=contexts,
+            hello=hello,
+            own=here.urls,
+            needs_new_id=self.needs_new_id,
         )
         self._same_subnet: set[str] = set()
         """Ids of the bridges that were heard over mDNS."""
@@ -140,6 +148,8 @@ class Group:
 
     def links_changed(self) -> None:
         """Something about the other bridges has changed."""
+        if self._links.routes.own_start > self._here.start:
+            self.needs_new_id.set()
         known = self._links.routes.ever
         self._note_subnet({rival.origin for rival in self._rivals})
         for state in self._nearby(known):

@@ -26,13 +26,21 @@ import msgspec
 
 from ftweb.app.door import Door
 from ftweb.bridge.base.bundle import Bundle, read_bundle
-from ftweb.bridge.base.config import IDENTITY_FILE, Identity, keep_identity, load_identity
+from ftweb.bridge.base.config import (
+    IDENTITY_FILE,
+    Identity,
+    keep_identity,
+    load_bridge_id,
+    load_identity,
+)
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FOLDER, write_private
 from ftweb.bridge.group.links import DialedLink, greet
 from ftweb.bridge.group.nats_links import visit
 from ftweb.bridge.group.tls import TlsContexts, TlsWire
+from ftweb.bridge.group.twins import renew_bridge_id
 from ftweb.bridge.nats.address import NatsAddress, parse
+from ftweb.bridge.replica.bootstrap import own_nodes
 from ftweb.errors import AppLoadError, ConnectError, StorageError
 from ftweb.limits import BUNDLE_BYTES, LINKED_BRIDGES, STANDBYS
 from ftweb.protocol import frames
@@ -151,6 +159,8 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
             code="storage_untrusted",
         )
     keep_identity(data_dir, identity)
+    if load_bridge_id(data_dir) == welcome.bridge:
+        renew_bridge_id(data_dir, own_nodes(data_dir))
     bundle = _kept_bundle(data_dir, welcome.bundle)
     if bundle is None:
         if presenter.servers:

@@ -11,8 +11,8 @@ Links over NATS begin and are read by the same code (:mod:`ftweb.bridge.group.na
   that refused is asked again only every REFUSED_SECONDS.
 - Anybody can announce addresses, so the list of bridges to reach is bounded. When it is full, the
   oldest address at which no bridge has proved itself gives way to the next.
-- A bridge does not link with itself, with one that has the same id (a copied data directory), with
-  one of another server, or with one that speaks another version of the protocol.
+- A bridge does not link with itself, with one of another server, or with one that speaks another
+  version of the protocol. Of two with the same id, one first takes a new id (:mod:`.twins`).
 - Frames and bytes are limited as everywhere, and a link that breaks the protocol is closed.
 """
 
@@ -53,7 +53,7 @@ from ftweb.limits import (
 from ftweb.protocol import codec, frames
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.bucket import TokenBucket
-from ftweb.relay.connection import SILENT, fail
+from ftweb.relay.connection import GOING_AWAY, SILENT, fail
 from ftweb.relay.identity import RelayInfo
 from ftweb.relay.links import Link, Links, Peer
 from ftweb.relay.wire import Prepared, Wire
@@ -99,6 +99,7 @@ class LinkEndpoint:
         self._presenter_page = presenter_page
         self._relay = relay
         self._contexts = contexts
+        self.needs_new_id = asyncio.Event()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if (await receive())["type"] != "websocket.connect":
@@ -130,6 +131,10 @@ class LinkEndpoint:
                 hello = codec.decode(await wire.read())
             welcome = self._welcome()
             peer = _admit(hello, welcome)
+            if peer.bridge == welcome.bridge:
+                self.needs_new_id.set()
+                wire.close(GOING_AWAY, "the bridge is restarting")
+                return
             _write(wire, welcome)
             await _carry(self._relay.links, peer, wire)
         except LinkEndedError:
@@ -166,7 +171,7 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
     """Decide whether a bridge that knows the presenter token may link.
 
     Raises:
-        FrameError: ``version_mismatch``, ``same_bridge``, ``other_server``.
+        FrameError: ``version_mismatch``, ``same_bridge``, ``other_server``, ``copied_bridge``.
     """
     if not isinstance(hello, frames.LinkHello):
         raise FrameError("A link begins with link_hello.")
@@ -176,7 +181,7 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
             f" {frames.PROTOCOL_VERSION}): use the same release of ftweb on both laptops.",
             code="version_mismatch",
         )
-    if hello.bridge == welcome.bridge:
+    if (hello.bridge, hello.start) == (welcome.bridge, welcome.start):
         raise FrameError(
             "That is this bridge itself, or one with a copy of its data directory. Give each"
             " bridge a data directory of its own (--data).",
@@ -187,6 +192,12 @@ def _admit(hello: frames.Frame, welcome: frames.LinkWelcome) -> Peer:
             "This bridge belongs to another server. Give the other bridge a data directory"
             " of its own (--data) to let it join this one.",
             code="other_server",
+        )
+    if hello.bridge == welcome.bridge and hello.start > welcome.start:
+        raise FrameError(
+            "The other laptop runs on a copy of the same data, and will link under a new id. If it"
+            " does not, install this release of ftweb there.",
+            code="copied_bridge",
         )
     return Peer(bridge=hello.bridge, start=hello.start, initiator=hello.bridge)
 
@@ -331,8 +342,15 @@ class Dialer:
     """
 
     def __init__(
-        self, *, links: Links, contexts: TlsContexts, hello: frames.LinkHello, own: Iterable[str]
+        self,
+        *,
+        links: Links,
+        contexts: TlsContexts,
+        hello: frames.LinkHello,
+        own: Iterable[str],
+        needs_new_id: asyncio.Event,
     ) -> None:
+        self._needs_new_id = needs_new_id
         self._links = links
         self._contexts = contexts
         self._hello = hello
@@ -388,7 +406,14 @@ class Dialer:
                     break
                 except ConnectError as error:
                     _log.debug("No link with %s: %s", origin, error)
+                    if error.code == "copied_bridge":
+                        self._needs_new_id.set()
                     if error.code == "same_bridge":
+                        _log.info(
+                            "%s is this bridge itself, or ftweb 1.1 or earlier on a copy of its "
+                            "data. To link with that, install this release there.",
+                            origin,
+                        )
                         self._targets.remove(target)
                         return
                     if error.code != "connect_failed":

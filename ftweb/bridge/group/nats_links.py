@@ -95,7 +95,7 @@ class NatsLinks:
     def _heard(self, beacon: Beacon) -> None:
         if self._links.linked(beacon.bridge) or beacon.sender in self._dialed:
             return
-        if self._links.bridge < beacon.bridge:
+        if self._links.bridge <= beacon.bridge:
             self._dialed.add(beacon.sender)
             self._start(self._dial(beacon))
         elif beacon.to == EVERYBODY:
@@ -107,7 +107,9 @@ class NatsLinks:
                 wire = TlsWire(stream, stream.receive, self._contexts.client)
                 await carry_dialed(self._links, await greet(wire, self._hello, "on NATS"), wire)
         except ConnectError as error:
-            if error.code != "connect_failed":
+            if error.code == "copied_bridge":
+                self._answering.needs_new_id.set()
+            elif error.code != "connect_failed":
                 _log.warning("No link with bridge %s: %s", beacon.bridge, error)
                 await asyncio.sleep(REFUSED_SECONDS)
         finally:

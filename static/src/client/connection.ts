@@ -252,6 +252,11 @@ export class Connection<State = Json, Requests = unknown, Message = Json> {
     this.shared.port.postMessage({ kind: "continue" });
   }
 
+  /** Dismiss one of `status().notices`, or take one of its choices; both by their ids. */
+  answerNotice(notice: string, choice = ""): void {
+    this.shared.port.postMessage({ kind: "answer", notice, choice });
+  }
+
   /** The latest state, frozen; undefined until the first one arrives. */
   get state(): State | undefined {
     return this.shared.state.value as State | undefined;

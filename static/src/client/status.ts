@@ -130,9 +130,15 @@ export function toStatus(facts: Facts, state: Condition, text = NOT_JOINED): Ftw
         trusted,
       })) ?? null,
     locked: welcome?.door?.locked ?? false,
+    notices: noticesOf(facts),
     channels: facts.channels,
     error: facts.error ?? storageError(facts) ?? facts.nodeError ?? null,
   };
+}
+
+/** A notice names a command to run, so a phone that relays must not be able to write one. */
+function noticesOf({ connected, via, welcome }: Facts): FtwebStatus["notices"] {
+  return connected && !isTab(via) ? (welcome?.notices ?? []) : [];
 }
 
 function storageError({ connected, status }: Facts): Failure | undefined {

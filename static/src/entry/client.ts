@@ -39,6 +39,7 @@ import { isDisguisedIpad, isIos } from "../tab/apple";
 import type * as Awake from "./awake";
 import type * as Code from "./code";
 import type * as Digest from "./digest";
+import type * as Notices from "./notices";
 import type * as Qr from "./qr";
 import type * as Rtc from "./rtc";
 import type * as Sealing from "./sealing";
@@ -131,6 +132,7 @@ class PageClient {
   );
   readonly #connector: Connector;
   #sealing: Promise<Sealing.Sealer> | undefined;
+  #notices: Promise<ReturnType<typeof Notices.createNotices>> | undefined;
   /** The worker has sent a message, so its script has loaded. */
   #workerLoaded = false;
   /** When phones were last asked to show their numbers, as of the last welcome. */
@@ -209,6 +211,19 @@ class PageClient {
     keepJoinToken(this.#place, joinUrl);
   }
 
+  #showNotices(): void {
+    if (status.notices.length > 0) {
+      this.#notices ??= loadModule<typeof Notices>("notices.js", RUNTIME).then(
+        ({ createNotices }) =>
+          createNotices((notice, choice) => this.#post({ kind: "answer", notice, choice })),
+      );
+    }
+    this.#notices?.then(
+      (show) => show(pageClient === this ? status.notices : []),
+      () => (this.#notices = undefined),
+    );
+  }
+
   #helpIfBlocked(): void {
     const { signal } = this.#joining;
     const help = (): void =>
@@ -279,6 +294,7 @@ class PageClient {
         if (message.status.ready && !status.ready) performance.mark("ftweb:ready");
         status = message.status;
         for (const watcher of watchers) watcher(status);
+        this.#showNotices();
         break;
       default:
     }
@@ -299,6 +315,7 @@ class PageClient {
 
   #end(): void {
     if (pageClient === this) pageClient = undefined;
+    this.#showNotices();
     this.#lifetime.abort();
     this.#joining.abort();
     this.#crashes.setVisible(false);

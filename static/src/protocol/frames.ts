@@ -50,6 +50,9 @@ const Door = v.object({
   devices: v.array(v.string()),
 });
 
+const choice = { id: v.string(), text: v.string(), command: v.string() };
+const Notice = v.object({ ...choice, kind: v.string(), choices: v.array(v.object(choice)) });
+
 const Welcome = v.object({
   type: v.literal("welcome"),
   version: count,
@@ -69,6 +72,7 @@ const Welcome = v.object({
   time: v.optional(v.number()),
   ticket: v.optional(v.string()),
   door: v.optional(Door),
+  notices: v.optional(v.array(Notice)),
 });
 
 const ErrorFrame = v.object({
@@ -289,6 +293,7 @@ export type Sent =
     }
   | { readonly type: "resync" }
   | { readonly type: "continue" }
+  | { readonly type: "answer"; readonly notice: string; readonly choice: string }
   | {
       readonly type: "volunteer";
       readonly visible: boolean;

@@ -17,6 +17,24 @@ export interface Helper {
   readonly trusted: boolean;
 }
 
+/** One laptop's results, which a presenter may keep. */
+export interface Choice {
+  readonly id: string;
+  readonly text: string;
+  readonly command: string;
+}
+
+/** Something that a presenter must know or decide after devices have met again. */
+export interface Notice {
+  readonly id: string;
+  /** `data`, `requests`, `conflict` or `app`. */
+  readonly kind: string;
+  readonly text: string;
+  /** Opens what was set aside; empty if the notice cannot be dismissed. */
+  readonly command: string;
+  readonly choices: readonly Choice[];
+}
+
 /** `globalThis.ftweb.status()`; docs/javascript-api.md explains each field. */
 export interface FtwebStatus {
   readonly state: Condition;
@@ -58,6 +76,8 @@ export interface FtwebStatus {
   readonly helpers: readonly Helper[] | null;
   /** The presenter keeps newcomers out. */
   readonly locked: boolean;
+  /** Empty unless this is a presenter's page at a bridge. */
+  readonly notices: readonly Notice[];
   /** Open data channels to other tabs. */
   readonly channels: number;
   readonly error: { readonly code: string; readonly message: string } | null;

@@ -57,6 +57,7 @@ export type PageToNet =
   | { readonly kind: "resync" }
   /** The presenter does not want to wait for the missing devices. */
   | { readonly kind: "continue" }
+  | { readonly kind: "answer"; readonly notice: string; readonly choice: string }
   /** The page goes away, perhaps into the back/forward cache. */
   | { readonly kind: "leave" }
   /** It is back; `unanswered` as at the start. */

@@ -118,6 +118,7 @@ test("joining a healthy group goes straight to connected", () => {
     presenters: 1,
     helpers: null,
     locked: false,
+    notices: [],
     channels: 0,
     error: null,
   });

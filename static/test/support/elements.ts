@@ -2,6 +2,7 @@
 
 export class FakeElement extends EventTarget {
   childNodes: (FakeElement | string)[] = [];
+  private parent: FakeElement | undefined;
   private readonly attributes = new Map<string, string>();
 
   constructor(readonly tag: string) {
@@ -16,6 +17,7 @@ export class FakeElement extends EventTarget {
     this.childNodes = text === "" ? [] : [text];
   }
   append(...nodes: readonly (FakeElement | string)[]): void {
+    for (const node of nodes) if (typeof node !== "string") node.parent = this;
     this.childNodes.push(...nodes);
   }
   insertBefore(node: FakeElement): void {
@@ -37,6 +39,12 @@ export class FakeElement extends EventTarget {
   }
   removeAttribute(name: string): void {
     this.attributes.delete(name);
+  }
+  remove(): void {
+    if (this.parent) this.parent.childNodes = this.parent.childNodes.filter((one) => one !== this);
+  }
+  focus(): void {
+    // There is no keyboard.
   }
   select(): void {
     // There is nobody to see it.

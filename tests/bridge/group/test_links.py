@@ -66,7 +66,11 @@ async def refusal(dialed: contextlib.AbstractAsyncContextManager[Opened]) -> tup
 async def test_refused_bridges_are_told_why(bridge: Bridge) -> None:
     code, message = await refusal(dial(bridge, token="another" * 3))
     assert (code, "Copy the command" in message) == ("bad_token", True)
-    code, message = await refusal(dial(bridge, bridge=bridge.config.bridge_id))
+    async with dial(bridge) as (own, _):
+        pass
+    code, message = await refusal(dial(bridge, bridge=own.bridge, start=own.start + 1))
+    assert (code, "a new id" in message) == ("copied_bridge", True)
+    code, message = await refusal(dial(bridge, bridge=own.bridge, start=own.start))
     assert (code, "--data" in message) == ("same_bridge", True)
     code, message = await refusal(dial(bridge, guid="e" * 32))
     assert (code, "another server" in message) == ("other_server", True)

@@ -1,0 +1,256 @@
+"""Keeps what a merge leaves out, in the folder ``set-aside`` of the data directory.
+
+Each case has a folder there, which ``notice.json`` describes. That file is written last, so a case
+counts only once it is complete.
+
+- A history that was given up is a data directory of its own. It stays until a person deletes it.
+- Requests are lines of ``requests.jsonl``. If all of them ran again, and only their answers
+  changed, the folder is deleted CHANGED_DAYS after the presenter has dismissed the notice.
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+import secrets
+import shutil
+import tempfile
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Final, Literal
+
+import msgspec
+from msgspec.structs import replace
+
+from ftweb.app.lineage import Replayable
+from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
+from ftweb.bridge.data.copies import add_copy, dated_copies
+from ftweb.bridge.data.restore import copy_shared_files
+from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.limits import PENDING_CHARS
+from ftweb.rejoin.aside import Keeper, OwnWork, Reason
+
+_log = logging.getLogger(__name__)
+
+SET_ASIDE: Final = "set-aside"
+NOTICE_FILE: Final = "notice.json"
+REQUESTS_FILE: Final = "requests.jsonl"
+
+CHANGED_DAYS: Final = 7
+
+MERGE_SECONDS: Final = 3600
+"""Requests that come within this time of the first are one case: phones return one by one."""
+
+ROOM: Final[dict[Reason, int]] = {
+    "changed": PENDING_CHARS,
+    "late": 2 * PENDING_CHARS,
+    "incomplete": 3 * PENDING_CHARS,
+}
+"""A phone can invent requests. So once a case has this many bytes, further ones are only counted.
+Those that matter least stop first."""
+
+_BESIDE: Final = ("identity.json", "epoch", "ftweb-app.json", "server.json", "app-*.zip")
+
+
+class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
+    """What one folder holds. Times are milliseconds since 1970, and 0 if unknown."""
+
+    kind: Literal["data", "requests"]
+    made: int
+    first: int = 0
+    last: int = 0
+    """When its requests were accepted. For data, ``first`` is the last change that is shared."""
+    left_out: int = 0
+    """How many changes or requests the surviving history lacks."""
+    replayed: bool = False
+    """Data only: its changes were run again after all, as far as the log had them."""
+    changed: int = 0
+    """How many requests got another answer."""
+    unsaved: int = 0
+    """How many further requests found no room."""
+    size: int = 0
+    """How many bytes of the requests' file count. A crash may have left more."""
+    dismissed: int = 0
+
+
+class KeptRequest(msgspec.Struct, frozen=True):
+    reason: Reason
+    request: Replayable
+
+
+def read_case(folder: Path) -> Case | None:
+    """None if this is no complete case."""
+    try:
+        return msgspec.json.decode((folder / NOTICE_FILE).read_bytes(), type=Case)
+    except (OSError, ValueError):
+        return None
+
+
+def read_cases(data_dir: Path) -> dict[Path, Case]:
+    """All cases by their folders, the oldest first."""
+    folders = sorted((data_dir / SET_ASIDE).glob("*"))
+    return {folder: case for folder in folders if (case := read_case(folder))}
+
+
+def read_requests(folder: Path) -> list[KeptRequest]:
+    """The requests of a case, as far as they can be read."""
+    found = []
+    if (case := read_case(folder)) is not None:
+        with suppress(OSError), (folder / REQUESTS_FILE).open("rb") as file:
+            for line in file.read(case.size).splitlines():
+                with suppress(ValueError):
+                    found.append(msgspec.json.decode(line, type=KeptRequest))
+    return found
+
+
+def copy_all_but_database(data_dir: Path, target: Path) -> None:
+    """Copy the keys, the app and the shared files. The copy is not the same bridge."""
+    for pattern in _BESIDE:
+        for path in data_dir.glob(pattern):
+            write_private(target / path.name, path.read_bytes())
+    if (data_dir / "files").exists():
+        copy_shared_files(data_dir, target)
+
+
+class FolderKeeper(Keeper):
+    """``clock`` gives seconds since 1970.
+
+    Attributes:
+        cases: as from :func:`read_cases`. Each change makes a new dict.
+    """
+
+    def __init__(
+        self, storage: SqliteStorage, data_dir: Path, clock: Callable[[], float] | None = None
+    ) -> None:
+        self._storage = storage
+        self._data_dir = data_dir
+        self._clock = clock or time.time
+        self.cases = read_cases(data_dir)
+        self._kept: set[tuple[object, ...]] | None = None
+
+    def keep_copy(self) -> None:
+        with self._saving(), tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
+            database = Path(folder, DATABASE_FILE)
+            self._storage.copy_to(database)
+            add_copy(self._data_dir, database=database, saves=self._storage.saves)
+            _log.info("The data from before this merge is in %s.", dated_copies(self._data_dir)[0])
+
+    def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
+        case = Case(
+            kind="data",
+            made=self._now(),
+            first=work.after,
+            last=work.last,
+            left_out=work.changes,
+            replayed=replayed,
+        )
+        with self._filling(None) as folder:
+            self._storage.copy_to(folder / DATABASE_FILE)
+            with (folder / DATABASE_FILE).open("r+b") as file:
+                os.fsync(file.fileno())  # the original is about to be replaced
+            copy_all_but_database(self._data_dir, folder)
+            self._note(folder, case)
+
+    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+        if self._kept is None:
+            earlier = (one for folder in self.cases for one in read_requests(folder))
+            self._kept = {_key(one.reason, one.request) for one in earlier}
+        new = {key: one for one in requests if (key := _key(reason, one)) not in self._kept}
+        if not new:
+            return
+        present, before = self._present_case()
+        case, lines = before, {}
+        for key, request in new.items():
+            if case.size < ROOM[reason]:
+                lines[key] = msgspec.json.encode(KeptRequest(reason, request)) + b"\n"
+                case = _counting(case, reason, request.at, len(lines[key]))
+            else:
+                case = replace(case, unsaved=case.unsaved + 1)
+        with self._filling(present) as folder:
+            _write_at(folder / REQUESTS_FILE, before.size, b"".join(lines.values()))
+            self._note(folder, replace(case, dismissed=0))
+        self._kept.update(lines)
+
+    def dismiss(self, folder: Path) -> None:
+        """Note that a presenter has read a case's notice, or raise ``StorageError``."""
+        self.tidy()
+        if (case := self.cases.get(folder)) is not None:
+            with self._saving():
+                self._note(folder, replace(case, dismissed=self._now()))
+
+    def tidy(self) -> None:
+        """Delete what has expired, and forget what a person has deleted."""
+        for folder, case in self.cases.items():
+            only_answers = case.kind == "requests" and not case.left_out
+            if only_answers and 0 < case.dismissed <= self._now() - CHANGED_DAYS * 86_400_000:
+                with suppress(OSError):  # without its notice, the file would never be tried again
+                    (folder / REQUESTS_FILE).unlink(missing_ok=True)
+                    shutil.rmtree(folder)
+        if (found := read_cases(self._data_dir)) != self.cases:
+            self.cases, self._kept = found, None
+
+    def _now(self) -> int:
+        return int(self._clock() * 1000)
+
+    def _present_case(self) -> tuple[Path | None, Case]:
+        now = self._now()
+        for folder, case in self.cases.items():
+            is_recent = abs(now - case.made) < MERGE_SECONDS * 1000
+            if case.kind == "requests" and is_recent and (folder / REQUESTS_FILE).exists():
+                return folder, case
+        return None, Case(kind="requests", made=now)
+
+    def _note(self, folder: Path, case: Case) -> None:
+        write_private(folder / NOTICE_FILE, msgspec.json.encode(case) + b"\n")
+        self.cases = {**self.cases, folder: case}
+
+    @contextmanager
+    def _filling(self, folder: Path | None) -> Iterator[Path]:
+        """Yields this folder, or a new one that stays only if it gets its notice."""
+        with self._saving():
+            if folder is None:
+                when = time.strftime("%Y-%m-%d-%H%M", time.localtime(self._clock()))
+                folder = self._data_dir / SET_ASIDE / f"{when}-{secrets.token_hex(3)}"
+                folder.parent.mkdir(FOLDER, exist_ok=True)
+                folder.mkdir(FOLDER)
+            try:
+                yield folder
+            finally:
+                if folder not in self.cases:
+                    shutil.rmtree(folder, ignore_errors=True)
+
+    @contextmanager
+    def _saving(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as error:
+            raise unusable(self._data_dir, error) from error
+
+
+def _key(reason: Reason, request: Replayable) -> tuple[object, ...]:
+    """A request whose answer has changed once may still be left out by a later merge."""
+    return request.client_id, request.session, request.serial, reason == "changed"
+
+
+def _counting(case: Case, reason: Reason, at: int, size: int) -> Case:
+    return replace(
+        case,
+        first=min(case.first or at, at or case.first),
+        last=max(case.last, at),
+        changed=case.changed + (reason == "changed"),
+        left_out=case.left_out + (reason != "changed"),
+        size=case.size + size,
+    )
+
+
+def _write_at(path: Path, offset: int, data: bytes) -> None:
+    path.touch(FILE)
+    with path.open("r+b") as file:
+        file.seek(offset)
+        file.write(data)
+        file.truncate()
+        file.flush()
+        os.fsync(file.fileno())

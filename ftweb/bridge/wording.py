@@ -1,0 +1,72 @@
+"""The words of notices. Pages and terminals show the same, and teachers read them."""
+
+from __future__ import annotations
+
+import time
+from typing import Final
+
+from ftweb.bridge.data.set_aside import CHANGED_DAYS, Case
+from ftweb.rejoin.aside import OwnWork
+
+CONFLICT: Final = (
+    "The laptops were used apart, and have different results. Nothing changes until you choose "
+    "which to keep, and you can teach meanwhile. The other results are set aside, not deleted."
+)
+
+
+def of_case(case: Case, laptop: str) -> str:
+    if case.kind == "data":
+        work = of_work(OwnWork(changes=case.left_out, after=case.first, last=case.last))
+        fate = "They are not in the present results."
+        if case.replayed:
+            fate = "They were added to the present results as far as possible."
+        return f"The data of {laptop} was set aside. It has {work}. {fate}"
+    parts = []
+    if case.left_out:
+        parts.append(f"{_count(case.left_out, 'request')} could not be added to the results")
+    if case.changed:
+        parts.append(f"{_count(case.changed, 'request')} got a different answer")
+    text = f"When devices met again, {' and '.join(parts)} (sent {_days(case)})."
+    if case.unsaved:
+        text += f" There was no room to list {case.unsaved:,} more."
+    until = "" if case.left_out else f", until {CHANGED_DAYS} days after you dismiss this"
+    return f"{text} The list is kept on {laptop}{until}."
+
+
+def of_work(work: OwnWork) -> str:
+    text = f"{_count(work.changes, 'change') if work.changes else 'changes'} of its own"
+    if work.after:
+        text += f" since {moment(work.after)}"
+    return f"{text}, the last on {moment(work.last)}" if work.last else text
+
+
+def of_other_app(laptop: str, source: str) -> str:
+    return (
+        f"{laptop} has another version of the app than {source}, so its pages may not work. Stop "
+        f"ftweb on {laptop}, and start it with the `ftweb bridge` command that {source} shows. "
+        "No data is lost."
+    )
+
+
+def of_old_release(laptop: str) -> str:
+    return f"{CONFLICT} To choose, first install this release of ftweb on {laptop}."
+
+
+def moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
+    """A time in milliseconds, which a phone may have made up."""
+    try:
+        return time.strftime(form, time.localtime(at / 1000)) if at else "an unknown day"
+    except (OverflowError, OSError, ValueError):
+        return "an unknown day"
+
+
+def _days(case: Case) -> str:
+    times = (case.first, case.last or case.made)
+    first, last = (moment(at, "%a %d %b %Y") for at in times)
+    if not case.first:
+        return f"on {last} or earlier"
+    return f"on {last}" if first == last else f"from {first} to {last}"
+
+
+def _count(number: int, thing: str) -> str:
+    return f"1 {thing}" if number == 1 else f"{number:,} {thing}s"

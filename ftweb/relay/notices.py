@@ -1,0 +1,24 @@
+"""Carries notices to presenters and other bridges, and the presenters' answers back.
+
+:mod:`ftweb.bridge.notices` writes the notices, and acts on the answers.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from dataclasses import dataclass, field
+from typing import Final
+
+from ftweb.protocol import frames
+
+NOTICES: Final = 16
+"""How many are passed on or shown at a time. The next appear as these are dismissed."""
+
+
+@dataclass(slots=True)
+class Board:
+    own: list[frames.Notice] = field(default_factory=list)
+    """What the other bridges are told."""
+    shown: list[frames.Notice] = field(default_factory=list)
+    """What presenters are told."""
+    answers: deque[frames.Answer] = field(default_factory=lambda: deque(maxlen=NOTICES))

@@ -1,0 +1,62 @@
+/** The presenter's panel of notices. */
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
+import { createNotices } from "../../src/entry/notices";
+import type { Welcome } from "../../src/protocol/frames";
+import type { Notice } from "../../src/protocol/page-status";
+import { fakeDocument, type FakeElement } from "../support/elements";
+
+const LIST = { id: "r", kind: "requests", text: "Late.", command: "ftweb open x", choices: [] };
+
+function conflict(text: string): Notice {
+  const choices = ["a", "b"].map((id) => ({ id, text, command: "" }));
+  return { id: "c", kind: "conflict", text: "Choose.", command: "", choices };
+}
+
+function press(body: FakeElement, label: string): void {
+  const found = body.all("button").filter((one) => one.textContent === label);
+  assert.ok(found.pop()?.dispatchEvent(new Event("click")), label);
+}
+
+test("a choice is sent only once confirmed, even if the counts grow meanwhile", () => {
+  const body = fakeDocument();
+  const sent: string[][] = [];
+  const show = createNotices((...answer) => void sent.push(answer));
+  show([conflict("3 changes")]);
+  for (const label of ["Keep these results", "Cancel", "Keep these results"]) press(body, label);
+  show([conflict("4 changes")]);
+  assert.match(body.textContent, /4 changes/);
+  assert.equal(sent.length, 0);
+  press(body, "Yes, keep these");
+  show([LIST]);
+  press(body, "Dismiss");
+  assert.deepEqual(sent, [
+    ["c", "b"],
+    ["r", ""],
+  ]);
+});
+
+test("the panel unfolds once for a conflict, and never for requests", () => {
+  const body = fakeDocument();
+  const show = createNotices(() => assert.fail("nothing was pressed"));
+  const [panel] = body.all("details");
+  show([LIST]);
+  assert.equal(panel?.hasAttribute("open"), false);
+  show([conflict("3"), LIST]);
+  assert.equal(panel.hasAttribute("open"), true);
+  panel.removeAttribute("open");
+  show([]);
+  assert.equal(panel.hasAttribute("hidden"), true);
+  show([conflict("4")]);
+  assert.deepEqual([panel.hasAttribute("open"), panel.hasAttribute("hidden")], [false, false]);
+});
+
+test("a phone that relays cannot put a notice on the presenter's page", () => {
+  const welcome = { notices: [LIST] } as unknown as Welcome;
+  const facts = { ...NOTHING_KNOWN, connected: true, welcome };
+  assert.deepEqual(toStatus({ ...facts, via: "http://laptop" }, "connected").notices, [LIST]);
+  assert.deepEqual(toStatus({ ...facts, via: "tab 1" }, "connected").notices, []);
+});

@@ -1,0 +1,75 @@
+"""A teacher chooses between two laptops on her page, and opens what was set aside."""
+
+import asyncio
+import json
+import shlex
+import sys
+
+from playwright.async_api import expect
+
+from ftweb.bridge import BridgeConfig
+from ftweb.bridge.group.join import Presenter, ask, join
+from tests.bridge.conftest import PATIENCE, QUICK
+from tests.bridge.laptops import Laptops
+from tests.bridge.test_notices import teach_apart
+from tests.e2e.accessibility import PROJECTOR, check_page
+from tests.lan.diagnosis import chromium
+
+
+async def test_a_teacher_chooses_and_opens_the_other_results(tmp_path, monkeypatch):
+    monkeypatch.setattr("ftweb.rejoin.life.LISTEN_SECONDS", 0.2)
+    config = BridgeConfig.create(
+        name="Physics",
+        app_dir=None,
+        data_dir=tmp_path / "data",
+        initial_state=None,
+        host="127.0.0.1",
+        port=0,
+        mdns=False,
+        settings=QUICK,
+    )
+    laptops = Laptops(config, monkeypatch)
+    try:
+        await teach_apart(laptops)
+        presenter = Presenter(origin=laptops.first.origin, token=config.identity.presenter_token)
+        await join(presenter, await ask(presenter), laptops.second.config.data_dir)
+        async with chromium() as browser:
+            page = await browser.new_page()
+            await page.goto(laptops.first.started.presenter_url)
+            await look_at(page, await choose(page))
+    finally:
+        await laptops.stop()
+
+
+async def choose(page):
+    panel = page.locator("ftweb-notices details")
+    await panel.locator("summary").click()
+    await page.get_by_test_id("quick").first.click()
+    await check_page(page, "notice-folded", PROJECTOR)
+    await panel.locator("summary").click()
+    await panel.get_by_role("button", name="Keep these results").first.click()
+    await check_page(page, "notice-conflict")
+    await panel.get_by_role("button", name="Yes, keep these").press("Space")
+    await expect(panel.locator("summary")).to_have_text("Results were set aside")
+    await check_page(page, "notice-aside", PROJECTOR)
+    command = await panel.locator("code").inner_text()
+    await panel.get_by_role("button", name="Dismiss").click()
+    await expect(panel).to_be_hidden()
+    return command
+
+
+async def look_at(page, command):
+    opened = await asyncio.create_subprocess_exec(
+        sys.executable, "-m", *shlex.split(command), "--json", stdout=asyncio.subprocess.PIPE
+    )
+    try:
+        line = await asyncio.wait_for(opened.stdout.readline(), 3 * PATIENCE)
+        await page.goto(json.loads(line)["presenter_url"])
+        await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
+        await page.get_by_test_id("archive").click()
+        async with page.expect_download() as export:
+            await page.get_by_test_id("archive-students").click()
+        assert "Ada" in (await (await export.value).path()).read_text("utf-8-sig")
+    finally:
+        opened.terminate()
+        await opened.communicate()
