@@ -12,7 +12,9 @@ export function offerBackup(connection) {
     const token = new URLSearchParams(new URL(connection.presenterUrl).hash.slice(1)).get("presenter");
     const { nonce } = await (await ask("GET", {})).json();
     const answer = await ask("POST", { nonce, proof: await sha256(`ftweb backup ${nonce} ${token}`) });
-    save(await answer.blob(), `ftweb backup ${new Date().toLocaleDateString("sv")}.zip`);
+    const missing = answer.headers.get("ftweb-missing");
+    save(await answer.blob(), `ftweb backup ${new Date().toLocaleDateString("sv")}${missing ? " incomplete" : ""}.zip`);
+    if (missing) throw new Error(t("backupLacks", decodeURIComponent(missing)));
   });
 }
 

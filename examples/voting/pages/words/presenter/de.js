@@ -131,6 +131,7 @@ export default {
   onPhonePreview: "Handy",
   backup: "Sicherung herunterladen",
   backupHint: "Alle Stunden, Ergebnisse und Schlüssel. Gib die Datei nicht weiter.",
+  backupLacks: "Die Sicherung ist gespeichert, aber darin fehlt: {}",
   backupHere: "Eine Sicherung enthält deine Schlüssel und geht deshalb nicht durchs WLAN. Lade sie am Laptop herunter, während ftweb dort läuft.",
 
   // Classes and results

@@ -112,6 +112,7 @@ export default {
   onPhonePreview: "Phone",
   backup: "Download a backup",
   backupHint: "All lessons, results and keys. Keep the file private.",
+  backupLacks: "The backup was saved, but lacks: {}",
   backupHere: "A backup holds your keys, so it does not cross the Wi-Fi. Download it on the laptop, while ftweb is running there.",
 
   // Classes and results

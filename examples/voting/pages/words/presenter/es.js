@@ -131,6 +131,7 @@ export default {
   onPhonePreview: "Móvil",
   backup: "Descargar una copia",
   backupHint: "Todas las lecciones, resultados y claves. No compartas el archivo.",
+  backupLacks: "La copia se guardó, pero le falta: {}",
   backupHere: "La copia contiene tus claves, así que no pasa por el wifi. Descárgala en el portátil, con ftweb en marcha.",
 
   // Classes and results

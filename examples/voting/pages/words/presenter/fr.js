@@ -130,6 +130,7 @@ export default {
   onPhonePreview: "Téléphone",
   backup: "Télécharger une sauvegarde",
   backupHint: "Tous les cours, résultats et clés. Ne partagez pas ce fichier.",
+  backupLacks: "La sauvegarde est enregistrée, mais il y manque : {}",
   backupHere: "Une sauvegarde contient vos clés et ne passe donc pas par le Wi-Fi. Téléchargez-la sur l’ordinateur où ftweb tourne.",
 
   // Classes and results
