@@ -39,6 +39,9 @@ ENTRIES: Final = LEAST_GAPS * GAP
 LEAP: Final = 2**16
 """Generations that others may be ahead: a bridge that begins an epoch a minute for six weeks."""
 
+TERMS: Final = 8
+"""Earlier terms of an epoch whose last work is remembered."""
+
 Count = Annotated[int, msgspec.Meta(ge=0, le=2**53 - 1)]
 
 
@@ -74,6 +77,25 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
     """In milliseconds since 1970. A replay counts as first accepted, but never turns it back."""
     count: Count = 0
     """How much work there was up to here."""
+    earlier: Annotated[tuple[tuple[Count, Count], ...], msgspec.Meta(max_length=TERMS)] = ()
+    """The (term, index) of the last work in each earlier term of its epoch."""
+
+    def followed_by(self, position: Position, at: int) -> Mark:
+        """The mark of the next work."""
+        epoch, term, index = self.position
+        earlier = self.earlier if epoch == position[0] else ()
+        if epoch == position[0] and term != position[1]:
+            earlier = (*earlier, (term, index))[-TERMS:]
+        return Mark(position, at, one_more(self.count), earlier)
+
+    def includes(self, position: Position) -> bool:
+        """Whether some work of the same epoch is known to have led up to this."""
+        ends = dict((*self.earlier, self.position[1:]))
+        return self.position[0] == position[0] and ends.get(position[1], 0) >= position[2]
+
+
+def one_more(count: int) -> int:
+    return min(count + 1, 2**53 - 1)  # a host that lied may have gone right up to it
 
 
 class Work(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):

@@ -34,7 +34,7 @@ from typing import Annotated, Any
 import msgspec
 
 from ftweb.app import archive, commands, payload, trust
-from ftweb.epochs import GAP, Fork, Mark, Position, Work
+from ftweb.epochs import GAP, Fork, Mark, Position, Work, one_more
 from ftweb.limits import (
     JOURNAL_CHARS,
     JOURNAL_REQUESTS,
@@ -99,10 +99,6 @@ def _is_work(command: commands.Request) -> bool:
     asked = command.request
     is_built_in = type(asked) is dict and "ftweb" in asked
     return is_built_in and command.error is None and type(trust.read(asked)) is not trust.Offer
-
-
-def _one_more(count: int) -> int:
-    return min(count + 1, payload.SAFE_INTEGER)  # a host that lied may have gone right up to it
 
 
 class OpenEpoch(msgspec.Struct, frozen=True, kw_only=True):
@@ -251,11 +247,11 @@ class Lineage:
                 self.record(command)
                 if _is_work(command):
                     at = max(command.accepted, work.last.at) if command.accepted else command.at
-                    last = Mark(position, at, _one_more(work.last.count))
+                    last = work.last.followed_by(position, at)
                     finished = last if archive.is_used(command.change) else work.finished
                     self.work = replace(work, last=last, finished=finished)
             case commands.Runs() if any(run.change for run in command.runs):
-                self.work = replace(work, runs=_one_more(work.runs))
+                self.work = replace(work, runs=one_more(work.runs))
             case commands.Genesis():
                 self.work = Work(last=Mark(position, command.at))
                 self.heard(command.bridges, [])

@@ -350,6 +350,9 @@ class EpochLife:
             self._relay.announce_history()
         if rivals or self._replica.machine.lineage.provisional:
             self._wake(WATCH_SECONDS)
+        apart = [other for other in rivals if judge(mine, other) is Verdict.APART]
+        for other in apart:
+            self.recovery.ignore(_branch(other, mine))
         conflicts = [
             Conflict(
                 bridge=other.bridge,
@@ -357,8 +360,7 @@ class EpochLife:
                 mine=own_work(mine, other),
                 theirs=own_work(other, mine),
             )
-            for other in rivals
-            if judge(mine, other) is Verdict.APART
+            for other in apart
         ]
         if conflicts != self.conflicts:
             self.conflicts = conflicts
@@ -550,6 +552,9 @@ class EpochLife:
             self.replay.add_own(self._history.journal() or logged, shared_until=work.after)
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
         self.replay.start_over()
+        if verdict is Verdict.APART:
+            self.recovery.ignore(_branch(mine, goal))
+        self.recovery.heed(goal.epoch)
         self._overruled.discard(goal.epoch)  # another bridge vouches for it
         self._enter(phase)
         self._storage.leave()
@@ -608,3 +613,9 @@ class EpochLife:
         self._relay.replace_nodes(only_later=phase.claimed)
         self._relay.announce_history()
         return following
+
+
+def _branch(one: Summary, other: Summary) -> list[int]:
+    """The epochs in which ``one`` may have entries that the other lacks."""
+    ancestor = common_ancestor(one, other)
+    return [epoch for epoch in one.path if epoch >= ancestor and epoch != other.epoch]

@@ -21,11 +21,13 @@ bridge's epoch one by one, and must bring along what only they have:
   (:meth:`ftweb.rejoin.replay.Replay.add_recalled`). Verifying their proofs blocks the bridge, so
   pieces are limited to RECALL_CHARS.
 - Other nodes are still asked until a complete answer has arrived.
+- Nothing is recalled from a history that a person has to keep or set aside. Its bridge has it,
+  and a phone that changes sides must not carry it over.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 from weakref import WeakKeyDictionary
@@ -33,6 +35,7 @@ from weakref import WeakKeyDictionary
 import msgspec
 
 from ftweb.app.lineage import Replayable
+from ftweb.app.payload import SAFE_INTEGER
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import RECALL_CHARS
 from ftweb.protocol import frames
@@ -62,6 +65,14 @@ class RequestRecovery:
         self._asked: WeakKeyDictionary[RecallSource, _PendingRecall] = WeakKeyDictionary()
         self._have: dict[int, tuple[int, int]] = {}
         """Epoch → the (term, index) up to which it has been recovered."""
+
+    def ignore(self, epochs: Iterable[int]) -> None:
+        """Recall nothing from these epochs."""
+        self._have.update(dict.fromkeys(epochs, (SAFE_INTEGER, SAFE_INTEGER)))
+
+    def heed(self, epoch: int) -> None:
+        """Undo :meth:`ignore` for the epoch that the bridge joins."""
+        self._have.pop(epoch, None)
 
     def ask(self, connection: RecallSource, left: frames.FinalPosition) -> None:
         """Ask a node for its requests, if its log of the epoch that it last left has new ones."""

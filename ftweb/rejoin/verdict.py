@@ -26,7 +26,7 @@ import math
 from collections.abc import Iterable
 from typing import Final
 
-from ftweb.epochs import LEAP, Fork, Mark, Summary, Work, common_ancestor, generation_of
+from ftweb.epochs import LEAP, TERMS, Fork, Mark, Summary, Work, common_ancestor, generation_of
 from ftweb.limits import REMNANT_CHANGES, REMNANT_SECONDS
 from ftweb.rejoin.aside import OwnWork
 
@@ -154,7 +154,9 @@ def _recorded_stake(work: Work, one: Summary, other: Summary) -> Stake:
     if _is_own(work.finished, one, other):
         return Stake.SETTLED
     firm = _last_work(one, one.since)
-    if not _is_own(firm, one, other):
+    # A journal begins with the entries that may not have been committed.
+    lacks = _is_beyond if _can_replay(one, other) else _is_own
+    if not lacks(firm, one, other):
         return Stake.JOURNAL
     shared = _last_shared_work(one, other)
     few = firm.count - shared.count <= REMNANT_CHANGES
@@ -190,8 +192,25 @@ def own_work(one: Summary, other: Summary) -> OwnWork:
 
 
 def _is_own(mark: Mark, one: Summary, other: Summary) -> bool:
-    """Whether the other branch lacks this work. By Raft's argument it has all that a quorum had
-    accepted before its log ended."""
+    """Whether the other branch lacks this work."""
+    if _is_beyond(mark, one, other):
+        return True
+    # A new epoch counts the whole saved log as committed, but a later term may have cut its end.
+    epoch, term, index = mark.position
+    fork = one.fork_from(epoch)
+    if not mark.count or fork is None or epoch != common_ancestor(one, other):
+        return False
+    if other.work is None or index <= other.work.unrecorded:
+        return False
+    theirs = _last_work(other, epoch)
+    if len(theirs.earlier) == TERMS and term < min(fork.term, theirs.earlier[0][0]):
+        return False  # too old to look up, and both logs have gone on in later terms
+    return (other.fork_from(epoch) or other).term > term and not theirs.includes(mark.position)
+
+
+def _is_beyond(mark: Mark, one: Summary, other: Summary) -> bool:
+    """Whether this work comes after the other's log of the common ancestor. By Raft's argument that
+    log has all that a quorum had accepted before."""
     ancestor = common_ancestor(one, other)
     return mark.count > 0 and mark.position > (ancestor, *_reach(other, ancestor))
 

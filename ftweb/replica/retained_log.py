@@ -171,11 +171,17 @@ def _is_whole(entries: Sequence[Entry], asked: frames.Recall) -> bool:
 
 
 def _requests(entries: Iterable[Entry]) -> Iterator[Replayable]:
-    for entry in entries:
-        if entry.kind is EntryKind.COMMAND:
-            command = commands.parse(entry.data)
-            if isinstance(command, commands.Request):
-                yield Replayable.of(command)
+    """Without those that settled when a bridge archived a value. That bridge has them."""
+    logged = {
+        entry.index: commands.parse(entry.data)
+        for entry in entries
+        if entry.kind is EntryKind.COMMAND
+    }
+    saved = (one.saved.index for one in logged.values() if type(one) is commands.Archived)
+    settled = max(saved, default=0)
+    for index, command in logged.items():
+        if type(command) is commands.Request and index > settled:
+            yield Replayable.of(command)
 
 
 def _pieces(

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from ftweb.app import commands
 from ftweb.app.lineage import Lineage
-from ftweb.epochs import Fork, Summary, Work, first_index, next_epoch
+from ftweb.epochs import TERMS, Fork, Summary, Work, first_index, next_epoch
 from ftweb.limits import LINEAGE, REMNANT_CHANGES, REMNANT_SECONDS, SETTLE_SECONDS
 from ftweb.rejoin.aside import OwnWork
 from ftweb.rejoin.verdict import LEAVES, Verdict, is_plausible, judge, own_work
@@ -23,13 +23,13 @@ class Laptop:
     """A lineage that shares its first change with all the others."""
 
     def __init__(self, name):
-        self.name, self.lineage = name, Lineage()
+        self.name, self.lineage, self.term = name, Lineage(), 1
         self.epoch, self.index, self.now = next_epoch(0, 1), 0, START
         self.log(commands.Bridges(joined=["a", "b", "c"], at=START)).works()
 
     def log(self, command):
         self.index += 1
-        self.lineage.apply(command, (self.epoch, 1, self.index))
+        self.lineage.apply(command, (self.epoch, self.term, self.index))
         return self
 
     def works(self, times=1, change=CHANGE, **more):
@@ -47,7 +47,7 @@ class Laptop:
         epoch = next_epoch(self.epoch, ord(self.name))
         base = first_index(self.index, epoch)
         self.lineage.start_journal(self.epoch)
-        fork = Fork(epoch=self.epoch, term=1, index=self.index, base=base, at=self.now)
+        fork = Fork(epoch=self.epoch, term=self.term, index=self.index, base=base, at=self.now)
         self.lineage.fork(fork, self.name)
         self.epoch, self.index = epoch, base
         return self
@@ -60,7 +60,7 @@ class Laptop:
     def summary(self, **more):
         own = {"lineage": list(self.lineage.forks), "since": self.lineage.since}
         own |= {"work": self.lineage.work, "quorum": True, **more}
-        return Summary(bridge=self.name, epoch=self.epoch, term=1, index=self.index, **own)
+        return Summary(bridge=self.name, epoch=self.epoch, term=self.term, index=self.index, **own)
 
 
 def verdicts(one, other):
@@ -107,6 +107,24 @@ def test_a_journal_is_replayed_until_it_has_settled():
 def test_a_journal_does_not_cover_firm_work_from_before_it():
     late = Laptop("b").works(REMNANT_CHANGES + 1).forks().works()
     assert verdicts(late, taught("a")) == (APART, APART)
+
+
+@pytest.mark.parametrize("committed, verdict", [(True, JOIN), (False, ASIDE)])
+def test_the_end_of_a_log_is_work_of_its_own_if_a_later_term_has_cut_it(committed, verdict):
+    cut_off, other = Laptop("a").works().forks(), Laptop("b").works(committed)
+    other.term = 2
+    other.works().waits().works()
+    assert verdicts(cut_off, other) == (JOIN, STAY)
+    assert verdicts(cut_off.waits(), other) == (verdict, STAY)
+
+
+def test_a_class_that_both_have_is_shared_after_any_number_of_hosts():
+    one, other = (Laptop(name).works(change=ARCHIVES) for name in "ab")
+    for _ in range(2 * TERMS):
+        one.term = other.term = one.term + 1
+        one.works()
+        other.works()
+    assert verdicts(one.forks().works(), other.works()) == (JOIN, STAY)
 
 
 def test_a_remnant_is_little_and_early():

@@ -59,7 +59,7 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, machine: Machine) -> 
 
 
 def _keep_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
-    """Unlike the dated copies beside it, this one is never dropped."""
+    """Unlike the dated copies beside it, this one is not dropped for its age alone."""
     name = time.strftime(f"before-version-{config.version}-%Y-%m-%d-%H%M%S.zip")
     path = config.data_dir / COPIES / name
     try:
