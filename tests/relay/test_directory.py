@@ -49,7 +49,9 @@ def make_directory(registry: Registry, loop: Any, *, leader: str | None = None) 
     status = SimpleNamespace(leader_id=leader, members=[leader])
     return NodeDirectory(
         info=cast(Any, SimpleNamespace(bridge="a bridge", device_id="laptop", sets_clock=False)),
-        replica=cast(Any, SimpleNamespace(node_id="bridge", epoch=1, status=status)),
+        replica=cast(
+            Any, SimpleNamespace(node_id="bridge", epoch=1, status=status, overdue=lambda: 0)
+        ),
         registry=registry,
         routes=Routes("a bridge"),
         loop=loop,

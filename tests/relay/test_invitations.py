@@ -26,7 +26,7 @@ class Hall:
         self.world = World(0)
         self.registry = Registry()
         self.elsewhere: list[Any] = []
-        self.routes = SimpleNamespace(bridges=[])
+        self.routes = SimpleNamespace(partners=[])
         without_log = SimpleNamespace(node=SimpleNamespace(last_index=0))
         self.invitations = Invitations(
             places=places,
@@ -174,7 +174,7 @@ def test_bridges_share_the_places() -> None:
     hall = Hall(6)
     pages = hall.fill(10)
     for devices, here in ((6, 3), (2, 4), (0, 6)):
-        hall.routes.bridges = ["another"]
+        hall.routes.partners = ["another"]
         hall.elsewhere = [SimpleNamespace(kind="tab", device_id=n) for n in range(devices)]
         assert hall.boot() == pages[:here]
 
