@@ -43,4 +43,8 @@ class MergedDirectory:
         epoch = (self._bridge if known else self._relay).epoch
         nodes, left = self._bridge.nodes + others, self._bridge.left + self._relay.left
         self._replica.set_guests(frozenset(info.node_id for info in others))
-        self._replica.receive(frames.Directory(nodes=nodes, epoch=epoch, left=left, clock=clock))
+        self._replica.receive(
+            frames.Directory(
+                nodes=nodes, epoch=epoch, left=left, clock=clock, settled=self._bridge.settled
+            )
+        )
