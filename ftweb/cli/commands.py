@@ -469,6 +469,11 @@ def browse(timeout: float, as_json: bool) -> None:
     help="The default app also has jobs, a timer and presence.",
 )
 @click.option(
+    "--terms",
+    is_flag=True,
+    help="Each schedule is a school term, in which laptops stay away and return.",
+)
+@click.option(
     "--replay",
     metavar="SEED",
     help="Run this one schedule and print its transcript. Also accepts a schedule file.",
@@ -487,6 +492,7 @@ def simulate(
     app_dir: Path | None,
     sleeping: bool,
     timed: bool,
+    terms: bool,
     replay: str | None,
     campus: tuple[int, int] | None,
     as_json: bool,
@@ -511,6 +517,10 @@ def simulate(
     from ftweb.cli.simulate import SimulateOptions, simulate_campus
     from ftweb.cli.simulate import simulate as run_simulation
 
+    if terms and (app_dir or campus or sleeping or timed):
+        raise click.UsageError(
+            "--terms cannot be combined with --app, --campus, --sleeping or --timed."
+        )
     if campus is not None:
         if app_dir is not None or replay is not None:
             raise click.UsageError("--campus cannot be combined with --app or --replay.")
@@ -524,6 +534,7 @@ def simulate(
             replay=replay,
             sleeping=sleeping,
             timed=timed,
+            terms=terms,
             as_json=as_json,
         )
     )

@@ -14,7 +14,9 @@ import json
 import logging
 import os
 import time
-from dataclasses import dataclass
+from collections.abc import Callable
+from dataclasses import asdict, dataclass
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -30,6 +32,8 @@ from ftweb.simulation.schedule.campus import Campus
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.schedule.run import Result, run
 from ftweb.simulation.schedule.runner import Totals, load_app, plan_for, run_many
+from ftweb.simulation.term.run import run_term, run_terms, story_of
+from ftweb.simulation.term.timetable import draw_timetable
 
 VIOLATED = 1
 SHOWN = 10
@@ -46,6 +50,7 @@ class SimulateOptions:
     as_json: bool
     sleeping: bool = False
     timed: bool = False
+    terms: bool = False
 
     def plan_for(self, seed: int, app: App) -> Plan:
         return plan_for(seed, app, sleeping=self.sleeping, timed=self.timed)
@@ -57,11 +62,15 @@ def simulate(options: SimulateOptions) -> int:
         prepare(options.app_dir)
     app = load_app(options.app_dir)  # early, so that errors show before the run
     if options.replay is not None:
-        return _replay(_find_plan(options.replay, app, options), app, options)
+        if options.terms:
+            return _replay_term(options.replay, options)
+        plan = _find_plan(options.replay, app, options)
+        return _replay(partial(run, plan, app=app), shrink.to_json(plan), options)
     seeds = range(options.seed, options.seed + options.schedules)
     started = time.monotonic()
     summary = _run_with_progress(seeds, options.jobs or os.cpu_count() or 1, options)
-    smallest = _smallest(summary.violations[0], app, options) if summary.violations else None
+    shrinks = summary.violations and not options.terms
+    smallest = _smallest(summary.violations[0], app, options) if shrinks else None
     if options.as_json:
         report: dict[str, Any] = summary.to_json()
         report["seed"] = options.seed
@@ -118,9 +127,12 @@ def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Tot
                 task, advance=1, found=f"[red]{found} violations" if found else "no violations"
             )
 
+        jobs = min(jobs, max(1, len(seeds) // 10))
+        if options.terms:
+            return run_terms(seeds, jobs=jobs, on_result=advance)
         return run_many(
             seeds,
-            jobs=min(jobs, max(1, len(seeds) // 10)),
+            jobs=jobs,
             app_dir=options.app_dir,
             sleeping=options.sleeping,
             timed=options.timed,
@@ -162,6 +174,9 @@ def _print_summary(
         click.echo(f"  {count:>9}  {kind}")
     for result in summary.violations[:SHOWN]:
         click.secho(f"seed {result.seed}: {result.violation}", fg="red")
+    if options.terms and summary.violations:
+        seed = summary.violations[0].seed
+        click.echo(f"{story_of(seed)}\nAll of it: ftweb simulate --terms --replay {seed}")
     if smallest is not None:
         app = f" --app {quoted(options.app_dir)}" if options.app_dir else ""
         app += " --sleeping" if options.sleeping else ""
@@ -190,11 +205,19 @@ def _find_plan(replay: str, app: App, options: SimulateOptions) -> Plan:
         ) from error
 
 
-def _replay(plan: Plan, app: App, options: SimulateOptions) -> int:
+def _replay_term(replay: str, options: SimulateOptions) -> int:
+    try:
+        seed = int(replay)
+    except ValueError:
+        raise click.BadParameter("With --terms it must be a seed.", param_hint="--replay") from None
+    return _replay(partial(run_term, seed), json.dumps(asdict(draw_timetable(seed))), options)
+
+
+def _replay(run_it: Callable[..., Result], plan_json: str, options: SimulateOptions) -> int:
     logging.disable(logging.CRITICAL)
     try:
         lines: list[str] = []
-        result = run(plan, app=app, narrate=lines.append if options.as_json else click.echo)
+        result = run_it(narrate=lines.append if options.as_json else click.echo)
     finally:
         logging.disable(logging.NOTSET)
     violation = result.violation
@@ -210,13 +233,13 @@ def _replay(plan: Plan, app: App, options: SimulateOptions) -> int:
                     "votes_acknowledged": result.votes,
                     "host_changes": result.host_changes,
                     "counts": result.counts,
-                    "plan": json.loads(shrink.to_json(plan)),
+                    "plan": json.loads(plan_json),
                     "transcript": lines,
                 }
             )
         )
     else:
-        click.echo(f"plan                  {shrink.to_json(plan)}")
+        click.echo(f"plan                  {plan_json}")
         click.echo(f"trace digest          {result.digest}")
         click.echo(f"acknowledged          {result.votes}")
         click.echo(f"violation             {violation or 'none'}")

@@ -29,7 +29,7 @@ module                               concept
 :mod:`~.actors.cable`                the link between two bridges
 :mod:`~.actors.client`               the real client session
 :mod:`~.actors.page`                 … with the real node, and the relay, of a tab
-:mod:`~.actors.apart`                which history that tab holds on to
+:mod:`~.actors.epoch_hold`           which history that tab holds on to
 :mod:`~.actors.liar`                 a page that sends any valid frame at any moment
 :mod:`~.checks.workload`             the default app, its requests and its checks
 :mod:`~.checks.history`              the clients' requests and their answers
@@ -40,6 +40,7 @@ module                               concept
 :mod:`~.schedule.leader_faults`      faults that target leaders
 :mod:`~.schedule.room`               carries out a plan
 :mod:`~.schedule.run`                from a plan to its result
+:mod:`~.term`                        weeks of lessons, on real data directories
 ===================================  ============================================================
 
 There are no sockets (:class:`ftweb.relay.wire.Wire` takes their place), and bridges check no tokens

@@ -16,13 +16,15 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Any, Final, Protocol, cast
 
-from ftweb.app import Changed, Effect, Ran
+from ftweb.app import Changed, Effect, Ran, Server
+from ftweb.app.lineage import Replayable
 from ftweb.epochs import generation_of, next_epoch
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
+from ftweb.rejoin.aside import Keeper, OwnWork, Reason
 from ftweb.rejoin.genesis import AppIdentity
-from ftweb.rejoin.restart import Records, prepare
+from ftweb.rejoin.restart import Records, Startup, prepare
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.identity import RelayInfo
@@ -117,7 +119,7 @@ class _CrashingStorage(SwitchableStorage):
         self._process.reach("arrived")
 
 
-class Bridge(Listener, Place, Records):
+class Bridge(Listener, Place, Records, Keeper):
     """A bridge across all its restarts. Number 0 begins the history, and the others join it."""
 
     def __init__(self, setting: Environment, number: int, new_disk: Callable[[], Disk]) -> None:
@@ -157,10 +159,8 @@ class Bridge(Listener, Place, Records):
     def start(self) -> None:
         """Begin an epoch, or join one, and listen."""
         world, setting = self.world, self._setting
-        self.starts += 1
         wall_offset = self.process.wall_offset
-        self._load()
-        start = prepare(self.disk, self, has_app=not self._number)
+        start = self._prepare()
         node_id = start.node_id
         process = self.process = Process(world, node_id, self.crash)
         process.wall_offset = wall_offset
@@ -179,20 +179,7 @@ class Bridge(Listener, Place, Records):
         )
         self.registry = Registry()
         self.relay = BridgeRelay(
-            info=RelayInfo(
-                device_id=self.device,
-                name=self._genesis.name,
-                guid=self._genesis.guid,
-                bundle=self._genesis.bundle,
-                runtime_url="",
-                join_url="",
-                bridge=self.device,
-                start=self.starts,
-                helpers=() if setting.trusted else None,
-                standbys=setting.standbys,
-                ack=server.ack,
-                continues=setting.continues,
-            ),
+            info=self._info(server),
             replica=self.node.replica,
             registry=self.registry,
             loop=cast(asyncio.AbstractEventLoop, process),
@@ -201,7 +188,29 @@ class Bridge(Listener, Place, Records):
             on_news=self._on_news,
         )
         self.node.need_turn()
-        world.say(f"{node_id} starts, epoch {generation_of(self._epoch)}")
+        world.say(f"{node_id} starts, epoch {generation_of(self.node.replica.epoch)}")
+
+    def _prepare(self) -> Startup:
+        self.starts += 1
+        self._load()
+        return prepare(self.disk, self, self, has_app=not self._number)
+
+    def _info(self, server: Server) -> RelayInfo:
+        setting = self._setting
+        return RelayInfo(
+            device_id=self.device,
+            name=self._genesis.name,
+            guid=self._genesis.guid,
+            bundle=self._genesis.bundle,
+            runtime_url="",
+            join_url="",
+            bridge=self.device,
+            start=self.starts,
+            helpers=() if setting.trusted else None,
+            standbys=setting.standbys,
+            ack=server.ack,
+            continues=setting.continues,
+        )
 
     @property
     def node_id(self) -> str:
@@ -217,7 +226,9 @@ class Bridge(Listener, Place, Records):
     def own_nodes(self) -> list[str]:
         return [f"{self.name}-{number + 1}" for number in range(self._ids)]
 
-    def build_next_epoch(self, node_id: NodeId, left: Iterable[frames.FinalPosition] = ()) -> Saved:
+    def build_next_epoch(
+        self, node_id: NodeId, left: Iterable[frames.FinalPosition] = (), *, running: bool = False
+    ) -> Saved:
         if self.process.alive and self.node.storage.full:
             raise StorageError("The disk is full.")
         saved = self.disk.load()
@@ -235,10 +246,17 @@ class Bridge(Listener, Place, Records):
             at=self.process.wall(),
             own=self.own_nodes(),
             left=left,
+            running=running,
         )
 
-    def keep_aside(self) -> None:
+    def keep_copy(self) -> None:
+        self.world.counts["epochs given up"] += 1
+
+    def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
         self.world.counts["data set aside"] += 1
+
+    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+        self.world.counts[f"requests kept: {reason}"] += len(requests)
 
     # --- the disk ---------------------------------------------------------------------------
 

@@ -67,9 +67,9 @@ class Cable:
         world.after(REDIAL * (0.5 + world.random.random()), self.redial)
         up = self._socket is not None and self._socket.open
         there = all(end.process.alive and not end.process.frozen for end in self.ends)
-        if up or self.way.up.cut or not there:
-            return
         one, other = self.ends
+        if up or self.way.up.cut or not there or one.device == other.device:
+            return
         plugs = Plug(one), Plug(other)
         socket = self._socket = Socket(self.way, *plugs)
         for plug, end, send in zip(

@@ -38,7 +38,7 @@ class Client(End):
         self.device = device
         self.link = link
         self.local = link.local
-        self.presenter = device == LAPTOP or setting.trusted
+        self.presenter = device.startswith(LAPTOP) or setting.trusted
         self.process = Process(setting.world, f"page {number}", self.crash)
         self.session = ClientSession(
             prover=ChecksumProver(

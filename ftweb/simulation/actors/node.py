@@ -85,9 +85,9 @@ class CheckedMachine(Machine):
     def empty(self) -> Machine:
         return CheckedMachine(self._setting, self._node)
 
-    def apply(self, index: int, data: Json) -> list[Effect]:
+    def apply(self, index: int, data: Json, *, epoch: int = 0, term: int = 0) -> list[Effect]:
         command = commands.parse(data)
-        effects = super().apply(index, command)
+        effects = super().apply(index, command, epoch=epoch, term=term)
         self._checks.applied(self._node, self, index, command, effects)
         return effects
 

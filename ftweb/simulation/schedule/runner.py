@@ -18,6 +18,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ProcessPoolExecutor, wait
 from dataclasses import dataclass, field, replace
+from functools import partial
 from pathlib import Path
 from typing import Any, Final
 
@@ -31,6 +32,8 @@ CHUNK: Final = 10
 """Schedules that a process is given at a time."""
 
 ENOUGH_VOTES: Final = 50
+
+type RunChunk = Callable[[Sequence[int]], list[tuple[Result, float]]]
 
 
 @dataclass(kw_only=True, slots=True)
@@ -177,6 +180,14 @@ def run_seeds(
     seeds: Sequence[int], app_dir: Path | None = None, sleeping: bool = False, timed: bool = False
 ) -> list[tuple[Result, float]]:
     """Run schedules in this process. Return each result with its CPU seconds."""
+    app = load_app(app_dir)
+    return run_each(
+        lambda seed: run(plan_for(seed, app, sleeping=sleeping, timed=timed), app=app), seeds
+    )
+
+
+def run_each(run_one: Callable[[int], Result], seeds: Sequence[int]) -> list[tuple[Result, float]]:
+    """The same for any kind of run."""
     # Simulated crashes and full disks would flood the log.
     before = logging.root.manager.disable
     logging.disable(logging.CRITICAL)
@@ -186,11 +197,10 @@ def run_seeds(
     gc.disable()
     gc.freeze()
     try:
-        app = load_app(app_dir)
         results = []
         for seed in seeds:
             started = time.process_time()
-            result = run(plan_for(seed, app, sleeping=sleeping, timed=timed), app=app)
+            result = run_one(seed)
             gc.collect()  # now, so that the next schedule reuses the memory
             results.append((result, time.process_time() - started))
         return results
@@ -220,33 +230,38 @@ def run_many(
         timed: the built-in app has jobs and presence.
         on_result: called with each result, in no particular order.
     """
+    run_chunk = partial(run_seeds, app_dir=app_dir, sleeping=sleeping, timed=timed)
+    return sum_up(run_chunk, seeds, jobs=jobs, on_result=on_result)
+
+
+def sum_up(
+    run_chunk: RunChunk, seeds: range, *, jobs: int, on_result: Callable[[Result], None]
+) -> Totals:
+    """The same for any kind of run. Other processes get ``run_chunk`` by pickling."""
     summary = Totals()
-    for results in _results(seeds, jobs, app_dir, sleeping, timed):
+    for results in _results(run_chunk, seeds, jobs):
         for result, seconds in results:
             summary.add(result, seconds)
             on_result(result)
     return summary
 
 
-def _results(
-    seeds: range, jobs: int, app_dir: Path | None, sleeping: bool, timed: bool
-) -> Iterator[list[tuple[Result, float]]]:
+def _results(run_chunk: RunChunk, seeds: range, jobs: int) -> Iterator[list[tuple[Result, float]]]:
     chunks = (seeds[start : start + CHUNK] for start in range(0, len(seeds), CHUNK))
     if jobs == 1:
         for chunk in chunks:
-            yield run_seeds(chunk, app_dir, sleeping, timed)
+            yield run_chunk(chunk)
         return
     # Spawned, not forked: the caller may have threads, as a progress bar does.
     spawn = multiprocessing.get_context("spawn")
     with ProcessPoolExecutor(max_workers=jobs, mp_context=spawn) as pool:
         # Only a few chunks ahead: a hundred thousand futures would be a lot to hold.
         running: set[Future[list[tuple[Result, float]]]] = {
-            pool.submit(run_seeds, chunk, app_dir, sleeping, timed)
-            for chunk in itertools.islice(chunks, 2 * jobs)
+            pool.submit(run_chunk, chunk) for chunk in itertools.islice(chunks, 2 * jobs)
         }
         while running:
             done, running = wait(running, return_when=FIRST_COMPLETED)
             for future in done:
                 for chunk in itertools.islice(chunks, 1):
-                    running.add(pool.submit(run_seeds, chunk, app_dir, sleeping, timed))
+                    running.add(pool.submit(run_chunk, chunk))
                 yield future.result()

@@ -76,6 +76,10 @@ class World:
         """Milliseconds since the beginning."""
         self.random = random.Random(seed)
         self.narrate = narrate
+        self.skipped = 0.0
+        """Idle milliseconds that only wall clocks have seen. A large ``now`` would be coarse."""
+        self.running: Process | None = None
+        """The process that has run last."""
         self.events = 0
         self.most_events = MOST_EVENTS
         self.steps_from = math.inf
@@ -172,7 +176,7 @@ class Process:
         now, steps_from = self.world.now, self.world.steps_from
         if now > steps_from:
             now -= (now - steps_from) % 1_000.0
-        return EPOCH_MS + now + self.wall_offset
+        return EPOCH_MS + now + self.world.skipped + self.wall_offset
 
     def time(self) -> float:
         """Monotonic seconds. This and the next two methods stand in for asyncio's loop."""
@@ -196,6 +200,7 @@ class Process:
         if self.frozen:
             self._waiting.append((callback, arguments))
             return
+        self.world.running = self
         try:
             callback(*arguments)
         except Crashed:

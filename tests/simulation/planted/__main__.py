@@ -13,15 +13,19 @@ import pytest
 
 from ftweb.cli.commands import cli
 from tests.simulation.planted.every import BUGS
+from tests.simulation.planted.terms import TERM_BUGS
 
 
 def main(arguments: list[str]) -> None:
     """Plant the bug and run the command; ends with its exit status."""
-    if not arguments or arguments[0] not in BUGS:
-        sys.exit("Name one of these first: " + ", ".join(sorted(BUGS)))
+    plants = {name: bug.plant for name, bug in BUGS.items()}
+    plants |= {plant.__name__: plant for plant in TERM_BUGS}
+    if not arguments or arguments[0] not in plants:
+        sys.exit("Name one of these first: " + ", ".join(sorted(plants)))
     with pytest.MonkeyPatch.context() as patch:
-        BUGS[arguments[0]].plant(patch)
-        cli(["simulate", *arguments[1:], "--jobs", "1"])
+        (plant := plants[arguments[0]])(patch)
+        kind = ["--terms"] if plant in TERM_BUGS else []
+        cli(["simulate", *kind, *arguments[1:], "--jobs", "1"])
 
 
 if __name__ == "__main__":

@@ -8,12 +8,13 @@ from typing import Any
 from ftweb.app import lineage as lineages
 from ftweb.app import sessions
 from ftweb.app.lineage import Lineage, OpenEpoch
-from ftweb.epochs import Summary, Verdict
-from ftweb.epochs import judge as real_judge
+from ftweb.epochs import Summary
 from ftweb.protocol import frames
 from ftweb.rejoin import life
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.recall import RequestRecovery
+from ftweb.rejoin.verdict import Verdict
+from ftweb.rejoin.verdict import judge as real_judge
 from ftweb.replica.storage import SwitchableStorage
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.schedule.plan import Fault, Plan, draw_apart, draw_cut_off
@@ -89,10 +90,10 @@ def holes_forgotten(patch: Patch) -> None:
 def node_id_kept_in_the_other_epoch(patch: Patch) -> None:
     original = EpochLife._start_join
 
-    def leave(self: EpochLife, mine: Summary, goal: Summary) -> bool:
+    def leave(self: EpochLife, mine: Summary, goal: Summary, now: float) -> life.Joining:
         vars(self._records)["new_node_id"] = lambda: self._replica.node_id
         try:
-            return original(self, mine, goal)
+            return original(self, mine, goal, now)
         finally:
             del vars(self._records)["new_node_id"]
 
@@ -106,6 +107,7 @@ def both_sides_keep(patch: Patch) -> None:
         return Verdict.STAY if verdict is Verdict.JOIN and mine.epoch else verdict
 
     patch.setattr(life, "judge", judge)
+    patch.setattr("ftweb.rejoin.verdict.judge", judge)
 
 
 @bug(*LOST, within=150, aim=killed_on_arrival)
@@ -119,9 +121,9 @@ def journal_dropped_on_leaving(patch: Patch) -> None:
     """It is written when the bridge leaves, and then forgotten when it goes back."""
     original = EpochLife._start_join
 
-    def leave(self: EpochLife, mine: Summary, goal: Summary) -> bool:
-        self._replica.machine.lineage.journal.clear()
-        return original(self, mine, goal)
+    def leave(self: EpochLife, mine: Summary, goal: Summary, now: float) -> life.Joining:
+        self._history.journal().clear()
+        return original(self, mine, goal, now)
 
     patch.setattr(EpochLife, "_start_join", leave)
 
