@@ -21,7 +21,7 @@ def test_version(ftweb: Any) -> None:
 
 
 def test_the_list_of_commands() -> None:
-    wanted = "audit backup bridge browse check dev doctor new restore run simulate types"
+    wanted = "audit backup bridge browse check dev doctor keep new open restore run simulate types"
     assert " ".join(sorted(cli.commands)) == wanted
 
 
