@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+import socket
+from contextlib import AsyncExitStack
 from typing import cast
 
 from ftweb.bridge.group.links import Dialer
@@ -38,6 +40,7 @@ async def test_fake_bridges_do_not_crowd_out_a_real_one() -> None:
         writer.close()
 
     async with (
+        AsyncExitStack() as sockets,
         await asyncio.start_server(bridge, "127.0.0.1", 0) as server,
         Dialer(
             needs_new_id=asyncio.Event(),
@@ -47,8 +50,10 @@ async def test_fake_bridges_do_not_crowd_out_a_real_one() -> None:
             own=(),
         ) as dialer,
     ):
-        for port in range(1, 4 * LINKED_BRIDGES):
-            dialer.add([f"http://127.0.0.1:{port}"])
+        for _ in range(1, 4 * LINKED_BRIDGES):
+            deaf = sockets.enter_context(socket.socket())  # bound, but it does not listen
+            deaf.bind(("127.0.0.1", 0))
+            dialer.add([f"http://127.0.0.1:{deaf.getsockname()[1]}"])
         dialer.add([f"http://127.0.0.1:{server.sockets[0].getsockname()[1]}"])
         async with asyncio.timeout(PATIENCE):
             await dialled.wait()
