@@ -6,8 +6,8 @@
 3. If the value is still the one that was saved, the host logs an ``archived`` command. The item
    becomes ``{"about": …, "file": MANIFEST}``. Until then the value stays in the state, so no crash
    loses it.
-4. Replicas then drop the log up to that command, and the journal up to what the bridge had seen. So
-   a phone that stands by later gets none of the requests that made the value.
+4. Replicas then drop the log up to that command, and the journal. So a phone that stands by later
+   gets none of the requests that made the value.
 
 An app that has never called ``server.archive`` may keep anything under that name.
 """

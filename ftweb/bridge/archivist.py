@@ -3,8 +3,8 @@
 - The file is on the disk before the host hears of it. The host is told again until the state has
   the file, so nothing is lost with a host.
 - Every bridge does this, and the first report counts. The others then mirror that file.
-- A provisional epoch's journal holds the requests that made the value. The bridge saves them for
-  itself first, since only a bridge replays them (:mod:`ftweb.bridge.replica.put_away`).
+- The log holds what the app has deleted. So it is dropped when an item leaves the archive, and
+  every FORGET_SECONDS.
 """
 
 from __future__ import annotations
@@ -17,10 +17,11 @@ from typing import Final
 
 import msgspec
 
-from ftweb.app import payload
+from ftweb.app import archive, payload
+from ftweb.bridge.data.copies import note_deletion
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.member import Member
-from ftweb.bridge.replica.put_away import put_away
+from ftweb.bridge.replica.inventory import SEALED_NAME
 from ftweb.client.sealing import seal
 from ftweb.errors import FtwebError
 from ftweb.files import Manifest, chunk_bytes_for, describe
@@ -30,6 +31,8 @@ from ftweb.raft.types import Json
 REPEAT_SECONDS: Final = 0.5
 RETRY_SECONDS: Final = 5.0
 """After a file could not be saved."""
+
+FORGET_SECONDS: Final = 1800.0
 
 _BRIDGE: Final = frames.Source(client_id="relay", device_id="relay")
 
@@ -50,10 +53,23 @@ class Archivist:
 
     async def run(self) -> None:
         """Archive whatever is waiting, until cancelled."""
-        news = self._member.archive_changed
+        with contextlib.suppress(OSError):
+            (self._data_dir / "journal.json").unlink()  # ftweb 1.1 kept archived requests there
+        news, replica = self._member.archive_changed, self._member.replica
+        loop = asyncio.get_running_loop()
+        due = loop.time() + FORGET_SECONDS
+        keys: set[str] = set()
         while True:
             news.clear()
-            pause = self._round()
+            before = keys
+            if replica.machine.guid:  # one that is joining an epoch has no state yet
+                keys = set(archive.items(replica.machine.state))
+            if before - keys:
+                note_deletion(self._data_dir)
+            if before - keys or loop.time() >= due:
+                replica.forget_log()
+                due = loop.time() + FORGET_SECONDS
+            pause = self._round() or max(REPEAT_SECONDS, due - loop.time())
             with contextlib.suppress(TimeoutError):
                 await asyncio.wait_for(news.wait(), pause)
 
@@ -85,7 +101,7 @@ class Archivist:
         if manifest is None or self._store.missing(manifest):
             data = seal(msgspec.json.encode(value), self._sealing_key).encode()
             size = chunk_bytes_for(len(data))
-            manifest = describe("archive.sealed", "text/plain", [data], chunk_bytes=size)
+            manifest = describe(SEALED_NAME, "text/plain", [data], chunk_bytes=size)
             self._store.save(manifest, data)
             self._saved[digest] = manifest
         return frames.ArchiveFile(
@@ -93,5 +109,4 @@ class Archivist:
             digest=digest,
             manifest=manifest.to_dict(),
             index=machine.applied_index,
-            journaled=put_away(self._data_dir, machine.lineage),
         )

@@ -15,6 +15,9 @@ from ftweb.bridge.data.check import DataLostError, data_lost, for_shell, load_ke
 from ftweb.bridge.data.database import format_time, is_in_use, read_database
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.restore import has_data, restore
+from ftweb.bridge.data.survey import earlier_data, survey_directory
+from ftweb.bridge.replica.chunks import how_to_mend
+from ftweb.bridge.replica.inventory import in_words, printable
 from ftweb.cli.adopt import find_data_dir
 from ftweb.cli.builtin import built_in_apps, find_app
 from ftweb.cli.check import check_app
@@ -59,13 +62,29 @@ def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
             raise StorageError(f"Nothing is saved in {data_dir}.")
         load_keys(data_dir)
         try:
-            write_backup(file, data_dir, database=database.copy, saves=database.saves, shared=True)
+            written = write_backup(
+                file, data_dir, database=database.copy, saves=database.saves, shared=True
+            )
         except OSError as error:
             raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
+    if written.borrowed:
+        click.echo(f"Missing or damaged, and taken from a copy: {in_words(written.borrowed)}.")
+    if earlier := earlier_data(data_dir):
+        click.echo(earlier)
+    private = "Keep the file private: it holds the presenter's keys."
+    if written.lost:
+        stays = "" if written.path == file else f" {file} was not replaced."
+        raise StorageError(
+            f"The backup is incomplete. Missing or damaged: {in_words(written.missing)}. All else "
+            f"is in {written.path}.{stays} {private} {how_to_mend(data_dir)}",
+            code="storage_untrusted",
+        )
     click.echo(
-        f"Saved {database.machine.name} to {file} ({file.stat().st_size / 1e6:,.1f} MB), from "
-        f"{data_dir}.\nKeep the file private: it holds the presenter's keys."
+        f"Saved {printable(database.machine.name)} to {file} ({file.stat().st_size / 1e6:,.1f} "
+        f"MB), from {data_dir}.\n{private}"
     )
+    if written.missing:
+        click.echo(f"Missing, damaged or not yet uploaded: {in_words(written.missing)}.", err=True)
 
 
 def _only_data_dir(name: str | None) -> Path:
@@ -119,7 +138,13 @@ def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
             "or add --force, which sets that data aside."
         )
     aside = restore(file, data_dir, label=label)
-    click.echo(f"Restored the data of {format_time(about.taken)} into {data_dir}.")
+    found = survey_directory(data_dir)
+    # What is still borrowed could not be put back, as on a full disk.
+    missing = in_words(found.missing + found.borrowed)
+    what = "part of the data" if missing else "the data"
+    click.echo(f"Restored {what} of {format_time(about.taken)} into {data_dir}.")
+    if missing:
+        click.echo(f"Missing or damaged: {missing}. {how_to_mend(data_dir)}", err=True)
     if aside is not None:
         click.echo(f"What was there is kept in {aside}.")
     if label is not None:

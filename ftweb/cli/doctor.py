@@ -13,6 +13,7 @@ import os
 import shutil
 import socket
 import time
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Final, Literal
@@ -21,6 +22,9 @@ import click
 
 from ftweb.bridge.base.firewall import read_firewall
 from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.data.survey import earlier_data, survey_directory
+from ftweb.bridge.replica.chunks import how_to_mend
+from ftweb.bridge.replica.inventory import in_words
 from ftweb.bridge.sockets.listener import is_free
 from ftweb.cli.datadir import user_data_dir
 from ftweb.cli.network import free_port, read_health
@@ -142,7 +146,30 @@ def check_data(folder: Path) -> Check:
         return Check(
             "problem", f"{folder} has only {free / 1e6:.0f} MB free. Free some, {elsewhere}"
         )
-    return Check("ok", f"{folder} can be written, and has {free / 1e9:,.1f} GB free.")
+    checks = [Check("ok", f"{folder} can be written, and has {free / 1e9:,.1f} GB free.")]
+    databases = [*folder.glob(f"{DATABASE_FILE}*")] or folder.glob(f"*/{DATABASE_FILE}*")
+    for data_dir in sorted({path.parent for path in databases}):
+        if data_dir == folder or not data_dir.name.startswith("dev-"):
+            checks += _check_saved(data_dir)
+    worst = max(checks, key=lambda check: ("ok", "warning", "problem").index(check.status))
+    return Check(worst.status, " ".join(check.text for check in checks))
+
+
+def _check_saved(data_dir: Path) -> Iterator[Check]:
+    try:
+        found = survey_directory(data_dir)
+    except FtwebError as error:
+        yield Check("problem", error.message)
+        return
+    where = f"Missing or damaged in {data_dir}:"
+    if found.missing:
+        text = f"{where} {in_words(found.missing)}. {how_to_mend(data_dir)}"
+        yield Check("problem" if found.lost else "warning", text)
+    if found.borrowed:
+        text = f"{where} {in_words(found.borrowed)}. The next start puts that back from a copy."
+        yield Check("warning", text)
+    if earlier := earlier_data(data_dir):
+        yield Check("ok", earlier)
 
 
 def check_clock(folder: Path, now: float) -> Check:

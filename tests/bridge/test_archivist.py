@@ -13,7 +13,6 @@ from ftweb.bridge import archivist
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.files import store
 from ftweb.bridge.files.store import FileStore
-from ftweb.bridge.replica.put_away import whole_journal
 from ftweb.errors import RequestError
 from ftweb.files import parse_manifest
 from ftweb.limits import FILES_ARCHIVED_SECONDS, FILES_UNNAMED_SECONDS
@@ -121,7 +120,7 @@ async def test_no_byte_of_an_earlier_class_reaches_a_student_or_a_standby(bridge
 
 @pytest.mark.usefixtures("on_phones")
 async def test_nor_does_the_journal_tell_after_phones_have_vanished(config):
-    """The epoch is provisional then, and the bridge can still replay all of it."""
+    """The epoch is provisional then, until an archived value makes it firm."""
     bridge = Bridge(config)
     await bridge.start()
     try:
@@ -147,12 +146,7 @@ async def test_nor_does_the_journal_tell_after_phones_have_vanished(config):
             phone = await standby(bridge)
             assert secrets_at(phone) == []
             lineage = phone.replica.machine.lineage
-            await eventually(lambda: lineage.journal)
-            assert lineage.provisional
-            whole = whole_journal(config.data_dir, lineage)
-            assert whole[: len(journal)] == journal
-            later = [item.request["type"] for item in whole[len(journal) :]]
-            assert later == ["restart_lesson", "open_poll"]
+            assert (lineage.provisional, lineage.since, lineage.journal) == (False, 0, [])
     finally:
         await bridge.stop()
 

@@ -30,8 +30,9 @@ OURS: Final = (
     "epoch",
     "files",
     "ftweb-app.json",
+    "http-journal*",
     "identity.json",
-    "journal.json",
+    "journal.json",  # of ftweb 1.1
     "nats-*.conf",
     "nats-servers",
     "nodes",
@@ -41,7 +42,7 @@ OURS: Final = (
 )
 """What a bridge keeps in its data directory."""
 
-OLDER: Final = ("copies", "identity.damaged-*", "replaced-*")
+OLDER: Final = ("copies", "identity.damaged-*", "replaced-*", "set-aside")
 """Earlier data in that directory, which outlives a fresh start of ``ftweb dev``."""
 
 

@@ -1,26 +1,42 @@
 """A backup: a data directory in one zip file, which only its owner can read.
 
-Its members have the names that they have in the directory. ``ftweb-backup.json`` describes it. A
-dated copy (:mod:`.copies`) is a backup without the shared files.
+Its members have the names that they have in the directory. ``ftweb-backup.json`` describes it.
+
+- It has the files that its state needs, each verified, and no others. Of these a dated copy
+  (:mod:`.copies`) has only the archive's.
+- A chunk that the directory has lost is taken from a copy, or from the backup that is being
+  replaced. If an archived value is missing even so, that backup stays.
 """
 
 from __future__ import annotations
 
 import re
 import shutil
+import tempfile
 import time
 import zipfile
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
 import msgspec
 
+from ftweb.app import Machine
 from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, writing_private
 from ftweb.bridge.data.label import Label, read_label
+from ftweb.bridge.data.survey import Survey, hashes_of, needs_of, survey
+from ftweb.bridge.replica.chunks import Chunks, chunk_name
+from ftweb.bridge.replica.inventory import Need
+from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
+from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
+from ftweb.raft.snapshot import build
+from ftweb.rejoin.genesis import end_of, last_configurations, replayed
+from ftweb.rejoin.restart import may_have_continued
+from ftweb.replica.storage import Saved
 
 FORMAT: Final = 1
 ABOUT_FILE: Final = "ftweb-backup.json"
@@ -32,6 +48,9 @@ _SMALL: Final = re.compile(
 
 _SHARED: Final = re.compile(r"files/manifests/[0-9a-f]+\.json|files/chunks/[0-9a-f]{2}/[0-9a-f]+")
 
+COPIED_BYTES: Final = 32 * 1024 * 1024
+"""How much of the archive a dated copy holds. There are several, and one every ten minutes."""
+
 _READ_BYTES: Final = 64 * 1024
 
 
@@ -41,33 +60,112 @@ class BackupInfo(msgspec.Struct, frozen=True, kw_only=True):
     """Seconds since 1970."""
     saves: int = 0
     label: Label | None = None
+    lost: int = 0
+    """How many archived values were missing when it was taken."""
 
 
-def write_backup(target: Path, data_dir: Path, *, database: Path, saves: int, shared: bool) -> None:
-    """Write a backup, whole or not at all.
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Written(Survey):
+    """A backup, and what it lacks."""
+
+    path: Path
+
+
+def write_backup(
+    target: Path, data_dir: Path, *, database: Path, saves: int, shared: bool
+) -> Written:
+    """Write a backup, whole or not at all. A faulty one gets another name if ``target`` exists.
 
     Args:
         database: a copy of the directory's database that nobody writes to.
         saves: how many saves that has.
-        shared: include the shared files.
+        shared: include all shared files, and mend them. False for a dated copy.
 
     Raises:
         OSError: a file cannot be read or written.
+        StorageError: the database is damaged, or cannot be copied.
     """
-    about = BackupInfo(
-        format=FORMAT, taken=int(time.time()), saves=saves, label=read_label(data_dir)
-    )
-    with (
-        writing_private(target) as file,
-        zipfile.ZipFile(file, "w", compresslevel=1, strict_timestamps=False) as archive,
-    ):
-        archive.writestr(ABOUT_FILE, msgspec.json.encode(about))
-        archive.write(database, DATABASE_FILE, zipfile.ZIP_DEFLATED)
-        for path in (*data_dir.iterdir(), *(data_dir.glob("files/*/**/*") if shared else ())):
-            name = path.relative_to(data_dir).as_posix()
-            if _SMALL.fullmatch(name) or _SHARED.fullmatch(name):
-                with suppress(FileNotFoundError):  # the app has deleted that file meanwhile
-                    archive.write(path, name)
+    with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
+        with SqliteStorage.in_memory(database) as storage:
+            saved = storage.load() or Saved(epoch=0)
+            machine = replayed(saved, Machine())
+            if shared:
+                _drop_log(storage, saved, machine)
+            storage.copy_to(clean := Path(folder, DATABASE_FILE))  # without its free pages
+        chunks = Chunks(data_dir, also=[target], mends=shared)
+        needs = needs_of(machine.state, chunks)
+        lost = survey([need for need in needs if need.is_value], chunks).lost
+        about = BackupInfo(
+            format=FORMAT,
+            taken=int(time.time()),
+            saves=saves,
+            label=read_label(data_dir),
+            lost=lost,
+        )
+        path = _unused_name(target) if lost else target
+        with (
+            writing_private(path) as file,
+            zipfile.ZipFile(file, "w", compresslevel=1, strict_timestamps=False) as archive,
+        ):
+            _add(archive, ABOUT_FILE, msgspec.json.encode(about))
+            archive.write(clean, DATABASE_FILE, zipfile.ZIP_DEFLATED)
+            for small in data_dir.iterdir():
+                if _SMALL.fullmatch(small.name):
+                    with suppress(FileNotFoundError):  # an app's bundle may have been replaced
+                        archive.write(small, small.name)
+            found = _add_files(archive, needs if shared else _for_a_copy(needs), chunks)
+    return Written(path=path, missing=found.missing, borrowed=found.borrowed)
+
+
+def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
+    """The log holds what the app has deleted. It stays only during a lesson with several voters,
+    who may yet overrule its last entries."""
+    idle = time.time() - machine.clock / 1000
+    is_over = idle > SETTLE_SECONDS
+    configurations = last_configurations(saved)
+    if machine.guid and configurations and (is_over or not may_have_continued(saved)):
+        if is_over:
+            machine.lineage.settle(machine.lineage.overdue(time.time() * 1000))
+        if idle > SESSION_SECONDS:
+            machine.sessions.forget_replies()
+        (term, index), data = end_of(saved), machine.snapshot()
+        storage.compact(
+            build(last_index=index, last_term=term, configuration=configurations[-1], data=data)
+        )
+
+
+def _unused_name(target: Path) -> Path:
+    path, number = target, 0
+    while path.exists():
+        number += 1
+        path = target.with_stem(f"{target.stem}.incomplete{f'-{number}' if number > 1 else ''}")
+    return path
+
+
+def _for_a_copy(needs: list[Need]) -> list[Need]:
+    """The archive's files that fit: values before what they name, and the newest first."""
+    chosen, room = {}, COPIED_BYTES
+    for need in sorted(needs, key=lambda need: need.is_value)[::-1]:
+        if need.item and need.manifest.id not in chosen and need.manifest.size <= room:
+            chosen[need.manifest.id] = need
+            room -= need.manifest.size
+    return list(chosen.values())
+
+
+def _add_files(archive: zipfile.ZipFile, needs: list[Need], chunks: Chunks) -> Survey:
+    for file_id, manifest in {need.manifest.id: need.manifest for need in needs}.items():
+        _add(archive, f"files/manifests/{file_id}.json", msgspec.json.encode(manifest.to_dict()))
+    found = set()
+    for sha256 in hashes_of(needs):
+        if (data := chunks.read(sha256)) is not None:
+            _add(archive, chunk_name(sha256), data)
+            found.add(sha256)
+    return survey(needs, chunks, found)
+
+
+def _add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
+    """Without a date: zip has none before 1980, where a laptop with an empty battery starts."""
+    archive.writestr(zipfile.ZipInfo(name), data)
 
 
 class Backup:

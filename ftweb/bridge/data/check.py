@@ -68,7 +68,7 @@ def data_lost(data_dir: Path, database: Database) -> DataLostError:
     """Describe a loss. What is left of a short database becomes a copy, if no copy has more."""
     newest = newest_copy(data_dir)
     if database.saved is not None and (newest is None or newest[1].saves < database.saves):
-        with suppress(OSError):
+        with suppress(OSError, StorageError):
             add_copy(data_dir, database=database.copy, saves=database.saves)
         newest = newest_copy(data_dir)
     if newest is None:

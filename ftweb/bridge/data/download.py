@@ -5,6 +5,7 @@
 2. That browser must still prove that it has the token, since the machine may have other accounts.
    ``GET`` gives ``{"nonce": …}``. ``POST`` with ``?nonce=…&proof=…`` gives the zip file, where the
    proof is :func:`prove`. A nonce works once.
+3. If the backup lacks something, the header ``ftweb-missing`` names it, percent-encoded.
 """
 
 from __future__ import annotations
@@ -12,11 +13,13 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import hmac
+import logging
 import secrets
 import tempfile
 from collections import deque
 from pathlib import Path
 from typing import Final
+from urllib.parse import quote
 
 from starlette.requests import Request
 from starlette.responses import FileResponse, JSONResponse, Response
@@ -25,8 +28,11 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.data.backup import write_backup
+from ftweb.bridge.replica.inventory import in_words
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
+
+_log = logging.getLogger(__name__)
 
 _NONCES: Final = 64
 """How many unused nonces are remembered. A page uses its own at once."""
@@ -74,7 +80,7 @@ class BackupDownload:
             database, file = Path(folder, DATABASE_FILE), Path(folder, "backup.zip")
             try:
                 self._storage.copy_to(database)
-                await asyncio.to_thread(
+                written = await asyncio.to_thread(
                     write_backup,
                     file,
                     self._config.data_dir,
@@ -86,6 +92,11 @@ class BackupDownload:
                 response = _refusal(507, f"No backup could be made. Is the disk full? {error}")
             else:
                 response = FileResponse(file, media_type="application/zip", headers=_PRIVATE)
+                if mended := in_words(written.borrowed):
+                    _log.warning("Missing or damaged, and taken from a copy: %s.", mended)
+                if missing := in_words(written.missing):
+                    _log.warning("The downloaded backup lacks: %s.", missing)
+                    response.headers["ftweb-missing"] = quote(missing)
             await response(scope, receive, send)
 
 

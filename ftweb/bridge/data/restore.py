@@ -6,6 +6,7 @@ import os
 import shutil
 import tempfile
 import time
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
@@ -13,10 +14,14 @@ from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, OURS
 from ftweb.bridge.data.backup import open_backup
+from ftweb.bridge.data.copies import COPIES
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import Label, keep_label
+from ftweb.bridge.data.survey import needs_of, survey
 from ftweb.bridge.replica.bootstrap import EPOCH_FILE, START_FILE, last_epoch
+from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.sqlite import in_use
+from ftweb.raft.types import Json
 
 _STAY: Final = (EPOCH_FILE, START_FILE, "nats-servers")
 """Epochs and starts must only rise, and the NATS servers are this machine's."""
@@ -30,6 +35,8 @@ def has_data(data_dir: Path) -> bool:
 def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path | None:
     """Restore a backup. Returns the folder that keeps the replaced data, if there was any.
 
+    Files that it lacks are taken from the replaced data, and from a dated copy's own directory.
+
     Raises:
         StorageError: the backup is damaged, a bridge uses the directory, or it cannot be written.
     """
@@ -41,23 +48,28 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
             with tempfile.TemporaryDirectory(prefix=".restoring.", dir=data_dir) as folder:
                 unpacked = Path(folder)
                 backup.unpack(unpacked)
-                _check(unpacked)
-                if label is not None:
+                state = _check(unpacked)
+                if label := label or backup.about.label:
                     keep_label(unpacked, label)
                 aside = _set_aside(data_dir) if has_data(data_dir) else None
                 _move_in(unpacked, data_dir)
+        beside = file.resolve().parent
+        chunks = Chunks(data_dir, also=[beside.parent] if beside.name == COPIES else [], mends=True)
+        survey(needs_of(state, chunks), chunks)
     except OSError as error:
         raise unusable(data_dir, error) from error
     return aside
 
 
-def _check(unpacked: Path) -> None:
+def _check(unpacked: Path) -> Json:
+    """Returns the state."""
     keys = unpacked / IDENTITY_FILE
     if not keys.exists() or parse_identity(keys.read_bytes()) is None:
         raise ValueError("its keys are missing")
     with read_database(unpacked) as database:
-        if database.loss or database.saved is None:
+        if database.loss or database.machine is None:
             raise ValueError(f"its database {database.loss or 'is empty'}")
+        return database.machine.state
 
 
 def _ours(data_dir: Path) -> set[Path]:
@@ -70,7 +82,9 @@ def _set_aside(data_dir: Path) -> Path:
     aside = Path(tempfile.mkdtemp(prefix=prefix, dir=data_dir))
     for path in _ours(data_dir):
         if path.name == "files":
-            copy_shared_files(data_dir, aside)  # they stay too, since a dated copy has none
+            copy_shared_files(data_dir, aside)  # they stay too, since a dated copy lacks some
+        elif path.name.startswith("http-journal"):
+            path.unlink()  # it holds cookies
         elif path.name in _STAY:
             shutil.copy(path, aside)
         else:
@@ -84,10 +98,13 @@ def copy_shared_files(data_dir: Path, target: Path) -> None:
 
 
 def _link_or_copy(source: str, target: str) -> None:
+    if Path(source).parent.name == "incoming":
+        return  # still being written
     try:
         os.link(source, target)
     except OSError:
-        shutil.copy2(source, target)
+        with suppress(FileNotFoundError):  # a running bridge has deleted it meanwhile
+            shutil.copy2(source, target)
 
 
 def _move_in(unpacked: Path, data_dir: Path) -> None:

@@ -1,7 +1,7 @@
 """Fetches files that the app names and this bridge lacks from the other bridges.
 
 - The replicated state names the files, so no list is exchanged. If there are more than FILES_KEPT,
-  the last ones count.
+  the archive's count, and then the last ones.
 - It checks every MIRROR_SECONDS and fetches one file at a time with two streams, since people's
   downloads come first and all bridges do this at once.
 - It first asks the others what they have of a file, so that a file that nobody has does not hold
@@ -20,9 +20,10 @@ from collections.abc import AsyncIterator
 from itertools import compress, islice
 
 from ftweb.bridge.files.routes import Files
+from ftweb.bridge.files.upkeep import Upkeep
 from ftweb.client.fetch import fetch, get_chunks
 from ftweb.errors import FileError
-from ftweb.files import Holders, Manifest, Transfer, find_manifests
+from ftweb.files import Holders, Manifest, Transfer
 from ftweb.limits import FILES_KEPT
 from ftweb.relay.bridge_relay import BridgeRelay
 
@@ -30,7 +31,6 @@ MIRROR_SECONDS = 2.0
 RETRY_SECONDS_MOST = 60.0
 STALL_SECONDS = 5.0
 STREAMS = 2
-SWEEP_SECONDS = 60.0
 
 _log = logging.getLogger(__name__)
 
@@ -50,15 +50,13 @@ class Mirror:
         """Why files were not mirrored in the last round."""
 
     async def run(self, relay: BridgeRelay) -> None:
-        """Delete unused files and fetch missing ones, until cancelled."""
-        swept = time.monotonic()
-        while True:
-            await asyncio.sleep(MIRROR_SECONDS)
-            if time.monotonic() - swept >= SWEEP_SECONDS:
-                swept = time.monotonic()
-                self._files.sweep()
-            urls = {url for bridge in relay.others() for url in bridge.urls}
-            await self.round({url for url in urls if url.startswith("http://")})
+        """Fetch missing files, and run the upkeep of the others, until cancelled."""
+        async with asyncio.TaskGroup() as tasks:
+            tasks.create_task(Upkeep(self._files, relay).run(), name="upkeep of files")
+            while True:
+                await asyncio.sleep(MIRROR_SECONDS)
+                urls = {url for bridge in relay.others() for url in bridge.urls}
+                await self.round({url for url in urls if url.startswith("http://")})
 
     async def round(self, origins: set[str]) -> None:
         """Look at each file of the state once. ``origins`` are those of the other bridges."""
@@ -69,7 +67,8 @@ class Mirror:
         if not origins:
             return
         refused: Counter[str] = Counter()
-        manifests = {m.id: m for m in islice(find_manifests(self._files.state), FILES_KEPT)}
+        needed = {need.manifest.id: need.manifest for need in await self._files.needs()}
+        manifests = dict(islice(needed.items(), FILES_KEPT))
         for file_id, manifest in manifests.items():
             if self._later.get(file_id, 0.0) > time.monotonic():
                 continue

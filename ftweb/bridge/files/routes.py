@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import quote
 
-from ftweb.app import archive, view
+from ftweb.app import view
 from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.base.slots import Slots
@@ -31,6 +31,8 @@ from ftweb.bridge.files.keepers import FileReport, Keepers
 from ftweb.bridge.files.ranges import Span, decide, parts_of
 from ftweb.bridge.files.request import FileRequest, Headers
 from ftweb.bridge.files.store import READ_BYTES, FileStore
+from ftweb.bridge.replica.chunks import Chunks
+from ftweb.bridge.replica.inventory import Inventory, Need
 from ftweb.errors import FileError, FrameError
 from ftweb.files import Manifest, find_manifests, parse_manifest
 from ftweb.limits import FILE_DOWNLOADS, FILE_UPLOAD_SECONDS, FILE_UPLOADS
@@ -57,7 +59,7 @@ _STATUS: Final = {
 
 
 class Files:
-    """The ASGI application of all routes, and the upkeep of the store.
+    """The ASGI application of all routes.
 
     Args:
         folder: where chunks are kept.
@@ -77,9 +79,11 @@ class Files:
         replica: Replica,
     ) -> None:
         self.store = FileStore(folder)
+        self.data_dir = folder.parent
+        self.inventory = Inventory(gate.identity.presenter_token)
         self._gate = gate
         self._hosts = hosts
-        self._replica = replica
+        self.replica = replica
         self.keepers = Keepers(self.store)
         self._named: dict[str, Manifest] = {}
         self._named_at = -NAMED_SECONDS
@@ -89,15 +93,15 @@ class Files:
     @property
     def state(self) -> Any:
         """The app's state as this bridge knows it."""
-        return self._replica.machine.state
+        return self.replica.machine.state
 
-    def sweep(self) -> None:
-        """Delete the files that the state no longer names."""
-        if not self._replica.machine.guid:
-            return  # a replica that is joining an epoch has no state yet
-        for manifest in find_manifests(archive.items(self.state)):
-            self.store.spare(manifest.id)
-        self.store.sweep(manifest.id for manifest in find_manifests(self.state))
+    async def needs(self) -> list[Need]:
+        """The files that the state needs, as far as its archive is here."""
+        chunks = Chunks(self.data_dir)
+        for manifest in self.inventory.unopened(self.state):
+            if not self.store.missing(manifest):
+                await asyncio.to_thread(self.inventory.open, manifest, chunks.read)
+        return self.inventory.needs(self.state)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -341,13 +345,13 @@ class Files:
             for index in indexes:
                 sha256 = manifest.chunks[index]
                 if not self.store.has(sha256) or (
-                    index == indexes[0] and not await self._is_intact(sha256)
+                    index == indexes[0] and not await self.is_intact(sha256)
                 ):
                     raise FileError(
                         "This bridge does not have all of that yet.", code="chunk_missing"
                     )
 
-    async def _is_intact(self, sha256: str) -> bool:
+    async def is_intact(self, sha256: str) -> bool:
         if not self.store.is_checked(sha256):
             self.store.checked(sha256, right=await asyncio.to_thread(self.store.check, sha256))
         return self.store.has(sha256)
@@ -365,17 +369,20 @@ class Files:
         while at < end:
             index, within = divmod(at, manifest.chunk_bytes)
             sha256 = manifest.chunks[index]
-            if not self.store.has(sha256) or not await self._is_intact(sha256):
+            if not self.store.has(sha256) or not await self.is_intact(sha256):
                 raise _BrokenError
             try:
                 file = await asyncio.to_thread(self.store.path(sha256).open, "rb")
             except OSError:
+                self.store.doubt(sha256)
                 raise _BrokenError from None
             with file:
                 file.seek(within)
                 left = min(manifest.chunk_size(index) - within, end - at)
                 while left:
                     piece = await asyncio.to_thread(file.read, min(READ_BYTES, left))
+                    if not piece:
+                        self.store.doubt(sha256)
                     if not piece or gone.is_set():
                         raise _BrokenError
                     await request.piece(piece)

@@ -5,12 +5,13 @@
     files/manifests/<id>.json     what each file consists of
     files/chunks/ab/<sha256>      each chunk once, however many files have it
     files/incoming/               what is being written; emptied at the start
+    files/damaged/                what failed its check; deleted with its file
 
 - A chunk gets its name in one step, once it is complete and its hash is right. So there are no
   partial chunks, and two clients may send the same one.
 - Chunks are not flushed to the disk. After each start a chunk is checked before its first byte is
-  sent. If a power cut damaged it, it is dropped, and others send it again. A file of the archive
-  has no other source, so :meth:`FileStore.save` does flush.
+  sent. If a power cut damaged it, it is moved away, and others send it again. A file of the
+  archive has no other source, so :meth:`FileStore.save` does flush.
 - Space is reserved before the first byte is written. :mod:`ftweb.limits` has the quota, the number
   of files, and the space that must stay free.
 - A file that the app's state no longer names is deleted later, see :meth:`FileStore.sweep`.
@@ -29,12 +30,13 @@ import secrets
 import shutil
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Collection
 from contextlib import suppress
 from pathlib import Path
 
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FILE, FOLDER, write_private
+from ftweb.bridge.replica.chunks import DAMAGED, keep_damaged
 from ftweb.errors import FileError
 from ftweb.files import Manifest, parse_manifest
 from ftweb.limits import (
@@ -93,13 +95,21 @@ class FileStore:
             except (ValueError, FileError):
                 manifest = None
             if manifest is None or f"{manifest.id}.json" != path.name:
-                _log.warning("%s is damaged, so this bridge drops that file.", path)
-                path.unlink()
+                _log.warning("%s is damaged, and is kept in %s.", path, self._folder / DAMAGED)
+                keep_damaged(path, self._folder)
                 continue
             self._manifests[manifest.id] = manifest
             latest = time.time() + FILES_ARCHIVED_SECONDS
             self._touched[manifest.id] = min(path.stat().st_mtime, latest)
-        self._drop_orphans()
+        # Only the state can tell whether a chunk without a manifest is needed, so it stays for now.
+        sizes = {
+            (sha256, manifest.chunk_size(index))
+            for manifest in self._manifests.values()
+            for index, sha256 in enumerate(manifest.chunks)
+        }
+        for sha256, size in sizes:
+            if self._chunks.get(sha256, size) != size and not self.is_checked(sha256):
+                self.checked(sha256, right=self.check(sha256))
 
     # --- manifests --------------------------------------------------------------------------
 
@@ -107,6 +117,9 @@ class FileStore:
     def used(self) -> int:
         """Bytes of all chunks, those that are being written included."""
         return self._used
+
+    def manifests(self) -> list[Manifest]:
+        return list(self._manifests.values())
 
     def get(self, file_id: str) -> Manifest | None:
         """The manifest of a file, if this bridge knows it."""
@@ -144,20 +157,29 @@ class FileStore:
         Raises:
             FileError: ``files_full``.
         """
-        size, listed = manifest.chunk_bytes, self._folder / "manifests" / f"{manifest.id}.json"
-        paths = [self.path(sha256) for sha256 in manifest.chunks]
+        size = manifest.chunk_bytes
+        parts = {one: data[at * size : (at + 1) * size] for at, one in enumerate(manifest.chunks)}
+        self._save(manifest, parts)
+
+    def put_back(self, manifest: Manifest, sha256: str, data: bytes) -> None:
+        """Save a verified chunk from a copy, as :meth:`save` does."""
+        self._save(manifest, {sha256: data})
+
+    def _save(self, manifest: Manifest, parts: dict[str, bytes]) -> None:
+        files = {self.path(sha256): part for sha256, part in parts.items()}
+        listed = self._folder / "manifests" / f"{manifest.id}.json"
+        files[listed] = json.dumps(manifest.to_dict()).encode()
         try:
-            for at, path in enumerate(paths):
+            for path, content in files.items():
                 path.parent.mkdir(FOLDER, exist_ok=True)
-                write_private(path, data[at * size : (at + 1) * size])
-            write_private(listed, json.dumps(manifest.to_dict()).encode())
-            for folder in {self._folder / "chunks", *(path.parent for path in [listed, *paths])}:
+                write_private(path, content)
+            for folder in {self._folder / "chunks", *(path.parent for path in files)}:
                 _flush_names(folder)
         except OSError as error:
             raise _full(error) from error
-        for at, sha256 in enumerate(manifest.chunks):
-            self._used += manifest.chunk_size(at) - self._chunks.get(sha256, 0)
-            self._chunks[sha256] = manifest.chunk_size(at)
+        for sha256, part in parts.items():
+            self._used += len(part) - self._chunks.get(sha256, 0)
+            self._chunks[sha256] = len(part)
         self._manifests[manifest.id], self._touched[manifest.id] = manifest, time.time()
 
     def spare(self, file_id: str) -> None:
@@ -172,15 +194,22 @@ class FileStore:
         """Indexes of the chunks that are not here."""
         return [at for at, sha256 in enumerate(manifest.chunks) if sha256 not in self._chunks]
 
-    def sweep(self, named: Iterable[str]) -> None:
+    def sweep(self, named: Collection[Manifest]) -> None:
         """Delete the files that are not named. Spares those written to in the last
         FILES_UNNAMED_SECONDS, which may not have been announced yet."""
         now = time.time()
-        for file_id in self._manifests.keys() - set(named):
+        for file_id in self._manifests.keys() - {manifest.id for manifest in named}:
             if now - self._touched[file_id] >= FILES_UNNAMED_SECONDS:
                 del self._manifests[file_id], self._touched[file_id]
                 (self._folder / "manifests" / f"{file_id}.json").unlink(missing_ok=True)
-        self._drop_orphans()
+        staying = [*self._manifests.values(), *named]
+        wanted = {name for manifest in staying for name in (manifest.id, *manifest.chunks)}
+        for sha256 in self._chunks.keys() - wanted:
+            self._forget(sha256)
+        for path in (*self._folder.glob("chunks/??/*"), *self._folder.glob(f"{DAMAGED}/*")):
+            if path.stem not in wanted:
+                with suppress(OSError):  # on Windows, while it is open; the next sweep retries
+                    path.unlink()
 
     # --- chunks -----------------------------------------------------------------------------
 
@@ -203,12 +232,22 @@ class FileStore:
             return False
 
     def checked(self, sha256: str, *, right: bool) -> None:
-        """Record the result of :meth:`check`, and drop a damaged chunk."""
+        """Record the result of :meth:`check`, and move a damaged chunk away."""
         if right:
             self._checked.add(sha256)
         elif sha256 in self._chunks:
-            _log.warning("The chunk %s was damaged on the disk; it will be fetched again.", sha256)
-            self._drop(sha256)
+            self._forget(sha256)
+            if self.path(sha256).exists():
+                kept = self._folder / DAMAGED
+                _log.warning(
+                    "The chunk %s was damaged on the disk; it is kept in %s.", sha256, kept
+                )
+                with suppress(OSError):
+                    keep_damaged(self.path(sha256), self._folder)
+
+    def doubt(self, sha256: str) -> None:
+        """Have a chunk verified again."""
+        self._checked.discard(sha256)
 
     def receive(self, sha256: str, size: int) -> Incoming:
         """Begin to write a chunk.
@@ -246,22 +285,9 @@ class FileStore:
         self._used -= size
         temporary.unlink(missing_ok=True)
 
-    def _drop(self, sha256: str) -> None:
+    def _forget(self, sha256: str) -> None:
         self._used -= self._chunks.pop(sha256, 0)
         self._checked.discard(sha256)
-        with suppress(PermissionError):  # on Windows, while it is open; the next start retries
-            self.path(sha256).unlink(missing_ok=True)
-
-    def _drop_orphans(self) -> None:
-        """Drop the chunks that no manifest lists with their actual size. A manifest with a wrong
-        size cannot remove a chunk: anyone can upload one, and other files may share the chunk."""
-        wanted = {
-            (sha256, manifest.chunk_size(index))
-            for manifest in self._manifests.values()
-            for index, sha256 in enumerate(manifest.chunks)
-        }
-        for sha256, _ in self._chunks.items() - wanted:
-            self._drop(sha256)
 
     def _new_path(self) -> Path:
         return self._folder / "incoming" / secrets.token_hex(8)

@@ -23,7 +23,7 @@ import hashlib
 import sqlite3
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO, Final, NamedTuple
 
@@ -120,12 +120,29 @@ class SqliteStorage(Durable):
                 raise in_use(path.parent) from error
             raise unusable(path.parent, error) from error
         with self._checking():
-            self.saves = int(self._db.execute("SELECT total(count) FROM saves").fetchone()[0])
+            self.saves = self._saves()
         if path.is_file():  # the simulator's may be in memory
             with suppress(OSError):
                 _count_file(path).touch(FILE)
                 self._count = _count_file(path).open("r+b", buffering=0)
         self._note_saves()
+
+    @staticmethod
+    def in_memory(copy: Path) -> SqliteStorage:
+        """Load a copy from :meth:`copy_to`, which stays as it is.
+
+        Raises:
+            DamageError: it cannot be read.
+        """
+        storage = SqliteStorage(Path(":memory:"))
+        storage._path = copy
+        with storage._checking(), closing(sqlite3.connect(copy)) as source:
+            source.backup(storage._db)
+            storage.saves = storage._saves()
+        return storage
+
+    def _saves(self) -> int:
+        return int(self._db.execute("SELECT total(count) FROM saves").fetchone()[0])
 
     def _open(self) -> sqlite3.Connection:
         db = sqlite3.connect(self._path, isolation_level=None, timeout=0.5)
@@ -313,16 +330,20 @@ class SqliteStorage(Durable):
                 (count,),
             )
 
-    def keep_aside(self) -> Path:
-        """Copy the database, and return the copy's path.
+    # --- the file -----------------------------------------------------------------------------
+
+    def scrub(self) -> None:
+        """Remove deleted rows from free pages and from the write-ahead log. This rewrites the
+        database, so it is not done at each save.
 
         Raises:
-            StorageError: ``storage_failed``: it could not be copied.
+            StorageError: ``storage_failed``: there is no room for that. Nothing is lost.
         """
-        stamp = time.strftime("%Y%m%d-%H%M%S", time.gmtime())
-        aside = self._path.with_name(f"{self._path.stem}.given-up-{stamp}{self._path.suffix}")
-        self.copy_to(aside)
-        return aside
+        try:
+            self._db.execute("VACUUM")
+            self._db.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+        except sqlite3.Error as error:
+            raise unusable(self._path.parent, error) from error
 
     def copy_to(self, target: Path) -> None:
         """Copy the database. The process that has it open must do it this way: closing any other

@@ -21,6 +21,14 @@ DATABASE, WAL, SAVES = (f"replica.sqlite3{end}" for end in ("", "-wal", "-saves"
 
 
 @pytest.fixture
+def old(request, monkeypatch):
+    """Whether the bridge writes as release 1.0 did, which left its write-ahead log to SQLite."""
+    if request.param:
+        monkeypatch.setattr("ftweb.bridge.replica.sqlite.SqliteStorage.scrub", lambda _: None)
+    return request.param
+
+
+@pytest.fixture
 async def killed(hosted, tmp_path):
     """A data directory as a kill leaves it: a copy from the start, and ten votes after that."""
     bridge, _ = hosted
@@ -70,9 +78,9 @@ DAMAGE = {
 }
 
 
-@pytest.mark.parametrize("old", [False, True], ids=["today's", "of 1.0"])
+@pytest.mark.parametrize("old", [False, True], ids=["today's", "of 1.0"], indirect=True)
 @pytest.mark.parametrize("damage", DAMAGE)
-async def test_a_loss_is_named_and_the_files_stay_as_they_are(killed, config, damage, old):
+async def test_a_loss_is_named_and_the_files_stay_as_they_are(old, killed, config, damage):
     if old:
         as_release_1_0(killed)
     spoil, said = DAMAGE[damage]

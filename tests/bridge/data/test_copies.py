@@ -3,13 +3,14 @@
 import time
 
 from ftweb.bridge.data import copies
-from ftweb.bridge.data.copies import add_copy, dated_copies, newest_copy
+from ftweb.bridge.data.copies import add_copy, dated_copies, drop_expired, newest_copy
+from ftweb.bridge.replica.sqlite import SqliteStorage
 from tests.bridge.conftest import Bridge, eventually
 
 
 def take(data, monkeypatch, *days):
     strftime = time.strftime
-    (data / "database").touch()
+    SqliteStorage(data / "database").close()
     for day in days:
         when = time.strptime(day, "%Y-%m-%d")
         with monkeypatch.context() as patch:
@@ -28,6 +29,30 @@ def test_many_restarts_do_not_push_out_earlier_days(tmp_path, monkeypatch):
 
 def test_a_copy_with_a_wrong_date_does_not_stay_the_newest(tmp_path, monkeypatch):
     assert take(tmp_path, monkeypatch, "2027-12-07", "2026-12-07")[0] == "000002-2026-12-07"
+
+
+def left_on(day, data, monkeypatch):
+    monkeypatch.setattr(
+        time, "time", lambda: time.mktime(time.strptime(f"{day} 12", "%Y-%m-%d %H"))
+    )
+    drop_expired(data)
+    return sorted(path.name[:6] for path in (data / "copies").iterdir())
+
+
+def test_copies_expire_but_not_a_backup_or_the_way_back(tmp_path, monkeypatch):
+    take(tmp_path, monkeypatch, "2026-11-02", "2026-11-03", "2026-11-30")
+    for name in ("before-version-2-2026-11-02-080000.zip", "backup-2026-01-01-0800.zip"):
+        (tmp_path / "copies" / name).touch()
+    assert len(left_on("2026-12-01", tmp_path, monkeypatch)) == 5
+    assert left_on("2026-12-02", tmp_path, monkeypatch) == ["000002", "000003", "backup", "before"]
+
+
+def test_a_wrong_clock_never_deletes_the_last_good_copy(tmp_path, monkeypatch):
+    take(tmp_path, monkeypatch, "2026-11-02", "2026-11-03", "2026-11-04")
+    assert len(left_on("1970-01-02", tmp_path, monkeypatch)) == 3
+    take(tmp_path, monkeypatch, "1970-01-02")
+    dated_copies(tmp_path)[0].write_bytes(b"PK")
+    assert left_on("2036-01-01", tmp_path, monkeypatch) == ["000003"]
 
 
 async def test_a_running_bridge_copies_what_has_changed(config, monkeypatch):

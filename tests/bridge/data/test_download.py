@@ -3,7 +3,6 @@
 import dataclasses
 import subprocess
 import sys
-import zipfile
 
 import httpx
 import pytest
@@ -34,8 +33,6 @@ async def post(bridge, query, headers=None):
 def check_restored(content, bridge, tmp_path):
     file, restored = tmp_path / "term.zip", tmp_path / "restored"
     file.write_bytes(content)
-    with zipfile.ZipFile(file) as archive:
-        assert archive.read("files/chunks/ab/abcd") == b"a picture"
     restore(file, restored)
     with read_database(restored) as database:
         assert database.machine.state["count"] == 7
@@ -48,11 +45,9 @@ def check_restored(content, bridge, tmp_path):
 async def test_a_downloaded_backup_is_restored(hosted, tmp_path):
     bridge, _ = hosted
     await (await bridge.join()).request({"add": 7})
-    chunks = bridge.config.data_dir / "files" / "chunks" / "ab"
-    chunks.mkdir(parents=True, exist_ok=True)
-    (chunks / "abcd").write_bytes(b"a picture")
     answer = await post(bridge, await proven(bridge))
     assert (answer.status_code, answer.headers["cache-control"]) == (200, "no-store")
+    assert "ftweb-missing" not in answer.headers
     check_restored(answer.content, bridge, tmp_path)
 
 

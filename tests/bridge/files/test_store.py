@@ -104,7 +104,7 @@ def test_partial_chunks_are_deleted_at_startup(rig: Rig) -> None:
     assert rig.on_disk() == {f"{MANIFEST.id}.json"}
 
 
-def test_corrupt_chunks_are_detected_and_dropped(rig: Rig) -> None:
+def test_corrupt_chunks_are_detected_and_kept(rig: Rig) -> None:
     rig.store.keep(MANIFEST)
     for index in range(3):
         rig.put(index)
@@ -117,17 +117,21 @@ def test_corrupt_chunks_are_detected_and_dropped(rig: Rig) -> None:
         assert not store.is_checked(sha256)
         store.checked(sha256, right=store.check(sha256))
     assert store.missing(MANIFEST) == [0, 1]
+    assert {path.name for path in (rig.folder / "damaged").iterdir()} == {first, second}
     assert store.is_checked(third)
     rig.put(0)
     assert store.is_checked(first)
 
 
-def test_a_damaged_manifest_is_forgotten(rig: Rig) -> None:
+def test_a_damaged_manifest_is_kept_and_costs_no_chunk(rig: Rig) -> None:
     rig.store.keep(MANIFEST)
     rig.put(0)
     (rig.folder / "manifests" / f"{MANIFEST.id}.json").write_text("{}")
     store = rig.open()
     assert store.get(MANIFEST.id) is None
+    store.sweep([MANIFEST])
+    assert rig.on_disk() == {f"{MANIFEST.id}.json", MANIFEST.chunks[0]}
+    store.sweep([])
     assert rig.on_disk() == set()
     assert store.used == 0
 
@@ -201,7 +205,7 @@ def test_unreferenced_files_are_deleted_after_a_while(rig: Rig) -> None:
     rig.store.sweep([])
     assert rig.store.get(MANIFEST.id) is not None
     rig.now += 1
-    rig.store.sweep([other.id])
+    rig.store.sweep([other])
     assert rig.store.get(MANIFEST.id) is None
     assert rig.store.missing(other) == [], "what they share stays"
     assert not rig.store.has(MANIFEST.chunks[1])
@@ -211,7 +215,7 @@ def test_unreferenced_files_are_deleted_after_a_while(rig: Rig) -> None:
     assert rig.store.used == 0
 
 
-def test_what_cannot_be_deleted_yet_is_deleted_at_the_next_start(
+def test_what_cannot_be_deleted_yet_is_deleted_at_the_next_sweep(
     rig: Rig, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """As on Windows, while somebody downloads it."""
@@ -230,7 +234,7 @@ def test_what_cannot_be_deleted_yet_is_deleted_at_the_next_start(
     assert not rig.store.has(MANIFEST.chunks[0])
     assert chunk.exists()
     monkeypatch.undo()
-    rig.open()
+    rig.store.sweep([])
     assert not chunk.exists()
 
 

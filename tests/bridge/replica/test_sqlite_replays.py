@@ -99,15 +99,3 @@ def test_a_file_of_the_first_version_is_still_read(tmp_path: Path) -> None:
         found = durable.load()
         assert found is not None
         assert (found.epoch, durable.replays()) == (3, [])
-
-
-def test_a_replica_that_cannot_be_merged_is_set_aside(tmp_path: Path) -> None:
-    path = tmp_path / "replica.sqlite3"
-    with SqliteStorage(path) as durable:
-        durable.save(Saved(epoch=3))
-        aside = durable.keep_aside()
-        durable.save(Saved(epoch=4))
-    with SqliteStorage(aside) as copy:
-        found = copy.load()
-        assert found is not None
-        assert found.epoch == 3

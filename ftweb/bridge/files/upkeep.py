@@ -1,0 +1,110 @@
+"""Verifies the files that the state needs, mends them from copies, and deletes the others.
+
+- Each chunk is verified once after the start, the archive's first.
+- Nothing is judged by a state that may lack something: one that is empty, catching up, joining
+  another history, or has requests left to replay.
+- While an archived value cannot be read, any file from before the start may be one of its
+  pictures, and stays.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from contextlib import suppress
+from typing import Final
+
+from ftweb.bridge.files.routes import Files
+from ftweb.bridge.replica.chunks import Chunks, how_to_mend
+from ftweb.bridge.replica.inventory import SEALED_NAME, Need, in_words
+from ftweb.errors import FileError
+from ftweb.files import Manifest
+from ftweb.rejoin.life import Running
+from ftweb.relay.bridge_relay import BridgeRelay
+
+SWEEP_SECONDS = 60.0
+WAIT_SECONDS: Final = 0.25
+
+_log = logging.getLogger(__name__)
+
+
+class Upkeep:
+    """Looks after one bridge's files."""
+
+    def __init__(self, files: Files, relay: BridgeRelay) -> None:
+        self._files = files
+        self._store = files.store
+        self._relay = relay
+        self._earlier = {one for one in files.store.manifests() if one.name != SEALED_NAME}
+        self._missing: set[Need] | None = None
+        """In the last round."""
+        self._told: set[Need] = set()
+
+    async def run(self) -> None:
+        """Runs until cancelled."""
+        while True:
+            if not self._knows_all():
+                await asyncio.sleep(WAIT_SECONDS)
+                continue
+            try:
+                await self.round()
+            except OSError as error:
+                _log.warning("The shared files could not be checked: %s", error)
+            await asyncio.sleep(SWEEP_SECONDS)
+
+    async def round(self) -> None:
+        """Look at every file once."""
+        chunks = Chunks(self._files.data_dir)
+        for manifest in self._files.inventory.unopened(self._files.state):
+            await self._verify(manifest, chunks)
+        needs = await self._files.needs()
+        for need in needs:
+            await self._verify(need.manifest, chunks)
+        whole = (need for need in needs if not self._store.missing(need.manifest))
+        if mended := [one for one in whole if chunks.borrowed.intersection(one.manifest.chunks)]:
+            _log.warning("Missing or damaged, and put back from a copy: %s.", in_words(mended))
+        self._report([need for need in needs if self._store.missing(need.manifest)])
+        if self._knows_all():
+            self._sweep()
+
+    def _knows_all(self) -> bool:
+        replica, life = self._files.replica, self._relay.life
+        is_running = type(life.phase) is Running and not life.replaying
+        return bool(is_running and replica.machine.guid and replica.node.is_current)
+
+    async def _verify(self, manifest: Manifest, chunks: Chunks) -> None:
+        store = self._store
+        with suppress(FileError):  # no room: the file is reported as missing
+            if store.get(manifest.id) is None and any(map(store.has, manifest.chunks)):
+                store.keep(manifest)
+        for sha256 in filter(store.has, manifest.chunks):
+            await self._files.is_intact(sha256)
+        for sha256 in (one for one in manifest.chunks if not store.has(one)):
+            data = await asyncio.to_thread(chunks.read, sha256)
+            if data is None:
+                return  # most likely an upload in progress
+            with suppress(FileError):
+                store.put_back(manifest, sha256, data)
+
+    def _report(self, missing: list[Need]) -> None:
+        """Uploads and other bridges get one round to bring a file, except at a lone start."""
+        before, self._missing = self._missing, set(missing)
+        if before is not None or self._relay.others():
+            missing = [need for need in missing if need in (before or ())]
+            missing = [need for need in missing if need.item or need.manifest in self._earlier]
+        if new := [need for need in missing if need not in self._told]:
+            advice = how_to_mend(self._files.data_dir)
+            _log.warning("Missing or damaged: %s. %s", in_words(new), advice)
+        self._told = self._missing & self._told.union(new)
+
+    def _sweep(self) -> None:
+        inventory, state = self._files.inventory, self._files.state
+        needs, unopened = inventory.needs(state), inventory.unopened(state)
+        for need in needs:
+            if need.item:
+                self._store.spare(need.manifest.id)
+        if not {one.id for one in unopened} <= {need.manifest.id for need in self._told}:
+            return  # just archived, or on its way from another bridge
+        self._store.sweep(
+            {need.manifest for need in needs}.union(self._earlier if unopened else ())
+        )

@@ -1,0 +1,116 @@
+"""Lists the shared files that a state needs, and names them for people.
+
+An archived value may name further files, such as a class's pictures. Only its sealed file says
+which, so the bridge opens that with the presenters' key.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Final
+
+from ftweb.app import archive
+from ftweb.client.sealing import KeyPair, open_sealed
+from ftweb.errors import FileError, RequestError
+from ftweb.files import Manifest, find_manifests, parse_manifest
+from ftweb.limits import STATE_BYTES
+from ftweb.raft.types import Json
+
+SEALED_NAME: Final = "archive.sealed"
+
+_SEALED_BYTES: Final = 3 * STATE_BYTES
+"""Sealing doubles a value. A host that lies could name a far larger file, which is not opened."""
+
+_NAME_CHARS: Final = 120
+_NAMES: Final = 20
+
+
+@dataclass(frozen=True, slots=True)
+class Need:
+    """A file that the state needs."""
+
+    manifest: Manifest
+    item: str = ""
+    """The archive's item that it belongs to, in words."""
+    is_value: bool = False
+    """It holds that item's value."""
+
+    def __str__(self) -> str:
+        if self.is_value:
+            return self.item
+        return f"the file {_quoted(self.manifest.name)}" + (self.item and f" of {self.item}")
+
+
+class Inventory:
+    """Remembers what the archived values name, so that each is opened once."""
+
+    def __init__(self, presenter_token: str) -> None:
+        self._keys = KeyPair("presenter", presenter_token)
+        self._inside: dict[str, list[Manifest]] = {}
+
+    def unopened(self, state: Json) -> list[Manifest]:
+        """The archived values of which it is unknown what they name."""
+        return [one.manifest for one in _values(state) if one.manifest.id not in self._inside]
+
+    def open(self, manifest: Manifest, read: Callable[[str], bytes | None]) -> None:
+        """Look into an archived value, if ``read`` has all its chunks. May run in a thread."""
+        value = None
+        if manifest.size <= _SEALED_BYTES:
+            sealed = bytearray()
+            for index, sha256 in enumerate(manifest.chunks):
+                if (chunk := read(sha256)) is None:
+                    return
+                sealed += chunk[: manifest.chunk_size(index)]
+            with suppress(RequestError):  # sealed for keys that were lost
+                value = open_sealed(sealed.decode("latin-1"), [self._keys])
+        self._inside[manifest.id] = list({one.id: one for one in find_manifests(value)}.values())
+
+    def needs(self, state: Json) -> list[Need]:
+        """The archived values, then what the opened ones name, then all other files."""
+        values = _values(state)
+        needs = values + [
+            Need(manifest, value.item)
+            for value in values
+            for manifest in self._inside.get(value.manifest.id, ())
+        ]
+        archived = {need.manifest.id for need in needs}
+        others = {one.id: one for one in find_manifests(state) if one.id not in archived}
+        return needs + [Need(manifest) for manifest in others.values()]
+
+
+def in_words(needs: Iterable[Need]) -> str:
+    """A list of bounded length, on one line."""
+    names = list(map(str, needs))
+    more = [f"and {len(names) - _NAMES} more"] if len(names) > _NAMES else []
+    return "; ".join(names[:_NAMES] + more)
+
+
+def printable(text: str) -> str:
+    """Text that cannot steer a terminal."""
+    return "".join(one if one.isprintable() else " " for one in text)
+
+
+def _values(state: Json) -> list[Need]:
+    found = []
+    for key, item in archive.items(state).items():
+        with suppress(FileError):
+            manifest = parse_manifest(item.get(archive.FILE))
+            found.append(Need(manifest, _describe(key, item["about"]), is_value=True))
+    return found
+
+
+def _describe(key: str, about: Json) -> str:
+    facts = about if isinstance(about, dict) else {"name": about}
+    words = [text for text in map(facts.get, ("name", "title")) if text and isinstance(text, str)]
+    date = facts.get("date", facts.get("at"))
+    if isinstance(date, int | float) and 0 < date < 2**33:
+        words.append(time.strftime("%Y-%m-%d", time.localtime(date)))
+    where = f"archived as {printable(key[:_NAME_CHARS])}"
+    return f"{_quoted(', '.join(words))} ({where})" if words else f"what was {where}"
+
+
+def _quoted(text: str) -> str:
+    return f'"{printable(text[:_NAME_CHARS])}"'
