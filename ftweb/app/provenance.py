@@ -22,6 +22,9 @@ from ftweb.protocol.frames import Forward, Source
 
 HTTP_DEVICE: Final = "http"
 
+HTTP_CONTINUED: Final = "continued"
+"""The logged reply of an HTTP request's later turns. The replay of its first one repeats them."""
+
 
 class ProofVerifier(Protocol):
     """A :class:`ftweb.protocol.proof.Verifier`, or a substitute in tabs and the simulator."""

@@ -5,22 +5,32 @@
    client's new answer has been released.
 3. Only requests with a valid proof are replayed (:mod:`ftweb.app.provenance`).
 4. The backlog is saved, so a replay survives restarts and further merges.
+5. None leaves it in silence. The keeper first gets each request whose answer has changed, that came
+   too late, or that cannot be replayed. It gets no forgery, no refusal, and none that both
+   branches ran.
+6. A bridge that lacks an HTTP request (:mod:`ftweb.rejoin.withheld`) gives the other bridges time
+   to replay it, which keeps the order.
 """
 
 from __future__ import annotations
 
 import logging
+import math
 from collections.abc import Sequence
 from itertools import islice, takewhile
+from typing import Final
 
 import msgspec
 
 from ftweb.app import ChangedReply, Effect, payload
 from ftweb.app.lineage import Replayable
 from ftweb.app.provenance import ProofVerifier, verified_sender
+from ftweb.app.sessions import EXPIRED, CachedReply
 from ftweb.errors import LimitError, StorageError
-from ftweb.limits import COMMAND_BYTES, PENDING_CHARS, REPLAY_SECONDS, REPLAY_WINDOW
+from ftweb.limits import COMMAND_BYTES, PENDING_CHARS, REPLAY_SECONDS, REPLAY_WINDOW, SESSION_HOLES
 from ftweb.protocol import codec, frames
+from ftweb.rejoin import withheld
+from ftweb.rejoin.aside import Keeper, Reason
 from ftweb.rejoin.backlog import Backlog
 from ftweb.rejoin.recall import RecallSource
 from ftweb.replica.replica import Replica
@@ -28,27 +38,58 @@ from ftweb.replica.storage import Durable
 
 _log = logging.getLogger(__name__)
 
+TOO_LATE_SECONDS: Final = 12 * 3600
+"""A request is not replayed on work that is this much newer: an old "next" must not hit today's
+class. A clock that is off by a few hours must not make requests late."""
+
+OTHERS_SECONDS: Final = 5.0
+"""How long to wait for another bridge to replay a request that this one lacks."""
+
 type _Key = tuple[str, int]
 """Client id and serial."""
 
 
 class Replay:
-    """One bridge's backlog, and how far it has come with it."""
+    """One bridge's backlog, and how far it has come with it.
 
-    def __init__(self, durable: Durable, replica: Replica, verifier: ProofVerifier) -> None:
+    Attributes:
+        http_journal: the HTTP requests that only this bridge has.
+    """
+
+    def __init__(
+        self, durable: Durable, replica: Replica, verifier: ProofVerifier, keeper: Keeper
+    ) -> None:
+        self._keeper = keeper
         self._durable = durable
         self._replica = replica
         self._verifier = verifier
         self.backlog = Backlog(durable.replays())
+        self.http_journal: withheld.Journal = {}
         self._sent: dict[_Key, tuple[str, float]] = {}
         """To which host each request went, and when."""
         self._released: set[_Key] = set()
         """Requests whose outcome has been released."""
+        self._run = set(map(_key, self.backlog))
+        """Requests that this bridge has had run again, or may have before it restarted."""
+        self._shared: set[_Key] = set()
+        """Requests from before the branches parted. An expired session cannot show that."""
+        self._awaited: tuple[_Key, float] | None = None
+        """The request that another bridge may have, and until when to wait for it."""
+        self._missed: dict[str, int] = {}
+        """By client id, the first serial that no other bridge has replayed in time."""
+        self._save_at = -math.inf
 
     def start_over(self) -> None:
         """Forget what was sent and released: it happened in another epoch."""
         self._sent.clear()
         self._released.clear()
+        self._missed.clear()
+        self._awaited = None
+
+    def add_own(self, items: Sequence[Replayable], *, shared_until: int) -> None:
+        """Queue this bridge's journal, unsaved. Both branches have the work up to that time."""
+        self._shared = {_key(item) for item in items if 0 < item.at <= shared_until}
+        self.backlog.add(items)
 
     def reload(self) -> None:
         """Drop what was added to the backlog but never saved."""
@@ -86,7 +127,8 @@ class Replay:
         new = [
             item
             for item in items
-            if item not in backlog and not (caught_up and self._is_settled(item))
+            if not (item in backlog or withheld.is_needless(item))
+            and not (caught_up and self._is_settled(item))
         ]
         if not new:
             return True
@@ -96,7 +138,7 @@ class Replay:
         if not connection.may_open(0):
             _log.warning("One address reports too many new clients: their requests are not run.")
             return False
-        proven = [item for item in new if self._frame(item) is not None]
+        proven = [item for item in new if withheld.is_withheld(item) or self._frame(item)]
         sessions = self._replica.machine.sessions
         clients = {item.client_id for item in proven}
         unknown = [one for one in clients if not (one in sessions or backlog.has_some_of(one))]
@@ -117,56 +159,115 @@ class Replay:
 
         Frames can be lost or reordered, so each names the request that must run before it.
         """
+        if not self._replica.node.is_current:
+            return []  # it cannot tell what has run here, or what is late
         done = sum(1 for _ in takewhile(self._is_done, self.backlog))
         if done and (done >= REPLAY_WINDOW or done == len(self.backlog)):
-            self._finish(done)
+            self._finish(done, now)
             done = 0
         due: list[frames.Forward] = []
         chain: list[frames.RequestId] = []
         for item in islice(self.backlog, done, done + REPLAY_WINDOW):
-            this = frames.RequestId(
-                client_id=item.client_id, session=item.session, serial=item.serial
-            )
-            if host is None or this in chain or self._is_done(item):
+            if host is None or item.id in chain or self._is_done(item):
                 continue
-            key = item.client_id, item.serial
+            if self._lacks(item):
+                if not chain:
+                    self._await_others(item, now)
+                break
+            key = _key(item)
             before, at = self._sent.get(key, ("", 0.0))
             if (before != host or now - at >= REPLAY_SECONDS) and (forward := self._frame(item)):
                 self._sent[key] = host, now
                 due.append(msgspec.structs.replace(forward, after=chain[-1] if chain else None))
-            if self._replica.machine.settled(item.client_id, item.session, item.serial) is None:
-                chain.append(this)
+            if self._result(item) is None:
+                self._run.add(key)
+                chain.append(item.id)
         return due
 
-    def _finish(self, done: int) -> None:
+    def _await_others(self, item: Replayable, now: float) -> None:
+        if self._awaited is None or self._awaited[0] != _key(item):
+            self._awaited = _key(item), now + OTHERS_SECONDS
+        if now >= self._awaited[1]:  # for all at once, since a phone can invent any number
+            for one in self.backlog:
+                if self._lacks(one) and self._result(one) is None:
+                    self._missed.setdefault(one.client_id, one.serial)
+
+    def _finish(self, done: int, now: float) -> None:
+        if now < self._save_at:
+            return
+        kept: dict[Reason, list[Replayable]] = {}
+        for item in islice(self.backlog, done):
+            if (reason := self._reason_to_keep(item)) is not None:
+                shown = withheld.without_credentials(item, self.http_journal)
+                kept.setdefault(reason, []).append(shown)
         try:
+            for reason, items in kept.items():
+                self._keeper.keep_requests(reason, items)
             self._durable.replayed(done)
         except StorageError as error:
             _log.error("%s", error.message)
+            self._save_at = now + REPLAY_SECONDS
             return
         for item in self.backlog.remove(done):
-            self._sent.pop((item.client_id, item.serial), None)
+            self._sent.pop(_key(item), None)
+            self._run.discard(_key(item))
         if not self.backlog:
             self.start_over()
 
+    def _reason_to_keep(self, item: Replayable) -> Reason | None:
+        """Why the presenter must hear of a request that is done."""
+        if item.error is not None or withheld.is_needless(item):
+            return None
+        key, result = _key(item), self._result(item)
+        reason: Reason | None
+        if result is None:
+            reason = "late" if self._is_late(item) else "incomplete"
+        elif result.error == EXPIRED:
+            reason = None if key in self._shared else "late"
+        else:
+            reason = "changed" if key in self._run and key in self._released else None
+        return None if reason and item.proof and self.has_forgery([item]) else reason
+
     def _is_done(self, item: Replayable) -> bool:
-        return self._is_settled(item) or self._frame(item) is None
+        if self._is_settled(item) or self._is_late(item):
+            return True
+        if self._lacks(item):
+            alone = len(self._replica.machine.lineage.bridges) < 2
+            return alone or item.client_id in self._missed or self._result(item) is not None
+        # Further on, the session would forget that the missed request has yet to run.
+        too_far = item.serial > self._missed.get(item.client_id, math.inf) + 2 * SESSION_HOLES
+        return too_far or self._frame(item) is None
+
+    def _is_late(self, item: Replayable) -> bool:
+        """One that is on its way to the host is not: it may run whatever is decided here."""
+        present = min(self._replica.clock.wall(), self._replica.machine.lineage.work.last.at)
+        if not 0 < item.at < present - 1000 * TOO_LATE_SECONDS or _key(item) in self._sent:
+            return False
+        return (result := self._result(item)) is None or result.error == EXPIRED
+
+    def _lacks(self, item: Replayable) -> bool:
+        """Whether another bridge may have answered it, and have what its replay needs."""
+        known = (item.client_id, item.session, item.serial) in self.http_journal
+        return withheld.is_withheld(item) and not known
+
+    def _result(self, item: Replayable) -> CachedReply | None:
+        return self._replica.machine.settled(item.client_id, item.session, item.serial)
 
     def _is_settled(self, item: Replayable) -> bool:
         """Whether the request has a result here, and its client has been told."""
-        kept = self._replica.machine.settled(item.client_id, item.session, item.serial)
+        kept = self._result(item)
         if kept is None:
             return False
         if kept.error is not None and kept.error.ftweb_code == "serial_acknowledged":
             return True  # its client has an answer from this epoch
         same = (kept.payload, kept.error) == (item.reply, item.error)
-        return same or (item.client_id, item.serial) in self._released
+        return same or _key(item) in self._released
 
-    def _frame(self, item: Replayable) -> frames.Forward | None:
+    def _frame(self, queued: Replayable) -> frames.Forward | None:
         """Build the frame that replays a request, without epoch and term. Returns None if the
-        request is forged, invalid or too large, since it may come from a hostile host."""
-        source = verified_sender(item, self._verifier)
-        if source is None:
+        request is missing, forged, invalid or too large, since it may come from a hostile host."""
+        item = withheld.completed(queued, self.http_journal)
+        if item is None or (source := verified_sender(item, self._verifier)) is None:
             return None
         forward = frames.Forward(
             epoch=0,
@@ -177,13 +278,17 @@ class Replay:
             payload=item.request,
             proof=item.proof,
             refuse=item.error,
-            replay=frames.EarlierReply(payload=item.reply, error=item.error),
+            replay=frames.EarlierReply(payload=item.reply, error=item.error, at=item.at),
         )
         try:
             payload.check(item.request)
         except (LimitError, ValueError):
             return None
         return forward if len(codec.encode(forward)) <= COMMAND_BYTES else None
+
+
+def _key(item: Replayable) -> _Key:
+    return item.client_id, item.serial
 
 
 def _as_json(items: Sequence[Replayable]) -> list[str]:
