@@ -18,7 +18,10 @@ from ftweb.bridge.files.routes import Files
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
 from ftweb.bridge.health import Health
 from ftweb.bridge.http.front import Front
+from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.page_servers import PageServers
+from ftweb.bridge.http.provisional import Provisional
+from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.member import Member
 from ftweb.bridge.metrics import Metrics
@@ -57,7 +60,12 @@ class Web:
         self._sockets = Sockets(
             registry=registry, relay=relay, config=config, gate=gate, verifier=verifier, hosts=hosts
         )
-        self._channels = Channels(registry=registry, gate=gate, verifier=verifier, relay=relay)
+        journal = HttpJournal(config.data_dir)
+        relay.life.replay.http_journal = journal.requests
+        self._channels = Channels(
+            registry=registry, gate=gate, verifier=verifier, relay=relay, journal=journal
+        )
+        self._tab = Provisional(Forwarder(self._channels), member.replica, relay.life, journal)
         self._files = Files(
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica
         )
@@ -80,9 +88,7 @@ class Web:
                 Mount("/", app=assets),
             ]
         )
-        app: App = Front(
-            own=own, channels=self._channels, assets=assets, serves_http=config.serves_http
-        )
+        app: App = Front(own=own, tab=self._tab, assets=assets, serves_http=config.serves_http)
         if playground is not None:
             app = playground.wrap(app, assets, member.replica.machine)
         self.app = Guard(app, hosts)
@@ -93,6 +99,7 @@ class Web:
             tasks.create_task(self._sockets.watch(), name="watch sockets")
             tasks.create_task(Mirror(self._files).run(self._relay), name="files")
             tasks.create_task(self._archivist.run(), name="archive")
+            tasks.create_task(self._tab.run(), name="HTTP journal")
 
     async def close(self) -> None:
         """Close every socket with 1001."""

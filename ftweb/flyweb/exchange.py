@@ -41,6 +41,9 @@ class RetryOnAnotherHostError(Exception):
 
 ASGI: Final = {"version": "3.0", "spec_version": "2.3"}
 
+WITHHELD: Final = "ftweb.withheld"
+"""The type of a message whose ``part`` is for the bridge's journal. Sending it never waits."""
+
 
 def headers_of(message: Message) -> wire.Headers:
     """A response's headers, without the padding and folding that HTTP ignores and h11 refuses.
@@ -180,6 +183,10 @@ class HttpExchange:
 
     async def send(self, message: Message) -> None:
         """ASGI ``send``: start the response, or send a piece of its body."""
+        if message["type"] == WITHHELD:
+            frame = wire.encode_part(Kind.WITHHELD, self._stream, message["part"])
+            self._sender.send(frame, now=True)
+            return
         if self._gone:
             await asyncio.sleep(0)
             return

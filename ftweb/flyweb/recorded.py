@@ -2,9 +2,9 @@
 
 All replicas hold the log, on other people's phones too. So it keeps a request, to run it again when
 two epochs meet, only if that changed something and no credentials were in the request or its
-response. Other requests are not replayed: without their credentials they would run as a different
-user. The client's address is not kept, since nobody could vouch for it
-(:mod:`ftweb.app.provenance`).
+response. Otherwise it is *withheld*, and only the bridge that answered has it
+(:mod:`ftweb.bridge.http.journal`). The client's address is not kept, since nobody could vouch for
+it (:mod:`ftweb.app.provenance`).
 """
 
 from __future__ import annotations
@@ -66,8 +66,17 @@ def scope_of(request: Request, state: dict[str, Any]) -> Scope:
     }
 
 
+def has_effect(transaction: Transaction) -> bool:
+    return bool(transaction.recorder.operations or transaction.outbox or transaction.jobs)
+
+
 def digest(data: bytes) -> str:
     return hashlib.sha256(data).hexdigest()[:32]
+
+
+def answers(reply: Any, request: Request) -> bool:
+    """Whether the reply that the log has for a key is for this body."""
+    return bool(reply["request"] == digest(request["body"].encode()))
 
 
 class Response:
@@ -77,7 +86,7 @@ class Response:
         self.status = 0
         self.headers: list[list[str]] = []
         self.body = bytearray()
-        self.complete = False
+        self.complete = self.settled = False
 
     @classmethod
     def plain(cls, status: int, text: str) -> Self:
@@ -85,14 +94,18 @@ class Response:
         return cls()._set_text(status, text)
 
     @classmethod
-    def kept(cls, reply: Any, request: Request) -> Self:
+    def kept(cls, reply: Any, request: Request, cookies: list[list[str]]) -> Self:
         """The response to a request with a key, from the reply in the log."""
-        if reply["request"] != digest(request["body"].encode()):
+        if not answers(reply, request):
             return cls.plain(422, "This Idempotency-Key was used with another body.")
         response, kept = cls(), reply["response"]
-        response.status, response.headers = kept["status"], kept["headers"]
+        response.status, response.headers = kept["status"], kept["headers"] + cookies
         response.body += base64.b64decode(kept["body"])
         return response
+
+    @property
+    def credentials(self) -> list[list[str]]:
+        return [one for one in self.headers if one[0].lower() in CREDENTIALS]
 
     def take(self, message: Message, *, keep: bool = True) -> None:
         """Take what the app sends. Without ``keep`` the body is dropped."""
@@ -108,6 +121,7 @@ class Response:
 
     def settle(self, transaction: Transaction, request: Request | None, *, keyed: bool) -> Json:
         """Decide what the log keeps of a transaction, and return the reply for it."""
+        self.settled = True
         if not self.complete:
             self._set_text(500, "Internal Server Error")
         elif keyed and payload.size(self._as_json()) > HTTP_REPLY_BYTES:
@@ -117,9 +131,9 @@ class Response:
         transaction.request = None
         if request is None:
             return None
-        changed = transaction.recorder.operations or transaction.outbox or transaction.jobs
-        headers = [*request["headers"], *self.headers]
-        if changed and not any(name.lower() in CREDENTIALS for name, _ in headers):
+        names = (name.lower() for name, _ in (*request["headers"], *self.headers))
+        # A login that sets no cookie in its replay still has its password.
+        if has_effect(transaction) and CREDENTIALS.isdisjoint(names) and "withheld" not in request:
             transaction.request = request
         if not keyed:
             return None
@@ -141,7 +155,8 @@ class Response:
 
     def _as_json(self) -> dict[str, Any]:
         body = base64.b64encode(self.body).decode()
-        return {"status": self.status, "headers": self.headers, "body": body}
+        headers = [one for one in self.headers if one[0].lower() not in CREDENTIALS]
+        return {"status": self.status, "headers": headers, "body": body}
 
 
 def _texts(headers: Any) -> list[list[str]]:

@@ -6,9 +6,10 @@ An ASGI middleware around the app. Rules:
   request with an ``Idempotency-Key``, run as a :class:`~ftweb.flyweb.route.Route`. All others go
   straight to the app, which can then read the state but not change it.
 - A response of 400 or more commits no change, message or job, as if a handler had raised an error.
-- With a key the log keeps the response, and another request with the same key gets it again. If
-  its body differs, the answer is 422.
+- With a key the log keeps the response without its cookies, and another request with the same key
+  gets that. Only the same host adds the cookies. If its body differs, the answer is 422.
 - A request that is replayed after a merge runs like a handler from its start, to keep its order.
+  It had an effect the first time. If it has none now, or is cut short, its reply differs.
 """
 
 from __future__ import annotations
@@ -21,12 +22,30 @@ from typing import Any, Final
 
 from ftweb.app import Replied, Server, Source
 from ftweb.app.transaction import CURRENT
-from ftweb.flyweb.exchange import App, Message, Receive, RetryOnAnotherHostError, Scope, Send
-from ftweb.flyweb.recorded import Request, Response, digest, request_of, scope_of
+from ftweb.flyweb.exchange import (
+    WITHHELD,
+    App,
+    Message,
+    Receive,
+    RetryOnAnotherHostError,
+    Scope,
+    Send,
+)
+from ftweb.flyweb.recorded import (
+    Request,
+    Response,
+    answers,
+    digest,
+    has_effect,
+    request_of,
+    scope_of,
+)
 from ftweb.flyweb.route import TOO_SLOW, Route
-from ftweb.flyweb.submitter import HostingEndedError, Submitter, TooManyKeysError
+from ftweb.flyweb.submitter import KEYED_CLIENT, HostingEndedError, Submitter, TooManyKeysError
+from ftweb.flyweb.wire import Withheld
 from ftweb.flyweb.wsgi import as_asgi
-from ftweb.limits import HANDLER_SECONDS, HTTP_WRITE_BYTES
+from ftweb.limits import HANDLER_SECONDS, HTTP_KEYS_PER_HOUR, HTTP_WRITE_BYTES
+from ftweb.protocol.frames import RequestId
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
@@ -51,12 +70,13 @@ class Replicated:
         self._in_turn: Route | None = None
         self._running: dict[str, asyncio.Event] = {}
         """The keys of requests that are under way. Their repeats wait."""
+        self._cookies: dict[tuple[str, int], list[list[str]]] = {}
+        """What the log omits of the latest responses with a key, by client id and session."""
 
     def reload_app(self, server: Server) -> None:
         """Switch to this server's app."""
         self._server = server
         self._app = as_asgi(server.web)
-        server.http_handler = self.route
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":
@@ -103,20 +123,30 @@ class Replicated:
                 task = route.start(self._app, receive, send)
                 until_end.callback(route.end)
                 replied = await route.committed()
+            elif request is not None and self._submitter.is_provisional:
+                await _journal_repeat(replied, request, send)
             until_commit.close()
             if replied is not None:
-                await _respond(route, replied, request, send)
+                await _respond(route, replied, request, self._cookies_of(route, replied), send)
             if task is not None and (replied is None or replied.error is None):
                 route.answered()
                 await asyncio.wait([task])  # unlike the task, this can be cancelled at any time
                 task.result()
+
+    def _cookies_of(self, route: Route, replied: Replied) -> list[list[str]]:
+        key, response = (replied.client_id, replied.session), route.response
+        if replied.payload is not None and response.settled and response.credentials:
+            self._cookies[key] = response.credentials
+            if len(self._cookies) > HTTP_KEYS_PER_HOUR:
+                del self._cookies[next(iter(self._cookies))]
+        return self._cookies.get(key, [])
 
     def _takes_turn(self, route: Route) -> None:
         self._in_turn = route
 
     # --- in the host --------------------------------------------------------------------------
 
-    async def route(self, request: Any, source: Source, serial: int = 0) -> Json:
+    async def route(self, request: Any, source: Source) -> Json:
         """The handler of HTTP requests."""
         if not source.replayed and self._in_turn is not None:
             route, self._in_turn = self._in_turn, None
@@ -125,12 +155,26 @@ class Replicated:
             return None  # a replay of a request that the log did not keep
         current = CURRENT.get()
         assert current is not None
-        response = await _run_again(self._app, request, self._lifespan_state)
-        keyed = any(name == "idempotency-key" and value for name, value in request["headers"])
-        return response.settle(current[1], {**request, "client": None}, keyed=keyed)
+        turn, keyed = current[1], source.client_id.startswith(KEYED_CLIENT)
+        response, finished = await _run_again(self._app, request, self._lifespan_state)
+        reply: Any = response.settle(turn, {**request, "client": None}, keyed=keyed)
+        if finished and has_effect(turn):
+            return reply
+        return {**(reply or {}), "status": response.status, "finished": finished}
 
 
-async def _respond(route: Route, replied: Replied, request: Request | None, send: Send) -> None:
+async def _journal_repeat(replied: Replied, request: Request, send: Send) -> None:
+    """The host that ran a request with a key may have died before its bridge heard of that."""
+    if replied.payload is not None and answers(replied.payload, request):
+        named = RequestId(
+            client_id=replied.client_id, session=replied.session, serial=replied.serial
+        )
+        await send({"type": WITHHELD, "part": Withheld(id=named, request=request, repeat=True)})
+
+
+async def _respond(
+    route: Route, replied: Replied, request: Request | None, cookies: list[list[str]], send: Send
+) -> None:
     """Send what a route's turn has come to."""
     response = route.response
     if (failure := replied.error) is not None:
@@ -139,14 +183,14 @@ async def _respond(route: Route, replied: Replied, request: Request | None, send
             status, message = 504, TOO_SLOW % route.name
         _log.error("%s failed: %s", route.name, message)
         response = Response.plain(status, f"{failure.code}: {message}")
-    elif replied.payload is not None and request is not None:
-        response = Response.kept(replied.payload, request)
+    elif replied.payload is not None and request is not None and not response.settled:
+        response = Response.kept(replied.payload, request, cookies)
     if response.complete or not route.started:  # otherwise the connection is aborted
         await response.send(send, started=route.started)
 
 
-async def _run_again(app: App, request: Request, state: dict[str, Any]) -> Response:
-    """Run the app on a request from the log, and collect its response."""
+async def _run_again(app: App, request: Request, state: dict[str, Any]) -> tuple[Response, bool]:
+    """Run the app on a recorded request. Returns its response, and whether it ran to its end."""
     response = Response()
     answered = asyncio.Event()
     background = asyncio.timeout(None)
@@ -168,7 +212,8 @@ async def _run_again(app: App, request: Request, state: dict[str, Any]) -> Respo
             await app(scope_of(request, state), receive, send)
     except Exception:
         _log.exception("The replay of %s %s failed.", request["method"], request["path"])
-    return response
+        return response, False
+    return response, True
 
 
 async def _read(receive: Receive) -> tuple[bytes | None, bool]:

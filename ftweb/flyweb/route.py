@@ -20,16 +20,21 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Final
 
 from ftweb.app import Replied
+from ftweb.app.provenance import HTTP_CONTINUED
 from ftweb.app.transaction import ON_DEMAND, Transaction
 from ftweb.errors import FtwebError
-from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
-from ftweb.flyweb.recorded import Request, Response
+from ftweb.flyweb.exchange import WITHHELD, App, Message, Receive, Scope, Send
+from ftweb.flyweb.recorded import Request, Response, has_effect
 from ftweb.flyweb.steps import Place, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter, Ticket
+from ftweb.flyweb.wire import Withheld
 from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
+
+PATH_CHARS: Final = 1000
+"""How much of its path names a request that is too large to be replayed."""
 
 TOO_SLOW: Final = (
     f"%s was not done within {HANDLER_SECONDS:g} s of its first use of the state, while everybody "
@@ -72,7 +77,7 @@ class Route:
         self._places: set[Place] = set()
         self._stepped = asyncio.Event()
         self._answered = asyncio.Event()
-        self._returned = self._over = self._turn_has_key = False
+        self._returned = self._over = self._turn_has_key = self._had_effect = False
 
     # --- for the middleware -------------------------------------------------------------------
 
@@ -127,8 +132,14 @@ class Route:
         finally:
             self._turn = None
         reply = self.response.settle(turn, self._request, keyed=self._turn_has_key)
-        if turn.request is not None:
-            self._request = None  # one replay repeats all of its turns
+        if self._had_effect:
+            turn.request = None
+            return HTTP_CONTINUED
+        self._had_effect = has_effect(turn)
+        if self._had_effect and turn.request is None and self._submitter.is_provisional:
+            name = {"method": self._scope["method"], "path": self._scope["path"][:PATH_CHARS]}
+            part = Withheld(id=self._turn_id, request=self._request or name)
+            await self._client_send({"type": WITHHELD, "part": part})
         return reply
 
     async def _until(self, condition: Callable[[], bool]) -> None:
@@ -183,7 +194,7 @@ class Route:
         ticket = self._ticket if first else dataclasses.replace(self._ticket, keyed=None)
         self._turn_has_key = ticket.keyed is not None
         try:
-            self._turn, reply = self._submitter.take_turn(ticket)
+            self._turn_id, self._turn, reply = self._submitter.take_turn(ticket)
             self._on_turn(self)
         except HostingEndedError as error:
             reply = asyncio.get_running_loop().create_future()

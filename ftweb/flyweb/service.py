@@ -12,11 +12,12 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import contextvars
 import logging
 from collections.abc import Callable
 from typing import Any
 
-from ftweb.app import Server
+from ftweb.app import Server, Source
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.exchange import App, HttpExchange, Message, Receive, Scope, Send
@@ -27,6 +28,7 @@ from ftweb.flyweb.streams import Inbox, Sender
 from ftweb.flyweb.submitter import Submitter
 from ftweb.flyweb.wire import Kind
 from ftweb.limits import HTTP_STREAMS
+from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
 
@@ -46,7 +48,8 @@ class Lifespan:
         """Start the app on the first call, and wait until it has started."""
         if self._task is None:
             self._events.put({"type": "lifespan.startup"})
-            self._task = asyncio.get_running_loop().create_task(self._run(app))
+            apart = contextvars.Context()  # from the transaction of a replay that starts it
+            self._task = asyncio.get_running_loop().create_task(self._run(app), context=apart)
         await self._started.wait()
 
     async def stop(self) -> None:
@@ -102,6 +105,7 @@ class Service:
         self._submitter = submitter
         self._lifespan = Lifespan()
         self._tasks: set[asyncio.Task[None]] = set()
+        server.http_handler = self._handle
 
     def attach(self, post: Callable[[bytes], None]) -> Streams:
         """Serve one socket. ``post`` sends a message on it, and must not block."""
@@ -119,8 +123,16 @@ class Service:
     async def reload_app(self, server: Server) -> None:
         """Stop the app. The next request starts this server's app in its place."""
         self._app.reload_app(server)
+        server.http_handler = self._handle
         await self.stop()
         self._lifespan = Lifespan()
+
+    async def _handle(self, request: Any, source: Source, serial: int = 0) -> Json:
+        if source.replayed:  # it may be the first request that this tab sees
+            await self._lifespan.start(self._app)
+            if self._lifespan.failed:
+                raise RuntimeError("The app could not start: its lifespan failed.")
+        return await self._app.route(request, source)
 
     # --- for the streams --------------------------------------------------------------------
 

@@ -19,15 +19,17 @@ from collections import deque
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, Final
 
 from ftweb.app import Effect, Replied, SessionOpened
 from ftweb.app.provenance import HTTP_DEVICE
 from ftweb.app.server import HTTP_CLIENT, HTTP_ROUTE
 from ftweb.app.transaction import Transaction
 from ftweb.limits import HTTP_KEYS_PER_HOUR, ID_CHARS
-from ftweb.protocol.frames import Forward, Source
+from ftweb.protocol.frames import Forward, RequestId, Source
 from ftweb.replica.replica import Replica
+
+KEYED_CLIENT: Final = f"{HTTP_CLIENT}key-"
 
 
 class HostingEndedError(Exception):
@@ -66,6 +68,11 @@ class Submitter:
     def is_hosting(self) -> bool:
         """Whether this tab is the host."""
         return self._replica.status.hosting
+
+    @property
+    def is_provisional(self) -> bool:
+        """Whether what this tab commits may have to be replayed."""
+        return self._replica.machine.lineage.provisional
 
     # --- events from the replica --------------------------------------------------------------
 
@@ -111,7 +118,7 @@ class Submitter:
             TooManyKeysError: the hourly limit is reached.
         """
         status = self._replica.status
-        client_id = None if key is None else f"{HTTP_CLIENT}key-{key}"
+        client_id = None if key is None else f"{KEYED_CLIENT}{key}"
         if client_id is not None:
             if self._replica.machine.session_of(client_id) is None:
                 self._count_key()
@@ -126,11 +133,11 @@ class Submitter:
             return None
         return machine.reply_for(ticket.keyed, opened.session, 1)
 
-    def take_turn(self, ticket: Ticket) -> tuple[Transaction, asyncio.Future[Replied]]:
+    def take_turn(self, ticket: Ticket) -> tuple[RequestId, Transaction, asyncio.Future[Replied]]:
         """Begin a request at once. The host then calls the server's ``http_handler`` for it.
 
         Returns:
-            Its transaction, and its reply once that is committed.
+            Its id, its transaction, and its reply once that is committed.
 
         Raises:
             HostingEndedError: the host that issued the ticket is gone, or is not free.
@@ -149,7 +156,8 @@ class Submitter:
         if not ticket.keyed:
             self._serial = serial
             reply.add_done_callback(lambda _: self._acknowledge(serial))
-        return transaction, reply
+        named = RequestId(client_id=client_id, session=opened.session, serial=serial)
+        return named, transaction, reply
 
     def wait_in_line(self, place: asyncio.Future[None], *, queued: bool) -> bool:
         """Queue ``place``, unless a turn could be taken now. Returns whether it was queued."""

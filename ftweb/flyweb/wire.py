@@ -17,6 +17,7 @@ DATA        both           a piece of a body, or of a WebSocket message; END: th
 CREDIT      both           the receiver has consumed n bytes, so n more may follow
 CLOSE       both           the WebSocket ends, with a code: :class:`Close`
 RESET       both           this stream ends here, unfinished: :class:`Reset`
+WITHHELD    tab → bridge   a request that the log omits, also after its stream: :class:`Withheld`
 ==========  =============  =========================================================================
 
 - Only a bridge opens streams; their numbers rise and are never used twice on one socket.
@@ -34,13 +35,13 @@ from __future__ import annotations
 import struct
 from collections.abc import Iterator
 from enum import IntEnum
-from typing import Annotated, Final, Literal
+from typing import Annotated, Any, Final, Literal
 
 import msgspec
 
 from ftweb.errors import FrameError
 from ftweb.limits import HTTP_FRAME_BYTES, ID_CHARS
-from ftweb.protocol.frames import Id
+from ftweb.protocol.frames import Id, RequestId
 from ftweb.protocol.types import OwnProof
 
 _HEADER: Final = struct.Struct(">BBII")
@@ -65,6 +66,7 @@ class Kind(IntEnum):
     CREDIT = 5
     CLOSE = 6
     RESET = 7
+    WITHHELD = 8
 
 
 type Headers = list[tuple[bytes, bytes]]
@@ -130,6 +132,16 @@ class Reset(_PackedPayload, frozen=True):
 
     why: Literal["refused", "failed", "gone"]
     """refused: never started; failed: the app aborted; gone: the client disconnected."""
+
+
+class Withheld(_PackedPayload, frozen=True):
+    """A request for the bridge's own journal (:mod:`ftweb.bridge.http.journal`)."""
+
+    id: RequestId
+    request: dict[str, Any]
+    """Only its method and path, if it is too large to be replayed."""
+    repeat: bool = False
+    """It was answered from the log, so the first request with its key has precedence."""
 
 
 class Frame(msgspec.Struct, frozen=True, gc=False):

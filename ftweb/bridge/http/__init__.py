@@ -5,10 +5,12 @@ In dependency order::
     refusals         the bridge's own answers when the app cannot answer
     body             the body of a client's request
     resume           continues a download at the next host
+    journal          requests that the log withholds, kept for a replay
     tabs             the tabs' sockets, and the streams on them
     websocket_proxy  passes a WebSocket to another bridge, if the host is there
     websockets       passes a WebSocket to the hosting tab
     requests         passes an HTTP request to the hosting tab
+    provisional      marks responses that a merge may change
     front            decides what answers a request: the bridge, a page file or the app
     page_servers     servers that pages publish with ``/ftweb/flyweb.js``
 """

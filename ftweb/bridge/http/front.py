@@ -14,23 +14,21 @@ from __future__ import annotations
 
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.http.refusals import redirect
-from ftweb.bridge.http.requests import Forwarder
-from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.pages.assets import Assets
 from ftweb.mdns.addresses import url
 
 
 class Front:
-    """ASGI application that hands each request to the bridge's ``own`` routes, or to the tab.
+    """ASGI application that hands each request to the bridge's ``own`` routes, or to the ``tab``.
 
     Args:
         assets: has the page files.
         serves_http: whether the app answers HTTP at all.
     """
 
-    def __init__(self, *, own: App, channels: Channels, assets: Assets, serves_http: bool) -> None:
+    def __init__(self, *, own: App, tab: App, assets: Assets, serves_http: bool) -> None:
         self._own = own
-        self._forwarder = Forwarder(channels)
+        self._tab = tab
         self._assets = assets
         self._serves_http = serves_http
 
@@ -40,7 +38,7 @@ class Front:
         elif origin := _redirect_origin(scope):
             await redirect(scope, send, origin)
         else:
-            await self._forwarder(scope, receive, send)
+            await self._tab(scope, receive, send)
 
     def _for_app(self, scope: Scope) -> bool:
         path = scope["path"]

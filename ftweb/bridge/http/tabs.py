@@ -18,6 +18,7 @@ from typing import Final, Protocol
 
 from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.security import Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
@@ -158,16 +159,22 @@ class Channel:
         """Drop a stream; what still comes for it is dropped too."""
         self._streams.pop(number, None)
 
-    def received(self, message: bytes) -> None:
-        """Handle a message from the tab.
+    def received(self, message: bytes) -> list[wire.Frame]:
+        """Handle a message from the tab. Returns the frames that are for the journal.
 
         Raises:
             FrameError: it breaks the protocol.
         """
+        withheld = []
         for frame in wire.split(message):
-            stream = self._streams.get(frame.stream)
-            if stream is not None:
+            if frame.kind == Kind.WITHHELD:
+                withheld.append(frame)
+            elif (stream := self._streams.get(frame.stream)) is not None:
                 stream.received(frame)
+        return withheld
+
+    def is_open(self, number: int) -> bool:
+        return number in self._streams
 
     def close(self) -> None:
         """The tab is gone."""
@@ -180,7 +187,16 @@ class Channel:
 class Channels:
     """ASGI application for the WebSocket ``/ftweb/http``; finds the tab that hosts."""
 
-    def __init__(self, *, registry: Registry, gate: Gate, verifier: Verifier, relay: Relay) -> None:
+    def __init__(
+        self,
+        *,
+        registry: Registry,
+        gate: Gate,
+        verifier: Verifier,
+        relay: Relay,
+        journal: HttpJournal,
+    ) -> None:
+        self._journal = journal
         self._registry = registry
         self._gate = gate
         self._verifier = verifier
@@ -246,7 +262,10 @@ class Channels:
         socket.joined(size=HTTP_FRAME_BYTES)
         try:
             while (message := await receive())["type"] == "websocket.receive":
-                channel.received(message.get("bytes") or b"")
+                for frame in channel.received(message.get("bytes") or b""):
+                    if channel is self.hosting() or channel.is_open(frame.stream):
+                        self._journal.add(wire.decode_part(frame, wire.Withheld))
+                self._journal.save()  # before any task can pass a response on
         except FrameError as error:
             _log.warning("Closed a tab's socket for HTTP: %s", error)
             socket.close(CLOSE_CODES["bad_frame"], "bad_frame")

@@ -1,0 +1,115 @@
+"""Keeps the HTTP requests that the log withholds, with their credentials, for a replay.
+
+- In a provisional epoch the host sends each to its own bridge, ahead of the response. It is on disk
+  before the response is passed on.
+- A request leaves the journal only for the host that replays it (:mod:`ftweb.rejoin.withheld`).
+- A full journal or disk refuses no request. A merge then tells the presenter what it lacks.
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Final
+
+import msgspec
+
+from ftweb.app import payload
+from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.private import FILE
+from ftweb.errors import FrameError, LimitError
+from ftweb.flyweb.wire import Withheld
+from ftweb.rejoin.withheld import name_of
+
+_log = logging.getLogger(__name__)
+
+JOURNAL_FILE: Final = "http-journal.jsonl"
+
+REQUESTS_BYTES: Final = 16 * 1024 * 1024
+"""Some 15,000 forms from browsers. Beyond it only methods and paths are kept."""
+
+JOURNAL_BYTES: Final = 20 * 1024 * 1024
+
+type _Id = tuple[str, int, int]
+
+
+class HttpJournal:
+    """``requests`` has them by client id, session and serial, and is changed in place."""
+
+    def __init__(self, data_dir: Path) -> None:
+        self._path = data_dir / JOURNAL_FILE
+        self.requests: dict[_Id, dict[str, Any]] = {}
+        self._unsaved: list[bytes] = []
+        self._size = 0
+        self._has_warned = False
+        try:
+            self._load()
+        except FileNotFoundError:
+            pass
+        except OSError as error:
+            self._warn(unusable(data_dir, error).message)
+
+    @property
+    def exists(self) -> bool:
+        return self._size > 0
+
+    def add(self, sent: Withheld) -> None:
+        """Take a request; :meth:`save` must follow.
+
+        Raises:
+            FrameError: it is not JSON, or too large.
+        """
+        try:
+            payload.check(sent.request)
+        except (TypeError, ValueError, LimitError):
+            raise FrameError("A withheld request is not JSON, or too large.") from None
+        key = sent.id.client_id, sent.id.session, sent.id.serial
+        if sent.repeat and key in self.requests:
+            return
+        request = sent.request
+        if self._size >= REQUESTS_BYTES:
+            self._warn("The journal is full.")
+            request = name_of(request)
+        line = b"\n" + msgspec.json.encode((key, request))  # a crash may have cut the last one
+        if self._size + len(line) > JOURNAL_BYTES:
+            return
+        self._size += len(line)
+        self.requests[key] = request
+        self._unsaved.append(line)
+
+    def save(self) -> None:
+        if not self._unsaved:
+            return
+        lines, self._unsaved = self._unsaved, []
+        try:
+            self._path.touch(FILE)
+            with self._path.open("ab") as file:
+                file.writelines(lines)
+                file.flush()
+                os.fsync(file.fileno())
+        except OSError as error:
+            self._warn(unusable(self._path.parent, error).message)
+
+    def delete(self) -> None:
+        """Forget all requests. If the file is in use, the next call deletes it."""
+        self.requests.clear()
+        self._unsaved.clear()
+        with suppress(OSError):
+            self._path.unlink(missing_ok=True)
+            self._size, self._has_warned = 0, False
+
+    def _load(self) -> None:
+        with self._path.open("rb") as file:
+            saved = file.read(JOURNAL_BYTES)
+        self._size = len(saved)
+        for line in saved.splitlines():
+            with suppress(ValueError, RecursionError):
+                key, request = msgspec.json.decode(line, type=tuple[_Id, dict[str, Any]])
+                self.requests[key] = request
+
+    def _warn(self, why: str) -> None:
+        if not self._has_warned:
+            self._has_warned = True
+            _log.warning("Some HTTP requests may not run again if missing devices return. %s", why)

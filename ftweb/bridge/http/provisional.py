@@ -1,0 +1,78 @@
+"""HTTP while a merge may come, or is under way.
+
+- The bridge alone decides whether a response has ``Ftweb-Provisional: true``.
+- A write waits for a replay, so that an older one does not replace it. It waits HTTP_HOST_SECONDS
+  at most, since a phone can keep a replay going.
+- The journal lasts until the epoch is firm and nothing is left to replay.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from typing import Final
+
+from ftweb.bridge.base.security import App, Receive, Scope, Send
+from ftweb.bridge.http.journal import HttpJournal
+from ftweb.flyweb.exchange import Message
+from ftweb.flyweb.replicated import CHANGING
+from ftweb.limits import HTTP_HOST_SECONDS
+from ftweb.rejoin.life import REVIEW_SECONDS, WATCH_SECONDS, EpochLife
+from ftweb.replica.replica import Replica
+
+HEADER: Final = b"ftweb-provisional"
+
+
+class Provisional:
+    """ASGI middleware around the ``app`` that passes requests to the host."""
+
+    def __init__(self, app: App, replica: Replica, life: EpochLife, journal: HttpJournal) -> None:
+        self._app = app
+        self._replica = replica
+        self._life = life
+        self._journal = journal
+        self._tidy()
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        if self._life.replaying and scope.get("method") in CHANGING:
+            await self._wait_for_replay()
+        epoch, was_firm = self._replica.epoch, self._is_firm
+
+        async def marked(message: Message) -> None:
+            if message["type"] == "http.response.start":
+                headers = [one for one in message["headers"] if not _interferes(*one)]
+                # The host of an epoch that was just given up may still answer.
+                if not (self._is_firm and (was_firm or epoch == self._replica.epoch)):
+                    headers.append((HEADER, b"true"))
+                message = {**message, "headers": headers}
+            await send(message)
+
+        await self._app(scope, receive, marked)
+
+    async def run(self) -> None:
+        """Delete the journal whenever it is needless, until cancelled."""
+        try:
+            while True:
+                await asyncio.sleep(WATCH_SECONDS)
+                if self._journal.exists:
+                    self._tidy()
+        finally:
+            self._tidy()
+
+    @property
+    def _is_firm(self) -> bool:
+        machine = self._replica.machine
+        return self._life.saves and bool(machine.guid) and not machine.lineage.provisional
+
+    def _tidy(self) -> None:
+        if self._is_firm and not self._life.replaying:
+            self._journal.delete()
+
+    async def _wait_for_replay(self) -> None:
+        for _ in range(round(HTTP_HOST_SECONDS / REVIEW_SECONDS)):
+            if self._life.replaying:
+                await asyncio.sleep(REVIEW_SECONDS)
+
+
+def _interferes(name: bytes, value: bytes) -> bool:
+    """A proxy drops the headers that ``Connection`` names."""
+    return name.lower() == HEADER or (name.lower() == b"connection" and HEADER in value.lower())
