@@ -67,14 +67,11 @@ def vote(source: Source, poll_id: str, choice: Choice, run: str | None = None) -
     with server.change() as state:
         runs.check_current(state, run)
         poll = find_poll(state, poll_id, presenter=False)
-        # The other part of a split class took this vote in time. But a replay can be forged, so
-        # none counts once the right answer is known.
-        in_time = source.replayed and "_timed_out" in poll and "right" not in poll
-        if poll["status"] != "open" and not in_time:
+        if poll["status"] != "open" and not (source.replayed and was_in_time(poll)):
             raise Refusal("poll_closed", "This poll is not open for votes.")
         ballots.cast(poll, source.device_id, ballots.check_choice(poll, choice))
         if "ends" in poll and "commitment" in poll:
-            share = max(0, 1 - max(0, server.time() - poll["_asked"]) / poll["seconds"])
+            share = max(0, 1 - max(0, server.accepted_at() - poll["_asked"]) / poll["seconds"])
             poll.setdefault("_left", {})[source.device_id] = round(share, 3)
     return {"accepted": True}
 
@@ -423,13 +420,25 @@ def ask(state: Any, poll_id: str) -> Reply:
     if "right" in poll:
         raise Refusal("revealed", "The class has seen the right answer already.")
     if "seconds" in poll and poll.get("status") != "open":
-        poll["ends"] = server.time() + poll["seconds"]
-        poll.setdefault("_asked", server.time())  # points count from the first time
-        poll["_job"] = server.after(poll["seconds"] + GRACE_SECONDS, time_out, poll_id=poll_id)
+        poll["ends"] = server.accepted_at() + poll["seconds"]
+        poll.setdefault("_asked", server.accepted_at())  # points count from the first time
+        left = poll["seconds"] - (server.time() - server.accepted_at())
+        poll["_job"] = server.after(left + GRACE_SECONDS, time_out, poll_id=poll_id)
         poll.pop("_timed_out", None)
     apply_moderation(state, poll)
     status = "closed" if poll["kind"] == "slide" else "open"
     return lessons.update(server, state, poll_id, status=status)
+
+
+def was_in_time(poll: Any) -> bool:
+    """Return whether the other part of a split class took this vote before the time was up.
+
+    A replay can be forged, so none counts once the right answer is known.
+    """
+    if "_timed_out" not in poll or "right" in poll:
+        return False
+    is_dated = server.accepted_at() < server.time()
+    return not is_dated or bool(server.accepted_at() <= poll["ends"] + GRACE_SECONDS)
 
 
 def apply_moderation(state: Any, poll: Any) -> None:
@@ -456,4 +465,4 @@ def written(state: Any, poll_id: str) -> Any:
 def date_run(state: Any) -> None:
     """A run's date is that of its first name or question, since it may be set up days before."""
     if state["run"]["_date"] is None:
-        state["run"]["_date"] = server.time()
+        state["run"]["_date"] = server.accepted_at()

@@ -97,6 +97,25 @@ def test_a_vote_from_the_other_side_of_a_split_counts_after_the_time_is_up(votin
     assert scores(voting)["mine"]["points"] == 500
 
 
+@pytest.mark.parametrize("later", [8, 600], ids=["still open", "long over"])
+def test_a_replayed_question_keeps_its_deadline_its_points_and_its_date(voting, later):
+    create(voting, seconds=20, key=committed(), open=False)
+    asked, ballot = voting.time, {"type": "vote", "poll_id": "p1", "choice": "1"}
+    voting.wait(later)
+    voting.pages[0].send({"type": "open_poll", "poll_id": "p1"}, accepted_at=asked)
+    name(voting, "ada")
+    voting.wait(1)
+    assert status(voting) == ("open" if later < 20 else "closed")
+    ada(voting).send(ballot, accepted_at=asked + 4)
+    voting.wait(14)
+    assert status(voting) == "closed"
+    with pytest.raises(RequestError, match="not open"):
+        ada(voting).send(ballot, accepted_at=asked + 22)
+    do(voting, "reveal", poll_id="p1", key=KEY)
+    assert scores(voting)["mine"]["points"] == 900
+    assert voting.state["run"]["_date"] == pytest.approx(asked, abs=0.01)
+
+
 @pytest.mark.parametrize("steps", [["reveal"], ["reopen_poll", "close_poll"]])
 def test_no_replay_gets_past_the_right_answer_or_the_teacher(voting, steps):
     create(voting, seconds=20, key=committed())
