@@ -86,7 +86,7 @@ class Response:
         self.status = 0
         self.headers: list[list[str]] = []
         self.body = bytearray()
-        self.complete = self.settled = False
+        self.complete = False
 
     @classmethod
     def plain(cls, status: int, text: str) -> Self:
@@ -94,18 +94,14 @@ class Response:
         return cls()._set_text(status, text)
 
     @classmethod
-    def kept(cls, reply: Any, request: Request, cookies: list[list[str]]) -> Self:
+    def kept(cls, reply: Any, request: Request) -> Self:
         """The response to a request with a key, from the reply in the log."""
         if not answers(reply, request):
             return cls.plain(422, "This Idempotency-Key was used with another body.")
         response, kept = cls(), reply["response"]
-        response.status, response.headers = kept["status"], kept["headers"] + cookies
+        response.status, response.headers = kept["status"], kept["headers"]
         response.body += base64.b64decode(kept["body"])
         return response
-
-    @property
-    def credentials(self) -> list[list[str]]:
-        return [one for one in self.headers if one[0].lower() in CREDENTIALS]
 
     def take(self, message: Message, *, keep: bool = True) -> None:
         """Take what the app sends. Without ``keep`` the body is dropped."""
@@ -121,7 +117,6 @@ class Response:
 
     def settle(self, transaction: Transaction, request: Request | None, *, keyed: bool) -> Json:
         """Decide what the log keeps of a transaction, and return the reply for it."""
-        self.settled = True
         if not self.complete:
             self._set_text(500, "Internal Server Error")
         elif keyed and payload.size(self._as_json()) > HTTP_REPLY_BYTES:
@@ -155,8 +150,7 @@ class Response:
 
     def _as_json(self) -> dict[str, Any]:
         body = base64.b64encode(self.body).decode()
-        headers = [one for one in self.headers if one[0].lower() not in CREDENTIALS]
-        return {"status": self.status, "headers": headers, "body": body}
+        return {"status": self.status, "headers": self.headers, "body": body}
 
 
 def _texts(headers: Any) -> list[list[str]]:

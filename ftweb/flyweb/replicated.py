@@ -6,8 +6,8 @@ An ASGI middleware around the app. Rules:
   request with an ``Idempotency-Key``, run as a :class:`~ftweb.flyweb.route.Route`. All others go
   straight to the app, which can then read the state but not change it.
 - A response of 400 or more commits no change, message or job, as if a handler had raised an error.
-- With a key the log keeps the response without its cookies, and another request with the same key
-  gets that. Only the same host adds the cookies. If its body differs, the answer is 422.
+- With a key the log keeps the response, and another request with the same key gets it again. If
+  its body differs, the answer is 422.
 - A request that is replayed after a merge runs like a handler from its start, to keep its order.
   It had an effect the first time. If it has none now, or is cut short, its reply differs.
 """
@@ -44,7 +44,7 @@ from ftweb.flyweb.route import TOO_SLOW, Route
 from ftweb.flyweb.submitter import KEYED_CLIENT, HostingEndedError, Submitter, TooManyKeysError
 from ftweb.flyweb.wire import Withheld
 from ftweb.flyweb.wsgi import as_asgi
-from ftweb.limits import HANDLER_SECONDS, HTTP_KEYS_PER_HOUR, HTTP_WRITE_BYTES
+from ftweb.limits import HANDLER_SECONDS, HTTP_WRITE_BYTES
 from ftweb.protocol.frames import RequestId
 from ftweb.raft.types import Json
 
@@ -70,8 +70,6 @@ class Replicated:
         self._in_turn: Route | None = None
         self._running: dict[str, asyncio.Event] = {}
         """The keys of requests that are under way. Their repeats wait."""
-        self._cookies: dict[tuple[str, int], list[list[str]]] = {}
-        """What the log omits of the latest responses with a key, by client id and session."""
 
     def reload_app(self, server: Server) -> None:
         """Switch to this server's app."""
@@ -127,19 +125,11 @@ class Replicated:
                 await _journal_repeat(replied, request, send)
             until_commit.close()
             if replied is not None:
-                await _respond(route, replied, request, self._cookies_of(route, replied), send)
+                await _respond(route, replied, request, send)
             if task is not None and (replied is None or replied.error is None):
                 route.answered()
                 await asyncio.wait([task])  # unlike the task, this can be cancelled at any time
                 task.result()
-
-    def _cookies_of(self, route: Route, replied: Replied) -> list[list[str]]:
-        key, response = (replied.client_id, replied.session), route.response
-        if replied.payload is not None and response.settled and response.credentials:
-            self._cookies[key] = response.credentials
-            if len(self._cookies) > HTTP_KEYS_PER_HOUR:
-                del self._cookies[next(iter(self._cookies))]
-        return self._cookies.get(key, [])
 
     def _takes_turn(self, route: Route) -> None:
         self._in_turn = route
@@ -172,9 +162,7 @@ async def _journal_repeat(replied: Replied, request: Request, send: Send) -> Non
         await send({"type": WITHHELD, "part": Withheld(id=named, request=request, repeat=True)})
 
 
-async def _respond(
-    route: Route, replied: Replied, request: Request | None, cookies: list[list[str]], send: Send
-) -> None:
+async def _respond(route: Route, replied: Replied, request: Request | None, send: Send) -> None:
     """Send what a route's turn has come to."""
     response = route.response
     if (failure := replied.error) is not None:
@@ -183,8 +171,8 @@ async def _respond(
             status, message = 504, TOO_SLOW % route.name
         _log.error("%s failed: %s", route.name, message)
         response = Response.plain(status, f"{failure.code}: {message}")
-    elif replied.payload is not None and request is not None and not response.settled:
-        response = Response.kept(replied.payload, request, cookies)
+    elif replied.payload is not None and request is not None:
+        response = Response.kept(replied.payload, request)
     if response.complete or not route.started:  # otherwise the connection is aborted
         await response.send(send, started=route.started)
 

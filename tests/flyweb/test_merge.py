@@ -61,6 +61,8 @@ def make_server(*, on_phone=False):
             response.background = BackgroundTask(note, "task", waits=on_phone and name == "slow")
         if name == "login" and not on_phone:
             response.set_cookie("session", SECRET)
+        if name == "theme":
+            response.set_cookie("theme", "dark")
         return response
 
     server.mount(Starlette(routes=[Route("/{name}", answer, methods=["POST"])], lifespan=lifespan))
@@ -194,10 +196,10 @@ async def test_every_kind_of_write_runs_again_once_and_in_order(room):
     await post(bridge, "/basic", {"Authorization": f"Basic {SECRET}"})
     await post(bridge, "/nothing")
     await post(bridge, "/login", {}, SECRET)
-    assert (await post(bridge, "/login", keyed, SECRET)).cookies["session"] == SECRET
+    await post(bridge, "/theme", keyed, SECRET)
     await post(bridge, "/keyed", keyed | COOKIE)
     await post(bridge, "/keyed", keyed)
-    seen = ["plain", "basic!", "login", "login", "keyed!"]
+    seen = ["plain", "basic!", "login", "theme", "keyed!"]
     for path, headers, notes in [
         ("/twice", {}, ["twice", "task"]),
         ("/twice", COOKIE, ["twice!", "task"]),
@@ -210,6 +212,7 @@ async def test_every_kind_of_write_runs_again_once_and_in_order(room):
     await room.meet(bridge)
     await eventually(lambda: not has_journal(bridge))
     assert (await post(bridge, "/keyed", keyed)).status_code == 201
+    assert (await post(bridge, "/theme", keyed, SECRET)).cookies["theme"] == "dark"
     assert room.seen == [*seen, "last!"]
     assert kept(bridge) == files_with_secret(bridge) == []
     assert {one for one in room.phones.values() if SECRET in str(one.frames)} <= room.hosts
