@@ -144,7 +144,7 @@ def end_of_the_saved_log_not_journaled(patch: Patch) -> None:
 def nobody_is_waited_for(patch: Patch) -> None:
     """The journal is given up too early, and then the bridge's data on a tab's word. Either one of
     them alone loses nothing."""
-    patch.setattr(life, "is_plausible", lambda told, mine: True)
+    patch.setattr("ftweb.rejoin.verdict._can_replay", lambda one, other: True)
     patch.setattr(OpenEpoch, "may_commit", property(lambda self: False))
 
 

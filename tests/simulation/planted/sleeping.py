@@ -91,7 +91,7 @@ def silence_taken_for_resignation(patch: Patch) -> None:
         return original(self, gone, hold=hold)
 
     patch.setattr(EpochLife, "_begin_epoch", begin)
-    patch.setattr("ftweb.rejoin.life.is_plausible", lambda told, mine: True)
+    patch.setattr("ftweb.rejoin.verdict._can_replay", lambda one, other: True)
 
 
 @bug("answered in time", within=30, aim=silent)
@@ -117,7 +117,7 @@ def epoch_of_tabs_keeps_no_journal(patch: Patch) -> None:
     def fork(self: Lineage, where: Any, bridge: str, rest: Any = None) -> None:
         original(self, where, bridge, rest)
         if not bridge:
-            self._settle()
+            self._become_firm()
 
     patch.setattr(Lineage, "fork", fork)
 
