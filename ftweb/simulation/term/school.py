@@ -100,6 +100,9 @@ class School:
 
     def run_on(self) -> None:
         """Let more than an hour pass, with everything switched on."""
+        # What takes a moment must not be stretched over the hour.
+        self.wait("arrival of all pages", lambda: all(map(_has_arrived, self.pages)))
+        self.pause(STEP)
         self.wait("calm", self._is_calm)
         epochs = {laptop.replica.epoch for laptop in self.on}
         # An epoch that began by a fast clock may settle up to an hour late.
@@ -260,6 +263,10 @@ class School:
             if laptop.relay.life.replaying and laptop.replica.epoch in hosted:
                 return False
         return all(_agree(*pair) or _asks(*pair) for pair in self._linked())
+
+
+def _has_arrived(page: SimulatedPage) -> bool:
+    return page.session.connected and page.epoch == page.bridge.node.replica.epoch
 
 
 def _is_serving(laptop: Laptop) -> bool:

@@ -58,7 +58,7 @@ def draw_timetable(seed: int) -> Timetable:
     count = 3 if draw.random() < 0.2 else 2
     wrong_clocks = draw.random() < 0.25
     lessons = [_lesson(draw, "", tuple(range(count)), meets=True)]
-    between = draw.randint(2, 4)
+    between = draw.choice((1, 2, 2, 2, 3, 4))
     for number in range(between + 1):
         chore = "clock" if wrong_clocks and draw.random() < 0.5 else draw.choice(_CHORES)
         copies = chore in ("copy", "old backup")

@@ -13,7 +13,7 @@ from click.testing import CliRunner
 from ftweb.cli.commands import cli
 from ftweb.simulation.schedule.runner import Totals
 from ftweb.simulation.term.run import run_terms, story_of
-from tests.simulation.planted.terms import elections_count_as_work
+from tests.simulation.planted.terms import rule_of_1_1
 
 
 def sound(seeds: range) -> Totals:
@@ -62,13 +62,13 @@ def test_a_seed_gives_the_same_term_in_another_process() -> None:
 
 
 def test_the_command_tells_the_story_of_a_violation(monkeypatch: pytest.MonkeyPatch) -> None:
-    elections_count_as_work(monkeypatch)
-    summary = CliRunner().invoke(cli, "simulate --terms --schedules 1 --seed 3")
+    rule_of_1_1(monkeypatch)
+    summary = CliRunner().invoke(cli, "simulate --terms --schedules 1 --seed 5")
     assert summary.exit_code == 1
     assert "day 0, 0:00: laptop-A starts" in summary.stdout
     replayed = CliRunner().invoke(cli, summary.stdout.rpartition("All of it: ftweb ")[2])
     assert replayed.exit_code == 1
-    assert "VIOLATION needless question" in replayed.stdout
+    assert "VIOLATION settled is final" in replayed.stdout
 
 
 @pytest.mark.parametrize("more", ["--timed", "--app .", "--campus 3 3", "--replay plan.json"])
