@@ -19,6 +19,7 @@ from itertools import pairwise
 from typing import Annotated, Final
 
 import msgspec
+from msgspec import field
 
 from ftweb.limits import ID_CHARS, LINEAGE
 
@@ -69,6 +70,9 @@ type Position = tuple[int, int, int]
 """An entry's epoch, term and index. Positions rise along a branch."""
 
 
+_TermEnd = tuple[Count, Count, Count, Count]
+
+
 class Mark(msgspec.Struct, frozen=True, array_like=True):
     """One piece of work in a history."""
 
@@ -77,20 +81,25 @@ class Mark(msgspec.Struct, frozen=True, array_like=True):
     """In milliseconds since 1970. A replay counts as first accepted, but never turns it back."""
     count: Count = 0
     """How much work there was up to here."""
-    earlier: Annotated[tuple[tuple[Count, Count], ...], msgspec.Meta(max_length=TERMS)] = ()
-    """The (term, index) of the last work in each earlier term of its epoch."""
+    earlier: Annotated[tuple[_TermEnd, ...], msgspec.Meta(max_length=TERMS)] = ()
+    """The (term, index, at, count) of the last work in each earlier term of its epoch."""
 
     def followed_by(self, position: Position, at: int) -> Mark:
         """The mark of the next work."""
         epoch, term, index = self.position
         earlier = self.earlier if epoch == position[0] else ()
         if epoch == position[0] and term != position[1]:
-            earlier = (*earlier, (term, index))[-TERMS:]
+            earlier = (*earlier, (term, index, self.at, self.count))[-TERMS:]
         return Mark(position, at, one_more(self.count), earlier)
+
+    def ends(self) -> list[Mark]:
+        """The last work in each remembered term of its epoch."""
+        epoch = self.position[0]
+        return [*(Mark((epoch, t, index), at, count) for t, index, at, count in self.earlier), self]
 
     def includes(self, position: Position) -> bool:
         """Whether some work of the same epoch is known to have led up to this."""
-        ends = dict((*self.earlier, self.position[1:]))
+        ends = dict(end.position[1:] for end in self.ends())
         return self.position[0] == position[0] and ends.get(position[1], 0) >= position[2]
 
 
@@ -130,23 +139,26 @@ class Fork(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """Other bridges had the ancestor too."""
 
 
-class Summary(msgspec.Struct, frozen=True, kw_only=True):
+# A field with a factory is always written, as earlier releases wrote it.
+class Summary(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """A history, as reported by a bridge or by a tab that leads without a bridge."""
 
     bridge: Annotated[str, msgspec.Meta(min_length=1, max_length=ID_CHARS)]
     """The bridge's own id, or the tab's node."""
     epoch: Count
     """0 for a newcomer with no history yet."""
-    lineage: Annotated[list[Fork], msgspec.Meta(max_length=LINEAGE)] = []
+    lineage: Annotated[list[Fork], msgspec.Meta(max_length=LINEAGE)] = field(
+        default_factory=list[Fork]
+    )
     """The ancestors, oldest first."""
-    since: Count = 0
+    since: Count = field(default_factory=int)
     """The journal holds every request since that epoch was left; 0: there is none."""
-    term: Count = 0
-    index: Count = 0
+    term: Count = field(default_factory=int)
+    index: Count = field(default_factory=int)
     """The last entry of its log."""
-    applied: Count = 0
+    applied: Count = field(default_factory=int)
     """The last entry that is known to be committed."""
-    quorum: bool = False
+    quorum: bool = field(default_factory=bool)
     """A majority of the voters can be reached from here."""
     work: Work | None = None
     """Only bridges report this and what follows."""

@@ -33,6 +33,7 @@ in the same way, in log order.
 from __future__ import annotations
 
 import enum
+import math
 from dataclasses import dataclass, field
 from typing import Annotated, Any, Final
 
@@ -221,10 +222,11 @@ class Sessions:
             self.clock = max(at, self.time)
         return wrong
 
-    def forget_replies(self) -> None:
-        """Drop all kept replies. The sessions stay, so nothing can run twice."""
+    def forget_replies(self, *, before: float = math.inf) -> None:
+        """Drop the replies of sessions that were last used before this time: they may show what
+        the app has deleted since. The sessions stay, so nothing can run twice."""
         for client_id, session in list(self._sessions.items()):
-            if session.replies:
+            if session.replies and self.time - session.used > self.clock - before:
                 self._raise_floor(self._to_change(client_id), max(session.replies))
 
     def open(self, client_id: str, index: Index) -> Index:

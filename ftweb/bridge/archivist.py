@@ -2,7 +2,8 @@
 
 - The file is on the disk before the host hears of it. The host is told again until the state has
   the file, so nothing is lost with a host.
-- Every bridge does this, and the first report counts. The others then mirror that file.
+- Every bridge does this, and the first report counts. All write the same file, since that bridge
+  may stop before the others have mirrored it.
 - The log holds what the app has deleted. So it is dropped when an item leaves the archive, and
   every FORGET_SECONDS.
 """
@@ -22,7 +23,7 @@ from ftweb.bridge.data.copies import note_deletion
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.inventory import SEALED_NAME
-from ftweb.client.sealing import seal
+from ftweb.client.sealing import seal_alike
 from ftweb.errors import FtwebError
 from ftweb.files import Manifest, chunk_bytes_for, describe
 from ftweb.protocol import codec, frames
@@ -40,13 +41,13 @@ _log = logging.getLogger(__name__)
 
 
 class Archivist:
-    """``sealing_key`` is the presenters'."""
+    """``token`` is the presenters'."""
 
-    def __init__(self, member: Member, store: FileStore, data_dir: Path, sealing_key: str) -> None:
+    def __init__(self, member: Member, store: FileStore, data_dir: Path, token: str) -> None:
         self._member = member
         self._store = store
         self._data_dir = data_dir
-        self._sealing_key = sealing_key
+        self._token = token
         self._saved: dict[str, Manifest] = {}
         """The files of the values that are waiting, by the value's digest."""
         self._problem = ""
@@ -99,7 +100,7 @@ class Archivist:
         machine, digest = self._member.replica.machine, payload.digest(value)
         manifest = self._saved.get(digest)
         if manifest is None or self._store.missing(manifest):
-            data = seal(msgspec.json.encode(value), self._sealing_key).encode()
+            data = seal_alike(msgspec.json.encode(value), self._token).encode()
             size = chunk_bytes_for(len(data))
             manifest = describe(SEALED_NAME, "text/plain", [data], chunk_bytes=size)
             self._store.save(manifest, data)

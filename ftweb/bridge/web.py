@@ -29,7 +29,6 @@ from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.playground import Playground
 from ftweb.bridge.sockets.clients import Sockets
-from ftweb.client.sealing import KeyPair
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import Registry
 
@@ -69,8 +68,8 @@ class Web:
         self._files = Files(
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica
         )
-        presenters = KeyPair("presenter", config.identity.presenter_token)
-        self._archivist = Archivist(member, self._files.store, config.data_dir, presenters.public)
+        token = config.identity.presenter_token
+        self._archivist = Archivist(member, self._files.store, config.data_dir, token)
         self._page_servers = PageServers(config, gate)
         own = Starlette(
             routes=[

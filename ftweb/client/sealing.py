@@ -17,12 +17,14 @@ Pages do the same (``static/src/client/sealing.ts``, ``tests/vectors/sealed.json
 from __future__ import annotations
 
 import hashlib
+import hmac
 from collections.abc import Iterable
 from typing import Any, Final, Literal
 
 import msgspec
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey
+from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.hpke import AEAD, KDF, KEM, Suite
 
 from ftweb.errors import RequestError
@@ -82,6 +84,36 @@ def seal(value: bytes, to: str) -> str:
         return _SUITE.encrypt(filled, _to_x25519(bytes.fromhex(to)), _INFO).hex()
     except (TypeError, ValueError):
         raise _no_key() from None
+
+
+def seal_alike(value: bytes, presenter_token: str) -> str:
+    """Seal a value for presenters, with the same result for all who have their token.
+
+    The one-time key comes from the token and the value, so others learn only whether two values are
+    equal. The library cannot be given that key, so these are the steps of RFC 9180, 4.1 and 5.1.
+    """
+    filled = value + b" " * (-len(value) % _BLOCK)
+    to = KeyPair("presenter", presenter_token).opening.public_key()
+    seed = hmac.digest(f"ftweb seal alike\0{presenter_token}".encode(), filled, "sha256")
+    once = X25519PrivateKey.from_private_bytes(seed)
+    sent = once.public_key().public_bytes_raw()
+    kem, suite = b"HPKE-v1KEM\0\x20", b"HPKE-v1HPKE\0\x20\0\1\0\3"
+    agreed = _extract(b"", kem + b"eae_prk" + once.exchange(to))
+    shared = _expand(agreed, kem + b"shared_secret" + sent + to.public_bytes_raw(), _KEY)
+    context = b"\0" + _extract(b"", suite + b"psk_id_hash")
+    context += _extract(b"", suite + b"info_hash" + _INFO)
+    secret = _extract(shared, suite + b"secret")
+    cipher = ChaCha20Poly1305(_expand(secret, suite + b"key" + context, _KEY))
+    nonce = _expand(secret, suite + b"base_nonce" + context, 12)
+    return (sent + cipher.encrypt(nonce, filled, None)).hex()
+
+
+def _extract(salt: bytes, labelled: bytes) -> bytes:
+    return hmac.digest(salt, labelled, "sha256")
+
+
+def _expand(key: bytes, labelled: bytes, length: int) -> bytes:
+    return hmac.digest(key, length.to_bytes(2) + labelled + b"\1", "sha256")[:length]
 
 
 def open_sealed(sealed: Any, pairs: Iterable[KeyPair]) -> Any:

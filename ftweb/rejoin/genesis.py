@@ -143,7 +143,7 @@ def _leave(
     if away > SETTLE_SECONDS:
         lineage.settle(fork.epoch)
     if away > SESSION_SECONDS:
-        machine.sessions.forget_replies()  # they may show what the app has deleted
+        machine.sessions.forget_replies(before=lineage.work.last.at)
 
 
 def _first(genesis: AppIdentity, configuration: Configuration, at: float) -> tuple[Entry, Entry]:

@@ -300,6 +300,7 @@ class EpochLife:
             self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
         saved = self.replay.add_recalled(connection, items, caught_up=caught_up)
+        self.replay.count_as_late(self.recovery.settled(frame.epoch, items))
         self._enter(self.phase)
         self.review_soon()
         self.recovery.finish(connection, frame, kept=saved)

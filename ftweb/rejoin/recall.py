@@ -37,7 +37,7 @@ import msgspec
 from ftweb.app.lineage import Replayable
 from ftweb.app.payload import SAFE_INTEGER
 from ftweb.errors import FrameError, LimitError
-from ftweb.limits import RECALL_CHARS
+from ftweb.limits import RECALL_CHARS, SETTLE_SECONDS
 from ftweb.protocol import frames
 from ftweb.replica.replica import Replica
 
@@ -63,6 +63,8 @@ class RequestRecovery:
     def __init__(self, replica: Replica) -> None:
         self._replica = replica
         self._asked: WeakKeyDictionary[RecallSource, _PendingRecall] = WeakKeyDictionary()
+        self._answered: WeakKeyDictionary[RecallSource, frames.FinalPosition] = WeakKeyDictionary()
+        """The last log that each has handed in to this branch. It has no more to give."""
         self._have: dict[int, tuple[int, int]] = {}
         """Epoch → the (term, index) up to which it has been recovered."""
 
@@ -73,11 +75,14 @@ class RequestRecovery:
     def heed(self, epoch: int) -> None:
         """Undo :meth:`ignore` for the epoch that the bridge joins."""
         self._have.pop(epoch, None)
+        self._answered.clear()
 
     def ask(self, connection: RecallSource, left: frames.FinalPosition) -> None:
         """Ask a node for its requests, if its log of the epoch that it last left has new ones."""
         had = self._had(left)
         if had is None or (left.term, left.index) <= had or self._is_known(left):
+            return
+        if self._answered.get(connection) == left:
             return
         term, index = had
         asked = self._asked.get(connection)
@@ -94,6 +99,15 @@ class RequestRecovery:
             return None
         here = (fork for fork in machine.lineage.forks if fork.epoch == left.epoch)
         return next(((fork.term, fork.index) for fork in here), (0, 0))
+
+    def settled(self, epoch: int, items: Sequence[Replayable]) -> list[Replayable]:
+        """Those of an epoch's requests that have settled at another bridge. Tabs that never had one
+        may hand in requests of any age."""
+        before = [fork for fork in self._replica.machine.lineage.forks if fork.epoch <= epoch]
+        if not any(fork.shared for fork in before[-1:]):
+            return []
+        limit = self._replica.clock.wall() - 1000 * SETTLE_SECONDS
+        return [item for item in items if 0 < item.at < limit]
 
     def _is_known(self, left: frames.FinalPosition) -> bool:
         """Whether a log that is at least as long has been recovered."""
@@ -123,6 +137,8 @@ class RequestRecovery:
         left = asked.left
         if kept and not frame.last:
             return
+        if kept and not asked.unasked:
+            self._answered[connection] = left
         if kept and frame.whole and not asked.unasked:
             # An unasked piece can claim any epoch, so it must not stop us from asking other nodes.
             # Duplicate requests run only once.

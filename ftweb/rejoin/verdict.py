@@ -232,7 +232,14 @@ def _last_shared_work(one: Summary, other: Summary) -> Mark:
     if not (ancestor := common_ancestor(one, other)):
         return Mark()
     marks = _last_work(one, ancestor), _last_work(other, ancestor)
-    return min(marks, key=lambda mark: mark.position)
+    first = min(marks, key=lambda mark: mark.position)
+    if not (_is_own(first, one, other) or _is_own(first, other, one)):
+        return first
+    # It was never committed, and the other branch went on without it.
+    ends = [end for mark in marks for end in mark.ends()]
+    shared = [end for end in ends if all(mark.includes(end.position) for mark in marks)]
+    before = [fork.work for fork in one.lineage if fork.epoch < ancestor]
+    return max([*before, *shared], key=lambda mark: mark.position, default=Mark())
 
 
 # --- among several ----------------------------------------------------------------------------

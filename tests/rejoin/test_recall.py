@@ -229,3 +229,11 @@ def test_an_oversized_piece_is_refused(bridge: Bridge, field: str) -> None:
     with pytest.raises(FrameError, match="at once"):
         bridge.recalled(phone, msgspec.structs.replace(piece, items=[large, request(3)]))
     assert bridge.taken == [2, 1]
+
+
+def test_a_node_is_not_asked_again_for_a_log_with_a_gap(bridge: Bridge) -> None:
+    phone, told = bridge.tab("phone")
+    bridge.recovery.ask(phone, left("phone", index=42))
+    bridge.recalled(phone, answer(1, whole=False))
+    bridge.recovery.ask(phone, left("phone", index=42))
+    assert len(told.frames) == 1

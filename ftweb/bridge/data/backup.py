@@ -127,7 +127,7 @@ def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
         if is_over:
             machine.lineage.settle(machine.lineage.overdue(time.time() * 1000))
         if idle > SESSION_SECONDS:
-            machine.sessions.forget_replies()
+            machine.sessions.forget_replies(before=machine.lineage.work.last.at)
         (term, index), data = end_of(saved), machine.snapshot()
         storage.compact(
             build(last_index=index, last_term=term, configuration=configurations[-1], data=data)

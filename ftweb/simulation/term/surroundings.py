@@ -27,7 +27,7 @@ _MEMORY: Final = "/dev/shm"
 @contextmanager
 def surroundings(world: World, seed: int) -> Iterator[Path]:
     """Yields a temporary folder for the laptops."""
-    stand_ins = {"time": _time(world), "secrets": _secrets(seed), "seal": _seal}
+    stand_ins = {"time": _time(world), "secrets": _secrets(seed), "seal_alike": _seal}
     parent = _MEMORY if os.access(_MEMORY, os.W_OK) else None
     with ExitStack() as stack:
         folder = stack.enter_context(tempfile.TemporaryDirectory(prefix="ftweb-term-", dir=parent))
@@ -67,5 +67,5 @@ def _secrets(seed: int) -> SimpleNamespace:
 
 
 def _seal(value: bytes, to: str) -> str:
-    """A real seal takes no seed. Like it, this one differs from bridge to bridge."""
+    """Leaves the value readable for the checks."""
     return f"{to}\n{value.decode()}"
