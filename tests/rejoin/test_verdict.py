@@ -127,6 +127,12 @@ def test_a_class_that_both_have_is_shared_after_any_number_of_hosts():
     assert verdicts(one.forks().works(), other.works()) == (JOIN, STAY)
 
 
+def test_work_that_was_never_committed_is_not_the_last_shared_one():
+    cut_off, other = Laptop("a").waits().works().forks().waits().works(), Laptop("b").waits()
+    other.term = 2
+    assert own_work(other.works().summary(), cut_off.summary()).after == START
+
+
 def test_a_remnant_is_little_and_early():
     assert verdicts(Laptop("b").works(REMNANT_CHANGES), taught("a")) == (ASIDE, STAY)
     assert verdicts(Laptop("b").waits(REMNANT_SECONDS + 1).works(), taught("a")) == (APART, APART)
