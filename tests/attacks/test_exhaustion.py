@@ -66,7 +66,8 @@ async def test_replayed_requests_count_against_the_limit_on_new_sessions(
     for number in range(15):
         asked = invented(room.bridge, {"add": 1})
         if not votes:
-            asked |= {"client_id": f"http-{number}", "request": None, "proof": ""}
+            post = {"method": "POST", "path": "/", "headers": [], "body": ""}
+            asked |= {"client_id": f"http-{number}", "request": post, "proof": ""}
         await claim_earlier_request(attacker, **asked)
     await eventually(lambda: len(sessions) == before + 5)
     room.votes += 5 * votes + 1
