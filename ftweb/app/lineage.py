@@ -63,6 +63,8 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """When it was first accepted, in milliseconds since 1970; 0 in data of ftweb 1.1."""
     withheld: bool = False
     """An HTTP request that had an effect, but that the log could not keep."""
+    archives: bool = False
+    """It has archived a value."""
 
     @classmethod
     def of(cls, command: commands.Request) -> Replayable:
@@ -75,6 +77,7 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             reply=command.reply,
             error=command.error,
             at=command.accepted or command.at,
+            archives=archive.is_used(command.change),
             withheld=(
                 command.request is None
                 and not command.proof

@@ -107,7 +107,7 @@ class RequestRecovery:
         if not any(fork.shared for fork in before[-1:]):
             return []
         limit = self._replica.clock.wall() - 1000 * SETTLE_SECONDS
-        return [item for item in items if 0 < item.at < limit]
+        return [item for item in items if item.archives or 0 < item.at < limit]
 
     def _is_known(self, left: frames.FinalPosition) -> bool:
         """Whether a log that is at least as long has been recovered."""

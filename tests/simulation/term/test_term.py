@@ -45,6 +45,10 @@ def test_two_dozen_terms_have_everything_happen_and_break_no_promise() -> None:
     assert not expected - set(sound(range(24)).counts)
 
 
+def test_a_phone_does_not_finish_a_class_again_at_another_laptop() -> None:
+    assert sound(range(5_101_896, 5_101_897)).counts["requests set aside"]
+
+
 @pytest.mark.parametrize("first", range(24, 424, 50))
 @pytest.mark.release(part="schedules")
 def test_more_terms(first: int) -> None:
