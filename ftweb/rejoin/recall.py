@@ -103,8 +103,9 @@ class RequestRecovery:
     def settled(self, epoch: int, items: Sequence[Replayable]) -> list[Replayable]:
         """Those of an epoch's requests that have settled at another bridge. Tabs that never had one
         may hand in requests of any age."""
-        before = [fork for fork in self._replica.machine.lineage.forks if fork.epoch <= epoch]
-        if not any(fork.shared for fork in before[-1:]):
+        lineage = self._replica.machine.lineage
+        before = [fork for fork in lineage.forks if fork.epoch <= epoch]
+        if len(lineage.bridges) < 2 and not any(fork.shared for fork in before[-1:]):
             return []
         limit = self._replica.clock.wall() - 1000 * SETTLE_SECONDS
         return [item for item in items if item.archives or 0 < item.at < limit]
