@@ -164,6 +164,10 @@ async def reopen(teacher: Tab) -> None:
 
 async def without_its_file(made: Classroom) -> None:
     teacher = made.presenter
+    # Unchanged, the class would get the same file again, which this page has downloaded.
+    await teacher.get("run-name").fill("7a, continued")
+    await teacher.get("run-name").blur()
+    await teacher.until("JSON.stringify(connection.state).includes('7a, continued')")
     await teacher.get("end-class").click()
     await teacher.get("confirm-delete").click()
     await teacher.until("connection.state._archive.r1?.file")
