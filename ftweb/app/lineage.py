@@ -65,6 +65,9 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """An HTTP request that had an effect, but that the log could not keep."""
     archives: bool = False
     """It has archived a value."""
+    settles: bool = False
+    """A tab has brought it from an epoch in which another bridge may have kept it for good. Tabs
+    that never had a bridge may hand in requests of any age."""
 
     @classmethod
     def of(cls, command: commands.Request) -> Replayable:

@@ -222,7 +222,7 @@ class EpochLife:
         """The epochs of the history that a person keeps, and of the one to set aside."""
         self._reported: tuple[object, int] = (None, 0)
         """The work that bridges in other epochs know of."""
-        self.recovery = RequestRecovery(replica)
+        self.recovery = RequestRecovery(replica, startup.records)
         self.phase: Phase = Listening(loop.time()) if startup.listens else Running()
         self._overruled: set[int] = set()
         self._forced = 0
@@ -300,7 +300,6 @@ class EpochLife:
             self._withhold_until = self._loop.time() + WITHHOLD_SECONDS
         caught_up = not isinstance(self.phase, Joining)
         saved = self.replay.add_recalled(connection, items, caught_up=caught_up)
-        self.replay.count_as_late(self.recovery.settled(frame.epoch, items))
         self._enter(self.phase)
         self.review_soon()
         self.recovery.finish(connection, frame, kept=saved)
@@ -548,14 +547,14 @@ class EpochLife:
             replays=verdict is Verdict.JOIN or (verdict is Verdict.ASIDE and is_recent),
         )
         node_id, backlog = self._records.new_node_id(), self.replay.backlog
+        if verdict is Verdict.APART:
+            self.recovery.ignore(_branch(mine, goal))
+        self.recovery.heed(goal.epoch)
         if phase.replays:
             logged = self._history.logged_since(goal) if phase.aside else []
             self.replay.add_own(self._history.journal() or logged, shared_until=work.after)
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
         self.replay.start_over()
-        if verdict is Verdict.APART:
-            self.recovery.ignore(_branch(mine, goal))
-        self.recovery.heed(goal.epoch)
         self._overruled.discard(goal.epoch)  # another bridge vouches for it
         self._enter(phase)
         self._storage.leave()

@@ -22,7 +22,7 @@ bridge's epoch one by one, and must bring along what only they have:
   pieces are limited to RECALL_CHARS.
 - Other nodes are still asked until a complete answer has arrived.
 - Nothing is recalled from a history that a person has to keep or set aside. Its bridge has it,
-  and a phone that changes sides must not carry it over.
+  and a phone that changes sides must not carry it over, even after this bridge has restarted.
 """
 
 from __future__ import annotations
@@ -35,10 +35,10 @@ from weakref import WeakKeyDictionary
 import msgspec
 
 from ftweb.app.lineage import Replayable
-from ftweb.app.payload import SAFE_INTEGER
 from ftweb.errors import FrameError, LimitError
-from ftweb.limits import RECALL_CHARS, SETTLE_SECONDS
+from ftweb.limits import RECALL_CHARS
 from ftweb.protocol import frames
+from ftweb.rejoin.restart import Records
 from ftweb.replica.replica import Replica
 
 
@@ -60,8 +60,10 @@ class _PendingRecall:
 class RequestRecovery:
     """Asks nodes for the requests that a bridge's replica lacks, and checks their answers."""
 
-    def __init__(self, replica: Replica) -> None:
+    def __init__(self, replica: Replica, records: Records) -> None:
         self._replica = replica
+        self._records = records
+        self._ignored = records.ignored_epochs()
         self._asked: WeakKeyDictionary[RecallSource, _PendingRecall] = WeakKeyDictionary()
         self._answered: WeakKeyDictionary[RecallSource, frames.FinalPosition] = WeakKeyDictionary()
         """The last log that each has handed in to this branch. It has no more to give."""
@@ -69,13 +71,19 @@ class RequestRecovery:
         """Epoch → the (term, index) up to which it has been recovered."""
 
     def ignore(self, epochs: Iterable[int]) -> None:
-        """Recall nothing from these epochs."""
-        self._have.update(dict.fromkeys(epochs, (SAFE_INTEGER, SAFE_INTEGER)))
+        """Recall nothing from these epochs. May raise ``StorageError``."""
+        self._save_ignored(self._ignored.union(epochs))
 
     def heed(self, epoch: int) -> None:
         """Undo :meth:`ignore` for the epoch that the bridge joins."""
+        self._save_ignored(self._ignored - {epoch})
         self._have.pop(epoch, None)
         self._answered.clear()
+
+    def _save_ignored(self, epochs: set[int]) -> None:
+        if epochs != self._ignored:
+            self._records.save_ignored_epochs(epochs)
+            self._ignored = epochs
 
     def ask(self, connection: RecallSource, left: frames.FinalPosition) -> None:
         """Ask a node for its requests, if its log of the epoch that it last left has new ones."""
@@ -100,19 +108,16 @@ class RequestRecovery:
         here = (fork for fork in machine.lineage.forks if fork.epoch == left.epoch)
         return next(((fork.term, fork.index) for fork in here), (0, 0))
 
-    def settled(self, epoch: int, items: Sequence[Replayable]) -> list[Replayable]:
-        """Those of an epoch's requests that have settled at another bridge. Tabs that never had one
-        may hand in requests of any age."""
+    def _may_have_bridge(self, epoch: int) -> bool:
+        """Whether another bridge may have been in that epoch."""
         lineage = self._replica.machine.lineage
         before = [fork for fork in lineage.forks if fork.epoch <= epoch]
-        if len(lineage.bridges) < 2 and not any(fork.shared for fork in before[-1:]):
-            return []
-        limit = self._replica.clock.wall() - 1000 * SETTLE_SECONDS
-        return [item for item in items if item.archives or 0 < item.at < limit]
+        return len(lineage.bridges) > 1 or any(fork.shared for fork in before[-1:])
 
     def _is_known(self, left: frames.FinalPosition) -> bool:
-        """Whether a log that is at least as long has been recovered."""
-        return (left.term, left.index) <= self._have.get(left.epoch, (0, 0))
+        """Whether a log that is at least as long has been recovered, or none is wanted."""
+        have = self._have.get(left.epoch, (0, 0))
+        return left.epoch in self._ignored or (left.term, left.index) <= have
 
     def read(self, connection: RecallSource, frame: frames.Recalled) -> list[Replayable] | None:
         """Return the requests in one piece of an answer; call :meth:`finish` next. None if the
@@ -130,7 +135,8 @@ class RequestRecovery:
         if self._is_known(left) or (left.term, left.index) <= (self._had(left) or (0, 0)):
             del self._asked[connection]  # another node has supplied it meanwhile
             return None
-        return _read(frame.items)
+        settles = self._may_have_bridge(frame.epoch)
+        return [msgspec.structs.replace(item, settles=settles) for item in _read(frame.items)]
 
     def finish(self, connection: RecallSource, frame: frames.Recalled, *, kept: bool) -> None:
         """Record whether a piece's requests were ``kept``. If not, they are recalled again."""

@@ -27,7 +27,14 @@ from ftweb.app.lineage import Replayable
 from ftweb.app.provenance import ProofVerifier, verified_sender
 from ftweb.app.sessions import EXPIRED, CachedReply
 from ftweb.errors import LimitError, StorageError
-from ftweb.limits import COMMAND_BYTES, PENDING_CHARS, REPLAY_SECONDS, REPLAY_WINDOW, SESSION_HOLES
+from ftweb.limits import (
+    COMMAND_BYTES,
+    PENDING_CHARS,
+    REPLAY_SECONDS,
+    REPLAY_WINDOW,
+    SESSION_HOLES,
+    SETTLE_SECONDS,
+)
 from ftweb.protocol import codec, frames
 from ftweb.rejoin import withheld
 from ftweb.rejoin.aside import Keeper, Reason
@@ -77,7 +84,6 @@ class Replay:
         """The request that another bridge may have, and until when to wait for it."""
         self._missed: dict[str, int] = {}
         """By client id, the first serial that no other bridge has replayed in time."""
-        self._late: set[_Key] = set()
         self._save_at = -math.inf
 
     def start_over(self) -> None:
@@ -91,10 +97,6 @@ class Replay:
         """Queue this bridge's journal, unsaved. Both branches have the work up to that time."""
         self._shared = {_key(item) for item in items if 0 < item.at <= shared_until}
         self.backlog.add(items)
-
-    def count_as_late(self, items: Sequence[Replayable]) -> None:
-        """Keep these for the presenter instead of running them, if they are in the backlog."""
-        self._late.update(_key(item) for item in items if item in self.backlog)
 
     def reload(self) -> None:
         """Drop what was added to the backlog but never saved."""
@@ -216,7 +218,6 @@ class Replay:
         for item in self.backlog.remove(done):
             self._sent.pop(_key(item), None)
             self._run.discard(_key(item))
-            self._late.discard(_key(item))
         if not self.backlog:
             self.start_over()
 
@@ -246,8 +247,11 @@ class Replay:
 
     def _is_late(self, item: Replayable) -> bool:
         """One that is on its way to the host is not: it may run whatever is decided here."""
-        present = min(self._replica.clock.wall(), self._replica.machine.lineage.work.last.at)
-        is_old = _key(item) in self._late or 0 < item.at < present - 1000 * TOO_LATE_SECONDS
+        now = self._replica.clock.wall()
+        present = min(now, self._replica.machine.lineage.work.last.at)
+        is_old = 0 < item.at < present - 1000 * TOO_LATE_SECONDS
+        if item.settles:
+            is_old |= item.archives or 0 < item.at < now - 1000 * SETTLE_SECONDS
         if not is_old or _key(item) in self._sent:
             return False
         return (result := self._result(item)) is None or result.error == EXPIRED

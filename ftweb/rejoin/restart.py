@@ -33,6 +33,11 @@ class Records(Protocol):
     def own_nodes(self) -> list[str]:
         """This bridge's most recent node ids."""
 
+    def ignored_epochs(self) -> set[int]:
+        """The epochs from which nothing is recalled (:mod:`ftweb.rejoin.recall`)."""
+
+    def save_ignored_epochs(self, epochs: set[int]) -> None: ...
+
     def build_next_epoch(
         self, node_id: NodeId, left: Iterable[FinalPosition] = (), *, running: bool = False
     ) -> Saved:

@@ -39,8 +39,11 @@ class Bridge:
         self.registry = Registry()
         self.taken: list[int] = []
         self.saves = True
-        self.machine = SimpleNamespace(guid="known", lineage=SimpleNamespace(forks=[FORK]))
-        self.recovery = RequestRecovery(SimpleNamespace(machine=self.machine))
+        lineage = SimpleNamespace(forks=[FORK], bridges=[])
+        self.machine = SimpleNamespace(guid="known", lineage=lineage)
+        self.recovery = RequestRecovery(
+            SimpleNamespace(machine=self.machine), SimpleNamespace(ignored_epochs=set)
+        )
 
     def recalled(self, connection: Connection, frame: frames.Recalled) -> None:
         if (items := self.recovery.read(connection, frame)) is not None:

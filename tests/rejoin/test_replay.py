@@ -118,6 +118,18 @@ async def test_a_request_is_late_only_by_both_clock_and_work(storage, behind):
     assert scene.kept == []
 
 
+async def test_what_has_settled_elsewhere_stays_late_across_a_restart(storage):
+    scene = Scene(storage)
+    old, finishing = (
+        asked(1, at=NOW - 2 * HOUR, settles=True),
+        asked(2, archives=True, settles=True),
+    )
+    await scene.run(old, finishing, asked(3, settles=True), seconds=0)
+    scene.restart()
+    assert await scene.run() == [3]
+    assert scene.kept == [("late", 1), ("late", 2)]
+
+
 async def test_requests_that_both_branches_ran_get_no_notice(storage):
     scene = Scene(storage)
     await scene.run(asked(1), asked(2))

@@ -32,6 +32,7 @@ OURS: Final = (
     "ftweb-app.json",
     "http-journal*",
     "identity.json",
+    "ignored-epochs",
     "journal.json",  # of ftweb 1.1
     "nats-*.conf",
     "nats-servers",

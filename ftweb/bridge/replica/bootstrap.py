@@ -37,6 +37,7 @@ _log = logging.getLogger(__name__)
 EPOCH_FILE = "epoch"
 NODES_FILE = "nodes"
 START_FILE = "start"
+IGNORED_FILE = "ignored-epochs"
 OWN_NODES: Final = 16
 """How many past node ids are kept: enough to cover any that is still a voter."""
 
@@ -64,6 +65,13 @@ class RecordFiles(Records):
 
     def own_nodes(self) -> list[str]:
         return own_nodes(self._data_dir)
+
+    def ignored_epochs(self) -> set[int]:
+        words = _read(self._data_dir, IGNORED_FILE).split()
+        return {int(word) for word in words if word.isdigit() and len(word) <= 16}
+
+    def save_ignored_epochs(self, epochs: set[int]) -> None:
+        _keep(self._data_dir, IGNORED_FILE, "\n".join(map(str, sorted(epochs))))
 
     def build_next_epoch(
         self, node_id: NodeId, left: Iterable[FinalPosition] = (), *, running: bool = False

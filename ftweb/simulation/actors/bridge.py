@@ -150,6 +150,7 @@ class Bridge(Listener, Place, Records, Keeper):
         )
         self._number = number
         self._epoch = self._ids = 0
+        self._ignored_epochs: set[int] = set()
         self.shown: dict[int, int] = {}
         """By epoch: the index of the last change that this bridge has sent to anybody."""
         self._pages: dict[Socket, Caller] = {}
@@ -222,6 +223,12 @@ class Bridge(Listener, Place, Records, Keeper):
     def new_node_id(self) -> NodeId:
         self._ids += 1
         return NodeId(f"{self.name}-{self._ids}")
+
+    def ignored_epochs(self) -> set[int]:
+        return self._ignored_epochs
+
+    def save_ignored_epochs(self, epochs: set[int]) -> None:
+        self._ignored_epochs = epochs
 
     def own_nodes(self) -> list[str]:
         return [f"{self.name}-{number + 1}" for number in range(self._ids)]
