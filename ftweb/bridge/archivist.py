@@ -41,7 +41,7 @@ _log = logging.getLogger(__name__)
 
 
 class Archivist:
-    """``token`` is the presenters'."""
+    """``token`` is the presenter token, from which the seals are derived."""
 
     def __init__(self, member: Member, store: FileStore, data_dir: Path, token: str) -> None:
         self._member = member

@@ -57,9 +57,8 @@ def open_saved(path: Path, *, app: Path | None, open_browser: bool, as_json: boo
         contextlib.suppress(KeyboardInterrupt),
         tempfile.TemporaryDirectory(prefix="ftweb-") as folder,
     ):
-        logging.getLogger("ftweb.bridge").setLevel(
-            logging.WARNING
-        )  # it would name the copy's files
+        # The bridge's notes would name the copy's files.
+        logging.getLogger("ftweb.bridge").setLevel(logging.WARNING)
         config, page = _configure(Path(folder), make_throwaway(path, Path(folder)), app)
 
         def ready(started: Started) -> None:
