@@ -54,17 +54,42 @@ const options = {
   logLevel: /** @type {const} */ ("warning"),
 };
 
+const simulation = join(root, "static", "src", "simulation");
+
+/**
+ * For the simulator's engine. It stays readable, for stack traces and planted bugs.
+ *
+ * @type {import("esbuild").BuildOptions}
+ */
+const simulated = {
+  format: "iife",
+  globalName: "simulation",
+  minify: false,
+  target: "es2022",
+  inject: [join(simulation, "globals.ts")],
+  plugins: [
+    {
+      name: "cheap proofs",
+      setup(plugin) {
+        const path = join(simulation, "proofs.ts");
+        plugin.onResolve({ filter: /protocol\/(proof|tokens)$/ }, () => ({ path }));
+      },
+    },
+  ],
+};
+
 /** These get source maps. Only `ftweb dev` links to them, which saves phones the bytes. */
 const WITH_MAP = new Set(["client.ts", "files.ts", "helpers.ts", "kit.ts", "optimistic.ts"]);
 
 /** The folders of the packages that the bundles import, and of zstd.wasm. @type {Set<string>} */
 const packages = new Set(["node_modules/zstddec"]);
 
-/** @type {(name: string, define?: Record<string, string>, format?: "esm" | "iife") => Promise<{file: string, contents: Uint8Array}[]>} */
-async function bundle(name, define = {}, format = options.format) {
+/** @type {(name: string, define?: Record<string, string>, more?: import("esbuild").BuildOptions) => Promise<{file: string, contents: Uint8Array}[]>} */
+async function bundle(name, define = {}, more = {}) {
   const { outputFiles, metafile } = await build({
     ...options,
-    format,
+    ...more,
+    write: false,
     entryPoints: [join("static", "src", "entry", name)],
     outdir: dist,
     sourcemap: WITH_MAP.has(name) && "external",
@@ -125,7 +150,8 @@ const entries = await Promise.all([
   // Only `ftweb dev` uses these.
   ...["dev-page.ts", "playground.ts", "playground.css"].map((name) => bundle(name)),
   // FlyWeb pages load this with a classic script tag, so that it runs before their own scripts.
-  bundle("flyweb.ts", {}, "iife"),
+  bundle("flyweb.ts", {}, { format: "iife" }),
+  bundle("simulation.ts", {}, simulated),
 ]);
 
 await mkdir(dist, { recursive: true });

@@ -209,12 +209,12 @@ def test_a_restarted_bridge_shows_no_state_until_it_has_caught_up() -> None:
     newcomer = lesson.room.join(replica=False)
     lesson.wait(1)
     assert isinstance(lesson.bridge.relay.life.phase, Listening)
-    assert newcomer.session.state.value is None
+    assert newcomer.state is None
     for page in (lesson.laptop, *lesson.phones):
         page.wake()
     lesson.wait(4)
     assert lesson.generation == 1
-    assert newcomer.session.state.value["votes"] == {"v1": 1, "v2": 1}
+    assert newcomer.state["votes"] == {"v1": 1, "v2": 1}
 
 
 def restart_with_one_tab(lesson: Class, *, reaches: int) -> None:
@@ -240,12 +240,12 @@ def test_a_restarted_bridge_listens_longer_while_tabs_can_elect_a_host() -> None
     newcomer = lesson.room.join(replica=False)
     lesson.wait(2)
     assert isinstance(lesson.bridge.relay.life.phase, Listening)
-    assert newcomer.session.state.value is None
+    assert newcomer.state is None
     for phone in lesson.phones:
         phone.wake()
     lesson.wait(4)
     assert lesson.generation == 1
-    assert newcomer.session.state.value["votes"] == {"v1": 1, "v2": 1}
+    assert newcomer.state["votes"] == {"v1": 1, "v2": 1}
 
 
 @pytest.mark.parametrize("reaches, seconds", [(1, LISTEN_SECONDS), (2, LISTEN_LONGER_SECONDS)])
@@ -283,11 +283,11 @@ def test_a_request_forged_without_a_bridge_does_not_count_but_the_signed_ones_do
     assert lesson.vote(lesson.phones[0], seconds=2).acknowledged
     assert sleep.forgery(lesson.room, FORGERY)
     assert lesson.vote(lesson.phones[1], seconds=2).acknowledged
-    assert "forged" in lesson.phones[1].session.state.value["votes"]
+    assert "forged" in lesson.phones[1].state["votes"]
     lesson.bridge.start()
     lesson.wait(15)
     assert lesson.has_all_votes()
-    assert lesson.phones[1].session.state.value == lesson.bridge.state()
+    assert lesson.phones[1].state == lesson.bridge.state()
 
 
 def die_in_a_lull(lesson: Class) -> None:

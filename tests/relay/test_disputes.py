@@ -91,7 +91,7 @@ class Class:
 
     def goes_on(self) -> None:
         assert self.vote("c").reply == 3
-        assert self.voter.session.state.value["votes"] == {"a": 1, "b": 1, "c": 1}
+        assert self.voter.state["votes"] == {"a": 1, "b": 1, "c": 1}
         assert "LIE" not in self.heard
         assert self.host is not self.first
 

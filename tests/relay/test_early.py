@@ -79,7 +79,7 @@ def test_a_host_that_dies_in_the_window_can_lose_an_answered_vote(
     lesson.vote("a")
     lesson.cut_off_the_tabs()
     assert lesson.vote("b").acknowledged is (ack == "leader")
-    assert list(lesson.voter.session.state.value["votes"]) == ["a"]
+    assert list(lesson.voter.state["votes"]) == ["a"]
     lesson.host.crash()
     lesson.wait(10_000)
     assert lesson.vote("c").reply == len(kept), "nothing waits for the lost one"

@@ -40,7 +40,7 @@ def vote(room, page=None):
     page, began = page or room.pages[-1], room.world.now
     room.ask(page)
     request = room.history.requests[-1]
-    assert room.world.run(began + 10_000, enough=lambda: not page.session.pending)
+    assert room.world.run(began + 10_000, enough=lambda: not page.pending)
     assert request.error is None or request.error.refusal
     return request.answered_at - began
 

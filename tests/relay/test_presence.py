@@ -89,7 +89,7 @@ class Class:
 
     @property
     def log(self):
-        return self.phone.session.state.value["log"] if self.phone.process.alive else self.seen
+        return self.phone.state["log"] if self.phone.process.alive else self.seen
 
     @property
     def seen(self):

@@ -18,7 +18,7 @@ from typing import Any, Final, Protocol, cast
 
 from ftweb.app import Changed, Effect, Ran, Server
 from ftweb.app.lineage import Replayable
-from ftweb.epochs import generation_of, next_epoch
+from ftweb.epochs import SALTS, generation_of, next_epoch
 from ftweb.errors import FrameError, StorageError
 from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
@@ -43,7 +43,10 @@ from ftweb.simulation.world.world import Crashed, Process
 LAPTOP: Final = "laptop"
 """The device of the first bridge and of the pages on its machine."""
 
+EVERYBODY: Final = 1_000
+"""More places for standbys than any schedule has tabs."""
 
+_CHALLENGE: Final = codec.encode(frames.Challenge(nonce="0" * 32))
 _STATE: Final = re.compile(r'{"type":"(state|change)","epoch":(\d+),(?:"after":\d+,)?"index":(\d+)')
 
 
@@ -55,6 +58,9 @@ class Caller(Protocol):
     presenter: bool
     local: bool
     process: Process
+
+    def signer_of(self, hello: frames.Hello) -> str:
+        """The client whose proof this is. A page also speaks for earlier loads of its tab."""
 
 
 class Place(End, Protocol):
@@ -76,7 +82,7 @@ class SimulatedWire(Wire):
     @property
     def backlog(self) -> int:
         way = self._socket.link.down
-        return self._socket.unread if way.cut or way.clogged else 0
+        return self._socket.unread if way.blocked else 0
 
     @property
     def closing(self) -> bool:
@@ -203,12 +209,13 @@ class Bridge(Listener, Place, Records, Keeper):
             name=self._genesis.name,
             guid=self._genesis.guid,
             bundle=self._genesis.bundle,
-            runtime_url="",
+            runtime_url="/ftweb/runtime/",
             join_url="",
             bridge=self.device,
             start=self.starts,
             helpers=() if setting.trusted else None,
-            standbys=setting.standbys,
+            standbys=setting.standbys or EVERYBODY,
+            urls=(f"http://{self.name}",),
             ack=server.ack,
             continues=setting.continues,
         )
@@ -240,7 +247,7 @@ class Bridge(Listener, Place, Records, Keeper):
             raise StorageError("The disk is full.")
         saved = self.disk.load()
         before = max(self._epoch, saved.epoch if saved else 0)
-        self._epoch = next_epoch(before, self._ids + 1_000 * self._number)
+        self._epoch = next_epoch(before, self.world.random.randrange(SALTS))
         self.world.say(f"{self.name} begins an epoch")
         if self.process.alive:
             self.world.counts["epochs begun"] += 1
@@ -377,6 +384,7 @@ class Bridge(Listener, Place, Records, Keeper):
         if not self.process.alive:
             return False
         self._pages[socket] = page
+        socket.to_page(_CHALLENGE)
         return True
 
     def took(self, socket: Socket, text: str) -> None:
@@ -417,7 +425,7 @@ class Bridge(Listener, Place, Records, Keeper):
             return
         connection = Connection(
             wire=SimulatedWire(socket, self),
-            client_id=page.client_id,
+            client_id=page.signer_of(hello),
             device_id=page.device,
             presenter=page.presenter,
             local=page.local,

@@ -22,15 +22,20 @@ from ftweb.app.lineage import Replayable
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.raft import messages
-from ftweb.simulation.actors.bridge import Place
+from ftweb.simulation.actors.bridge import Caller, Place
 from ftweb.simulation.actors.node import Environment
 from ftweb.simulation.actors.proofs import ChecksumProver
+from ftweb.simulation.browser.node_worker import NodeWorker
 from ftweb.simulation.checks.history import LIAR
 from ftweb.simulation.world.network import End, NetworkPath, Socket
 from ftweb.simulation.world.world import Process, World
+from ftweb.tab.messages import Incoming, WireClosed, WireIn, WireOpen
 
 PAUSE: Final = 0.01
 """The average number of seconds between lies."""
+
+VISIT: Final = 100.0
+"""Milliseconds that it stays at a tab."""
 
 PAYLOADS: Final = (
     {"do": "lie"},
@@ -126,12 +131,36 @@ class Liar(End):
             self._socket = socket
             socket.to_bridge(codec.encode(frames.Hello(version=frames.PROTOCOL_VERSION)))
 
+    def signer_of(self, hello: frames.Hello) -> str:
+        return LIAR
+
     def took(self, socket: Socket, text: str) -> None:
         self._world.trace(text)
 
     def lost(self, socket: Socket, code: int) -> None:
         if socket is self._socket:
             self._socket = None
+
+
+class TabDoor(Place):
+    """The liar's way into a tab's relay, as if it had a data channel there."""
+
+    def __init__(self, worker: NodeWorker) -> None:
+        self._worker = worker
+
+    def accept(self, socket: Socket, page: Caller) -> bool:
+        self._post(WireOpen(link=LIAR, client_id=LIAR, device_id=LIAR, presenter=False))
+        socket.link.network.world.after(VISIT, socket.sever)
+        return True
+
+    def took(self, socket: Socket, text: str) -> None:
+        self._post(WireIn(link=LIAR, text=text))
+
+    def lost(self, socket: Socket, code: int) -> None:
+        self._post(WireClosed(link=LIAR, lost=True))
+
+    def _post(self, message: Incoming) -> None:
+        self._worker.send(msgspec.json.encode(message).decode())
 
 
 class Lies:

@@ -52,7 +52,7 @@ class Environment:
         continues: the app continues without a quorum.
         channels: tabs reach one another without a bridge.
         trusted: the presenter decides who may host, and has let in everybody but the liar.
-        standbys: devices that a bridge invites; 0: every tab starts a node without asking.
+        standbys: devices that a bridge invites; 0: all.
         liar: a malicious page takes part (:mod:`.liar`).
     """
 
@@ -123,6 +123,10 @@ class _Replica(Replica):
         self.listener.begins(beginning.epoch, node_id or self.node_id)
         super().begin(beginning, node_id=node_id, retain=retain)
 
+    def rename(self, node_id: NodeId) -> None:
+        self.listener.rename(node_id)
+        super().rename(node_id)
+
 
 class SimulatedNode(Listener, Wakeups):
     """One replica, running in ``process``. The keyword arguments are passed to the replica."""
@@ -175,6 +179,8 @@ class SimulatedNode(Listener, Wakeups):
 
     def rename(self, node_id: str) -> None:
         """The replica is about to carry on under this id, with the same log."""
+        self.process.world.counts["resignations"] += 1
+        self.process.world.say(f"{self.id} resigns, and is {node_id} from now on")
         self._checks.renamed(self.id, node_id, self.replica.epoch)
         self.id = self.storage.node = node_id
 
@@ -260,7 +266,7 @@ class SimulatedNode(Listener, Wakeups):
 
     def _serve(self) -> None:
         self._serve_planned = False
-        while self._serve_one():
+        while not self._stopped and self._serve_one():
             pass
 
     def _serve_one(self) -> bool:

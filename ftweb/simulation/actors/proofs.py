@@ -16,14 +16,13 @@ from ftweb.protocol.frames import Source
 from ftweb.simulation.checks.invariants import Violation
 
 _SORTED = msgspec.json.Encoder(order="sorted")
-_SOURCE = msgspec.json.Decoder(Source)
 
 
 class ChecksumProver:
     """Signs a page's requests."""
 
     def __init__(self, source: Source) -> None:
-        self._head = msgspec.json.encode(source).decode()
+        self._head = f"{source.client_id} {source.device_id} {source.presenter:d}"
 
     def request(self, *, guid: str, session: int, serial: int, payload: Any) -> str:
         return f"{_sum(self._head, session, serial, payload)} {self._head}"
@@ -42,7 +41,8 @@ class ChecksumVerifier:
             if self._lies:
                 raise FrameError("The proof belongs to something else.", code="bad_proof")
             raise Violation("honest words count", f"no proof of {payload} ({session}, {serial})")
-        return _SOURCE.decode(head)
+        client_id, device_id, presenter = head.split(" ")
+        return Source(client_id=client_id, device_id=device_id, presenter=presenter == "1")
 
 
 def _sum(*words: Any) -> int:

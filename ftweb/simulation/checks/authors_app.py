@@ -141,6 +141,9 @@ class AuthorsApp:
     def is_vote(self, payload: Any) -> bool:
         return True  # whatever was acknowledged counts
 
+    def shows(self, state: Any, payload: Any) -> bool:
+        return False  # only the author knows
+
 
 def _call(function: Callable[..., Any], *arguments: Any) -> Any:
     """Call an author's function. Turn any exception into a violation with file and line."""

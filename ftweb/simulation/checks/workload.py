@@ -55,6 +55,10 @@ class App(Protocol):
     def is_vote(self, payload: Any) -> bool:
         """Whether an acknowledged request counts as a vote in the summary."""
 
+    def shows(self, state: Any, payload: Any) -> bool:
+        """Whether a page's state shows a request that no later one can undo."""
+        return False
+
 
 class Workload(App):
     """Votes and registers."""
@@ -119,6 +123,9 @@ class Workload(App):
 
     def is_vote(self, payload: Any) -> bool:
         return bool(payload["do"] == "vote")
+
+    def shows(self, state: Any, payload: Any) -> bool:
+        return payload.get("id") in state.get("votes", ())
 
     def judge(self, state: Any, history: History) -> None:
         votes: dict[str, int] = state["votes"]

@@ -115,7 +115,7 @@ class Campus(SimulatedRoom):
         self.app.judge(self.bridge.state(), self.history)
         self.until(
             "every page shows the total",
-            lambda: all(page.session.state.value == {"total": voters} for page in self.pages),
+            lambda: all(page.state == {"total": voters} for page in self.pages),
         )
         self._compare()
 

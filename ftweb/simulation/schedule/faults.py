@@ -12,7 +12,7 @@ from typing import Final
 from ftweb.protocol import frames
 from ftweb.raft import quorum
 from ftweb.simulation.actors.page import SimulatedPage
-from ftweb.simulation.schedule import leader_faults, sleep
+from ftweb.simulation.schedule import leader_faults, rough, sleep
 from ftweb.simulation.schedule.plan import (
     BRIDGE_POINTS,
     HOST_POINTS,
@@ -122,7 +122,7 @@ def _doom(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> None:
 
 def _reload(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> None:
     page.crash()
-    room.join(device=page.device, local=page.local, replica=fault.y < 0.9)
+    room.join(device=page.device, local=page.local, replica=fault.y < 0.9, before=page)
 
 
 def _duplicate(room: SimulatedRoom, fault: Fault, page: SimulatedPage) -> bool:
@@ -406,6 +406,16 @@ KINDS: Final[dict[str, Happens]] = {
     "laptop dies": sleep.laptop_dies,
     "forgery": sleep.forgery,
     "presenter continues": sleep.presenter_continues,
+    "busy tabs": rough.busy_tabs,
+    "slow dials": rough.slow_dials,
+    "slow channels": rough.slow_channels,
+    "channels stall": rough.channels_stall,
+    "access point restarts": rough.access_point_restarts,
+    "laptop away": rough.laptop_away,
+    "lull": rough.lull,
+    "one tab is lost": rough.one_tab_is_lost,
+    "tabs are alone": rough.tabs_are_alone,
+    "laptop is back": rough.laptop_is_back,
     "storm": _storm,
     "burst of joins": _burst_of_joins,
 }

@@ -22,9 +22,9 @@ from ftweb.raft import NodeId, Role, Settings, quorum
 from ftweb.raft.types import Json
 from ftweb.simulation.actors.bridge import LAPTOP, Bridge, Place
 from ftweb.simulation.actors.cable import Cable
-from ftweb.simulation.actors.liar import Liar
+from ftweb.simulation.actors.liar import Liar, TabDoor
 from ftweb.simulation.actors.node import CheckedMachine, Environment, SimulatedNode
-from ftweb.simulation.actors.page import SimulatedPage
+from ftweb.simulation.actors.page import Lan, SimulatedPage
 from ftweb.simulation.checks.authors_app import Person
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
@@ -102,13 +102,16 @@ class SimulatedRoom:
         self.bridge = self.bridges[0]
         self.cables = [Cable(self.network, *ends) for ends in combinations(self.bridges, 2)]
         self._pages: list[SimulatedPage] = []
-        self._all_pages: list[SimulatedPage] = []
+        self._lan = Lan(self.bridges)
+        self._all_pages = self._lan.pages
         self._links: dict[str, NetworkPath] = {}
         self._returned: set[str] = set()
         """Devices that opened a page after some time without one. They may have left meanwhile."""
         self._pages_made = 0
         self._asked = 0
+        self._expected: list[tuple[float, float, str, Callable[[], str]]] = []
         self.healed = False
+        self.world.most_events *= 1 + plan.tabs // 10
         hooks = app.server().hooks
         self._has_agenda = bool(hooks.jobs or hooks.leave_after)
         if plan.liar:
@@ -135,7 +138,7 @@ class SimulatedRoom:
     @property
     def nodes_made(self) -> int:
         """Replicas that took part, the bridge's included."""
-        return len(self.bridges) + sum(page.node is not None for page in self._all_pages)
+        return len(self.bridges) + sum(page.worker is not None for page in self._all_pages)
 
     def names(self) -> list[str]:
         """The ids of the live replicas."""
@@ -153,6 +156,7 @@ class SimulatedRoom:
         local: bool = False,
         replica: bool = True,
         visible: bool = True,
+        before: SimulatedPage | None = None,
     ) -> SimulatedPage:
         """Open a page on ``device``: by default the laptop if ``local``, or else a new phone."""
         self._pages_made += 1
@@ -167,22 +171,22 @@ class SimulatedRoom:
         page = SimulatedPage(
             self.setting,
             self.bridges[number % len(self.bridges)],
-            self._all_pages,
+            self._lan,
             number=number,
             device=device,
             link=link,
             replica=replica,
             visible=visible,
+            before=before,
         )
         self._pages.append(page)
-        self._all_pages.append(page)
         self.world.say(f"page {number} of {device} opens")
         return page
 
     def _open_to_all(self) -> list[Place]:
         """The relays that anybody can join: bridges and, with channels, hosting tabs."""
-        hosts = [page.guests for page in self.pages if page.hosting and self.plan.channels]
-        return [*self.bridges, *hosts]
+        hosts = [page.worker for page in self.pages if page.hosting and not page.connected]
+        return [*self.bridges, *(TabDoor(one) for one in hosts if one and self.plan.channels)]
 
     # --- what happens -----------------------------------------------------------------------
 
@@ -207,14 +211,33 @@ class SimulatedRoom:
         for fault in plan.faults:
             world.at(fault.at, happen, self, fault)
         world.run(plan.duration)
+        for start, patience, invariant, what_is_wrong in self._expected:
+            self._await(start, patience, invariant, what_is_wrong)
         self.heal()
         if plan.deaf:
             self.do_without_the_leader()
         self.converge()
         if plan.apart:
+            for request in self._lan.may_be_lost():
+                request.answered_at = math.inf
             last = self.bridge.node.replica
             self.checks.merged(last.epoch, last.machine.lineage.forks, world.now)
         self.app.judge(self.bridge.state(), self.history)
+
+    def expect(
+        self, delay: float, patience: float, invariant: str, what_is_wrong: Callable[[], str]
+    ) -> None:
+        """Put the healing off until nothing is wrong, which may take ``patience`` after a delay."""
+        self._expected.append((self.world.now + delay, patience, invariant, what_is_wrong))
+
+    def _await(
+        self, start: float, patience: float, invariant: str, what_is_wrong: Callable[[], str]
+    ) -> None:
+        self.world.run(start)
+        for page in self.pages:
+            self.ask(page)  # an idle page is slow to notice what has changed
+        if not self.world.run(self.world.now + patience, enough=lambda: not what_is_wrong()):
+            raise Violation(invariant, f"after {patience:.0f} ms {what_is_wrong()}")
 
     def _join_first(self, local: bool, replica: bool) -> None:
         self.join(local=local, replica=replica)
@@ -238,7 +261,7 @@ class SimulatedRoom:
             device_id=page.device,
             client_id=page.client_id,
             presenter=page.presenter,
-            state=page.session.state.value,
+            state=page.state,
             number=self._asked,
         )
 
@@ -263,10 +286,7 @@ class SimulatedRoom:
     def divide(self, near: set[SimulatedPage]) -> None:
         """Only these pages reach their bridge, and only pages of one side reach one another."""
         for page in self._all_pages:
-            page.near = page in near
-        for page in self._all_pages:
-            page.reach()
-            page.process.call_later(0.3 + 0.6 * self.world.random.random(), page.doubt)
+            page.link.partition(page not in near)
 
     def unite(self) -> None:
         """End the partition that :meth:`divide` made."""
@@ -297,13 +317,10 @@ class SimulatedRoom:
         world.mute = None
         for cable in self.cables:
             cable.way.repair()
-        if self.plan.channels:
-            self.unite()
         for page in self._all_pages:
             page.link.repair()
-            if not page.process.alive and page.socket is not None:
-                page.socket.close_page()  # as the bridge's idle timeout would
-                page.socket = None
+            if not page.process.alive:
+                page.crash()  # closes its sockets, as the bridge's idle timeout would
         for bridge in self.bridges:
             bridge.spare()
             bridge.process.thaw()
@@ -384,7 +401,7 @@ class SimulatedRoom:
 
     def _votes(self) -> int:
         """Count the votes that are acknowledged, or pending on live pages."""
-        waiting = [request for page in self.pages for request in page.waiting]
+        waiting = [request for page in self.pages for request in page.requests.waiting.values()]
         return sum(
             self.app.is_vote(request.payload) for request in (*self.history.acknowledged, *waiting)
         )
@@ -417,7 +434,7 @@ class SimulatedRoom:
 
     def _is_well(self) -> bool:
         for page in self.pages:
-            if page.session.pending or not page.session.connected:
+            if page.pending or not page.connected:
                 return False
         leader = self.leader()
         if leader is None:
@@ -470,8 +487,8 @@ class SimulatedRoom:
 
     def _what_is_wrong(self) -> str:
         leader = self.leader()
-        waiting = [f"{p.client_id}: {p.session.pending}" for p in self.pages if p.session.pending]
-        apart = [page.client_id for page in self.pages if not page.session.connected]
+        waiting = [f"{p.client_id}: {p.pending}" for p in self.pages if p.pending]
+        apart = [page.client_id for page in self.pages if not page.connected]
         replicas = [
             f"{n.id} {n.replica.node.role} of term {n.replica.node.term} in epoch"
             f" {n.replica.epoch}, applied {n.replica.node.applied_index} of"
@@ -500,5 +517,5 @@ class SimulatedRoom:
 
 
 def _sees(page: SimulatedPage, state: Json) -> bool:
-    seen = page.session.state.value
+    seen = page.state
     return bool(seen == view(state, page.device, presenter=page.presenter))

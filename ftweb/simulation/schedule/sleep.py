@@ -29,8 +29,8 @@ LOCK_MS: Final = 30_000.0
 RESIGNED_MS: Final = 500.0
 SILENT_MS: Final = 2_500.0
 
-BOOTED_MS: Final = 1_000.0
-"""The first question comes when the pages have booted."""
+BOOTED_MS: Final = 3_000.0
+"""The first question comes when the pages have booted, and have their channels."""
 
 POLITE: Final = ("hidden", "hidden and stopped", "frozen")
 LOCKS: Final = (*POLITE, "stopped")
@@ -173,7 +173,7 @@ def presenter_continues(room: SimulatedRoom, fault: Fault) -> bool:
     """The presenter presses the button, whether or not there is a reason."""
     presenter = pick([page for page in room.pages if page.local], fault.x)
     if presenter is not None:
-        presenter.process.do(presenter.say, frames.Continue())
+        presenter.net.post(kind="continue")
     return presenter is not None
 
 

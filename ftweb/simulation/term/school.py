@@ -15,13 +15,12 @@ from pathlib import Path
 from typing import Any, Final
 
 from ftweb.errors import AppLoadError
-from ftweb.limits import SESSIONS
+from ftweb.limits import PING_SECONDS, SESSIONS
 from ftweb.raft import Settings
 from ftweb.rejoin.life import NoQuorum, Replaying, Running
 from ftweb.simulation.actors.cable import Cable
-from ftweb.simulation.actors.client import TICK
 from ftweb.simulation.actors.node import Environment
-from ftweb.simulation.actors.page import SimulatedPage
+from ftweb.simulation.actors.page import Lan, SimulatedPage
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.term.laptop import Laptop
@@ -110,7 +109,7 @@ class School:
         self.tell("an hour has passed")
         for laptop in self.on:
             laptop.replica.forget_log()  # as the archivist does twice an hour
-        self.pause(1000 * TICK + STEP)  # tabs believe a leap only after their next ping
+        self.pause(1000 * PING_SECONDS + STEP)  # tabs believe a leap only after their next ping
 
         def are_firm() -> bool:
             old = (one.replica.machine.lineage for one in self.on if one.replica.epoch in epochs)
@@ -159,7 +158,7 @@ class School:
         page = SimulatedPage(
             laptop.setting,
             laptop,
-            self.pages,
+            Lan(list(self.laptops)),
             number=self.pages_opened,
             device=device,
             link=NetworkPath(self._network, device, local=device == laptop.name),
@@ -185,7 +184,7 @@ class School:
 
     def await_answers(self) -> None:
         self.pause(STEP)
-        self.wait("answer", lambda: not any(page.session.pending for page in self.pages))
+        self.wait("answer", lambda: not any(page.pending for page in self.pages))
 
     def _pages_at(self, laptop: Laptop) -> list[SimulatedPage]:
         return [page for page in self.pages if page.bridge is laptop]
@@ -266,7 +265,7 @@ class School:
 
 
 def _has_arrived(page: SimulatedPage) -> bool:
-    return page.session.connected and page.epoch == page.bridge.node.replica.epoch
+    return page.connected and page.epoch == page.bridge.node.replica.epoch
 
 
 def _is_serving(laptop: Laptop) -> bool:

@@ -58,6 +58,8 @@ class Direction:
     name: str
     cut: bool = False
     clogged: bool = False
+    partitioned: bool = False
+    """It is cut to the bridges, but not to other pages on its side."""
     slow: float = 1.0
     last: float = 0.0
     """When the last ordered frame arrives: the next one comes later."""
@@ -66,6 +68,10 @@ class Direction:
     can reorder them."""
     held: list[tuple[Callable[[Any], None], Any] | None] = field(default_factory=list)
     """Frames waiting for a cut or clog to end; None stands for the first of ``ordered``."""
+
+    @property
+    def blocked(self) -> bool:
+        return self.cut or self.clogged or self.partitioned
 
 
 class NetworkPath:
@@ -76,11 +82,35 @@ class NetworkPath:
         self.local = local
         self.up = Direction(name=f"{name} to the bridge")
         self.down = Direction(name=f"the bridge to {name}")
+        self.dials_from = 0.0
+        """Until then no new socket opens, as while an address is being looked up."""
+        self.channel_delay = 0.0
+        """Milliseconds that its data channels take on top."""
+        self.channels_stall_until = 0.0
+
+    @property
+    def connects(self) -> bool:
+        """Whether a new connection would get through to a bridge."""
+        is_clear = not (self.up.blocked or self.down.blocked)
+        return is_clear and self.network.world.now >= self.dials_from
+
+    def reaches(self, other: NetworkPath) -> bool:
+        """Whether a packet gets through to another page."""
+        up, down = self.up, other.down
+        is_clear = not (up.cut or up.clogged or down.cut or down.clogged)
+        return is_clear and up.partitioned == down.partitioned
+
+    def partition(self, partitioned: bool) -> None:
+        for way in (self.up, self.down):
+            way.partitioned = partitioned
+            if not way.blocked:
+                self.network.release(way)
 
     def repair(self) -> None:
         """End all faults on this link, and deliver the held frames."""
+        self.dials_from = self.channel_delay = self.channels_stall_until = 0.0
         for way in (self.up, self.down):
-            way.slow = 1.0
+            way.slow, way.partitioned = 1.0, False
             self.network.release(way)
 
 
@@ -187,7 +217,7 @@ class Network:
                 text = text[: max(1, int(len(text) * draw()))]
             self.in_order(link, way, deliver, text)
             return
-        if way.cut:
+        if way.cut or way.partitioned:
             counts["cut"] += 1
             return
         if weather.loss and draw() < weather.loss:
@@ -195,25 +225,25 @@ class Network:
             return
         if weather.damage and '"install_snapshot"' in text and draw() < weather.damage:
             text = self._flip(text)
-        delay = self._delay(link, way)
+        delay = self.delay(link, way)
         if weather.reorder and draw() < weather.reorder:
             counts["reorder"] += 1
             delay += 4 * weather.high * draw()
-        self._finish_join(way, delay, deliver, text)
+        self._send_loose(way, delay, deliver, text)
         if weather.repeat and draw() < weather.repeat:
             counts["repeat"] += 1
             again = delay + 10 * weather.high * draw()
-            self._finish_join(way, again, deliver, text)
+            self._send_loose(way, again, deliver, text)
 
     def in_order[T](
         self, link: NetworkPath, way: Direction, deliver: Callable[[T], None], what: T
     ) -> None:
         """Deliver after all earlier ordered frames in this direction."""
         way.ordered.append((deliver, what))
-        if way.cut or way.clogged:
+        if way.blocked:
             way.held.append(None)
             return
-        delay = self._delay(link, way)
+        delay = self.delay(link, way)
         if self.weather.loss and self.world.random.random() < self.weather.loss:
             delay *= RETRANSMIT
         way.last = max(way.last, self.world.now + delay)
@@ -230,7 +260,7 @@ class Network:
             else:
                 self.world.at(way.last, self._deliver, way, *loose)
 
-    def _finish_join(
+    def _send_loose(
         self, way: Direction, delay: float, deliver: Callable[[str], None], text: str
     ) -> None:
         if way.clogged:
@@ -239,22 +269,30 @@ class Network:
             self.world.after(delay, deliver, text)
 
     def _next(self, way: Direction) -> None:
-        if way.cut or way.clogged:  # blocked after it was sent
+        if way.blocked:  # blocked after it was sent
             way.held.append(None)
         else:
             deliver, what = way.ordered.popleft()
             deliver(what)
 
     def _deliver(self, way: Direction, deliver: Callable[[str], None], text: str) -> None:
-        if way.cut or way.clogged:  # blocked again after its release
+        if way.blocked:  # blocked again after its release
             way.held.append((deliver, text))
         else:
             deliver(text)
 
-    def _delay(self, link: NetworkPath, way: Direction) -> float:
+    def delay(self, link: NetworkPath, way: Direction) -> float:
         weather = self.weather
         span = weather.low + (weather.high - weather.low) * self.world.random.random()
         return (0.2 * span if link.local else span) * way.slow
+
+    def delay_between(self, one: NetworkPath, other: NetworkPath) -> float:
+        """How long a message takes over a data channel."""
+        delay = self.delay(one, one.up) * other.down.slow + one.channel_delay + other.channel_delay
+        if self.weather.loss and self.world.random.random() < self.weather.loss:
+            delay *= RETRANSMIT
+        stalls_until = max(one.channels_stall_until, other.channels_stall_until)
+        return max(delay, stalls_until - self.world.now)
 
     def _flip(self, text: str) -> str:
         """Change one character of a chunk's data. Elsewhere the change might be a valid frame

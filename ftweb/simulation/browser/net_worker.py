@@ -1,0 +1,88 @@
+"""A page's real runtime, in virtual time. Events go in one at a time, and their effects come out."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable
+from typing import Any, Final, Protocol
+
+import msgspec
+
+from ftweb.protocol.frames import Source
+from ftweb.simulation.actors.proofs import ChecksumProver
+from ftweb.simulation.browser import engine
+from ftweb.simulation.checks.invariants import Violation
+from ftweb.simulation.world.world import Process
+
+_BETWEEN_EFFECTS: Final = "\x1e"
+_BETWEEN_FIELDS: Final = "\x1f"
+_NO_PROOF_YET: Final = "<the proof>"
+
+
+class Handle(Protocol):
+    """A socket, a data channel or a worker."""
+
+    def send(self, text: str) -> None: ...
+
+    def close(self) -> None: ...
+
+
+class NetWorker:
+    """``on_effect`` gets kind, id and text of each effect that is not for a handle or a timer."""
+
+    def __init__(
+        self, process: Process, source: Source, on_effect: Callable[[str, str, str], None]
+    ) -> None:
+        self.process = process
+        self.handles: dict[str, Handle] = {}
+        self._source = source
+        self._on_effect = on_effect
+        self._step = engine.open_page(process.world.random.randrange(1, 2**31))
+        self._effects: deque[str] = deque()
+        self._alarms = 0
+        self._proof = ""
+
+    def post(self, **message: Any) -> None:
+        """Post one of the page's messages (``PageToNet``)."""
+        kind = "start" if message["kind"] == "start" else "post"
+        self.event(kind, "", msgspec.json.encode(message).decode())
+
+    def event(self, kind: str, handle: str, text: str = "") -> None:
+        self.process.do(self._run, kind, handle, text)
+
+    def look(self, what: str) -> Any:
+        """The page's ``state`` or ``status``. This changes nothing."""
+        return msgspec.json.decode(self._step("look", what, "", 0, 0).split(_BETWEEN_FIELDS)[2])
+
+    def _run(self, kind: str, handle: str, text: str) -> None:
+        process, effects = self.process, self._effects
+        if done := self._step(kind, handle, text, process.monotonic(), process.wall()):
+            effects += done.split(_BETWEEN_EFFECTS)  # shared, since an effect may cause an event
+        while effects:
+            kind, handle, text = effects.popleft().split(_BETWEEN_FIELDS, 2)
+            if kind == "send":
+                if (found := self.handles.get(handle)) is not None:
+                    found.send(text.replace(_NO_PROOF_YET, self._proof))
+            elif kind == "alarm":
+                self._alarms += 1
+                process.world.at(float(text) + process.lag, self._ring, self._alarms)
+            elif kind == "sign":
+                self._sign(handle, *msgspec.json.decode(text))
+            elif kind == "close":
+                self.close(handle)
+            elif kind == "error":
+                raise Violation("no exception", f"{process.name}: {text}")
+            else:
+                self._on_effect(kind, handle, text)
+
+    def close(self, handle: str) -> None:
+        if (found := self.handles.pop(handle, None)) is not None:
+            found.close()
+
+    def _ring(self, number: int) -> None:
+        if number == self._alarms:
+            self.event("alarm", "")
+
+    def _sign(self, client_id: str, session: int, serial: int, payload: Any) -> None:
+        prover = ChecksumProver(msgspec.structs.replace(self._source, client_id=client_id))
+        self._proof = prover.request(guid="", session=session, serial=serial, payload=payload)

@@ -1,0 +1,100 @@
+"""Peer connections, with the orders and reports of ``static/src/peers/connections.ts``.
+
+- Two ends connect once each has the other's description, and one is trying its candidates.
+- A channel loses and reorders nothing. What cannot get through is sent again, less and less often.
+- A browser gives up after GIVES_UP without an answer. Nothing else tells it that a peer has gone.
+"""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import Any, Final
+
+from ftweb.simulation.browser.net_worker import NetWorker
+from ftweb.simulation.browser.web_socket import is_severed
+from ftweb.simulation.world.network import NetworkPath
+
+GIVES_UP: Final = 15_000.0
+SENDS_AGAIN: Final = 200.0
+"""Milliseconds, about as in Chromium."""
+
+_CANDIDATE: Final = "a=candidate:1 1 udp 1 hidden.local 9 typ host"
+
+
+class PeerConnection:
+    """One end. Its description names its place in ``ends``, which all pages share."""
+
+    def __init__(
+        self, net: NetWorker, handle: str, link: NetworkPath, ends: list[PeerConnection]
+    ) -> None:
+        self._net = net
+        self._handle = handle
+        self._link = link
+        self._world = link.network.world
+        self._ends = ends
+        self._description = f"o={len(ends)}\r\n{_CANDIDATE}\r\n"
+        self._other: PeerConnection | None = None
+        self._open = self._closed = False
+        self._unsent: deque[tuple[float, str]] = deque()
+        ends.append(self)
+        net.process.call_soon(net.event, "channel", handle)
+
+    def execute(self, order: dict[str, Any]) -> None:
+        world, sdp = self._world, order.get("sdp", "")
+        if order["order"] in ("offer", "answer"):
+            world.after(world.random.uniform(5.0, 30.0), self._describe)
+        if (place := sdp.partition("\r\n")[0].removeprefix("o=")).isdecimal():
+            self._other = self._ends[int(place)]
+        if _CANDIDATE in sdp or order.get("candidates"):
+            world.after(world.random.uniform(10.0, 60.0), self._connect, world.now + GIVES_UP)
+
+    def _describe(self) -> None:
+        self._net.post(kind="described", link=self._handle, sdp=self._description)
+
+    def _connect(self, until: float) -> None:
+        other = self._other
+        if other is None or self._open or self._closed or self._world.now > until:
+            return
+        is_ready = other._other is self and not other._net.process.frozen
+        if not (is_ready and self._reaches(other) and other._reaches(self)):
+            self._world.after(SENDS_AGAIN, self._connect, until)
+            return
+        self._world.counts["channels opened"] += 1
+        for end in (self, other):
+            end._open = True
+            end._net.event("open", end._handle)
+
+    def _reaches(self, other: PeerConnection) -> bool:
+        return other._net.process.alive and not other._closed and self._link.reaches(other._link)
+
+    def send(self, text: str) -> None:
+        assert self._other is not None
+        due = self._world.now + self._link.network.delay_between(self._link, self._other._link)
+        self._unsent.append((due, text))
+        if len(self._unsent) == 1:
+            self._world.at(due, self._deliver, self._other)
+
+    def _deliver(self, other: PeerConnection) -> None:
+        world, unsent = self._world, self._unsent
+        if not self._reaches(other):
+            waited = world.now - unsent[0][0]
+            if waited >= GIVES_UP:
+                self._fail()
+                other._fail()
+            elif self._net.process.alive and not self._closed:
+                again = min(max(SENDS_AGAIN, waited), GIVES_UP - waited + 1)
+                world.after(again, self._deliver, other)
+            return
+        _, text = unsent.popleft()
+        if unsent:
+            world.at(unsent[0][0], self._deliver, other)
+        world.trace(text)
+        if not is_severed(self._link, text):
+            other._net.event("message", other._handle, text)
+
+    def _fail(self) -> None:
+        self._closed = True
+        self._net.post(kind="undone", link=self._handle)
+
+    def close(self) -> None:
+        self._closed = True

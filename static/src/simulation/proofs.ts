@@ -1,0 +1,22 @@
+/** Takes the place of protocol/proof.ts and tokens.ts, whose cryptography would be too slow. */
+
+import type { Sent } from "../protocol/frames";
+import type { Prover as RealProver } from "../protocol/proof";
+import { emit } from "./outbox";
+
+export class Prover implements Pick<RealProver, "hello" | "sign"> {
+  hello(page: string): string {
+    return page;
+  }
+
+  /** Python fills in the proof, since the two languages write some numbers differently. */
+  sign(page: string, _guid: string, frame: Sent): Sent {
+    if (frame.type !== "request") return frame;
+    emit("sign", page, JSON.stringify([frame.session, frame.serial, frame.payload]));
+    return { ...frame, proof: "<the proof>" };
+  }
+}
+
+export function fingerprint(token: string): string {
+  return token;
+}
