@@ -375,6 +375,12 @@ timers are never throttled."""
 PING_SECONDS: Final = 5.0
 """How often the runtime pings its bridge."""
 
+ANSWERS_KEPT: Final = 256
+"""How many replies a client keeps in case they change: about what a person remembers."""
+
+BRANCH_FORKS: Final = 8
+"""How many ancestors of its epoch a hosting tab names to the others."""
+
 LISTEN_SECONDS: Final = 6.0
 """How long a restarted bridge waits for a group that continued without it. The host dials every
 second, a dial to a dead machine takes five, and joining takes less than one."""

@@ -56,7 +56,7 @@ import msgspec
 from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
 from ftweb.epochs import Work as Work
-from ftweb.limits import ID_CHARS, SIGNAL_CHARS, STANDBYS, VOTERS
+from ftweb.limits import ANSWERS_KEPT, ID_CHARS, SIGNAL_CHARS, STANDBYS, VOTERS
 from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
 from ftweb.protocol.types import Duration as Duration
@@ -197,16 +197,35 @@ class Error(_Frame, frozen=True, tag="error"):
     and ``version_mismatch``."""
 
 
+class OwnRequests(msgspec.Struct, frozen=True, kw_only=True):
+    """Requests of the sender that were acknowledged before it came to this epoch."""
+
+    epoch: Count
+    session: Count
+    serials: Annotated[list[Count], msgspec.Meta(max_length=ANSWERS_KEPT)]
+
+
+class MissingRequests(msgspec.Struct, frozen=True, kw_only=True):
+    """Those of them that the state with this index lacks. The client has been sent that state."""
+
+    epoch: Count
+    index: Count
+    serials: list[Count]
+
+
 class Ping(_Frame, frozen=True, tag="ping"):
     n: Count
     rtt: Duration = 0.0
     """The sender's last measured round trip in milliseconds."""
+    requests: OwnRequests | None = None
+    """Asks which are missing. A relay that cannot tell yet sends no ``pong``."""
 
 
 class Pong(_Frame, frozen=True, tag="pong"):
     n: Count
     time: Count = 0
     """To a client: as in ``welcome``."""
+    missing: MissingRequests | None = None
 
 
 class Bye(_Frame, frozen=True, tag="bye"):
@@ -326,6 +345,8 @@ class Status(_Frame, frozen=True, tag="status"):
     """The class would go on if this bridge's laptop were lost now."""
     storage_failed: bool = False
     """This bridge's replica has stopped, since it could not be saved."""
+    overruled: list[Count] = []
+    """Epochs of tabs that this bridge will not join. They have to follow it."""
 
 
 class Continue(_Frame, frozen=True, tag="continue"):

@@ -40,7 +40,13 @@ type Reason = Literal["changed", "late", "incomplete"]
 bridge lacks something that their replay needs."""
 
 
-class Keeper(Protocol):
+class RequestKeeper(Protocol):
+    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
+        """Keep acknowledged requests with their first answers, and tell the presenter. After a
+        crash the same requests may come again."""
+
+
+class Keeper(RequestKeeper, Protocol):
     """Each method raises ``StorageError`` if it cannot save. Nothing is given up then."""
 
     def keep_copy(self) -> None:
@@ -49,7 +55,3 @@ class Keeper(Protocol):
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
         """Keep the saved replica for good, and tell the presenter: it is about to be replaced by
         one that lacks this work. ``replayed``: what the log has of it will run again there."""
-
-    def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
-        """Keep acknowledged requests with their first answers, and tell the presenter. After a
-        crash the same requests may come again."""

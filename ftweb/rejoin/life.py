@@ -93,6 +93,10 @@ WITHHOLD_SECONDS: Final = 10.0
 """How long requests that tabs recall may keep the state from newcomers. Without a limit, one phone
 could keep them out by recalling its own requests without end."""
 
+OVERRULED: Final = 8
+"""How many claims a bridge answers in one epoch. Any phone can make them up, and each answer goes
+to all pages. Other tabs follow the bridge after a few seconds."""
+
 WATCH_SECONDS: Final = 1.0
 """How often a running bridge looks for who is overdue, and for work to report to other epochs."""
 
@@ -141,7 +145,7 @@ class Voters(Protocol):
     def host(self) -> str | None: ...
     def has_quorum(self) -> bool: ...
     def tabs_reach_majority(self) -> bool: ...
-    def majority_is_silent(self) -> bool: ...
+    def majority_is_silent(self, now: float) -> bool: ...
     def answering(self) -> list[str]: ...
     def awake_devices(self) -> int: ...
     def voters_in_words(self) -> str: ...
@@ -225,6 +229,8 @@ class EpochLife:
         self.recovery = RequestRecovery(replica, startup.records)
         self.phase: Phase = Listening(loop.time()) if startup.listens else Running()
         self._overruled: set[int] = set()
+        self.overruled: list[int] = []
+        """The epochs that tabs have claimed, and that give way to this bridge's."""
         self._forced = 0
         """The epoch in which a presenter has ended the wait."""
         self._misled = False
@@ -389,6 +395,7 @@ class EpochLife:
         if self._gives_up_on_voters(phase, mine, others, now):
             return self._begin_epoch()
         self._continue_replay(now)
+        self._answer_claims(mine, others)
         if isinstance(phase, Listening) and not (mine.quorum and self._replica.node.is_current):
             return phase
         if not mine.quorum:
@@ -425,6 +432,17 @@ class EpochLife:
             and (claim.epoch == mine.epoch or common_ancestor(mine, claim) not in self._overruled)
         ]
         return [*self._histories(), *claims]
+
+    def _answer_claims(self, mine: Summary, believed: list[Summary]) -> None:
+        """Tell tabs that they wait for this bridge in vain."""
+        lost = {
+            claim.epoch
+            for claim in (self._relay.claims() if mine.quorum else ())
+            if claim not in believed or judge(mine, claim) is Verdict.STAY
+        }
+        if new := sorted(lost - {mine.epoch, *self.overruled})[: OVERRULED - len(self.overruled)]:
+            self.overruled = [*self.overruled, *new]
+            self._relay.announce_history()
 
     def _continue_replay(self, now: float) -> None:
         if self.replay.backlog:
@@ -478,7 +496,7 @@ class EpochLife:
             return late or found or mine.epoch == self._forced
         if mine.epoch != self._forced:
             leaderless = isinstance(phase, NoQuorum) and now - phase.since >= QUORUM_LOSS_SECONDS
-            if not (leaderless or reach.majority_is_silent()):
+            if not (leaderless or reach.majority_is_silent(now)):
                 return False
             if not (self._continues or is_awaited(mine, self._histories())):
                 return False
@@ -516,7 +534,7 @@ class EpochLife:
         messages = [] if restarted else unsent_messages(replica)
         if hold and not self._continues and not replica.machine.lineage.provisional:
             self._firm_by = self._loop.time() + FIRM_SECONDS
-        self.phase = Running()
+        self.phase, self.overruled = Running(), sorted(self._overruled & {epoch})
         replica.begin(first, node_id=node_id)
         if not restarted:
             self._relay.forget_claims()
@@ -556,6 +574,7 @@ class EpochLife:
         _log.info("Joining the epoch of %s; %d requests to replay.", goal.bridge, len(backlog))
         self.replay.start_over()
         self._overruled.discard(goal.epoch)  # another bridge vouches for it
+        self.overruled = []
         self._enter(phase)
         self._storage.leave()
         self._replica.begin(Saved(epoch=goal.epoch), node_id=node_id)

@@ -136,7 +136,7 @@ class RequestRecovery:
             del self._asked[connection]  # another node has supplied it meanwhile
             return None
         settles = self._may_have_bridge(frame.epoch)
-        return [msgspec.structs.replace(item, settles=settles) for item in _read(frame.items)]
+        return [msgspec.structs.replace(item, settles=settles) for item in read_items(frame.items)]
 
     def finish(self, connection: RecallSource, frame: frames.Recalled, *, kept: bool) -> None:
         """Record whether a piece's requests were ``kept``. If not, they are recalled again."""
@@ -155,7 +155,8 @@ class RequestRecovery:
         del self._asked[connection]
 
 
-def _read(items: Sequence[object]) -> list[Replayable]:
+def read_items(items: Sequence[object]) -> list[Replayable]:
+    """The requests of a ``recalled`` frame. Raises ``FrameError``."""
     try:
         requests = msgspec.convert(items, list[Replayable])
     except msgspec.ValidationError as error:

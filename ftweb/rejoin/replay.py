@@ -37,11 +37,11 @@ from ftweb.limits import (
 )
 from ftweb.protocol import codec, frames
 from ftweb.rejoin import withheld
-from ftweb.rejoin.aside import Keeper, Reason
+from ftweb.rejoin.aside import Reason, RequestKeeper
 from ftweb.rejoin.backlog import Backlog
 from ftweb.rejoin.recall import RecallSource
 from ftweb.replica.replica import Replica
-from ftweb.replica.storage import Durable
+from ftweb.replica.storage import SavedBacklog
 
 _log = logging.getLogger(__name__)
 
@@ -64,7 +64,11 @@ class Replay:
     """
 
     def __init__(
-        self, durable: Durable, replica: Replica, verifier: ProofVerifier, keeper: Keeper
+        self,
+        durable: SavedBacklog,
+        replica: Replica,
+        verifier: ProofVerifier,
+        keeper: RequestKeeper,
     ) -> None:
         self._keeper = keeper
         self._durable = durable

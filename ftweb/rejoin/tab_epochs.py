@@ -8,8 +8,8 @@ with ``on_quorum_loss="continue"`` then goes on like this:
 2. The one with the longest log begins an epoch from it, if those that it hears could not elect a
    leader. It must hear another device: a phone that is alone has usually left the room.
 3. It tells the others where it left the old epoch (``begun``). They follow unless their log is
-   longer. Such a node stays behind and keeps its entries for a bridge, since a tab cannot replay.
-   Its page takes part all the same.
+   longer. Such a node hands its entries in to the new host (:mod:`ftweb.tab.merge`). So do the nodes
+   of the lesser epoch, if two have begun at once.
 4. The epoch misses every bridge, so it is provisional and keeps a journal. That reaches back to
    before the bridge was lost, since the tabs may have gone on without it. When a bridge returns,
    one of them joins the other (:mod:`ftweb.rejoin.verdict`).
@@ -46,7 +46,7 @@ HEAR_SECONDS: Final = 3 * TELL_SECONDS
 """How long a report counts, and how long a node gathers reports before it acts on them."""
 
 LEADERLESS_SECONDS: Final = 1.0
-"""Longer than an election takes, if one can be won."""
+"""How long a node waits if the loss of any voter leaves no majority."""
 
 UNNOTICED_ENTRIES: Final = 1_000
 """How many entries the tabs may commit in the five seconds before they notice a silent bridge."""
@@ -146,6 +146,11 @@ class TabEpochs:
         if self._leaderless_since is not None or self._begun is not None:
             self._alarm.set_if_idle(TELL_SECONDS)
 
+    @property
+    def _answer_seconds(self) -> float:
+        """How long a voter that is only busy may take to miss its leader, and to say so."""
+        return self._replica.node.election_timeout / 1000 + 2 * TELL_SECONDS
+
     def _present(self, now: float) -> dict[str, LogEnd]:
         return {node: one for node, (one, at) in self._heard.items() if now - at <= HEAR_SECONDS}
 
@@ -153,8 +158,11 @@ class TabEpochs:
         present, node = self._present(now), self._replica.node
         if all(report.device_id == self._device_id for report in present.values()):
             return False
-        could_elect = quorum.holds(node.configuration.voters, {node.id, *present})
-        if leaderless < (QUORUM_LOSS_SECONDS if could_elect else LEADERLESS_SECONDS):
+        voters = node.configuration.voters
+        lately = (one for one, (_, at) in self._heard.items() if now - at <= self._answer_seconds)
+        could_elect = quorum.holds(voters, {node.id, *lately})
+        patience = self._answer_seconds if len(voters) > 2 else LEADERLESS_SECONDS
+        if leaderless < (max(QUORUM_LOSS_SECONDS, patience) if could_elect else patience):
             return False
         best = max((report.term, report.index, other) for other, report in present.items())
         gathered = now - self._heard_since >= HEAR_SECONDS

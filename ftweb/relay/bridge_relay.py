@@ -287,6 +287,7 @@ class BridgeRelay(Relay, LinkListener):
                 status, self.reach, self._registry, continues=info.continues
             ),
             storage_failed=status.failed,
+            overruled=self.life.overruled,
         )
 
     # --- for the life of the epoch ------------------------------------------------------------
@@ -308,7 +309,7 @@ class BridgeRelay(Relay, LinkListener):
                 connection.node.outdated = connection.node.claim
 
     def announce_history(self) -> None:
-        self.announce(News.NODES | News.URGENT)
+        self.announce(News.NODES | News.URGENT | News.STATUS)
         self._recall_from_all()
 
     def conflicts_changed(self) -> None:

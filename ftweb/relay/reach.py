@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 
+from ftweb.limits import QUIET_VOTER_SECONDS, QUORUM_LOSS_SECONDS
 from ftweb.protocol import frames
 from ftweb.raft import quorum
 from ftweb.relay.connection import Registry
@@ -23,6 +25,7 @@ class Reach:
         self._links = links
         self.routes = Routes("") if links is None else links.routes
         self.silence = Silence()
+        self._lost_one_at = -math.inf
 
     def send(self, node_id: str, text: str) -> None:
         """Send a frame to a node, wherever it is. Drops the frame if the node is unreachable."""
@@ -135,11 +138,27 @@ class Reach:
             else:
                 heard[member] = now if self._is_connected(member) else None
         self.silence.check(heard, now)
+        status = self._replica.status
+        is_led = status.leader_id is not None and status.leader_id not in self.silence.quiet
+        if len(status.voters) == 1:
+            self._lost_one_at = -math.inf
+        elif not is_led or None in map(heard.get, status.voters):
+            self._lost_one_at = now
 
-    def majority_is_silent(self) -> bool:
-        """Whether so many voters have been silent for a while that the rest are no majority."""
-        voters = self._replica.status.voters
-        return 2 * len(self.silence.silent.intersection(voters)) >= len(voters) > 0
+    def majority_is_silent(self, now: float) -> bool:
+        """Whether so many voters have been silent for a while that the rest are no majority.
+
+        When a tab has just been lost, the others are busy with that, and without heartbeats they
+        speak only to ping. So those that have a socket get a whole election timeout to answer.
+        """
+        voters, silent = self._replica.status.voters, self.silence.silent
+        if now - self._lost_one_at < QUORUM_LOSS_SECONDS:
+            patience = self._replica.node.election_timeout / 1000 + QUIET_VOTER_SECONDS
+            overdue = self.silence.longer_than(patience)
+            silent = frozenset(
+                one for one in silent if one in overdue or not self._is_connected(one)
+            )
+        return 2 * len(silent.intersection(voters)) >= len(voters) > 0
 
     def answering(self) -> list[str]:
         """The voters that were heard a moment ago."""

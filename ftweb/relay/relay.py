@@ -196,6 +196,9 @@ class Relay(Listener):
                 self._see_request(connection.source, frame)
             case frames.OpenSession():
                 self._requests.open_session(connection)
+            case frames.Ping(requests=frames.OwnRequests() as asked):
+                if (missing := self._stream.missing(connection, asked)) is not None:
+                    connection.send(frames.Pong(n=frame.n, missing=missing))
             case frames.Ping():
                 connection.rtt = frame.rtt
                 connection.send(frames.Pong(n=frame.n, time=self._replica.time.for_clients()))
@@ -211,8 +214,8 @@ class Relay(Listener):
             case frames.Bye():
                 connection.leaving = True
                 connection.wire.close(1000, "bye")
-            case frames.Pong() | frames.Continue() | frames.Answer() | frames.Recalled():
-                pass  # only a bridge acts on the last three
+            case frames.Pong() | frames.Continue() | frames.Answer():
+                pass  # only a bridge acts on the last two
             case _:
                 raise FrameError(f"A client may not send a {frame.__struct_config__.tag} frame.")
 

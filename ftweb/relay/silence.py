@@ -28,6 +28,11 @@ class Silence:
         self._heard: dict[str, float] = {}
         self._checked = 0.0
 
+    def longer_than(self, seconds: float) -> frozenset[str]:
+        return frozenset(
+            one for one, heard in self._heard.items() if self._checked - heard > seconds
+        )
+
     def check(self, members: dict[str, float | None], now: float) -> None:
         """Update the sets. ``members`` says when each was last heard; None if it has no socket."""
         stalled = now - self._checked > STALL_SECONDS
@@ -37,6 +42,5 @@ class Silence:
         }
         if stalled:  # those that were silent before it stay so until they are heard
             self._heard.update({member: now for member in members if member not in self.silent})
-        waited = [(member, now - heard) for member, heard in self._heard.items()]
-        self.quiet = frozenset(one for one, seconds in waited if seconds > QUIET_VOTER_SECONDS)
-        self.silent = frozenset(one for one, seconds in waited if seconds > SILENT_VOTER_SECONDS)
+        self.quiet = self.longer_than(QUIET_VOTER_SECONDS)
+        self.silent = self.longer_than(SILENT_VOTER_SECONDS)

@@ -327,6 +327,22 @@ class Stream:
             self._want_flush()
         connection.active_until = now + HIDDEN_SECONDS
 
+    def missing(
+        self, connection: Connection, asked: frames.OwnRequests
+    ) -> frames.MissingRequests | None:
+        """Bring a client up to date, and find those of its requests that the state lacks. Returns
+        None while it cannot be given the state, or while they may be about to be replayed."""
+        self._catch_up(connection, {})
+        machine, seen = self._machine, (connection.state_epoch, connection.seen_index)
+        if machine is None or asked.epoch != self._epoch or seen != (self._epoch, self._head):
+            return None
+        session = connection.client_id, asked.session
+        serials = [serial for serial in asked.serials if machine.settled(*session, serial) is None]
+        if serials and self._withheld:
+            return None
+        index = connection.state_index
+        return frames.MissingRequests(epoch=self._epoch, index=index, serials=serials)
+
     def resync(self, connection: Connection) -> None:
         """Send the whole state on request. It can be 4 MiB, so repeated requests must wait."""
         wait = connection.resync_at - self._loop.time()

@@ -200,13 +200,27 @@ class Replica:
         self._fail()
         self._tell_status()
 
-    def end(self) -> Iterator[frames.Recalled]:
-        """Stop for good because the epoch was replaced. Yields the requests to hand in."""
+    def end(self, *, with_log: bool = False) -> Iterator[frames.Recalled]:
+        """Stop because the epoch was replaced. Yields the requests to hand in.
+
+        Args:
+            with_log: if there is no journal, hand in the latest requests of the log.
+        """
         self._fail()
-        unapplied = self.node.entries_after(self.node.applied_index)
-        yield from hand_in(self.position(), branch(self.machine.lineage, unapplied))
+        node, lineage = self.node, self.machine.lineage
+        own = branch(lineage, node.entries_after(node.applied_index))
+        if with_log and not lineage.since:
+            log, after = node.entries_after(0), self._archivist_had
+            own = self.retained.requests(log, after=after, upto=node.last_index), False
+        yield from hand_in(self.position(), own)
         if not self.node.last_index:
             yield from self.retained.hand_in_past()
+
+    def restart(self, node_id: NodeId) -> None:
+        """Begin again after :meth:`end`, as a new node that knows nothing."""
+        self._failed = False
+        self.retained, self.epoch = RetainedLog(), 0
+        self.begin(Saved(epoch=0), node_id=node_id)
 
     def _fail(self) -> None:
         self._failed = True

@@ -93,15 +93,8 @@ class MemoryStorage(Storage):
         self._entries = [entry for entry in self._entries if entry.index > snapshot.last_index]
 
 
-class Durable(Storage, Protocol):
-    """A bridge's storage, which also holds the replay backlog."""
-
-    def replace(self, saved: Saved, replays: Sequence[str]) -> None:
-        """Replace the replica and the backlog in one transaction.
-
-        Raises:
-            StorageError: ``storage_failed``: the saved data is unchanged.
-        """
+class SavedBacklog(Protocol):
+    """The requests that have yet to be replayed."""
 
     def remember(self, replays: Sequence[str]) -> None:
         """Append to the backlog.
@@ -119,6 +112,17 @@ class Durable(Storage, Protocol):
 
     def replayed(self, count: int) -> None:
         """Remove the first ``count`` items from the backlog."""
+
+
+class Durable(Storage, SavedBacklog, Protocol):
+    """A bridge's storage, which also holds the replay backlog."""
+
+    def replace(self, saved: Saved, replays: Sequence[str]) -> None:
+        """Replace the replica and the backlog in one transaction.
+
+        Raises:
+            StorageError: ``storage_failed``: the saved data is unchanged.
+        """
 
 
 class SwitchableStorage(Storage):

@@ -33,6 +33,12 @@ class EpochOver(_WorkerMessage, frozen=True, tag="over"):
     """The node's epoch was replaced: hand in what others may not know, and stop."""
 
 
+class Restart(_WorkerMessage, frozen=True, tag="restart"):
+    """The node has handed in. It comes :class:`Up` again under a new id, without a log."""
+
+    node_id: frames.Id
+
+
 class Resigned(_WorkerMessage, frozen=True, tag="resigned"):
     """The net worker has resigned for this node, and passes on none of its frames. It keeps its
     log, and comes :class:`Up` again under a new id."""
@@ -103,6 +109,7 @@ class BridgesFound(_WorkerMessage, frozen=True, tag="bridges"):
 type Incoming = (
     FrameIn
     | EpochOver
+    | Restart
     | Resigned
     | BridgeOpened
     | Access
@@ -144,6 +151,14 @@ class FrameOut(_WorkerMessage, frozen=True, tag="frame"):
     text: str
 
 
+class Branch(msgspec.Struct, frozen=True):
+    """Where an epoch comes from, as in :class:`ftweb.epochs.Summary`."""
+
+    since: int
+    forks: list[tuple[int, int, int]]
+    """Epoch, term and index."""
+
+
 class NodeReport(_WorkerMessage, frozen=True, tag="status"):
     """The node's view of the cluster has changed."""
 
@@ -159,6 +174,8 @@ class NodeReport(_WorkerMessage, frozen=True, tag="status"):
     """The node's last positions in its earlier epochs, oldest first."""
     history: Any = None
     """Leader only: a summary of its lineage, for a bridge that was away."""
+    branch: Branch | None = None
+    """Leader only: the same in short, for other tabs."""
 
 
 class Position(_WorkerMessage, frozen=True, tag="position"):

@@ -14,7 +14,8 @@
   worker; nothing inside the worker could. A busy host does not name each request, which would take
   a quarter of its time. If one of those hangs, the next host finds it, since a new host names all.
 - It follows a later epoch only if a bridge leads it there, or a tab has begun one that has its
-  whole log (:mod:`ftweb.rejoin.tab_epochs`).
+  whole log (:mod:`ftweb.rejoin.tab_epochs`). To get to any other epoch it hands in its requests, and
+  starts again as a new node.
 """
 
 from __future__ import annotations
@@ -28,12 +29,15 @@ import msgspec
 
 from ftweb.alarm import Alarm
 from ftweb.app import Effect, Server
+from ftweb.app.provenance import ProofVerifier
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
 from ftweb.flyweb.port import HttpPort, OpenSocket
 from ftweb.flyweb.service import Service
 from ftweb.flyweb.submitter import Submitter
+from ftweb.limits import BRANCH_FORKS
 from ftweb.protocol import codec, frames
+from ftweb.protocol.senders import Unverified
 from ftweb.raft import NodeId, Role
 from ftweb.rejoin import tab_epochs
 from ftweb.rejoin.genesis import build_epoch
@@ -65,7 +69,7 @@ class TabNode(Listener):
         http_url: the WebSocket through which HTTP is answered.
         open_socket: opens that socket; None turns HTTP off.
         load: loads another version of the app, by the hash of its bundle.
-        make_replica, make_epoch: let the simulator set small limits and observe storage.
+        senders, make_replica, make_epoch: let the simulator set small limits and observe storage.
     """
 
     def __init__(
@@ -80,11 +84,13 @@ class TabNode(Listener):
         http_url: str = "",
         open_socket: OpenSocket | None = None,
         load: Callable[[str], Awaitable[Server]] | None = None,
+        senders: ProofVerifier | None = None,
         make_replica: Callable[..., Replica] = Replica,
         make_epoch: Callable[..., Saved] = build_epoch,
     ) -> None:
         self._loop = loop
         self._tell = tell
+        self._senders = senders or Unverified()
         self._welcome = welcome
         self._trusted = server.hosting == "trusted"
         self._relay: TabRelay | None = None
@@ -156,6 +162,7 @@ class TabNode(Listener):
                     self._epochs.linked(bridge)
                 if not bridge:
                     self._directory.of_bridge(NOBODY)
+                    self.take(messages.BridgesFound(bridges=[]))
                     self._replica.wake()
             case messages.Wake():
                 self._replica.wake()
@@ -172,9 +179,14 @@ class TabNode(Listener):
                 if self._relay is not None:
                     self._relay.found_bridges(bridges)
             case messages.EpochOver():
-                for piece in self._replica.end():
+                for piece in self._replica.end(with_log=not self._linked):
                     self.send(piece)
                 self._tell(messages.HandedIn())
+            case messages.Restart(node_id=node_id):
+                self._close_relay()
+                self._tell(messages.Up(node_id=node_id))
+                self._position = (0, 0, 0)
+                self._replica.restart(NodeId(node_id))
             case messages.Resigned(node_id=node_id):
                 self._tell(messages.Up(node_id=node_id))
                 self._position = (0, 0, 0)
@@ -214,6 +226,8 @@ class TabNode(Listener):
             self._replica.receive(frame)
 
     def _consensus(self, frame: frames.Raft) -> None:
+        if frame.to != self._replica.node_id:
+            return  # it was for an earlier node of this worker, and could lead to that one's epoch
         if frame.kind in tab_epochs.KINDS:
             if self._epochs is not None:
                 self._epochs.hear(frame)
@@ -260,6 +274,7 @@ class TabNode(Listener):
                 loop=self._loop,
                 welcome=self._welcome,
                 outbox=Outbox(self._loop, self._tell),
+                senders=self._senders,
                 trusted=self._trusted,
                 continues=self._epochs is not None,
             )
@@ -275,6 +290,10 @@ class TabNode(Listener):
             return
         self._relay.closed(link, lost=lost)
         if self._relay.empty:
+            self._close_relay()
+
+    def _close_relay(self) -> None:
+        if self._relay is not None:
             self._relay.close()
             self._relay = None
             self._settling.cancel()
@@ -309,10 +328,12 @@ class TabNode(Listener):
         if status.failed:
             self._tell(messages.Failed(stage="node", message="The replica has stopped."))
             return
-        history = None
+        history = branch = None
         if status.role is Role.LEADER:
             told = summary_of(self._replica, bridge=status.node_id, quorum=status.quorum)
             history = msgspec.to_builtins(told)
+            forks = [(fork.epoch, fork.term, fork.index) for fork in told.lineage[-BRANCH_FORKS:]]
+            branch = messages.Branch(told.since, forks)
         self._submitter.hosting(status.hosting)
         if self._port is not None:
             self._port.want(status.role is not Role.OBSERVER)
@@ -328,6 +349,7 @@ class TabNode(Listener):
                 resting=status.resting,
                 left=self._replica.retained.positions,
                 history=history,
+                branch=branch,
             )
         )
 

@@ -19,12 +19,14 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Final
 
 import msgspec
 
+from ftweb.app import Effect
 from ftweb.app.door import REFUSALS
+from ftweb.app.provenance import ProofVerifier
 from ftweb.errors import FrameError
 from ftweb.protocol import codec, frames
 from ftweb.relay.bucket import FrameRate
@@ -36,6 +38,7 @@ from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
 from ftweb.tab import messages
 from ftweb.tab.directory import MergedDirectory
+from ftweb.tab.merge import TabMerge
 
 _log = logging.getLogger(__name__)
 
@@ -123,6 +126,7 @@ class TabRelay(Relay):
         loop: runs the timers.
         welcome: a bridge's welcome, which describes the server and this tab's client.
         outbox: posts to the net worker.
+        senders: reads who has made a request.
         trusted: the presenter decides which devices may run a node.
         continues: the app goes on without a quorum.
     """
@@ -135,6 +139,7 @@ class TabRelay(Relay):
         loop: asyncio.AbstractEventLoop,
         welcome: frames.Welcome,
         outbox: Outbox,
+        senders: ProofVerifier,
         trusted: bool = False,
         continues: bool = False,
     ) -> None:
@@ -161,6 +166,7 @@ class TabRelay(Relay):
             loop=loop,
             provisional=continues,  # a bridge may have gone on without these replies
         )
+        self._merge = TabMerge(replica, self._requests, senders, loop)
         self._own = LocalNode(node_id=replica.node_id, visible=True, since=0.0)
         own = Connection(
             wire=OwnWire(replica),
@@ -177,6 +183,20 @@ class TabRelay(Relay):
     def empty(self) -> bool:
         """The relay has no clients."""
         return not self._opened
+
+    def close(self) -> None:
+        self._merge.close()
+        super().close()
+
+    def applied(self, index: int, effects: Sequence[Effect]) -> None:
+        super().applied(index, effects)
+        self._merge.applied(effects)
+
+    def _handle(self, connection: Connection, frame: frames.Frame, text: str) -> None:
+        if type(frame) is not frames.Recalled:
+            super()._handle(connection, frame, text)
+        elif not self._found:  # or the guest is about to give it to a bridge
+            self._merge.add(connection, frame)
 
     def _send_directory(self) -> None:
         self._merged.of_relay(self._directory.send(None, self.departures.wanted([])))

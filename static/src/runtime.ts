@@ -40,6 +40,8 @@ export interface RuntimeDependencies {
   readonly clock: Clock;
   openSocket(url: string): Socket;
   spawnNode(url: string): NodeWorker;
+  /** Call `answered` if the page's own bridge answers an HTTP request within TICK_MS. */
+  knock(answered: () => void): void;
   toPage(message: NetToPage): void;
   /** Load the standby code, and call `loaded` once it is there. */
   loadStandby(loaded: (make: new (deps: StandbyDependencies) => Standby) => void): void;
@@ -86,7 +88,8 @@ export class Runtime {
         this.#updateWelcome(
           isTab(this.#status.facts.via) ? { door } : { door, join_url, join_code, notices },
         ),
-      received: (frame) => this.#handleFrame(frame),
+      received: (frame) =>
+        this.#standby ? this.#standby.failover.receive(frame) : this.#handleFrame(frame),
       clockMeasured: () => {
         deps.toPage({ kind: "clock", ahead: this.#socket.ahead });
         this.#standby?.clockMeasured();
@@ -186,7 +189,10 @@ export class Runtime {
       toPage: (message) => deps.toPage(message),
       credentials: (origin, nonce) => this.#credentials("http", origin, nonce),
       handleFrame: (frame) => this.#handleFrame(frame),
-      resync: () => this.#resync(),
+      followHost: () => this.#followHost(),
+      knock: (answered) => deps.knock(answered),
+      answered: this.#session.answered,
+      shownEpoch: this.#stream.epoch,
       nodeChanged: () => this.#scheduleTick(),
     });
   }
@@ -254,7 +260,6 @@ export class Runtime {
     const before = this.#status.facts.welcome;
     const another = before !== undefined && before.guid !== welcome.guid;
     this.#resyncing = false;
-    this.#standby?.beforeWelcome(target);
     if (isTab(target.name) && before !== undefined) {
       // Keep the fields that only a bridge can supply.
       const { join_url, join_code, runtime, local, ticket } = before;
@@ -292,8 +297,6 @@ export class Runtime {
   }
 
   #handleFrame(frame: AppFrame): void {
-    const { statusFresh } = this.#status.facts;
-    if (this.#standby?.isFromOtherHistory(frame) === true) return;
     switch (frame.type) {
       case "session":
         this.#session.handleSession(frame.session, this.#now());
@@ -308,7 +311,9 @@ export class Runtime {
         this.#deliverMessage(frame);
         break;
       case "status":
-        this.#handleStatus(frame, !statusFresh);
+        this.#handleStatus(frame);
+        break;
+      case "pong":
         break;
       case "invite":
         this.#standby?.handleInvite();
@@ -326,6 +331,7 @@ export class Runtime {
           case "apply":
             this.#stream = { epoch: frame.epoch, index: frame.index };
             if (frame.type === "state") this.#resyncing = false;
+            if (this.#standby?.failover.holdsBack(frame) === true) break;
             this.deps.toPage({ kind: "stream", frame });
             break;
           case "gap":
@@ -338,8 +344,8 @@ export class Runtime {
     this.#flush();
   }
 
-  /** A status says who hosts, and in which epoch. `first` means the first on this connection. */
-  #handleStatus(status: Status, first: boolean): void {
+  /** A status says who hosts, and in which epoch. */
+  #handleStatus(status: Status): void {
     const { epoch, host, bridges } = status;
     this.#enterEpoch(epoch);
     if (!isTab(this.#status.facts.via) || bridges.length > 0) this.#updateBridgeList(bridges);
@@ -347,7 +353,7 @@ export class Runtime {
     this.#status.update({ status, statusFresh: true });
     this.#unanswered.setHostKnown(host !== null);
     this.#followHost();
-    this.#standby?.handleStatus(status, first);
+    this.#standby?.handleStatus(status);
   }
 
   /** Enter an epoch. Log indexes from different epochs cannot be compared. */
@@ -423,7 +429,7 @@ export class Runtime {
   /** Tell the socket whether to expect frames, and schedule the next tick. */
   #scheduleTick(): void {
     this.#socket.setExpecting(this.#session.size > 0 || this.#standby?.expectsHeartbeats === true);
-    if (this.#session.size > 0 || this.#standby?.needsTicks === true) this.#ticker.within(TICK_MS);
+    if (this.#session.size > 0) this.#ticker.within(TICK_MS);
     else if (this.#visible || this.#unanswered.blocksNewRequests) this.#ticker.within(IDLE_TICK_MS);
   }
 
@@ -460,6 +466,7 @@ export class Runtime {
   #followHost(): void {
     const { statusFresh, status } = this.#status.facts;
     if (this.#unanswered.blocksNewRequests || !statusFresh || status === undefined) return;
+    if (this.#standby?.failover.blocksRequests === true) return;
     this.#session.followHost(status, this.#now());
     this.#flush();
   }
@@ -470,7 +477,6 @@ export class Runtime {
     this.#clockOffset = offset;
     this.#session.tick(this.#now());
     this.#unanswered.tick();
-    this.#standby?.tick();
     this.#flush();
   }
 }

@@ -125,8 +125,23 @@ export const TAKING_OVER_MS = 150;
 /** How long there may be no bridge before the page says so: moving to another bridge is quicker. */
 export const NO_BRIDGE_MS = 500;
 
-/** A bridge with another history adopts ours within this time, if at all. */
-export const EPOCH_MERGE_MS = 3_000;
+/** The election timeout, unless round trips are slow. */
+export const ELECTION_MS = 1_500;
+
+/** A bridge joins the tabs' epoch or overrules it within this time, if at all. */
+export const MEETING_MS = 2 * ELECTION_MS;
+
+/** A host that has lost its quorum knows after this long. Only then does a node yield to it. */
+export const YIELD_MS = ELECTION_MS;
+
+/** How long a page waits for its requests to arrive in another epoch: two meetings. */
+export const MISSING_MS = 2 * MEETING_MS;
+
+/** A page without any relay knocks at its bridge for this long. An access point restarts sooner. */
+export const KNOCKING_MS = 300_000;
+
+/** How many ancestors of its epoch a hosting tab names. */
+export const BRANCH_FORKS = 8;
 
 /** How long a stopping node may take to hand in. It needs a few milliseconds, unless it hangs. */
 export const HAND_IN_MS = 2_000;
@@ -137,11 +152,8 @@ export const HAND_IN_MS = 2_000;
  */
 export const REPEAT_HAND_IN_MS = 30_000;
 
-/**
- * How long a member does not follow another history after its group was last seen working without a
- * bridge. An election without one takes two or three seconds, also when a laptop vanishes.
- */
-export const EPOCH_HOLD_MS = 10_000;
+/** A group that has worked without a bridge this recently may be electing its next host. */
+export const GROUP_WORKS_MS = 2 * ELECTION_MS + TICK_MS;
 
 /**
  * How long there may be no quorum before the page says so. An app that continues without one has
@@ -166,8 +178,8 @@ export const CRASHES_MS = 60_000;
 /** If more bytes than this wait in the socket, consensus frames are dropped: Raft repeats them. */
 export const NODE_BACKLOG_BYTES = 4 * 1024 * 1024;
 
-/** How many provisional replies are kept in case they change: about what a person remembers. */
-export const PROVISIONAL_KEPT = 256;
+/** How many replies are kept in case they change: about what a person remembers. */
+export const ANSWERS_KEPT = 256;
 
 /** Data channels open this long after the first paint, since voting comes first. */
 export const PEERS_AFTER_MS = 1_500;

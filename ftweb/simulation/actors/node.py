@@ -123,6 +123,11 @@ class _Replica(Replica):
         self.listener.begins(beginning.epoch, node_id or self.node_id)
         super().begin(beginning, node_id=node_id, retain=retain)
 
+    def restart(self, node_id: NodeId) -> None:
+        self.listener.process.world.counts["nodes replaced"] += 1
+        self.listener.process.world.say(f"{self.node_id} hands in")
+        super().restart(node_id)
+
     def rename(self, node_id: NodeId) -> None:
         self.listener.rename(node_id)
         super().rename(node_id)

@@ -181,6 +181,11 @@ class SimulatedPage:
                 )
                 if self._goes_home and socket.bridge is not self._home:
                     self.process.call_soon(socket.drop)
+            case "knock":
+                home = self._home.process
+                if self.link.connects and home.alive and not home.frozen:
+                    trips = 4 * self.link.network.delay(self.link, self.link.up)
+                    world.after(trips, net.event, "open", name)
             case "spawn":
                 net.handles[name] = self.worker = NodeWorker(
                     self.setting, net, name, self._next_node

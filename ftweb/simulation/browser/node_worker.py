@@ -11,6 +11,7 @@ from ftweb.rejoin.genesis import AppIdentity
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
 from ftweb.simulation.actors.node import Environment, SimulatedNode, build_checked_epoch, clock_of
+from ftweb.simulation.actors.proofs import ChecksumVerifier
 from ftweb.simulation.browser.net_worker import NetWorker
 from ftweb.simulation.world.world import Timer
 from ftweb.tab import messages
@@ -79,6 +80,7 @@ class NodeWorker:
             loop=cast(asyncio.AbstractEventLoop, self),
             welcome=messages.decode_options(options).welcome,
             tell=self._tell,
+            senders=ChecksumVerifier(lies=setting.liar),
             make_replica=self._make_replica,
             make_epoch=self._make_epoch,
         )

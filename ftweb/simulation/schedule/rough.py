@@ -17,13 +17,14 @@ import random
 from dataclasses import replace
 from typing import Any, Final
 
+from ftweb.limits import SILENT_VOTER_SECONDS
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.schedule.plan import APART, KINDS, ON_DISK, Fault, Plan, pick
 from ftweb.simulation.schedule.room import SimulatedRoom
 from ftweb.simulation.world.network import NetworkPath
 
-READY: Final = 4_000.0
+READY: Final = 3_500.0
 """Milliseconds until the pages have their channels."""
 
 REUNITED: Final = 3_000.0
@@ -72,7 +73,7 @@ def draw_one_loss(seed: int) -> Plan:
     draw = random.Random(f"one loss {seed}")
     faults = [_fault(draw, "laptop dies", READY, 10_000.0)] if draw.random() < 0.3 else []
     at = READY * (1 + len(faults))
-    faults += [_fault(draw, "one tab is lost", at, 5_000.0), _fault(draw, "busy tabs", at, 3_000.0)]
+    faults.append(_fault(draw, "one tab is lost", at, 5_000.0))
     return _plan(draw, seed, faults, 0.0, continues=True, local=draw.choice((0, 1)))
 
 
@@ -111,9 +112,9 @@ def _phones(room: SimulatedRoom) -> list[SimulatedPage]:
     return [page for page in room.pages if not page.local]
 
 
-def _stalls(room: SimulatedRoom, fault: Fault) -> list[tuple[float, float]]:
-    """When one page's stalls begin, and how long they last. It still answers within the timeout."""
-    draw, longest = room.world.random, room.plan.election_timeout - 4 * room.plan.high
+def _stalls(room: SimulatedRoom, fault: Fault, answers_within: float) -> list[tuple[float, float]]:
+    """When one page's stalls begin, and how long they last."""
+    draw, longest = room.world.random, answers_within - 4 * room.plan.high
     stalls, at = [], draw.uniform(0.0, 400.0)
     while at < fault.lasts:
         lasts = min(longest * draw.random() ** 0.5, fault.lasts - at)
@@ -122,9 +123,9 @@ def _stalls(room: SimulatedRoom, fault: Fault) -> list[tuple[float, float]]:
     return stalls
 
 
-def busy_tabs(room: SimulatedRoom, fault: Fault) -> bool:
+def busy_tabs(room: SimulatedRoom, fault: Fault, answers_within: float = 0.0) -> bool:
     for page in _phones(room):
-        for at, lasts in _stalls(room, fault):
+        for at, lasts in _stalls(room, fault, answers_within or room.plan.election_timeout):
             room.world.after(at, page.process.freeze)
             room.world.after(at + lasts, page.process.thaw)
     return True
@@ -133,7 +134,7 @@ def busy_tabs(room: SimulatedRoom, fault: Fault) -> bool:
 def channels_stall(room: SimulatedRoom, fault: Fault) -> bool:
     world = room.world
     for page in room.pages:
-        for at, lasts in _stalls(room, fault):
+        for at, lasts in _stalls(room, fault, room.plan.election_timeout):
             world.after(at, setattr, page.link, "channels_stall_until", world.now + at + lasts)
     return True
 
@@ -193,7 +194,12 @@ def one_tab_is_lost(room: SimulatedRoom, fault: Fault) -> bool:
     page = pick([one for one in pages if one.hosting] if fault.y < 0.7 else pages, fault.x)
     if page is None or len(voters) < 3 or not set(room.names()).issuperset(voters):
         return False
-    room.world.random.choice((page.crash, page.vanish))()
+    is_silent = room.world.random.random() < 0.5
+    # To a bridge, silent voters under a live host are a class that sleeps, which must not wait.
+    seems_asleep = is_silent and not page.hosting and room.bridge.running
+    sooner = 1000 * SILENT_VOTER_SECONDS - 2 * room.plan.heartbeat
+    (page.vanish if is_silent else page.crash)()
+    busy_tabs(room, replace(fault, lasts=fault.lasts * 0.6), sooner if seems_asleep else 0.0)
 
     def judge(before: int) -> None:
         if counts["epochs begun"] + counts["epochs begun by tabs"] > before:

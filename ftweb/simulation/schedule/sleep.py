@@ -29,7 +29,7 @@ LOCK_MS: Final = 30_000.0
 RESIGNED_MS: Final = 500.0
 SILENT_MS: Final = 2_500.0
 
-BOOTED_MS: Final = 3_000.0
+BOOTED_MS: Final = 2_000.0
 """The first question comes when the pages have booted, and have their channels."""
 
 POLITE: Final = ("hidden", "hidden and stopped", "frozen")

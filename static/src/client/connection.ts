@@ -154,7 +154,7 @@ class SharedConnection {
         this.ahead = message.ahead;
         break;
       case "stream": {
-        const outcome = this.state.apply(message.frame);
+        const outcome = this.state.apply(message.frame, message.changes);
         const { value } = this.state;
         if (outcome === "gap") this.port.postMessage({ kind: "resync" });
         if (outcome === "changed" && value !== undefined) this.stateWatchers.notify(value);

@@ -56,10 +56,7 @@ import {
 const MOVE = 4002;
 
 /** Frames that the socket passes on to its owner. */
-export type AppFrame = Exclude<
-  Received,
-  { type: "challenge" | "welcome" | "error" | "ping" | "pong" }
->;
+export type AppFrame = Exclude<Received, { type: "challenge" | "welcome" | "error" | "ping" }>;
 
 export interface ReconnectingEvents {
   /** Build the hello for a new socket. A tab sends no challenge. */
@@ -123,6 +120,10 @@ export class ReconnectingSocket {
     });
   }
 
+  get running(): boolean {
+    return this.#running;
+  }
+
   get connected(): boolean {
     return this.#welcome !== undefined;
   }
@@ -153,7 +154,8 @@ export class ReconnectingSocket {
 
   /** Dial again because there is a new target. The current socket stays until another opens. */
   redial(): void {
-    if (this.#running) this.#dial("lost");
+    const joining = this.#socket !== undefined && !this.connected;
+    if (this.#running && !joining && !this.#busy) this.#dial("lost");
   }
 
   /** Switch to a socket that is already open. */
@@ -249,7 +251,8 @@ export class ReconnectingSocket {
         this.send({ type: "pong", n: frame.n });
         break;
       case "pong":
-        if (frame.n === this.#pings && this.#pingedAt !== undefined) {
+        if (frame.n === 0) this.events.received(frame);
+        else if (frame.n === this.#pings && this.#pingedAt !== undefined) {
           this.#rtt = this.#heardAt - this.#pingedAt;
           this.#setTime(frame.time, this.#rtt / 2);
           this.#pingLater();

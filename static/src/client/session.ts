@@ -17,7 +17,7 @@
  *   were sent fail with that code. Requests that were never sent go into the next session.
  * - If a bridge refuses the frames as malformed twice in a row, it would do so for ever and close
  *   the connection each time. So all requests that were sent fail with the bridge's code.
- * - A provisional reply may still change (`outcome`). The last PROVISIONAL_KEPT such requests are
+ * - A reply may change in a merge (`outcome`). The session's last ANSWERS_KEPT requests are
  *   kept with their replies, so that the page can be told what has changed.
  * - A page may stop waiting (`abort`). An unsent request is dropped and the later ones are
  *   renumbered, since a host would wait for the missing serial. A request that was already sent
@@ -29,13 +29,19 @@
 import type { Failure, Message, Outcome, Reply, Sent, Status } from "../protocol/frames";
 import type { Json } from "../protocol/json";
 import type { ChangedReply } from "../protocol/workers";
-import { PROVISIONAL_KEPT, REPEAT_MS } from "../timing";
+import { ANSWERS_KEPT, REPEAT_MS } from "../timing";
 
 export interface Result {
   /** The id that was passed to `request`. */
   readonly id: number;
   readonly payload: Json;
   readonly error: Failure | null;
+}
+
+export interface Answered {
+  readonly session: number;
+  readonly request: Json;
+  readonly reply: Reply;
 }
 
 interface Pending {
@@ -66,7 +72,8 @@ export class Session {
   #askedAt: number | undefined;
   #epoch = 0;
   #lastOutcomeIndex = 0;
-  readonly #provisional = new Map<number, { request: Json; reply: Reply }>();
+  /** By serial. */
+  readonly answered = new Map<number, Answered>();
   /** "epoch term host" that requests go to; undefined while there is no host. */
   #route: string | undefined;
   #refusals = 0;
@@ -191,7 +198,7 @@ export class Session {
     if (pending === undefined) return;
     this.#pending.delete(reply.serial);
     this.#results.push({ id: pending.id, payload: reply.payload, error: reply.error });
-    if (reply.provisional) this.#keepProvisional(reply, pending.payload);
+    this.#keep(reply, pending.payload);
     if (reply.error?.code === "session_expired" && reply.error.refusal !== true) {
       this.#expire(reply.error, now);
     }
@@ -207,12 +214,11 @@ export class Session {
       this.handleReply(reply, now); // the provisional reply never arrived
       return;
     }
-    const kept = this.#provisional.get(serial);
+    const kept = this.answered.get(serial);
     if (kept === undefined) return;
-    this.#provisional.delete(serial);
-    if (reply.provisional) this.#keepProvisional(reply, kept.request);
     const before = { reply: kept.reply.payload, error: kept.reply.error };
     if (JSON.stringify(before) === JSON.stringify({ reply: payload, error })) return;
+    this.#keep(reply, kept.request);
     this.#changedReplies.push({ request: kept.request, reply: payload, error, before });
   }
 
@@ -233,7 +239,7 @@ export class Session {
     });
     this.#session = undefined;
     this.enterEpoch(0);
-    this.#provisional.clear();
+    this.answered.clear();
     this.#askedAt = undefined;
   }
 
@@ -260,11 +266,11 @@ export class Session {
     }
   }
 
-  #keepProvisional(reply: Reply, request: Json): void {
-    this.#provisional.set(reply.serial, { request, reply });
-    for (const serial of this.#provisional.keys()) {
-      if (this.#provisional.size <= PROVISIONAL_KEPT) break;
-      this.#provisional.delete(serial);
+  #keep(reply: Reply, request: Json): void {
+    this.answered.set(reply.serial, { session: this.#session ?? 0, request, reply });
+    for (const serial of this.answered.keys()) {
+      if (this.answered.size <= ANSWERS_KEPT) break;
+      this.answered.delete(serial);
     }
   }
 

@@ -40,7 +40,11 @@ export class StateCopy {
     return this.#held;
   }
 
-  apply(frame: State | Change): "changed" | "seen" | "gap" {
+  apply(frame: State | Change, changes: readonly Change[] = []): "changed" | "seen" | "gap" {
+    return changes.reduce((_, change) => this.#apply(change), this.#apply(frame));
+  }
+
+  #apply(frame: State | Change): "changed" | "seen" | "gap" {
     const verdict = classifyFrame(this.#at, frame);
     if (verdict !== "apply") return verdict;
     if (frame.type === "state") {

@@ -4,7 +4,8 @@
  * - "offline": no bridge can be reached, because of this device or because of the bridge. Also if
  *   only a tab relays and there is no quorum: usually this device is cut off then.
  * - "no-quorum": there is a bridge, but too many replicas are missing or silent.
- * - "taking-over": there is a bridge and a quorum, but no host right now.
+ * - "taking-over": there is a bridge and a quorum, but no host right now. Also while two parts of
+ *   the class merge, and the page keeps its state.
  * - "no-bridge": the tabs continue on their own, and nobody new can join.
  * - "provisional": all is well here, but part of the group is unreachable.
  * - "connected": all is well.
@@ -32,6 +33,8 @@ export interface Facts {
   status: Status | undefined;
   /** A status has come over this connection. */
   statusFresh: boolean;
+  /** The state on the screen is from before a merge. */
+  merging: boolean;
   /** A host has been seen. */
   hostSeen: boolean;
   nodeId: string | undefined;
@@ -57,6 +60,7 @@ export const NOTHING_KNOWN: Facts = {
   bridges: [],
   status: undefined,
   statusFresh: false,
+  merging: false,
   hostSeen: false,
   nodeId: undefined,
   node: undefined,
@@ -159,6 +163,7 @@ function describe(facts: Facts, state: Condition): string {
   if (storage !== undefined) return storage.message;
   if (state === "offline" && facts.welcome === undefined) return NOT_JOINED;
   if (state === "taking-over" && !facts.hostSeen) return "Getting ready: no device hosts yet.";
+  if (state === "taking-over" && facts.merging) return "The class is coming together again.";
   // Only presenters are told; see shownState.
   if (state === "provisional" && facts.welcome?.presenter !== true) {
     return describe(facts, "connected");
@@ -195,16 +200,16 @@ export class StatusTracker {
   update(news: Partial<Facts>): void {
     const hostSeen = this.#current.hostSeen || typeof news.status?.host === "string";
     this.#current = { ...this.#current, ...news, hostSeen };
-    const { connected, statusFresh, status } = this.#current;
+    const { connected, statusFresh, status, merging } = this.#current;
     const now = this.clock.now();
     const up = connected && statusFresh;
     const lasts = (is: boolean, since: number | undefined): number | undefined =>
       is ? (since ?? now) : undefined;
     this.#since = {
-      offline: lasts(!up, this.#since.offline),
+      offline: lasts(!up && !(connected && merging), this.#since.offline),
       "no-quorum": lasts(up && status?.quorum === false, this.#since["no-quorum"]),
       "taking-over": lasts(
-        up && status?.host === null && status.quorum,
+        merging || (up && status?.host === null && status.quorum),
         this.#since["taking-over"],
       ),
       "no-bridge": lasts(up && isTab(this.#current.via), this.#since["no-bridge"]),

@@ -20,6 +20,8 @@
  * - A channel counts as open from the first beat on, and as dead after BEATS_MISSED beats without
  *   a word from the other side. Browsers would take 7 to 17 seconds to notice. That is soon enough
  *   for an idle channel, which has no beats once the last one is answered.
+ * - Without a bridge a dead channel could not be replaced, and its peer may only be busy. So it is
+ *   kept, *dormant*, until the browser gives it up.
  * - Pieces are joined up to the size of a frame; only the tab that relays for us may send more. A
  *   guest that does not read is disconnected, as at a bridge, since it would miss messages.
  * - If our own timer fired late, this device had stalled, and the other side gets one more beat.
@@ -30,6 +32,7 @@ import * as v from "valibot";
 import type { Clock } from "../clock";
 import { count, type Source } from "../protocol/frames";
 import { tryParse } from "../protocol/json";
+import { Branch } from "../protocol/workers";
 import type { Pipe } from "./pipe";
 import {
   BEAT_MS,
@@ -52,6 +55,7 @@ const Beat = v.object({
   node: v.nullable(v.string()),
   /** (epoch, term) in which it hosts. */
   hosts: v.nullable(v.tuple([count, count])),
+  branch: v.optional(Branch),
 });
 
 export type Beat = v.InferOutput<typeof Beat>;
@@ -79,12 +83,16 @@ export interface PeerEvents {
 
 export class Peer {
   open = false;
+  /** It was open, has missed its beats, and opens again with the next message. */
+  dormant = false;
+  /** It has been silent since a probe. */
+  doubted = false;
   /** The peer relays for us, so it may send full states. */
   relaysForUs = false;
   heardAt: number;
   /** Its description of a spare connection. Only the first counts. */
   spareDescription: string | undefined;
-  private claims: Pick<Beat, "node" | "hosts">;
+  private claims: Omit<Beat, "n">;
   /** The deadline for hearing from the peer. */
   private deadAt = Infinity;
   private beats = 0;
@@ -114,6 +122,10 @@ export class Peer {
     return this.events.mayHost() ? this.claims.hosts : null;
   }
 
+  get branch(): Branch | undefined {
+    return this.claims.branch;
+  }
+
   /** Bytes that have not been sent yet. */
   get backlog(): number {
     return this.pipe.backlog;
@@ -122,6 +134,7 @@ export class Peer {
   /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead. */
   tick(plan: BeatPlan, late: boolean): number {
     const now = this.clock.now();
+    if (this.dormant) return plan.idle ? 0 : Infinity;
     if (!this.open) {
       if (this.pipe.ready && now - this.beatAt >= BEAT_MS) this.beat(plan);
       return OPENING_TICK_MS;
@@ -133,12 +146,13 @@ export class Peer {
     return Math.max(0, Math.min(due(), this.deadAt) - now);
   }
 
-  beat({ every, node, hosts }: BeatPlan): void {
+  beat({ every, node, hosts, branch }: BeatPlan): void {
+    if (this.dormant) return;
     this.beatAt = this.clock.now();
     this.beats += 1;
     const silentSince = Math.max(this.heardAt, this.beatAt - every);
     this.deadAt = Math.min(this.deadAt, silentSince + BEATS_MISSED * every);
-    this.write("b", JSON.stringify({ n: this.beats, node, hosts }));
+    this.write("b", JSON.stringify({ n: this.beats, node, hosts, branch }));
   }
 
   send(letter: Letter, text: string): void {
@@ -148,6 +162,13 @@ export class Peer {
   /** Send our description of a spare connection. */
   sendSpareDescription(sdp: string): void {
     this.write("s", sdp);
+  }
+
+  /** Count it as dead, but keep the connection. The other side learns that its relaying is over. */
+  doze(): void {
+    this.write("x", "1006");
+    this.open = false;
+    this.dormant = true;
   }
 
   /** Say goodbye and close. The goodbye may be lost. */
@@ -176,6 +197,12 @@ export class Peer {
   private receive(message: string): void {
     this.heardAt = this.clock.now();
     this.deadAt = Infinity;
+    this.doubted = false;
+    if (this.dormant) {
+      this.dormant = false;
+      this.open = true;
+      this.events.changed(this, { node: this.node, open: false });
+    }
     const first = message.charAt(0);
     const letter = first.toLowerCase();
     let text = message.slice(1);

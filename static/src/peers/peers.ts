@@ -24,7 +24,7 @@
 
 import * as v from "valibot";
 
-import type { Channel, FromRtc, ToRtc } from "../protocol/workers";
+import type { Branch, Channel, FromRtc, ToRtc } from "../protocol/workers";
 import { Alarm, type Clock } from "../clock";
 import { mayHost, type Sent, type Signal, type Source, type Status } from "../protocol/frames";
 import { tryParse } from "../protocol/json";
@@ -55,6 +55,7 @@ export interface OwnState {
   /** The epoch that frames must have; 0 for none. */
   readonly epoch: number;
   readonly hosts: HostTerm;
+  readonly branch?: Branch | undefined;
   /** Tabs among the successors, in order. */
   readonly successors: readonly string[];
   /** Who may host, if the presenter decides that. */
@@ -126,6 +127,14 @@ export function isOfAnotherEpoch(text: string, epoch: number): boolean {
   return found !== undefined && found.epoch !== epoch;
 }
 
+function isOpening(peer: Peer | undefined): boolean {
+  return peer === undefined || !(peer.open || peer.dormant);
+}
+
+function isHost(peer: Peer): boolean {
+  return peer.hosts !== null;
+}
+
 export class Peers {
   private readonly links = new Map<string, Link>();
   private readonly redials = new Map<string, Redial>();
@@ -167,16 +176,9 @@ export class Peers {
 
   /** Open channels. */
   get open(): readonly Peer[] {
-    return [...this.links.values()].flatMap(({ peer }) => (peer?.open === true ? [peer] : []));
-  }
-
-  /** The peer that hosts in the highest (epoch, term). */
-  get hostingPeer(): Peer | undefined {
-    let found: Peer | undefined;
-    for (const peer of this.open) {
-      if (peer.hosts !== null && (!found || isLaterTerm(peer.hosts, found.hosts))) found = peer;
-    }
-    return found;
+    const open: Peer[] = [];
+    for (const { peer } of this.links.values()) if (peer?.open === true) open.push(peer);
+    return open;
   }
 
   /** The peer on this link, if the channel is open. */
@@ -321,6 +323,9 @@ export class Peers {
     if (before.open && node !== null && node !== peer.node && this.ofNode(node) === undefined) {
       this.events.nodeLost(node);
     }
+    const epochs = new Set([this.own, ...this.open].flatMap(({ hosts }) => hosts?.[0] ?? []));
+    // One of these hosts may have gone with its laptop, and idle channels would not show that.
+    if (epochs.size > 1 && peer.hosts) this.reportSilentPeers(new Set(), isHost);
     this.events.channelsChanged();
   }
 
@@ -347,7 +352,10 @@ export class Peers {
       const at = this.clock.now() + wait * (0.5 + this.clock.random());
       this.redials.set(called, { failures, at });
     }
-    if (peer?.open !== true) return;
+    if (peer?.open === true) this.reportDead(peer);
+  }
+
+  private reportDead(peer: Peer): void {
     if (peer.node !== null && this.ofNode(peer.node) === undefined) this.events.nodeLost(peer.node);
     this.events.channelsChanged();
   }
@@ -357,7 +365,7 @@ export class Peers {
     const { connected, nodeId, successors } = this.own;
     if (!connected) return;
     const links = [...this.links.values()];
-    if (links.some(({ called, peer }) => called !== undefined && peer?.open !== true)) return;
+    if (links.some(({ called, peer }) => called !== undefined && isOpening(peer))) return;
     const member = nodeId !== undefined && successors.includes(nodeId);
     const wanted = successors.slice(0, CHANNELS_WANTED).filter((node) => node !== nodeId);
     const now = this.clock.now();
@@ -440,7 +448,7 @@ export class Peers {
   /** Report each silent peer as lost, once. `reported` holds those already reported. */
   private reportSilentPeers(reported: Set<string>, matters: (peer: Peer) => boolean): void {
     const asked = this.clock.now();
-    this.beatAll();
+    for (const peer of this.open) if (matters(peer)) peer.beat(this.beatPlanFor(peer));
     this.clock.after(PROBE_MS, () => {
       const now = this.clock.now();
       if (now - asked > PROBE_MS + LATE_MS) return;
@@ -448,10 +456,12 @@ export class Peers {
         if (peer.heardAt >= asked || peer.node === null || reported.has(peer.node)) continue;
         if (!matters(peer)) continue;
         reported.add(peer.node);
+        peer.doubted = true;
         this.events.nodeLost(peer.node);
+        if (isHost(peer)) this.events.channelsChanged();
       }
       if (now < this.probeHostUntil) {
-        this.reportSilentPeers(reported, (peer) => peer.hosts !== null);
+        this.reportSilentPeers(reported, isHost);
       }
     });
   }
@@ -482,11 +492,11 @@ export class Peers {
   }
 
   private beatPlanFor(peer: Peer): BeatPlan {
-    const { nodeId, hosts, viaBridge, bridgeSilent } = this.own;
+    const { nodeId, hosts, branch, viaBridge, bridgeSilent } = this.own;
     const members = this.areMembers(peer);
     const idle = viaBridge && !(members && bridgeSilent);
     const every = idle ? IDLE_BEAT_MS : members ? BEAT_MS : STANDBY_BEAT_MS;
-    return { every, idle, node: nodeId ?? null, hosts };
+    return { every, idle, node: nodeId ?? null, hosts, branch };
   }
 
   /** Send a beat; the channel closes soon unless the peer answers. */
@@ -504,9 +514,13 @@ export class Peers {
     const now = this.clock.now();
     for (const link of this.links.values()) {
       const { peer } = link;
-      const next = peer?.tick(this.beatPlanFor(peer), late) ?? OPENING_TICK_MS;
-      const failed = peer?.open !== true && now - link.since > CONNECT_MS;
-      if (next === 0 || failed) this.closeLink(link, true);
+      const plan = peer && this.beatPlanFor(peer);
+      const next = (plan && peer.tick(plan, late)) ?? OPENING_TICK_MS;
+      const failed = isOpening(peer) && now - link.since > CONNECT_MS;
+      if (next === 0 && peer !== undefined && plan?.idle === false) {
+        peer.doze();
+        this.reportDead(peer);
+      } else if (next === 0 || failed) this.closeLink(link, true);
       else this.alarm.within(next);
     }
     this.callNextOrPrune();
@@ -518,10 +532,4 @@ export class Peers {
       if (gone) this.redials.delete(node);
     }
   }
-}
-
-/** Compare two (epoch, term) pairs. */
-export function isLaterTerm(one: NonNullable<HostTerm>, other: HostTerm | undefined): boolean {
-  if (other === null || other === undefined) return true;
-  return one[0] > other[0] || (one[0] === other[0] && one[1] > other[1]);
 }

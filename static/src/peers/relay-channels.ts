@@ -4,7 +4,7 @@
  * - A tab that hosts lets others use its node's relay (ftweb/tab/relay.py): `o` opens, `u` and
  *   `d` carry the frames, `x` ends it. Its own page joins the same way, with no channel between.
  *   A socket is open once `o` has been answered, by an empty `d`: until then the tab may be gone.
- * - Pages connect to the host with the highest known (epoch, term).
+ * - Pages connect to the best host that they know (failover/hosts.ts).
  * - A tab sees neither a guest's token nor its proof. The relay that passed on the signals has
  *   vouched for the page.
  * - A tab cannot check proofs of requests. So it ignores guests while a bridge serves, since the
@@ -14,18 +14,21 @@
 import type { Clock } from "../clock";
 import type { Source } from "../protocol/frames";
 import type { NetToNode } from "../protocol/workers";
-import type { HostTerm, Letter, Peer } from "./peer";
-import { isLaterTerm, type Peers } from "./peers";
+import { bestHost, type Host } from "../failover/hosts";
+import type { Beat, Letter, Peer } from "./peer";
+import type { Peers } from "./peers";
 import { TAB, type Socket, type Target } from "../client/targets";
 
 const OWN = "own";
 export const OWN_TAB = `${TAB}${OWN}`;
 const GOING_AWAY = 1001;
 
+type HostingTab = Host & Target & { readonly own: boolean };
+
 export interface RelayChannelsEvents {
   toNode(message: NetToNode): void;
-  /** A bridge is there, and passes requests to the host. */
-  bridgeServes(): boolean;
+  servesGuests(): boolean;
+  guestsChanged(): void;
 }
 
 export class RelayChannels {
@@ -35,7 +38,7 @@ export class RelayChannels {
   private readonly guests = new Set<string>();
   /** Our identity, from the welcome. */
   identity: Source | undefined;
-  ownHostTerm: HostTerm = null;
+  own: Pick<Beat, "hosts" | "branch"> = { hosts: null };
 
   constructor(
     private readonly peers: Peers,
@@ -43,23 +46,23 @@ export class RelayChannels {
     private readonly events: RelayChannelsEvents,
   ) {}
 
-  /** The highest (epoch, term) in which a tab hosts, as far as we know. */
-  get latestHostTerm(): HostTerm {
-    const theirs = this.peers.hostingPeer?.hosts ?? null;
-    return this.ownHostTerm !== null && isLaterTerm(this.ownHostTerm, theirs)
-      ? this.ownHostTerm
-      : theirs;
-  }
-
-  /** Where to join: the tab that hosts in the highest (epoch, term), which may be this one. */
-  get target(): Target | undefined {
-    const { hostingPeer: host } = this.peers;
-    if (this.ownHostTerm !== null && this.latestHostTerm === this.ownHostTerm) {
-      return this.identity === undefined
-        ? undefined
-        : { name: OWN_TAB, open: () => this.openOwn() };
+  /** Where to join, which may be this tab. */
+  get host(): HostingTab | undefined {
+    const tabs: HostingTab[] = [];
+    for (const peer of [undefined, ...this.peers.open]) {
+      const { hosts, branch } = peer ?? this.own;
+      if (hosts === null) continue;
+      tabs.push({
+        name: peer ? `${TAB}${peer.source.client_id}` : OWN_TAB,
+        open: () => (peer ? this.openToPeer(peer) : this.openOwn()),
+        own: peer === undefined,
+        doubted: peer?.doubted === true,
+        epoch: hosts[0],
+        term: hosts[1],
+        branch,
+      });
     }
-    return host && { name: `${TAB}${host.source.client_id}`, open: () => this.openToPeer(host) };
+    return bestHost(tabs);
   }
 
   /** Our relay has at least one client. */
@@ -72,18 +75,18 @@ export class RelayChannels {
     const { link } = peer;
     switch (letter) {
       case "o":
-        if (this.ownHostTerm === null || this.events.bridgeServes()) {
+        if (this.own.hosts === null || !this.events.servesGuests()) {
           peer.send("x", String(GOING_AWAY));
           break;
         }
         this.guests.add(link);
         this.events.toNode(wireOpen(link, peer.source));
         peer.send("d", "");
+        this.events.guestsChanged();
         break;
       case "u":
-        if (this.guests.has(link) && !this.events.bridgeServes()) {
-          this.events.toNode({ kind: "wire_in", link, text });
-        }
+        if (!this.guests.has(link)) peer.send("x", String(GOING_AWAY));
+        else if (this.events.servesGuests()) this.events.toNode({ kind: "wire_in", link, text });
         break;
       case "d":
         if (text === "") this.sockets.get(link)?.onopen?.(undefined as never);
@@ -92,6 +95,7 @@ export class RelayChannels {
       case "x":
         if (this.guests.delete(link)) {
           this.events.toNode({ kind: "wire_closed", link, lost: false });
+          this.events.guestsChanged();
         } else this.closeSocket(link, Number(text));
         break;
       case "n":
@@ -112,6 +116,7 @@ export class RelayChannels {
   closeGuest(link: string, code: number): void {
     if (link === OWN) this.closeSocket(OWN, code);
     else if (this.guests.delete(link)) this.peers.onLink(link)?.send("x", String(code));
+    this.events.guestsChanged();
   }
 
   /** Channels have opened or ended. */

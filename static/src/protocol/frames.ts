@@ -92,6 +92,7 @@ const Pong = v.object({
   type: v.literal("pong"),
   n: v.pipe(v.number(), v.safeInteger()),
   time: v.optional(v.number()),
+  missing: v.optional(v.object({ epoch: count, index: count, serials: v.array(count) })),
 });
 
 const Session = v.object({ type: v.literal("session"), session: count });
@@ -158,6 +159,7 @@ const Status = v.object({
   provisional: v.optional(v.boolean(), false),
   helpers: v.optional(v.nullable(v.array(Helper)), null),
   storage_failed: v.optional(v.boolean()),
+  overruled: v.optional(v.array(count)),
 });
 
 const Invite = v.object({ type: v.literal("invite") });
@@ -214,6 +216,7 @@ export type Challenge = v.InferOutput<typeof Challenge>;
 export type Limits = v.InferOutput<typeof Limits>;
 export type Welcome = v.InferOutput<typeof Welcome>;
 export type ErrorFrame = v.InferOutput<typeof ErrorFrame>;
+export type Pong = v.InferOutput<typeof Pong>;
 export type Reply = v.InferOutput<typeof Reply>;
 export type Outcome = v.InferOutput<typeof Outcome>;
 export type BridgeAddress = v.InferOutput<typeof BridgeAddress>;
@@ -275,10 +278,22 @@ export interface Leads {
   readonly history?: unknown;
 }
 
+/** Asks whether an epoch has these requests of the sender. */
+export interface OwnRequests {
+  readonly epoch: number;
+  readonly session: number;
+  readonly serials: readonly number[];
+}
+
 /** What a client sends. Fields that have their default are left out. */
 export type Sent =
   | Hello
-  | { readonly type: "ping"; readonly n: number; readonly rtt?: number }
+  | {
+      readonly type: "ping";
+      readonly n: number;
+      readonly rtt?: number;
+      readonly requests?: OwnRequests;
+    }
   | { readonly type: "pong"; readonly n: number }
   | { readonly type: "bye" }
   | { readonly type: "open_session" }

@@ -15,6 +15,7 @@ import {
   type State,
   type Welcome,
 } from "./frames";
+import { BRANCH_FORKS } from "../timing";
 import type { Json } from "./json";
 import type { FtwebStatus } from "./page-status";
 import type { Secrets } from "./proof";
@@ -118,7 +119,12 @@ export type NetToPage =
   | { readonly kind: "welcome"; readonly welcome: Welcome; readonly another: boolean }
   | { readonly kind: "refused"; readonly code: string; readonly message: string }
   | { readonly kind: "status"; readonly status: FtwebStatus }
-  | { readonly kind: "stream"; readonly frame: State | Change }
+  /** The page sees no state before `changes` have been applied too. */
+  | {
+      readonly kind: "stream";
+      readonly frame: State | Change;
+      readonly changes?: readonly Change[];
+    }
   | { readonly kind: "message"; readonly payload: Json }
   | ClockOffset
   | { readonly kind: "turned"; readonly turned: ChangedReply }
@@ -166,6 +172,8 @@ export type NetToNode =
   | ({ readonly kind: "access" } & HttpAccess)
   /** The node's epoch was replaced: hand in what others may not know, and stop. */
   | { readonly kind: "over" }
+  /** It has handed in. It comes up again under this id, without a log. */
+  | { readonly kind: "restart"; readonly nodeId: string }
   /** We have resigned for the node. It keeps its log, and comes up again under this id. */
   | { readonly kind: "resigned"; readonly nodeId: string }
   /** Whether there is a link to a bridge now. */
@@ -188,6 +196,15 @@ export type NetToNode =
 
 const count = v.pipe(v.number(), v.minValue(0));
 
+/** Where an epoch comes from. */
+export const Branch = v.object({
+  /** Its journal has everything since this epoch was left; 0 if it has none. */
+  since: count,
+  /** Epoch, term and index at which it has left its last ancestors, oldest first. */
+  forks: v.pipe(v.array(v.tuple([count, count, count])), v.maxLength(BRANCH_FORKS)),
+});
+export type Branch = v.InferOutput<typeof Branch>;
+
 const NodeStatus = v.object({
   kind: v.literal("status"),
   role: v.picklist(["observer", "learner", "follower", "candidate", "leader"]),
@@ -203,6 +220,8 @@ const NodeStatus = v.object({
   left: v.optional(v.array(FinalPosition), []),
   /** Leader only: a summary of its lineage, which only bridges read. */
   history: v.optional(v.unknown()),
+  /** Leader only: the same in short, for other tabs. */
+  branch: v.nullish(Branch),
 });
 
 /** From the node worker, as JSON text. One post may have several, each on a line. */

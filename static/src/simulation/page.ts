@@ -99,6 +99,9 @@ class Page {
         clock: this.clock,
         openSocket: (url) => this.create("dial", url),
         spawnNode: (url) => this.create("spawn", url),
+        knock: (answered) => {
+          this.create("knock", "").onopen = answered;
+        },
         toPage: (message) => this.receive(message),
         loadStandby: (loaded) => loaded(Standby),
       },
@@ -121,7 +124,7 @@ class Page {
   private receive(message: NetToPage): void {
     if (message.kind === "stream") {
       const before = this.state.value;
-      const outcome = this.state.apply(message.frame);
+      const outcome = this.state.apply(message.frame, message.changes);
       if (message.frame.type === "state") {
         emit("replaced", "", JSON.stringify([before, this.state.value]));
       }

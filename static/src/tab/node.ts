@@ -11,9 +11,8 @@
  *   handlers do not count, or one bad request in each tab would leave no host. Nor does a worker
  *   that could not be loaded, as on bad Wi-Fi. Later loads of the page do not try either
  *   (`gaveUp`, crashes.ts), unless the app caused the crashes.
- * - The bridge may say that the node's epoch is over because another history has replaced it. A
- *   node id is never used in two histories, so a new worker starts at once. The old one first
- *   hands in what others may not know, to this bridge or the next.
+ * - A node whose epoch has given way hands in what others may not know, to this bridge or the next.
+ *   A node id is never used in two histories, so the worker then comes up as a new node.
  * - If a reconnect leads to another bundle or another server, the worker is replaced.
  * - It never starts where the presenter has not let this device in. One that is up when the
  *   presenter removes the device keeps running until the bridge says that it has been replaced.
@@ -44,6 +43,7 @@ import {
   CRASHES_MS,
   REPEAT_HAND_IN_MS,
   HAND_IN_MS,
+  PROBE_MS,
   REBOOT_BASE_MS,
   REBOOT_CAP_MS,
 } from "../timing";
@@ -82,6 +82,13 @@ export interface NodeEvents {
   store(positions: string): void;
 }
 
+interface HandIn {
+  readonly texts: readonly string[];
+  /** The node has yielded to a tab, so each hosting tab gets it too. */
+  readonly forTabs: boolean;
+  sentAt: number;
+}
+
 /** How browsers and Python say that there is not enough memory. */
 const NO_MEMORY = /out of memory|MemoryError|RangeError|could not allocate|allocation failed/i;
 
@@ -117,7 +124,7 @@ export class NodeSupervisor {
   /** `recalled` frames, buffered so that the whole series goes over one socket. */
   private recalled: string[] = [];
   /** What past nodes handed in, and when on this socket. Kept in case the socket was dead. */
-  private handIns: { readonly texts: readonly string[]; sentAt: number }[] = [];
+  private handIns: HandIn[] = [];
   /** Consecutive worker failures, for the restart backoff. */
   private failures = 0;
   private upSince = Infinity;
@@ -165,9 +172,9 @@ export class NodeSupervisor {
     return this.status?.epoch ?? 0;
   }
 
-  /** The node is the leader and has a quorum. */
-  get leadsWithQuorum(): boolean {
-    return this.status?.role === "leader" && this.status.quorum;
+  /** The node is a member, and hears a majority or its leader. */
+  get hasQuorum(): boolean {
+    return this.member && this.status?.quorum === true;
   }
 
   /** The page is invited and may host. Repeated calls do not skip the backoff. */
@@ -214,9 +221,11 @@ export class NodeSupervisor {
 
   disconnect(): void {
     this.connected = false;
-    // A hand-in has arrived if its socket has outlived it for long.
+    // A hand-in has arrived if its socket to a bridge has outlived it for long.
     const now = this.clock.now();
-    this.handIns = this.handIns.filter(({ sentAt }) => now - sentAt < REPEAT_HAND_IN_MS);
+    this.handIns = this.handIns.filter(
+      ({ sentAt }) => !this.viaBridge || now - sentAt < REPEAT_HAND_IN_MS,
+    );
     for (const one of this.handIns) one.sentAt = Infinity;
   }
 
@@ -241,10 +250,19 @@ export class NodeSupervisor {
   /** Leave, and come up as a new node. If a bridge has `asked`, only if it has our whole log. */
   resign(asked?: Resign): void {
     if (!this.member || this.handingIn || (asked && !isWithin(this.position, asked))) return;
+    this.comeUpAgain("resigned");
+  }
+
+  /** The relay may have dropped the node. */
+  announceAgain(): void {
+    if (this.connected) this.announce("node_up");
+  }
+
+  private comeUpAgain(kind: "resigned" | "restart"): void {
     this.sendNodeDown("leaving");
     this.nodeId = this.status = this.position = undefined;
     this.resigned = true;
-    this.post({ kind: "resigned", nodeId: randomKey() });
+    this.post({ kind, nodeId: randomKey() });
   }
 
   setVisible(visible: boolean): void {
@@ -290,21 +308,36 @@ export class NodeSupervisor {
     this.handingIn = true;
     this.post({ kind: "over" });
     this.cancelTimer();
-    this.cancelTimer = this.clock.after(HAND_IN_MS, () => this.finishHandIn());
+    this.awaitHandIn();
   }
 
-  private finishHandIn(): void {
+  /** If this thread has stalled too, the node's answer may be in the queue. */
+  private awaitHandIn(): void {
+    const due = this.clock.now() + HAND_IN_MS;
+    this.cancelTimer = this.clock.after(HAND_IN_MS, () => {
+      if (this.clock.now() - due > PROBE_MS) this.awaitHandIn();
+      else this.finishHandIn(false);
+    });
+  }
+
+  private finishHandIn(answered: boolean): void {
     if (!this.handingIn) return;
     if (this.connected) this.sendHandIns();
+    if (answered) {
+      this.cancelTimer();
+      this.handingIn = false;
+      this.comeUpAgain("restart");
+      return;
+    }
     this.sendNodeDown("leaving");
     this.terminate();
     this.boot();
   }
 
-  /** Send the hand-ins that have not gone over this socket. Only bridges need them. */
+  /** Send the hand-ins that have not gone over this socket. */
   private sendHandIns(): void {
     for (const one of this.handIns) {
-      if (!this.viaBridge || one.sentAt !== Infinity) continue;
+      if (!(this.viaBridge || one.forTabs) || one.sentAt !== Infinity) continue;
       for (const text of one.texts) this.events.sendText(text);
       one.sentAt = this.clock.now();
     }
@@ -315,7 +348,7 @@ export class NodeSupervisor {
     this.recalled.push(text);
     if (!isLastRecalled(text)) return;
     const texts = this.recalled.splice(0);
-    if (this.handingIn) this.handIns.push({ texts, sentAt: Infinity });
+    if (this.handingIn) this.handIns.push({ texts, forTabs: !this.viaBridge, sentAt: Infinity });
     else if (this.connected && this.viaBridge) for (const one of texts) this.events.sendText(one);
   }
 
@@ -379,7 +412,7 @@ export class NodeSupervisor {
         else if (!this.resigned) this.events.sendText(message.text);
         break;
       case "handed_in":
-        this.finishHandIn();
+        this.finishHandIn(true);
         break;
       case "begin":
         this.watchdog.begin(

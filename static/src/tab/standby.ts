@@ -8,13 +8,13 @@
 
 import { Alarm, type Clock } from "../clock";
 import type { AppFrame, ReconnectingSocket } from "../client/reconnecting-socket";
+import type { Answered } from "../client/session";
 import type { StatusTracker } from "../client/status";
-import { isTab, type BridgeTargets, type Target } from "../client/targets";
-import { Failover } from "../peers/failover";
-import { RelayChannels, OWN_TAB } from "../peers/relay-channels";
+import { isTab, type BridgeTargets } from "../client/targets";
+import { Failover } from "../failover/driver";
+import { RelayChannels } from "../peers/relay-channels";
 import type { HostTerm } from "../peers/peer";
 import { isOfAnotherEpoch, Peers } from "../peers/peers";
-import { EpochHold } from "../peers/epoch-hold";
 import {
   isRecalled,
   mayHost,
@@ -57,24 +57,27 @@ export interface StandbyDependencies {
   readonly visible: boolean;
   /** This device has crashed too often to run a node (crashes.ts). */
   readonly barred: boolean;
+  readonly answered: ReadonlyMap<number, Answered>;
+  /** The epoch of the state that the page has. */
+  readonly shownEpoch: number;
   spawnNode(url: string): NodeWorker;
   toPage(message: NetToPage): void;
   /** Answer the challenge that the bridge at `origin` sent on the node's socket for HTTP. */
   credentials(origin: string, nonce: string): HttpAccess;
   handleFrame(frame: AppFrame): void;
-  /** Ask for the whole state. */
-  resync(): void;
+  /** Send the requests that have waited for a merge. */
+  followHost(): void;
+  knock(answered: () => void): void;
   /** The node has come, gone or changed. */
   nodeChanged(): void;
 }
 
 export class Standby {
   readonly rest: Rest;
+  readonly failover: Failover;
   private readonly supervisor: NodeSupervisor;
   private readonly peers: Peers;
   private readonly relayChannels: RelayChannels;
-  private readonly epochHold: EpochHold;
-  private readonly failover: Failover;
   private readonly invitation: Invitation;
   private readonly silenceAlarm: Alarm;
   private bridgeSilent = false;
@@ -108,7 +111,6 @@ export class Standby {
     };
     const home = { origin: new URL(deps.runtime).origin, runtime: deps.runtime };
     this.supervisor = new NodeSupervisor(spawn, home, clock, events, access, deps.positions);
-    this.epochHold = new EpochHold(clock, this.supervisor);
     this.rest = new Rest({
       clock,
       silentFor: () => socket.silentFor,
@@ -119,7 +121,8 @@ export class Standby {
       toPage: (order) => deps.toPage(order),
       signal: (frame) => socket.send(frame),
       forNode: (text) => {
-        const accepted = isAboutTabEpoch(text) ? !this.failover.bridgeAlive : this.usesChannels;
+        const { withoutBridge, channels } = this.failover.paths;
+        const accepted = isAboutTabEpoch(text) ? withoutBridge : channels;
         if (accepted) this.supervisor.deliverFrame(text);
       },
       nodeLost: (nodeId) => this.reportLostNode(nodeId),
@@ -128,20 +131,13 @@ export class Standby {
       relayMessage: (peer, letter, text) => this.relayChannels.receive(peer, letter, text),
     });
     const toNode = (message: NetToNode): void => this.supervisor.postIfUp(message);
-    const bridgeServes = (): boolean => this.failover.bridgeServes;
-    this.relayChannels = new RelayChannels(this.peers, clock, { toNode, bridgeServes });
-    this.failover = new Failover({
-      clock,
-      bridges: deps.bridges,
-      socket,
-      relayChannels: this.relayChannels,
-      epochHold: this.epochHold,
-      node: this.supervisor,
-      rest: this.rest,
-      status,
-      handleFrame: (frame) => deps.handleFrame(frame),
-      resync: () => deps.resync(),
+    this.relayChannels = new RelayChannels(this.peers, clock, {
+      toNode,
+      servesGuests: () => this.failover.paths.servesGuests,
+      guestsChanged: () => this.failover.review(),
     });
+    const { supervisor: node, peers, relayChannels, rest } = this;
+    this.failover = new Failover(deps, { node, peers, relayChannels, rest });
     this.invitation = new Invitation(clock, (frame) => socket.send(frame), deps.visible);
     this.silenceAlarm = new Alarm(clock, () => this.watchBridgeSilence());
     this.catchUp();
@@ -154,7 +150,7 @@ export class Standby {
     this.supervisor.setVisible(visible);
     this.clockMeasured();
     if (connected && welcome !== undefined && via !== undefined) this.handleWelcome(welcome, via);
-    if (statusFresh && latest !== undefined) this.handleStatus(latest, true);
+    if (statusFresh && latest !== undefined) this.handleStatus(latest);
     clock.after(PEERS_AFTER_MS, () => this.peers.start());
   }
 
@@ -163,20 +159,13 @@ export class Standby {
     return this.supervisor.member && !this.rest.resting;
   }
 
-  /** `tick` may have work: no bridge serves this page, or its node is in another epoch. */
-  get needsTicks(): boolean {
-    const { via, statusFresh, status } = this.deps.status.facts;
-    const { epoch } = this.supervisor;
-    return !statusFresh || isTab(via) || (epoch > 0 && epoch !== status?.epoch);
-  }
-
   // --- the page ----------------------------------------------------------------------------------
 
   setVisible(visible: boolean): void {
     // A hidden phone may stop at any moment. Without a bridge its vote is still worth more than its
     // resignation, which only a bridge can use.
     const local = this.deps.status.facts.welcome?.local === true;
-    if (!visible && !local && !this.usesChannels) this.supervisor.resign();
+    if (!visible && !local && !this.failover.paths.channels) this.supervisor.resign();
     this.invitation.setVisible(visible);
     this.supervisor.setVisible(visible);
   }
@@ -199,24 +188,14 @@ export class Standby {
     this.peers.handleRtcReport(message);
   }
 
-  tick(): void {
-    this.failover.reconcileEpoch();
-    this.failover.lookForBetterRelay();
-  }
-
   // --- the bridge --------------------------------------------------------------------------------
-
-  /** Called on each welcome, before the status is updated. */
-  beforeWelcome(target: Target): void {
-    this.failover.connectedTo(target);
-  }
 
   handleWelcome(welcome: Welcome, via: string): void {
     const bridge = !isTab(via);
     this.followDoor();
     this.relayChannels.identity = welcome;
     this.supervisor.connect(welcome, via);
-    this.peers.update({ connected: true, viaBridge: bridge });
+    this.failover.review();
     this.supervisor.postIfUp({ kind: "linked", bridge });
     const { barred, runtime } = this.deps;
     if (bridge && !barred) this.invitation.connect(welcome.bridge, via !== new URL(runtime).origin);
@@ -246,13 +225,12 @@ export class Standby {
   }
 
   handleResign(frame: Resign): void {
-    if (!this.usesChannels) this.supervisor.resign(frame);
+    if (!this.failover.paths.channels) this.supervisor.resign(frame);
   }
 
   handleDisconnect(): void {
     this.supervisor.disconnect();
     this.invitation.disconnect();
-    this.peers.update({ connected: false, viaBridge: false });
     this.failover.disconnected();
     const { via, welcome } = this.deps.status.facts;
     if (isTab(via)) return;
@@ -265,23 +243,17 @@ export class Standby {
   /** The bridge refuses the node here, or its history is over. */
   handleError(code: string): void {
     if (code === "node_id_in_use") this.supervisor.restartWithNewId();
-    if (code === "epoch_over" && !this.epochHold.holds) this.supervisor.handInAndRestart();
+    // The status says whether the node has to hand in, and it may have done so already.
+    const { epoch } = this.supervisor;
+    if (code === "epoch_over" && [0, this.deps.status.facts.status?.epoch].includes(epoch)) {
+      this.supervisor.announceAgain();
+    }
     if (code === "not_trusted") this.supervisor.dismiss();
   }
 
-  /** Whether to ignore a bridge's frame because it belongs to another history. */
-  isFromOtherHistory(frame: AppFrame): boolean {
-    return this.failover.isFromOtherHistory(frame);
-  }
-
-  /** Handle an accepted status. `first` means the first on this connection. */
-  handleStatus(status: Status, first: boolean): void {
+  handleStatus(status: Status): void {
     const { epoch, helpers } = status;
     this.allowOrForbidNode();
-    // A node cannot go back to an earlier epoch, so replace it (see node.ts).
-    if (first && !this.epochHold.holds && epoch > 0 && this.supervisor.epoch > epoch) {
-      this.supervisor.handInAndRestart();
-    }
     this.peers.update({
       epoch: this.supervisor.epoch || epoch,
       successors: this.tabSuccessors(status),
@@ -289,8 +261,6 @@ export class Standby {
     });
     if (!status.quorum || status.provisional) this.supervisor.reportEarlierNodes();
     this.reportReachable();
-    this.failover.reconcileEpoch();
-    this.failover.sendGuestsToBridge(status);
   }
 
   handleSignal(frame: Signal): void {
@@ -325,30 +295,21 @@ export class Standby {
 
   /** A frame that the bridge has for the node in this tab. */
   forNode(text: string): void {
-    if (this.epochHold.holds && isOfAnotherEpoch(text, this.supervisor.epoch)) return;
+    const { epoch } = this.supervisor;
+    if (!this.failover.paths.followsRelay && epoch > 0 && isOfAnotherEpoch(text, epoch)) return;
     this.supervisor.deliverFrame(text);
   }
 
-  /** Whether consensus also uses data channels: the bridge is silent, or our relay has clients. */
-  private get usesChannels(): boolean {
-    return !this.failover.bridgeAlive || this.relayChannels.hasClients;
-  }
-
-  /**
-   * Consensus frames go through the bridge. While it is silent they also use data channels: we
-   * cannot tell which path is dead, and duplicates are harmless. At other times frames from
-   * channels are ignored, since the bridge has not checked them.
-   */
   private fromNode(text: string): void {
-    const { socket, status } = this.deps;
+    const { socket } = this.deps;
     if (isRecalled(text)) {
-      socket.sendText(text); // for the bridge only, whatever the backlog
+      socket.sendText(text); // for the relay only, whatever the backlog
       return;
     }
-    this.supervisor.setBypassed(this.usesChannels);
-    const sent = this.usesChannels && this.peers.sendRaft(text);
-    const { via } = status.facts;
-    if (via === OWN_TAB || (sent && isTab(via)) || isAboutTabEpoch(text)) return;
+    const { channels, relay } = this.failover.paths;
+    this.supervisor.setBypassed(channels);
+    const sent = channels && this.peers.sendRaft(text);
+    if (relay === "never" || (sent && relay === "otherwise") || isAboutTabEpoch(text)) return;
     if (socket.backlog <= NODE_BACKLOG_BYTES) socket.sendText(text);
   }
 
@@ -356,19 +317,20 @@ export class Standby {
   private nodeChanged({ nodeId, node }: NodeChange): void {
     const hosts: HostTerm = node?.hosting === true ? [node.epoch, node.term] : null;
     this.rest.setResting(node?.resting === true);
-    this.peers.update({ nodeId, hosts, ...(node === undefined ? {} : { epoch: node.epoch }) });
-    this.relayChannels.ownHostTerm = hosts;
-    this.failover.followHostingTab();
     const { status } = this.deps;
-    if (nodeId === undefined) {
-      this.relayChannels.nodeEnded();
-      this.deps.toPage({ kind: "replica", running: false });
-    }
+    const epoch = this.supervisor.epoch || (status.facts.status?.epoch ?? 0);
+    const branch = (hosts && node?.branch) ?? undefined;
+    this.peers.update({ nodeId, hosts, branch, epoch });
+    this.relayChannels.own = { hosts, branch };
+    if (node === undefined) this.relayChannels.nodeEnded();
+    if (nodeId === undefined) this.deps.toPage({ kind: "replica", running: false });
+    else this.peers.start(); // others call it now, and a refusal would put them off for seconds
     const nodeError = nodeId === undefined ? status.facts.nodeError : undefined;
     const standby = this.readiness({ ...status.facts, nodeId, nodeError });
     status.update({ nodeId, node, nodeError, standby });
     this.invitation.cached ||= nodeId !== undefined;
     this.watchBridgeSilence();
+    this.failover.review();
     this.deps.nodeChanged();
   }
 
@@ -388,7 +350,7 @@ export class Standby {
     this.deps.status.update({ channels: this.peers.open.length });
     this.reportReachable();
     this.relayChannels.dropClosedChannels();
-    this.failover.followHostingTab();
+    this.failover.review();
   }
 
   /** Tell the bridge whom this tab could go on with (ftweb/relay/cover.py). */
@@ -410,7 +372,7 @@ export class Standby {
 
   /** Report a lost node, unless a bridge is there: it reports losses sooner. */
   private reportLostNode(nodeId: string): void {
-    if (this.failover.bridgeAlive) return;
+    if (!this.failover.paths.withoutBridge) return;
     this.supervisor.deliverFrame(JSON.stringify({ type: "lost", node_id: nodeId }));
   }
 }

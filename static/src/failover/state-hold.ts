@@ -1,0 +1,112 @@
+/**
+ * Keeps the state of another epoch off the screen until it has this page's acknowledged requests.
+ * There is no I/O here.
+ *
+ * - The page asks its relay which of them are missing, in a `ping`, until none is.
+ * - They may be on the other side of a partition, and the class must go on. So after MISSING_MS the
+ *   page is told that their answers have changed to `out_of_reach`, and gets the state. It is told
+ *   again when they arrive.
+ */
+
+import type { Answered } from "../client/session";
+import type { Change, Pong, Sent, State } from "../protocol/frames";
+import type { NetToPage } from "../protocol/workers";
+import { IDLE_TICK_MS, MISSING_MS, PROBE_MS } from "../timing";
+
+const OUT_OF_REACH = {
+  reply: null,
+  error: {
+    code: "out_of_reach",
+    message: "Only devices that are out of reach have this request. It counts once they are back.",
+  },
+};
+
+export class StateHold {
+  /** When {@link StateHold.question} has the next one. */
+  askAt = Infinity;
+  private held: { readonly state: State; readonly changes: Change[] } | undefined;
+  private missingSince = Infinity;
+  private unconfirmed: readonly Answered[] = [];
+  /** The requests of which the page knows that they are missing. */
+  private readonly told = new WeakSet<Answered>();
+
+  constructor(
+    /** The session's last answers, by serial. */
+    private readonly answered: ReadonlyMap<number, Answered>,
+    private shownEpoch: number,
+  ) {}
+
+  /** Whether the screen waits for its requests to arrive in this epoch. */
+  waitsFor(epoch: number): boolean {
+    if (this.held !== undefined) return true;
+    return epoch > 0 && epoch !== this.shownEpoch && this.hasAnyToLose();
+  }
+
+  /** Take the next frame of the stream. Returns whether it is held back. */
+  take(frame: State | Change, now: number): boolean {
+    if (frame.type === "change") {
+      this.held?.changes.push(frame);
+    } else if (frame.epoch !== this.shownEpoch || this.held !== undefined) {
+      this.unconfirmed = [...this.answered.values()].filter(({ reply }) => reply.error === null);
+      this.askAt = now;
+      this.missingSince = Infinity;
+      this.held = this.hasAnyToLose() ? { state: frame, changes: [] } : undefined;
+      if (this.held === undefined) this.shownEpoch = frame.epoch;
+    }
+    return this.held !== undefined;
+  }
+
+  /** What to ask the relay now, if anything. */
+  question(now: number): Sent | undefined {
+    if (now < this.askAt) return undefined;
+    const last = this.unconfirmed[this.unconfirmed.length - 1];
+    this.askAt = last === undefined ? Infinity : now + (this.held ? PROBE_MS : IDLE_TICK_MS);
+    if (last === undefined) return undefined;
+    const { session } = last;
+    const serials = this.unconfirmed
+      .filter((one) => one.session === session)
+      .map(({ reply }) => reply.serial);
+    return { type: "ping", n: 0, requests: { epoch: this.epoch, session, serials } };
+  }
+
+  /** Take the relay's answer. Returns what to tell the page. A relay of ftweb 1.1 has none. */
+  answer({ missing }: Pong, now: number): NetToPage[] {
+    const { held } = this;
+    const last = held?.changes[held.changes.length - 1] ?? held?.state;
+    if (missing && (missing.epoch !== this.epoch || missing.index > (last?.index ?? Infinity))) {
+      return [];
+    }
+    const asked = this.unconfirmed.filter((one) => this.answered.get(one.reply.serial) === one);
+    const lacks = (one: Answered): boolean => missing?.serials.includes(one.reply.serial) === true;
+    const news = asked
+      .filter((one) => !lacks(one) && this.told.delete(one))
+      .map((one) => outcome(one, true));
+    this.unconfirmed = asked.filter(lacks);
+    if (held === undefined) return news;
+    const untold = this.unconfirmed.filter((one) => !this.told.has(one));
+    this.missingSince = Math.min(this.missingSince, now);
+    if (untold.length > 0 && now - this.missingSince < MISSING_MS) return news;
+    for (const one of untold) this.told.add(one);
+    this.held = undefined;
+    this.shownEpoch = held.state.epoch;
+    const stream = { kind: "stream", frame: held.state, changes: held.changes } as const;
+    return [...news, ...untold.map((one) => outcome(one, false)), stream];
+  }
+
+  private get epoch(): number {
+    return this.held?.state.epoch ?? this.shownEpoch;
+  }
+
+  private hasAnyToLose(): boolean {
+    for (const one of this.answered.values()) {
+      if (one.reply.error === null && !this.told.has(one)) return true;
+    }
+    return false;
+  }
+}
+
+function outcome({ request, reply }: Answered, arrived: boolean): NetToPage {
+  const given = { reply: reply.payload, error: null };
+  const [now, before] = arrived ? [given, OUT_OF_REACH] : [OUT_OF_REACH, given];
+  return { kind: "turned", turned: { request, ...now, before } };
+}
