@@ -53,32 +53,29 @@ test("every public member of Connection is documented", () => {
   assert.deepEqual(table("| member |").sort(), members.sort());
 });
 
+function exportsOf(bundle: string): string[] {
+  const source = readFileSync(`${FTWEB_ROOT}/static/src/entry/${bundle}.ts`, "utf8");
+  return [...source.matchAll(/^export \{([^}]+)/gm)].flatMap(
+    ([, list]) => list?.match(/\w+/g) ?? [],
+  );
+}
+
 test("every export of client.js is documented", () => {
-  const source = readFileSync(`${FTWEB_ROOT}/static/src/entry/client.ts`, "utf8");
-  const functions = source.matchAll(/^export (?:async )?function (\w+)/gm);
-  const classes = /^export \{ ([^}]+) \};/m.exec(source)?.[1]?.split(", ") ?? [];
-  const names = [...Array.from(functions, ([, name]) => name ?? ""), ...classes];
+  const names = exportsOf("client");
   assert.ok(names.length >= 4);
   for (const name of names) assert.ok(docs.includes(`\`${name}`), name);
 });
 
 test("every export of kit.js is documented", () => {
-  const source = readFileSync(`${FTWEB_ROOT}/static/src/entry/kit.ts`, "utf8");
-  const passed = source.matchAll(/^export \{ ([^}]+) \}/gm);
-  const made = source.matchAll(/^export function (\w+)/gm);
-  const names = [...passed, ...made].flatMap(([, list]) => list?.split(", ") ?? []);
+  const names = exportsOf("kit");
   assert.ok(names.length >= 8);
   const kit = docs.slice(docs.indexOf("## The kit"));
   for (const name of names) assert.match(kit, new RegExp(`^\\| .*\`${name}\\b`, "m"), name);
 });
 
 test("every export of files.js is documented", () => {
-  const source = readFileSync(`${FTWEB_ROOT}/static/src/entry/files.ts`, "utf8");
+  const names = exportsOf("files");
   const text = readFileSync(`${FTWEB_ROOT}/docs/files.md`, "utf8");
-  const names = Array.from(
-    source.matchAll(/^export (?:function|class) (\w+)/gm),
-    ([, n]) => n ?? "",
-  );
   assert.ok(names.length >= 7);
   for (const name of names) assert.match(text, new RegExp(`^\\| \`${name}\\b`, "m"), name);
   const messages = readFileSync(`${FTWEB_ROOT}/static/src/files/messages.ts`, "utf8");

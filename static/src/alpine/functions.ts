@@ -1,5 +1,5 @@
 /**
- * This folder binds Alpine to the connection (entry/alpine.ts). This file has the functions that
+ * This folder binds Alpine to the connection (start.ts). This file has the functions that
  * expressions can call, since Alpine's CSP build has neither globals nor arrow functions.
  *
  * They take a list or a dict. What is missing counts as empty.

@@ -1,4 +1,4 @@
-/** What the door tells a phone (entry/code.ts). They are here, so that no app has to load them. */
+/** What the door tells a phone (code.ts). They are here, so that no app has to load them. */
 
 const en = {
   codeOld: "This link does not work any more.",

@@ -3,13 +3,8 @@
  * neither it nor its styles are in the kit, which phones load before they can vote.
  */
 
-import { h } from "../kit/dom";
+import { loadHelpersStyles } from "../kit/styles";
 
 export { createHelpers } from "../kit/helpers";
 
-/** Defined by the build, as in client.ts. */
-declare const FTWEB_BUILD: string;
-
-const { href } = new URL(`/ftweb/runtime/${FTWEB_BUILD}/helpers.css`, import.meta.url);
-// Prepended, so that the app's own styles win.
-document.head.prepend(h("link", { rel: "stylesheet", href }));
+loadHelpersStyles();

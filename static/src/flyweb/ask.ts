@@ -1,5 +1,5 @@
 /**
- * This folder implements `navigator.publishServer` (entry/flyweb.ts). This file asks the user for
+ * This folder implements `navigator.publishServer` (publish.ts). This file asks the user for
  * permission to publish.
  *
  * It is a modal dialog in a shadow root, which the page's styles do not affect, without inline

@@ -124,3 +124,14 @@ function silentVideo(lost: () => void): Keeper {
     },
   };
 }
+
+/** A presenter's page is on the projector. Browsers drop the lock whenever the page is hidden. */
+export function keepScreenOn(signal: AbortSignal): void {
+  const ask = (): void =>
+    void navigator.wakeLock.request("screen").then(
+      (lock) => signal.addEventListener("abort", () => void lock.release()),
+      () => undefined, // hidden, or saving its battery
+    );
+  document.addEventListener("visibilitychange", ask, { signal });
+  if (!signal.aborted) ask();
+}

@@ -7,7 +7,8 @@
 
 import type { AnyConnection } from "../client/connection";
 import { inPageLanguage } from "../client/language";
-import { deviceNumber, lock, newCode, readmit, remove, rollCall, type Device } from "../entry/door";
+import { deviceNumber } from "../client/device-number";
+import { lock, newCode, readmit, remove, rollCall, type Device } from "../client/door";
 import { guardClicks } from "./clicks";
 import { h, setAttribute, setChildren, setText } from "./dom";
 import { DOOR_WORDS, type DoorWords } from "./door-words";

@@ -2,7 +2,7 @@
 
 import { loadModule } from "../module";
 
-/** Defined by the build, as in client.ts. */
+/** Defined by the build, as in client/page.ts. */
 declare const FTWEB_BUILD: string;
 
 export function loadPart<T>(script: string): Promise<T> {

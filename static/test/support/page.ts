@@ -1,4 +1,4 @@
-/** A fake browser page for entry/client.ts and entry/files.ts. */
+/** A fake browser page for client/page.ts and files/page.ts. */
 
 import type { Store } from "../../src/client/storage";
 

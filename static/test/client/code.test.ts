@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { explainRefusal } from "../../src/entry/code";
+import { explainRefusal } from "../../src/client/code";
 import { fakeDocument } from "../support/elements";
 
 test("the code can be typed in an old Safari", () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 
-import { optimistic } from "../../src/entry/optimistic";
+import { optimistic } from "../../src/client/optimistic";
 
 interface Ballot {
   choice: string;

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { NOTHING_KNOWN, toStatus } from "../../src/client/status";
-import { createNotices } from "../../src/entry/notices";
+import { createNotices } from "../../src/client/notices";
 import type { Welcome } from "../../src/protocol/frames";
 import type { Notice } from "../../src/protocol/page-status";
 import { fakeDocument, type FakeElement } from "../support/elements";

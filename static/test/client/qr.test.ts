@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { encode } from "uqr";
 
-import { outline } from "../../src/entry/qr";
+import { outline } from "../../src/client/qr";
 
 function drawn(path: string, size: number): boolean[][] {
   const rows = Array.from({ length: size }, () => Array<boolean>(size).fill(false));

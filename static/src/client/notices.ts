@@ -1,0 +1,104 @@
+/** Loaded by client.js when a presenter has a notice, so that phones need not load it. */
+
+import { h, setAttribute, setChildren, setText } from "../kit/dom";
+import type { Choice, Notice } from "../protocol/page-status";
+
+type Answer = (notice: string, choice: string) => void;
+
+interface Card {
+  readonly element: HTMLElement;
+  update(notice: Notice): void;
+}
+
+const TITLES: Readonly<Record<string, string>> = {
+  conflict: "Choose which results to keep",
+  data: "Results were set aside",
+  requests: "Some answers need a look",
+  app: "A laptop needs a restart",
+};
+
+/** Add the panel to the page. It is no dialog, since the lesson must be able to go on. */
+export function createNotices(answer: Answer): (notices: readonly Notice[]) => void {
+  const title = h("span", { role: "status" });
+  const list = h("div");
+  const panel = h("details", { onkeydown: keepFromPage }, h("summary", {}, title), list);
+  const host = document.createElement("ftweb-notices");
+  const { href } = new URL("notices.css", import.meta.url);
+  host.setAttribute("lang", "en");
+  host.attachShadow({ mode: "open" }).append(h("link", { rel: "stylesheet", href }), panel);
+  document.body.append(host);
+  const seen = new Set<string>();
+  let cards = new Map<string, Card>();
+  return (notices) => {
+    const before = cards;
+    cards = new Map();
+    for (const notice of notices) {
+      const key = `${notice.id} ${notice.choices.length}`;
+      const card = before.get(key) ?? createCard(notice, answer);
+      card.update(notice);
+      cards.set(key, card);
+      // Requests are noted in the middle of a lesson, when this page is on the projector.
+      if (!seen.has(key) && notice.kind !== "requests") setAttribute(panel, "open", true);
+      seen.add(key);
+    }
+    const more = notices.length > 1 ? ` (and ${notices.length - 1} more)` : "";
+    setText(title, `${TITLES[notices[0]?.kind ?? ""] ?? "A notice"}${more}`);
+    setAttribute(panel, "hidden", notices.length === 0);
+    if (notices.length === 0) setAttribute(panel, "open", false);
+    setChildren(
+      list,
+      Array.from(cards.values(), ({ element }) => element),
+    );
+  };
+}
+
+/** The keys that press a button may also be the page's keys for the next slide. */
+function keepFromPage(event: KeyboardEvent): void {
+  if (event.key === " " || event.key === "Enter") event.stopPropagation();
+}
+
+function createCard({ id, command, choices }: Notice, answer: Answer): Card {
+  const text = h("p");
+  const rows = choices.map((choice) => createChoice(choice, () => answer(id, choice.id)));
+  const element = h("section", {}, text, ...rows.map(({ row }) => row));
+  if (command !== "") {
+    element.append(
+      h("p", {}, "To look at it, run this in a terminal on that laptop:"),
+      h("code", {}, command),
+      button("Dismiss", () => answer(id, "")),
+    );
+  }
+  return {
+    element,
+    update(notice) {
+      setText(text, notice.text);
+      rows.forEach(({ label }, index) => setText(label, notice.choices[index]?.text ?? ""));
+    },
+  };
+}
+
+function createChoice(choice: Choice, keep: () => void): { row: Element; label: Element } {
+  const label = h("p", { id: `choice-${choice.id}` });
+  const step = h("div");
+  const show = (focused: HTMLElement, ...nodes: Node[]): void => {
+    setChildren(step, nodes);
+    focused.focus();
+  };
+  // Cancel takes the first button's place, so that a double click decides nothing.
+  const ask = button("Keep these results", () =>
+    show(cancel, cancel, h("p", {}, "Keep these, and set the other results aside?"), confirm),
+  );
+  const cancel = button("Cancel", () => show(ask, ask));
+  const confirm = button("Yes, keep these", () => {
+    keep();
+    show(ask, ask, h("p", {}, "Waiting for the laptops. Keep them all running."));
+  });
+  ask.setAttribute("aria-describedby", `choice-${choice.id}`);
+  confirm.setAttribute("class", "main");
+  step.append(ask);
+  return { row: h("div", { class: "choice" }, label, step), label };
+}
+
+function button(label: string, onclick: () => void): HTMLButtonElement {
+  return h("button", { type: "button", onclick }, label);
+}

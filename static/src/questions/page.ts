@@ -1,0 +1,77 @@
+/**
+ * `/ftweb/questions.js`: reads and writes the voting app's question files (docs/questions.md).
+ *
+ * The parsers run in a worker, which is loaded for each call. So the page stays responsive, and a file
+ * that takes too long can be given up.
+ */
+
+import type { Format, Job } from "./job";
+import { type Draft, LIMITS, MEGABYTE, note, type Note, type Report } from "./model";
+
+/** Defined by the build, as in client/page.ts. */
+declare const FTWEB_BUILD: string;
+
+/** Resolves to undefined if the time runs out. */
+function inWorker<T>(job: Job): Promise<T | undefined> {
+  const url = new URL(`/ftweb/runtime/${FTWEB_BUILD}/questions-worker.js`, import.meta.url);
+  const worker = new Worker(url, { type: "module" });
+  let timer: ReturnType<typeof setTimeout>;
+  return new Promise<T | undefined>((resolve, reject) => {
+    timer = setTimeout(() => resolve(undefined), LIMITS.readSeconds * 1000);
+    worker.onmessage = ({ data }: MessageEvent<T>) => resolve(data);
+    worker.onerror = () =>
+      reject(
+        Object.assign(new Error("The reader of question files did not load."), {
+          code: "no_reader",
+        }),
+      );
+    worker.postMessage(
+      job,
+      "files" in job ? job.files.map(({ bytes }) => bytes.buffer as ArrayBuffer) : [],
+    );
+  }).finally(() => {
+    clearTimeout(timer);
+    worker.terminate();
+  });
+}
+
+const refusal = (file: string, why: Note): Report => ({
+  file,
+  format: "",
+  title: "",
+  questions: [],
+  notes: [why],
+});
+
+const fits = ({ size }: File) => size <= LIMITS.fileMegabytes * MEGABYTE;
+
+/** Reads question files, and the pictures that came with them. */
+export async function readQuestions(given: File[]): Promise<Report[]> {
+  const large = given
+    .filter((file) => !fits(file))
+    .map(({ name }) => refusal(name, note("tooLarge", 0, LIMITS.fileMegabytes)));
+  const chosen = given.filter(fits);
+  const first = chosen[0]?.name ?? "";
+  if (chosen.reduce((sum, { size }) => sum + size, 0) > LIMITS.unpackedMegabytes * MEGABYTE) {
+    return [refusal(first, note("unpacksTooLarge", 0, LIMITS.unpackedMegabytes))];
+  }
+  const files = await Promise.all(
+    chosen.map(async (file) => ({
+      name: file.name,
+      bytes: new Uint8Array(await file.arrayBuffer()),
+    })),
+  );
+  const reports = await inWorker<Report[]>({ files });
+  return [...large, ...(reports ?? [refusal(first, note("tooSlow", 0, LIMITS.readSeconds))])];
+}
+
+/** The text of a file that `readQuestions` reads back unchanged. */
+export async function writeQuestions(
+  format: Format,
+  title: string,
+  drafts: Draft[],
+): Promise<string> {
+  const text = await inWorker<string>({ format, title, drafts });
+  if (text === undefined) throw new Error("The export took too long.");
+  return text;
+}
