@@ -469,6 +469,11 @@ def browse(timeout: float, as_json: bool) -> None:
     help="The default app also has jobs, a timer and presence.",
 )
 @click.option(
+    "--failover",
+    is_flag=True,
+    help="Only lessons in which the laptop goes and returns, among busy tabs and slow channels.",
+)
+@click.option(
     "--terms",
     is_flag=True,
     help="Each schedule is a school term, in which laptops stay away and return.",
@@ -492,6 +497,7 @@ def simulate(
     app_dir: Path | None,
     sleeping: bool,
     timed: bool,
+    failover: bool,
     terms: bool,
     replay: str | None,
     campus: tuple[int, int] | None,
@@ -521,6 +527,10 @@ def simulate(
         raise click.UsageError(
             "--terms cannot be combined with --app, --campus, --sleeping or --timed."
         )
+    if failover and (app_dir or campus or sleeping or terms):
+        raise click.UsageError(
+            "--failover cannot be combined with --app, --campus, --sleeping or --terms."
+        )
     if campus is not None:
         if app_dir is not None or replay is not None:
             raise click.UsageError("--campus cannot be combined with --app or --replay.")
@@ -535,6 +545,7 @@ def simulate(
             sleeping=sleeping,
             timed=timed,
             terms=terms,
+            failover=failover,
             as_json=as_json,
         )
     )

@@ -51,9 +51,10 @@ class SimulateOptions:
     sleeping: bool = False
     timed: bool = False
     terms: bool = False
+    failover: bool = False
 
     def plan_for(self, seed: int, app: App) -> Plan:
-        return plan_for(seed, app, sleeping=self.sleeping, timed=self.timed)
+        return plan_for(seed, app, sleeping=self.sleeping, timed=self.timed, failover=self.failover)
 
 
 def simulate(options: SimulateOptions) -> int:
@@ -136,6 +137,7 @@ def _run_with_progress(seeds: range, jobs: int, options: SimulateOptions) -> Tot
             app_dir=options.app_dir,
             sleeping=options.sleeping,
             timed=options.timed,
+            failover=options.failover,
             on_result=advance,
         )
 
@@ -181,6 +183,7 @@ def _print_summary(
         app = f" --app {quoted(options.app_dir)}" if options.app_dir else ""
         app += " --sleeping" if options.sleeping else ""
         app += " --timed" if options.timed else ""
+        app += " --failover" if options.failover else ""
         click.echo(
             f"Smallest schedule that shows it; as a file, for --replay:\n{shrink.to_json(smallest)}"
         )

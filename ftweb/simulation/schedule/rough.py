@@ -41,6 +41,16 @@ ROUGH: Final = (
     "laptop dies",
 )
 
+RETURNS: Final = (
+    "suspended",
+    "woken out of reach",
+    "restarted",
+    "restarted out of reach",
+    "cut off",
+    "late host",
+    "access point",
+)
+
 
 def _plan(draw: random.Random, seed: int, faults: list[Fault], after: float, **more: Any) -> Plan:
     plan = Plan(
@@ -103,6 +113,12 @@ def draw_rough(seed: int) -> Plan:
     ]
     bridges = 2 if draw.random() < 0.1 or {"bridges apart", "move"}.intersection(kinds) else 1
     return _plan(draw, seed, faults, 0.0, bridges=bridges, sqlite=bool({*ON_DISK} & {*kinds}))
+
+
+def draw_failover(seed: int) -> Plan:
+    """One of the four kinds."""
+    kinds = (draw_one_loss, draw_alone, draw_return, draw_rough)
+    return random.Random(f"failover {seed}").choice(kinds)(seed)
 
 
 # --- what happens -----------------------------------------------------------------------------
@@ -222,7 +238,7 @@ def tabs_are_alone(room: SimulatedRoom, fault: Fault) -> bool:
 def laptop_is_back(room: SimulatedRoom, fault: Fault) -> bool:
     """It was suspended, restarted or cut off, or the access point was."""
     world, lasts = room.world, fault.lasts
-    how = pick(("suspended", "restarted", "cut off", "late host", "access point"), fault.x)
+    how = pick(RETURNS, fault.x)
     world.counts[f"laptop is back: {how}"] += 1
     world.say(f"the laptop will be back: {how}")
     if how == "restarted":
@@ -232,10 +248,13 @@ def laptop_is_back(room: SimulatedRoom, fault: Fault) -> bool:
         access_point_restarts(room, fault)
     else:
         laptop_away(room, fault if how == "cut off" else replace(fault, y=0.0))
-    if how == "suspended":
+    if how == "restarted out of reach":
+        room.bridge.crash()
+        world.after(lasts * fault.y, room.restart_bridge)
+    if how in ("suspended", "woken out of reach"):
         for process in (room.bridge.process, *(one.process for one in room.pages if one.local)):
             process.freeze()
-            world.after(lasts, process.thaw)
+            world.after(lasts if how == "suspended" else lasts * fault.y, process.thaw)
     if how == "late host":
         world.after(lasts - 1.0, _delay_host, room, 4_000.0)
         lasts += 4_000.0

@@ -25,6 +25,7 @@ from typing import Any, Final
 from ftweb.simulation.checks.authors_app import AuthorsApp
 from ftweb.simulation.checks.workload import App, Workload
 from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off, draw_plan, with_rest
+from ftweb.simulation.schedule.rough import draw_failover
 from ftweb.simulation.schedule.run import Result, run
 from ftweb.simulation.schedule.sleep import draw_sleep
 
@@ -149,15 +150,19 @@ def load_app(directory: Path | None) -> App:
     return Workload() if directory is None else AuthorsApp(directory)
 
 
-def plan_for(seed: int, app: App, *, sleeping: bool = False, timed: bool = False) -> Plan:
+def plan_for(
+    seed: int, app: App, *, sleeping: bool = False, timed: bool = False, failover: bool = False
+) -> Plan:
     """The plan of a seed.
 
     An author's app always has a presenter. It has no liar or forger, whose requests could change
     the state without appearing in the history. One schedule in ten is a sleeping class. If the app
     continues without a quorum, two more in ten split the class and merge it again. The
-    built-in app has the same mix if it is ``timed``.
+    built-in app has the same mix if it is ``timed``; otherwise two in ten are about ``failover``.
     """
     built_in = isinstance(app, Workload)
+    if built_in and (failover or (seed % 5 == 3 and not (sleeping or timed))):
+        return replace(with_rest(draw_failover(seed)), timed=timed)
     if built_in and not timed:
         return with_rest(draw_sleep(seed) if sleeping else draw_plan(seed))
     continues = built_in or app.server().on_quorum_loss == "continue"
@@ -177,13 +182,16 @@ def plan_for(seed: int, app: App, *, sleeping: bool = False, timed: bool = False
 
 
 def run_seeds(
-    seeds: Sequence[int], app_dir: Path | None = None, sleeping: bool = False, timed: bool = False
+    seeds: Sequence[int],
+    app_dir: Path | None = None,
+    sleeping: bool = False,
+    timed: bool = False,
+    failover: bool = False,
 ) -> list[tuple[Result, float]]:
     """Run schedules in this process. Return each result with its CPU seconds."""
     app = load_app(app_dir)
-    return run_each(
-        lambda seed: run(plan_for(seed, app, sleeping=sleeping, timed=timed), app=app), seeds
-    )
+    draw = partial(plan_for, app=app, sleeping=sleeping, timed=timed, failover=failover)
+    return run_each(lambda seed: run(draw(seed), app=app), seeds)
 
 
 def run_each(run_one: Callable[[int], Result], seeds: Sequence[int]) -> list[tuple[Result, float]]:
@@ -218,6 +226,7 @@ def run_many(
     app_dir: Path | None = None,
     sleeping: bool = False,
     timed: bool = False,
+    failover: bool = False,
     on_result: Callable[[Result], None] = lambda result: None,
 ) -> Totals:
     """Run many schedules.
@@ -228,9 +237,12 @@ def run_many(
         app_dir: an author's app.
         sleeping: every schedule is a sleeping class.
         timed: the built-in app has jobs and presence.
+        failover: every schedule of the built-in app is about the page's failover.
         on_result: called with each result, in no particular order.
     """
-    run_chunk = partial(run_seeds, app_dir=app_dir, sleeping=sleeping, timed=timed)
+    run_chunk = partial(
+        run_seeds, app_dir=app_dir, sleeping=sleeping, timed=timed, failover=failover
+    )
     return sum_up(run_chunk, seeds, jobs=jobs, on_result=on_result)
 
 
