@@ -381,7 +381,8 @@ export class Peers {
       this.events.toPage({ kind: "rtc", order: "offer", link: id });
       return;
     }
-    if (!complete || !this.own.viaBridge) return;
+    // Everybody wants a channel to a member, whoever has called.
+    if (!complete || member || !this.own.viaBridge) return;
     if (now < this.settledAt) {
       this.alarm.within(this.settledAt - now);
       return;
@@ -420,7 +421,7 @@ export class Peers {
     return accepted >= CHANNELS_ACCEPTED;
   }
 
-  private ofClient(clientId: string): Peer | undefined {
+  ofClient(clientId: string): Peer | undefined {
     return this.open.find(({ source }) => source.client_id === clientId);
   }
 

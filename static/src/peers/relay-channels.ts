@@ -54,7 +54,7 @@ export class RelayChannels {
       if (hosts === null) continue;
       tabs.push({
         name: peer ? `${TAB}${peer.source.client_id}` : OWN_TAB,
-        open: () => (peer ? this.openToPeer(peer) : this.openOwn()),
+        open: () => (peer ? this.openToPeer(peer.source) : this.openOwn()),
         own: peer === undefined,
         doubted: peer?.doubted === true,
         epoch: hosts[0],
@@ -138,7 +138,10 @@ export class RelayChannels {
     this.closeSocket(OWN, GOING_AWAY);
   }
 
-  private openToPeer(peer: Peer): Socket {
+  private openToPeer({ client_id }: Source): Socket {
+    // The channel may have been replaced or lost since the dialer was given this target.
+    const peer = this.peers.ofClient(client_id);
+    if (peer === undefined) throw new Error("The channel to the host has ended.");
     const { link } = peer;
     peer.relaysForUs = true;
     const socket = this.addSocket(link, {
