@@ -24,8 +24,8 @@ from ftweb.protocol import codec, frames
 from ftweb.raft import messages
 from ftweb.simulation.actors.bridge import Caller, Place
 from ftweb.simulation.actors.node import Environment
+from ftweb.simulation.actors.node_worker import NodeWorker
 from ftweb.simulation.actors.proofs import ChecksumProver
-from ftweb.simulation.browser.node_worker import NodeWorker
 from ftweb.simulation.checks.history import LIAR
 from ftweb.simulation.world.network import End, NetworkPath, Socket
 from ftweb.simulation.world.world import Process, World

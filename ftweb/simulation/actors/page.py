@@ -16,11 +16,12 @@ from ftweb.protocol import codec, frames
 from ftweb.relay.connection import GOING_AWAY
 from ftweb.simulation.actors.bridge import LAPTOP, Bridge
 from ftweb.simulation.actors.node import Environment, SimulatedNode
+from ftweb.simulation.actors.node_worker import NodeWorker
 from ftweb.simulation.actors.own_requests import OwnRequests
+from ftweb.simulation.actors.proofs import ChecksumProver
+from ftweb.simulation.actors.web_socket import WebSocket
 from ftweb.simulation.browser.net_worker import NetWorker
-from ftweb.simulation.browser.node_worker import NodeWorker
 from ftweb.simulation.browser.rtc import PeerConnection
-from ftweb.simulation.browser.web_socket import WebSocket
 from ftweb.simulation.checks.history import Request
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.world.network import NetworkPath, Socket
@@ -88,8 +89,7 @@ class SimulatedPage:
         self.process = Process(setting.world, f"page {number}", self.crash)
         self.requests = OwnRequests(setting, self.client_id, device)
         self.worker: NodeWorker | None = None
-        source = frames.Source(client_id=self.client_id, device_id=device, presenter=self.presenter)
-        self.net = NetWorker(self.process, source, self._effect)
+        self.net = NetWorker(self.process, self._effect)
         self._lan = lan
         self._stored: dict[str, str] = dict(before._stored) if before else dict.fromkeys(STORED, "")
         self._next_node = f"node-{number}"
@@ -173,6 +173,8 @@ class SimulatedPage:
                 if text:
                     self.bridge, self._goes_home = self._resolve(text), False
                 world.say(f"{self.client_id} says {name}")
+            case "sign":
+                net.proof = self._sign(name, *msgspec.json.decode(text))
             case "gap":
                 net.post(kind="resync")
             case "dial":
@@ -193,6 +195,11 @@ class SimulatedPage:
                 self._next_node += "'"
             case "warn":
                 self._warned(text)
+
+    def _sign(self, client_id: str, session: int, serial: int, payload: Any) -> str:
+        source = frames.Source(client_id=client_id, device_id=self.device, presenter=self.presenter)
+        prover = ChecksumProver(source)
+        return prover.request(guid="", session=session, serial=serial, payload=payload)
 
     def _resolve(self, url: str) -> Bridge:
         name = url.split("/")[2]

@@ -1,1 +1,1 @@
-"""What a browser gives the page's real runtime: an engine, sockets, channels and a worker."""
+"""What a browser gives the page's real runtime: an engine, timers and data channels."""

@@ -1,4 +1,4 @@
-"""A page's real runtime, in virtual time. Events go in one at a time, and their effects come out."""
+"""A page's real runtime, in virtual time. Events go in one by one, and effects come out."""
 
 from __future__ import annotations
 
@@ -8,8 +8,6 @@ from typing import Any, Final, Protocol
 
 import msgspec
 
-from ftweb.protocol.frames import Source
-from ftweb.simulation.actors.proofs import ChecksumProver
 from ftweb.simulation.browser import engine
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.world.world import Process
@@ -30,17 +28,15 @@ class Handle(Protocol):
 class NetWorker:
     """``on_effect`` gets kind, id and text of each effect that is not for a handle or a timer."""
 
-    def __init__(
-        self, process: Process, source: Source, on_effect: Callable[[str, str, str], None]
-    ) -> None:
+    def __init__(self, process: Process, on_effect: Callable[[str, str, str], None]) -> None:
         self.process = process
         self.handles: dict[str, Handle] = {}
-        self._source = source
         self._on_effect = on_effect
         self._step = engine.open_page(process.world.random.randrange(1, 2**31))
         self._effects: deque[str] = deque()
         self._alarms = 0
-        self._proof = ""
+        self.proof = ""
+        """Of the last request. ``on_effect`` sets it when it is asked to ``sign``."""
 
     def post(self, **message: Any) -> None:
         """Post one of the page's messages (``PageToNet``)."""
@@ -62,12 +58,10 @@ class NetWorker:
             kind, handle, text = effects.popleft().split(_BETWEEN_FIELDS, 2)
             if kind == "send":
                 if (found := self.handles.get(handle)) is not None:
-                    found.send(text.replace(_NO_PROOF_YET, self._proof))
+                    found.send(text.replace(_NO_PROOF_YET, self.proof))
             elif kind == "alarm":
                 self._alarms += 1
                 process.world.at(float(text) + process.lag, self._ring, self._alarms)
-            elif kind == "sign":
-                self._sign(handle, *msgspec.json.decode(text))
             elif kind == "close":
                 self.close(handle)
             elif kind == "error":
@@ -82,7 +76,3 @@ class NetWorker:
     def _ring(self, number: int) -> None:
         if number == self._alarms:
             self.event("alarm", "")
-
-    def _sign(self, client_id: str, session: int, serial: int, payload: Any) -> None:
-        prover = ChecksumProver(msgspec.structs.replace(self._source, client_id=client_id))
-        self._proof = prover.request(guid="", session=session, serial=serial, payload=payload)

@@ -11,8 +11,7 @@ from collections import deque
 from typing import Any, Final
 
 from ftweb.simulation.browser.net_worker import NetWorker
-from ftweb.simulation.browser.web_socket import is_severed
-from ftweb.simulation.world.network import NetworkPath
+from ftweb.simulation.world.network import NetworkPath, is_severed
 
 GIVES_UP: Final = 15_000.0
 SENDS_AGAIN: Final = 200.0

@@ -14,6 +14,7 @@ among tabs are made there. A clogged direction holds everything until it is free
 
 from __future__ import annotations
 
+import re
 from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -305,3 +306,14 @@ class Network:
         self.world.counts["bit flipped in a snapshot"] += 1
         place = self.world.random.choice(places)
         return text[:place] + ("x" if text[place] != "x" else "y") + text[place + 1 :]
+
+
+_CONSENSUS: Final = re.compile(r'n?{"type":"raft","epoch":\d+,"sender":"(.*?)","to":"(.*?)"')
+
+
+def is_severed(link: NetworkPath, text: str) -> bool:
+    """Whether this is consensus between two nodes that a fault keeps apart."""
+    network = link.network
+    if not (network.severed or network.deaf) or not (found := _CONSENSUS.match(text)):
+        return False
+    return not network.passes(found[1], found[2])

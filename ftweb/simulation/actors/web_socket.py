@@ -2,27 +2,16 @@
 
 from __future__ import annotations
 
-import re
 from typing import Final
 
 from ftweb.simulation.actors.bridge import Bridge, Caller
 from ftweb.simulation.browser.net_worker import NetWorker
-from ftweb.simulation.world.network import End, NetworkPath, Socket
+from ftweb.simulation.world.network import End, NetworkPath, Socket, is_severed
 
 SYN_AGAIN: Final = 1_000.0
 """A kernel repeats an unanswered SYN after this many milliseconds, and doubles that each time."""
 
 BROKEN: Final = 1006
-
-_CONSENSUS: Final = re.compile(r'n?{"type":"raft","epoch":\d+,"sender":"(.*?)","to":"(.*?)"')
-
-
-def is_severed(link: NetworkPath, text: str) -> bool:
-    """Whether this is consensus between two nodes that a fault keeps apart."""
-    network = link.network
-    if not (network.severed or network.deaf) or not (found := _CONSENSUS.match(text)):
-        return False
-    return not network.passes(found[1], found[2])
 
 
 class WebSocket(End):
