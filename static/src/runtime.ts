@@ -23,7 +23,8 @@ import {
 import { Prover } from "./protocol/proof";
 import { fingerprint } from "./protocol/tokens";
 import type { NodeWorker } from "./tab/node";
-import type { StandbyDependencies, Standby } from "./tab/standby";
+import type { StandbyDependencies } from "./tab/dependencies";
+import type { Standby } from "./tab/standby";
 import { classifyFrame, NO_POSITION, type Position } from "./client/state";
 import { MessageDeduplicator, Session } from "./client/session";
 import { StatusTracker } from "./client/status";

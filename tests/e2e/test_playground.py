@@ -210,7 +210,7 @@ async def test_scripts_have_source_maps(playground: Playground) -> None:
     async with httpx.AsyncClient(verify=False) as client:
         script = await client.get(f"{playground.url.removesuffix('/dev')}/client.js")
         sources = await client.get(str(script.url.join(script.headers["sourcemap"])))
-    assert "../src/entry/client.ts" in sources.json()["sources"]
+    assert "../src/client/page.ts" in sources.json()["sources"]
 
 
 async def test_pages_of_other_sites_cannot_use_it(playground: Playground) -> None:

@@ -9,7 +9,7 @@ import { OWN_TAB, type RelayChannels } from "../peers/relay-channels";
 import type { Change, State, Status } from "../protocol/frames";
 import type { NodeSupervisor } from "../tab/node";
 import type { Rest } from "../tab/rest";
-import type { StandbyDependencies } from "../tab/standby";
+import type { StandbyDependencies } from "../tab/dependencies";
 import { BRIDGE_QUIET_MS } from "../timing";
 import { FailoverMachine, type Action, type Mode, type Paths, type View } from "./machine";
 import { StateHold } from "./state-hold";

@@ -6,11 +6,8 @@
  * catches up with what the runtime already knows.
  */
 
-import { Alarm, type Clock } from "../clock";
-import type { AppFrame, ReconnectingSocket } from "../client/reconnecting-socket";
-import type { Answered } from "../client/session";
-import type { StatusTracker } from "../client/status";
-import { isTab, type BridgeTargets } from "../client/targets";
+import { Alarm } from "../clock";
+import { isTab } from "../client/targets";
 import { Failover } from "../failover/driver";
 import { RelayChannels } from "../peers/relay-channels";
 import type { HostTerm } from "../peers/peer";
@@ -24,8 +21,9 @@ import {
   type Welcome,
 } from "../protocol/frames";
 import type { Readiness } from "../protocol/page-status";
-import type { FromRtc, HttpAccess, NetToNode, NetToPage } from "../protocol/workers";
+import type { FromRtc, HttpAccess, NetToNode } from "../protocol/workers";
 import { CHANNELS_WANTED, NODE_BACKLOG_BYTES, PEERS_AFTER_MS, QUIET_MS } from "../timing";
+import type { StandbyDependencies } from "./dependencies";
 import { Invitation } from "./invitation";
 import { NodeSupervisor, type NodeEvents, type NodeChange, type NodeWorker } from "./node";
 import { Rest } from "./rest";
@@ -40,36 +38,6 @@ const BARRED = {
 /** Whether a consensus frame is one of ftweb/rejoin/tab_epochs.py, which no relay passes on. */
 function isAboutTabEpoch(text: string): boolean {
   return /^[^{]*\{[^{]*"kind":"(?:stranded|begun)"/.test(text);
-}
-
-/** Supplied by the rest of the runtime. */
-export interface StandbyDependencies {
-  readonly clock: Clock;
-  readonly bridges: BridgeTargets;
-  readonly socket: ReconnectingSocket;
-  readonly status: StatusTracker;
-  /** The URL of this build's workers. */
-  readonly runtime: string;
-  /** The browser can make peer connections. */
-  readonly rtc: boolean;
-  /** What an earlier load of this tab has stored (final-positions.ts). */
-  readonly positions: string;
-  readonly visible: boolean;
-  /** This device has crashed too often to run a node (crashes.ts). */
-  readonly barred: boolean;
-  readonly answered: ReadonlyMap<number, Answered>;
-  /** The epoch of the state that the page has. */
-  readonly shownEpoch: number;
-  spawnNode(url: string): NodeWorker;
-  toPage(message: NetToPage): void;
-  /** Answer the challenge that the bridge at `origin` sent on the node's socket for HTTP. */
-  credentials(origin: string, nonce: string): HttpAccess;
-  handleFrame(frame: AppFrame): void;
-  /** Send the requests that have waited for a merge. */
-  followHost(): void;
-  knock(answered: () => void): void;
-  /** The node has come, gone or changed. */
-  nodeChanged(): void;
 }
 
 export class Standby {
