@@ -17,7 +17,7 @@ import licenses
 import PyInstaller.__main__
 from PyInstaller.building.api import EXE, PYZ
 from PyInstaller.building.build_main import Analysis
-from PyInstaller.utils.hooks import collect_submodules, copy_metadata
+from PyInstaller.utils.hooks import collect_all, collect_submodules, copy_metadata
 
 import ftweb
 from ftweb.bridge.pages.assets import find_runtime
@@ -62,12 +62,15 @@ def copy_data(target: Path) -> None:
 
 def assemble(data: Path) -> None:
     """The body of PyInstaller's spec file. The licences depend on what the analysis finds."""
+    engine = "quickjs" if exists("quickjs") else "py_mini_racer"  # the simulator's
+    engine_data, engine_binaries, engine_modules = collect_all(engine, include_py_files=False)
     found = Analysis(
         [str(PACKAGE / "cli" / "standalone.py")],
         pathex=[str(PACKAGE.parent)],
-        datas=[(str(data), "ftweb"), *copy_metadata("ftweb", recursive=True)],
+        datas=[(str(data), "ftweb"), *copy_metadata("ftweb", recursive=True), *engine_data],
+        binaries=engine_binaries,
         # zeroconf is compiled, so its imports cannot be read.
-        hiddenimports=modules() + collect_submodules("zeroconf"),
+        hiddenimports=modules() + engine_modules + collect_submodules("zeroconf"),
         excludes=list(LEFT_OUT),
     )
     packed = [*found.scripts, *found.pure, *found.binaries]

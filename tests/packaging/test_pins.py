@@ -43,6 +43,27 @@ def test_an_intel_mac_gets_a_cryptography_that_has_a_wheel() -> None:
     assert not all("49.0.0" in one for one in ranges)
 
 
+@pytest.mark.parametrize(
+    "system, machines, engines",
+    [
+        ("linux", "x86_64 aarch64 i686", ["quickjs-ng"]),
+        ("darwin", "arm64", ["quickjs-ng"]),
+        ("win32", "AMD64 x86", ["quickjs-ng"]),
+        ("darwin", "x86_64", ["mini-racer"]),
+        ("win32", "ARM64", ["mini-racer"]),
+        ("linux", "armv7l riscv64", []),
+        ("freebsd14", "amd64 arm64", []),
+    ],
+)
+def test_a_system_gets_only_an_engine_that_has_a_wheel(
+    system: str, machines: str, engines: list[str]
+) -> None:
+    for machine in machines.split():
+        asked = on({"sys_platform": system, "platform_machine": machine})
+        names = [one.name for one in asked if one.marker]  # the extras have no markers
+        assert [name for name in names if name in ("quickjs-ng", "mini-racer")] == engines
+
+
 @pytest.mark.parametrize("requirement", on(LINUX), ids=str)
 def test_constraints_fit_the_ranges(requirement: Requirement) -> None:
     assert pins("constraints.txt")[requirement.name.lower()] in requirement.specifier

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import os
 import pty
 import select
@@ -146,9 +147,14 @@ def test_with_arguments_it_checks_an_app_of_several_modules(desktop: Desktop) ->
     assert "can be run" in desktop.host.run(*desktop.command("check", app), timeout=SECONDS)
 
 
+def test_it_simulates_in_several_processes(desktop: Desktop) -> None:
+    command = desktop.command("simulate", "--schedules", "20", "--jobs", "2", "--json")
+    assert json.loads(desktop.host.run(*command, timeout=SECONDS))["schedules"] == 20
+
+
 def test_it_carries_the_licences_of_what_is_inside(program: Path) -> None:
     text = subprocess.check_output([program, "--licenses"], encoding="utf-8", timeout=SECONDS)
-    for name in ("ftweb", "pyodide", "Python", "pyinstaller", "zeroconf", "nats-py"):
+    for name in ("ftweb", "pyodide", "Python", "pyinstaller", "zeroconf", "nats-py", "quickjs-ng"):
         assert f"\n##### {name} " in text
     assert "GNU LESSER GENERAL PUBLIC LICENSE" in text
     assert "##### pytest " not in text

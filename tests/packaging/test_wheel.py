@@ -107,6 +107,16 @@ def test_help_works_without_node(installed: Path, tmp_path: Path) -> None:
     assert "run" in done.stdout
 
 
+def test_simulate_works_without_node(installed: Path, tmp_path: Path) -> None:
+    report = subprocess.check_output(
+        [installed / "ftweb", "simulate", "--replay", "1", "--json"],
+        cwd=tmp_path,
+        env={**plain_environment(), "PATH": str(installed)},
+        timeout=SECONDS,
+    )
+    assert json.loads(report)["votes_acknowledged"] > 0
+
+
 @pytest.fixture
 def running(
     installed: Path, tmp_path: Path, request: pytest.FixtureRequest
@@ -139,6 +149,7 @@ def test_run_serves_everything_that_a_tab_loads(running: dict[str, object]) -> N
         assert "text/html" in client.get("/").headers["content-type"]
         assert client.get("/ftweb/client.js").headers["content-type"].startswith("text/javascript")
         assert "Mozilla Public License" in client.get("/ftweb/LICENSES.txt").text
+        assert client.get(f"/ftweb/runtime/{manifest['build']}/simulation.js").is_error
         for name, size in manifest["files"].items():
             if name.startswith("pyodide/"):
                 response = client.get(f"/ftweb/runtime/{manifest['build']}/{name}")

@@ -64,6 +64,9 @@ PUBLIC = (
 )
 """Runtime files that also have a stable address directly below ``/ftweb/``."""
 
+NOT_SERVED = ("simulation.js",)
+"""Runtime files that no browser loads."""
+
 IMMUTABLE = b"public, max-age=31536000, immutable"
 REVALIDATE = b"no-cache"
 
@@ -368,5 +371,6 @@ def _read_build(runtime_dir: Path) -> str:
 
 def _runtime_files(runtime_dir: Path) -> Iterator[tuple[str, Path]]:
     for path in sorted(runtime_dir.rglob("*")):
-        if path.is_file() and path.suffix != ".gz" and not path.name.startswith("."):
+        is_hidden = path.name.startswith(".") or path.name in NOT_SERVED
+        if path.is_file() and path.suffix != ".gz" and not is_hidden:
             yield path.relative_to(runtime_dir).as_posix(), path
