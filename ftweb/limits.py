@@ -1,12 +1,15 @@
 """ftweb's limits, each with its reason.
 
 Any number that limits what a peer can cause belongs here. The codec, the bridge and the app layer
-import them, and the browser runtime gets those that it needs in the ``welcome`` frame.
+import them. The browser runtime gets those that it needs in the ``welcome`` frame, or from
+``scripts/generate_constants.py``.
 """
 
 from __future__ import annotations
 
 from typing import Final
+
+from ftweb.timing import DIAL_MS, ELECTION_MS, HEARTBEAT_MS, LATE_MS, PING_MS, TICK_MS, WELCOME_MS
 
 # --- one frame ------------------------------------------------------------------------
 
@@ -233,7 +236,7 @@ Longer than a Wi-Fi blip."""
 
 # --- traffic ------------------------------------------------------------------------------
 
-PENDING_REQUESTS: Final = 64
+PENDING_REQUESTS: Final = SESSION_REPLIES
 """Requests that one client may have unanswered."""
 
 JOIN_CODE_GUESSES: Final = 60
@@ -365,14 +368,14 @@ HOSTLESS_SECONDS: Final = 0.1
 """Delay before pages are told that there is no host. A successor takes over within 60 ms, and a
 page waits a quarter of a second before it tells the user."""
 
-HELLO_SECONDS: Final = 5.0
+HELLO_SECONDS: Final = WELCOME_MS / 1000
 """A socket that has not sent a valid hello by then is closed (4408)."""
 
-SILENCE_SECONDS: Final = 20.0
+SILENCE_SECONDS: Final = 4 * PING_MS / 1000
 """A socket that is silent for this long is closed: the runtime pings every 5 s from a worker, whose
 timers are never throttled."""
 
-PING_SECONDS: Final = 5.0
+PING_SECONDS: Final = PING_MS / 1000
 """How often the runtime pings its bridge."""
 
 ANSWERS_KEPT: Final = 256
@@ -381,7 +384,7 @@ ANSWERS_KEPT: Final = 256
 BRANCH_FORKS: Final = 8
 """How many ancestors of its epoch a hosting tab names to the others."""
 
-LISTEN_SECONDS: Final = 6.0
+LISTEN_SECONDS: Final = (DIAL_MS + TICK_MS) / 1000
 """How long a restarted bridge waits for a group that continued without it. The host dials every
 second, a dial to a dead machine takes five, and joining takes less than one."""
 
@@ -389,13 +392,13 @@ LISTEN_LONGER_SECONDS: Final = 15.0
 """Replaces LISTEN_SECONDS while tabs report that they reach a majority. Busy phones may need
 several elections, at two seconds each. It is a limit, since any phone may make that report."""
 
-SILENT_VOTER_SECONDS: Final = 1.3
+SILENT_VOTER_SECONDS: Final = (ELECTION_MS - 200) / 1000
 """A voter that its bridge has not heard for this long does not count towards the quorum. Voters
 answer every heartbeat, and ping when there is none, unless the group rests. It is just below the
 election timeout: once the leader has stepped down, voters that return would need as long again to
 elect one."""
 
-QUIET_VOTER_SECONDS: Final = 0.45
+QUIET_VOTER_SECONDS: Final = 3 * HEARTBEAT_MS / 1000
 """The same where a mistake costs nothing, since resignations make the next epoch firm: three
 heartbeats."""
 
@@ -403,7 +406,7 @@ QUORUM_LOSS_SECONDS: Final = 5.0
 """How long voters that can be heard may fail to elect a leader before an app that wants to continue
 does so in a new epoch: time for three elections."""
 
-LATE_SECONDS: Final = 1.0
+LATE_SECONDS: Final = LATE_MS / 1000
 """A timer this late means that our own process stalled, not the others."""
 
 HANDLER_SECONDS: Final = 1.0
@@ -508,7 +511,7 @@ everybody at the other side (``REPLICA_FRAMES_PER_SECOND`` for each of five memb
 LINK_PING_SECONDS: Final = 0.25
 """How often bridges ping one another."""
 
-LINK_SILENCE_SECONDS: Final = 1.25
+LINK_SILENCE_SECONDS: Final = 5 * LINK_PING_SECONDS
 """A link that is silent for this long is down. It is below the election timeout, so a disconnected
 laptop is replaced as fast as a silent tab. It spans four pings, so a bridge with a slow disk is not
 dropped."""

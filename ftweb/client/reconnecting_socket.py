@@ -34,18 +34,19 @@ from ftweb.client.token import recognise
 from ftweb.errors import CODES, ConnectError, FrameError
 from ftweb.limits import PING_SECONDS
 from ftweb.protocol.proof import Prover
+from ftweb.timing import BUSY_MS, DIAL_NEXT_MS, RETRY_CAP_MS
 
 _LOG = logging.getLogger("ftweb.client")
 
 RECONNECT_FIRST = 0.25
-RECONNECT_MOST = 4.0
+RECONNECT_MOST = RETRY_CAP_MS / 1000
 """Seconds: the n-th attempt waits a random part of FIRST * 2**n, at most MOST, so that everybody
 is back within five seconds of a bridge's return."""
 
-NEXT_SECONDS = 0.15
+NEXT_SECONDS = DIAL_NEXT_MS / 1000
 """Ten LAN round trips. A bridge that has not answered by then may have lost its network."""
 
-BUSY = 1.0
+BUSY = BUSY_MS / 1000
 """The minimum wait, in seconds, after a bridge has said that it is overloaded."""
 
 LOOK_UP_AGAIN = 3

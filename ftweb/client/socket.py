@@ -12,8 +12,9 @@ from ftweb.errors import ConnectError, FrameError, FtwebError
 from ftweb.limits import STREAM_BYTES
 from ftweb.protocol import codec
 from ftweb.protocol.frames import Challenge, Frame
+from ftweb.timing import DIAL_MS
 
-OPEN_SECONDS = 5.0
+OPEN_SECONDS = DIAL_MS / 1000
 """How long to wait for a bridge to accept the socket, and then for its first frame."""
 
 

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from ftweb.limits import BATCH_BYTES, SNAPSHOT_CHUNK_CHARS
 from ftweb.raft.types import Milliseconds
+from ftweb.timing import ELECTION_MS, HEARTBEAT_MS, PING_MS
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
@@ -16,10 +17,10 @@ class Settings:
         ValueError: the values contradict one another.
     """
 
-    heartbeat: Milliseconds = 150.0
+    heartbeat: Milliseconds = float(HEARTBEAT_MS)
     """A tenth of the election timeout: nine may be lost before a follower doubts its leader."""
 
-    election_timeout: Milliseconds = 1500.0
+    election_timeout: Milliseconds = float(ELECTION_MS)
     """Minimum time without a leader before an election. The leader raises it to ten measured round
     trips (followers adopt at most ten times this value). Reported losses do not wait for it, so it
     only has to be safe for silent ones."""
@@ -28,7 +29,7 @@ class Settings:
     """How long a group must be idle before it rests. No less than ``settle``, so that a better host
     is given the lead only while its answers are real."""
 
-    rest: Milliseconds = 5000.0
+    rest: Milliseconds = float(PING_MS)
     """The time between a resting tab's heartbeats, and so the longest that its silence can go
     unnoticed. Its page pings as often."""
 

@@ -1,15 +1,9 @@
 /**
- * All delays of the runtime in milliseconds, each with its reason.
- *
- * Limits on what a peer can cause are not here: they come from ftweb/limits.py in the `welcome`
- * frame.
+ * The runtime's delays in milliseconds, each with its reason. Those on which Python depends too are
+ * in ftweb/timing.py, and limits on what a peer can cause in ftweb/limits.py.
  */
 
-/**
- * How long to wait for an address before trying others again. On a LAN an answer takes
- * milliseconds; a dead address never answers.
- */
-export const DIAL_MS = 5_000;
+export * from "./generated";
 
 /**
  * A socket that has not opened by then is replaced by a new one. This is long, because a busy
@@ -18,42 +12,6 @@ export const DIAL_MS = 5_000;
  * for 20 s as failed, and delays the next ones more and more (see `Origin` in client/targets.ts).
  */
 export const CONNECTING_MS = 12_000;
-
-/** If an address does not answer, the next one is tried in parallel after this: ten round trips. */
-export const DIAL_NEXT_MS = 150;
-
-/** Clients that have lost a bridge spread their arrival at the next one over this time. */
-export const SPREAD_MS = 200;
-
-/** From an open socket to its welcome. */
-export const WELCOME_MS = 5_000;
-
-/**
- * A bridge that is silent for this long after a ping is gone, even if the socket claims to be open,
- * as on iOS.
- */
-export const PONG_MS = 5_000;
-
-/**
- * While something is expected (a reply, the host's heartbeats), a bridge that has been silent for
- * this long is pinged. Heartbeats come every 150 ms, replies within 50.
- */
-export const QUIET_MS = 400;
-
-/**
- * If nothing has come this long after a request, a group that rests is woken. Its timers then end
- * no later than if heartbeats had stopped with the request.
- */
-export const DOUBT_MS = 100;
-
-/** A page wakes the others this often at most. They stay awake for longer (rest_after in ftweb/raft). */
-export const WAKE_AGAIN_MS = 2_000;
-
-/**
- * If a bridge is silent for this long after a ping, the page tries another one, if there is one. It
- * keeps the old socket until the new one is open, since a phone's Wi-Fi sleeps for 100 to 300 ms.
- */
-export const SUSPECT_MS = 500;
 
 /**
  * Like SUSPECT_MS, before a page switches to a tab. A phone that roams to another access point
@@ -68,9 +26,6 @@ export const ROAM_MS = 2_500;
  */
 export const LOADING_MS = 45_000;
 
-/** If a timer fires this late, this device has stalled, not the other side. */
-export const LATE_MS = 1_000;
-
 /**
  * The first reconnect comes at once, but spread, since everybody notices the end of a bridge at the
  * same moment.
@@ -80,29 +35,14 @@ export const RETRY_FIRST_MS = [50, 250] as const;
 /** Upper limit of the next retry's random delay; it doubles each time. */
 export const RETRY_BASE_MS = 500;
 
-/** Longest wait between two attempts: a bridge that is back has all its clients within 5 s. */
-export const RETRY_CAP_MS = 4_000;
-
 /** A socket that lasts this long resets the retry backoff. */
 export const STABLE_MS = 5_000;
-
-/** Shortest wait after a bridge has said that it is too busy. */
-export const BUSY_MS = 1_000;
-
-/** How often the runtime checks pending requests and an unsettled connection. */
-export const TICK_MS = 1_000;
 
 /** How often an idle page checks for clock jumps. A hidden one probes when it is shown instead. */
 export const IDLE_TICK_MS = 5_000;
 
-/** All pages reconnect to a restarted bridge within this time: see RETRY_CAP_MS. */
-export const RECONNECTED_MS = 5_000;
-
 /** A wall clock jump this large means that the device has slept, or its clock was set. */
 export const CLOCK_JUMP_MS = 3_000;
-
-/** A request that has waited this long is repeated, even if nothing suggests that it was lost. */
-export const REPEAT_MS = 5_000;
 
 /** A request is saved in the tab's storage after this long. Most are answered by then. */
 export const SAVE_REQUEST_MS = 200;
@@ -125,23 +65,8 @@ export const TAKING_OVER_MS = 150;
 /** How long there may be no bridge before the page says so: moving to another bridge is quicker. */
 export const NO_BRIDGE_MS = 500;
 
-/** The election timeout, unless round trips are slow. */
-export const ELECTION_MS = 1_500;
-
-/** A bridge joins the tabs' epoch or overrules it within this time, if at all. */
-export const MEETING_MS = 2 * ELECTION_MS;
-
-/** A host that has lost its quorum knows after this long. Only then does a node yield to it. */
-export const YIELD_MS = ELECTION_MS;
-
-/** How long a page waits for its requests to arrive in another epoch: two meetings. */
-export const MISSING_MS = 2 * MEETING_MS;
-
 /** A page without any relay knocks at its bridge for this long. An access point restarts sooner. */
 export const KNOCKING_MS = 300_000;
-
-/** How many ancestors of its epoch a hosting tab names. */
-export const BRANCH_FORKS = 8;
 
 /** How long a stopping node may take to hand in. It needs a few milliseconds, unless it hangs. */
 export const HAND_IN_MS = 2_000;
@@ -151,15 +76,6 @@ export const HAND_IN_MS = 2_000;
  * be the only copy, and a dead socket takes seconds to notice.
  */
 export const REPEAT_HAND_IN_MS = 30_000;
-
-/** A group that has worked without a bridge this recently may be electing its next host. */
-export const GROUP_WORKS_MS = 2 * ELECTION_MS + TICK_MS;
-
-/**
- * How long there may be no quorum before the page says so. An app that continues without one has
- * done so by then (SILENT_VOTER_SECONDS in ftweb/limits.py).
- */
-export const NO_QUORUM_MS = 2_000;
 
 /** A node worker that has ended is replaced after this, doubled each time up to the cap. */
 export const REBOOT_BASE_MS = 500;
@@ -177,9 +93,6 @@ export const CRASHES_MS = 60_000;
 
 /** If more bytes than this wait in the socket, consensus frames are dropped: Raft repeats them. */
 export const NODE_BACKLOG_BYTES = 4 * 1024 * 1024;
-
-/** How many replies are kept in case they change: about what a person remembers. */
-export const ANSWERS_KEPT = 256;
 
 /** Data channels open this long after the first paint, since voting comes first. */
 export const PEERS_AFTER_MS = 1_500;
@@ -204,12 +117,6 @@ export const REDIAL_CAP_MS = 60_000;
 export const SETTLED_MS = 5_000;
 
 /**
- * How many data channels a tab opens: one to each successor (max_tabs in ftweb/raft). Fewer would
- * not do: the longest log wins an election, whatever its rank, and no bridge may be left for signals.
- */
-export const CHANNELS_WANTED = 5;
-
-/**
  * How many data channels a tab accepts. A successor has room for all of 60 tabs, and for a third
  * of 100 pages that never host. Chromium allows 500 connections a page, and each costs about 1 MB. A
  * tab that is refused stays with the bridge.
@@ -219,23 +126,13 @@ export const CHANNELS_ACCEPTED = 96;
 /** How many spare connections a tab keeps: to four other members, and to as many former ones. */
 export const SPARES_KEPT = 8;
 
-/** The longest description of a spare, as for a signal (SIGNAL_CHARS in ftweb/limits.py). */
-export const SDP_CHARS = 16_384;
-
-/** How many of the other side's candidates a spare tries, and how many addresses for each. */
+/** How many of the other side's candidates a spare tries. */
 export const SPARE_CANDIDATES = 8;
-export const SPARE_ADDRESSES = 4;
 
 /** How often a spare connection is tried. Chromium keeps trying for 15 s each time. */
 export const KNOCK_MS = 20_000;
 
-/**
- * How often members send a heartbeat on a channel while no bridge is heard. A loss is noticed after
- * three missed ones, in 1.2 s.
- */
-export const BEAT_MS = 400;
-
-/** The same on other channels, of which a successor may have a hundred. */
+/** Replaces BEAT_MS on channels to other pages, of which a successor may have a hundred. */
 export const STANDBY_BEAT_MS = 1_000;
 
 /**
@@ -243,9 +140,6 @@ export const STANDBY_BEAT_MS = 1_000;
  * answer is repeated this often.
  */
 export const IDLE_BEAT_MS = 5_000;
-
-/** After this many missed heartbeats a channel is dead. */
-export const BEATS_MISSED = 3;
 
 /**
  * How long a tab may take to answer when there is reason for doubt (the bridge has gone). This is
@@ -263,25 +157,10 @@ export const PROBE_HOST_MS = 1_000;
 export const OPENING_TICK_MS = 100;
 
 /**
- * A bridge that has been silent for this long may have gone. Consensus frames, which normally come
- * through it every 150 ms, then use data channels as well.
- */
-export const BRIDGE_QUIET_MS = 600;
-
-/**
  * Longest message on a data channel. At three bytes a character it is below the 256 KiB that all
  * browsers accept.
  */
 export const PIECE_CHARS = 60_000;
-
-/** The longest reassembled text: a whole state (STREAM_BYTES in ftweb/limits.py). */
-export const PIECES_CHARS = 8 * 1024 * 1024;
-
-/** The same for anything else: FRAME_BYTES in ftweb/limits.py. */
-export const FRAME_CHARS = 256 * 1024;
-
-/** If more bytes than this wait in a data channel, its reader is too slow, as at a bridge. */
-export const CHANNEL_BACKLOG_BYTES = 8 * 1024 * 1024;
 
 /** A device's clock is taken to be right if it is this close to the server's. */
 export const CLOCK_SLACK_MS = 20;
