@@ -24,7 +24,7 @@ the same ones (``tests/vectors/sessions.json``):
 - A message is handled once: (index, position) only grows within an epoch. After a reconnect the
   client asks for the last index again, since the socket may have closed between two messages of
   it.
-- A provisional reply may still change (``outcome``). The last PROVISIONAL_KEPT such requests are
+- A reply may change in a merge (``outcome``). The last ANSWERS_KEPT requests are
   kept with their replies, so that the script can be told what has changed.
 
 Each connection has one session. Times are seconds of any steady clock.
@@ -49,7 +49,7 @@ from ftweb.client.events import (
 )
 from ftweb.client.state import StateCopy
 from ftweb.errors import RequestError
-from ftweb.limits import PENDING_REQUESTS, PING_SECONDS
+from ftweb.limits import ANSWERS_KEPT, PENDING_REQUESTS, PING_SECONDS
 from ftweb.protocol import frames
 
 FATAL_CODES = frozenset(
@@ -70,9 +70,6 @@ MISSED_PINGS = 2
 SEVERAL_PING_SECONDS = 0.5
 """The ping interval when another bridge is available. A silent bridge is then abandoned after 1.25
 s, the same timeout as between bridges."""
-
-PROVISIONAL_KEPT = 256
-"""How many requests with a provisional reply are remembered: as many as a page keeps."""
 
 
 class RequestSigner(Protocol):
@@ -125,7 +122,7 @@ class ClientSession:
         self._last_message = (0, 0)
         self._epoch = 0
         self._last_outcome = 0
-        self._provisional: dict[int, tuple[Any, frames.Reply]] = {}
+        self._answered: dict[int, tuple[Any, frames.Reply]] = {}
         self._resyncing = False
         self._refusals = 0
         self._heard_at = 0.0
@@ -385,10 +382,9 @@ class ClientSession:
         self._events.append(
             ReplyReceived(serial=reply.serial, payload=reply.payload, error=reply.error)
         )
-        if reply.provisional:
-            self._provisional[reply.serial] = (pending.payload, reply)
-            if len(self._provisional) > PROVISIONAL_KEPT:
-                del self._provisional[next(iter(self._provisional))]
+        self._answered[reply.serial] = (pending.payload, reply)
+        if len(self._answered) > ANSWERS_KEPT:
+            del self._answered[next(iter(self._answered))]
         if reply.error is not None and reply.error.ftweb_code == "session_expired":
             self._expire(reply.error, now)
 
@@ -406,11 +402,10 @@ class ClientSession:
         if outcome.serial in self._pending:
             self._replied(reply, now)  # the provisional reply never arrived
             return
-        if (kept := self._provisional.pop(outcome.serial, None)) is None:
+        if (kept := self._answered.get(outcome.serial)) is None:
             return
         payload, before = kept
-        if reply.provisional:
-            self._provisional[reply.serial] = payload, reply
+        self._answered[reply.serial] = payload, reply
         if (reply.payload, reply.error) != (before.payload, before.error):
             self._events.append(
                 Outcome(
@@ -441,7 +436,7 @@ class ClientSession:
         self._expired_session = 0
         self._last_message = (0, 0)
         self._last_outcome = self._epoch = 0
-        self._provisional.clear()
+        self._answered.clear()
         # The new server may mistake the position in our hello for its own, and send nothing.
         self._resyncing = True
         self._out.append(frames.Resync())

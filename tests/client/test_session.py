@@ -20,8 +20,9 @@ from ftweb.client.events import (
     StatusChanged,
     Welcomed,
 )
-from ftweb.client.session import PROVISIONAL_KEPT, ClientSession
+from ftweb.client.session import ClientSession
 from ftweb.errors import RequestError
+from ftweb.limits import ANSWERS_KEPT
 from ftweb.protocol import frames
 from ftweb.protocol.proof import Prover
 
@@ -124,16 +125,17 @@ def test_frames_and_events_are_drained_only_once() -> None:
 # --- messages, state, status ----------------------------------------------------------------
 
 
-def test_only_recent_provisional_replies_are_kept() -> None:
+def test_only_recent_replies_are_kept() -> None:
     client = joined()
-    for serial in range(1, PROVISIONAL_KEPT + 3):
+    for serial in range(1, ANSWERS_KEPT + 3):
         client.request(serial, 0.0)
-        firm = serial == PROVISIONAL_KEPT + 2
+        firm = serial == ANSWERS_KEPT + 2
         client.receive(frames.Reply(serial=serial, provisional=not firm), 0.0)
     client.events()
-    for index, serial in enumerate((1, 2, PROVISIONAL_KEPT + 2)):
+    for index, serial in enumerate((2, 3, ANSWERS_KEPT + 2)):
         client.receive(frames.Outcome(index=9 + index, serial=serial, payload="no"), 0.0)
-    assert [event.request for event in client.events() if isinstance(event, Outcome)] == [2]
+    changed = [event.request for event in client.events() if isinstance(event, Outcome)]
+    assert changed == [3, ANSWERS_KEPT + 2]
 
 
 def test_an_unchanged_status_raises_no_event() -> None:

@@ -10,9 +10,9 @@ import msgspec
 import pytest
 
 from ftweb.client.events import Event, Outcome, Received, ReplyReceived, StateChanged
-from ftweb.client.session import PROVISIONAL_KEPT, ClientSession
+from ftweb.client.session import ClientSession
 from ftweb.errors import RequestError
-from ftweb.limits import PING_SECONDS
+from ftweb.limits import ANSWERS_KEPT, PING_SECONDS
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Prover
 
@@ -120,5 +120,5 @@ def test_transcripts(transcript: dict[str, Any]) -> None:
 
 
 def test_both_languages_use_the_same_constants() -> None:
-    constants = {"provisional_kept": PROVISIONAL_KEPT, "repeat_seconds": PING_SECONDS}
+    constants = {"answers_kept": ANSWERS_KEPT, "repeat_seconds": PING_SECONDS}
     assert constants == VECTORS["constants"]

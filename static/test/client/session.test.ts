@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import type { Reply, Status } from "../../src/protocol/frames";
 import { Session } from "../../src/client/session";
-import { PROVISIONAL_KEPT } from "../../src/timing";
+import { ANSWERS_KEPT } from "../../src/timing";
 
 const LIMIT = 4;
 
@@ -104,15 +104,15 @@ test("a sent request is still repeated after it is aborted", () => {
   assert.equal(sent(session), "7:1/0");
 });
 
-test("only the latest provisional replies are kept", () => {
+test("only the latest replies are kept, provisional or not", () => {
   const session = opened();
-  const last = PROVISIONAL_KEPT + 2;
+  const last = ANSWERS_KEPT + 2;
   for (let serial = 1; serial <= last; serial += 1) {
     session.request(serial, serial, LIMIT, 0);
     session.handleReply({ ...reply(serial), provisional: serial !== last - 1 }, 0);
   }
   session.drain();
-  for (const [index, serial] of [1, 2, last - 1, last].entries()) {
+  for (const [index, serial] of [2, 3, last - 1, last].entries()) {
     session.handleOutcome(
       { type: "outcome", index: 9 + index, serial, payload: "no", error: null, provisional: false },
       0,
@@ -120,6 +120,6 @@ test("only the latest provisional replies are kept", () => {
   }
   assert.deepEqual(
     session.drain().changedReplies.map(({ request }) => request),
-    [2, last],
+    [3, last - 1, last],
   );
 });

@@ -8,7 +8,7 @@ import { StateCopy } from "../../src/client/state";
 import type { Json } from "../../src/protocol/json";
 import type { NetToPage } from "../../src/protocol/workers";
 import { Runtime } from "../../src/runtime";
-import { PROVISIONAL_KEPT, REPEAT_MS } from "../../src/timing";
+import { ANSWERS_KEPT, REPEAT_MS } from "../../src/timing";
 import type { Frame } from "../support/bridge";
 import { ManualClock } from "../support/clock";
 import { FakeSocket } from "../support/socket";
@@ -18,7 +18,7 @@ declare const FTWEB_ROOT: string;
 type Step = readonly [kind: string, ...values: Json[]];
 
 interface Vectors {
-  readonly constants: { readonly provisional_kept: number; readonly repeat_seconds: number };
+  readonly constants: { readonly answers_kept: number; readonly repeat_seconds: number };
   readonly frames: Readonly<Record<string, object>>;
   readonly transcripts: readonly { readonly name: string; readonly steps: readonly Step[] }[];
 }
@@ -57,6 +57,7 @@ class Client {
       },
       spawnNode: () => assert.fail("No replica is asked for."),
       loadStandby: () => undefined,
+      knock: () => undefined,
       toPage: (message: NetToPage) => this.toPage(message),
     };
     this.runtime = new Runtime(deps, {
@@ -162,6 +163,6 @@ for (const { name, steps } of vectors.transcripts) {
 }
 
 test("both languages use the same limits", () => {
-  assert.equal(PROVISIONAL_KEPT, vectors.constants.provisional_kept);
+  assert.equal(ANSWERS_KEPT, vectors.constants.answers_kept);
   assert.equal(REPEAT_MS, vectors.constants.repeat_seconds * 1000);
 });
