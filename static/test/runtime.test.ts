@@ -90,6 +90,7 @@ async function running(
       clock: fastClock(4),
       openSocket,
       spawnNode: spawnThread,
+      knock: () => undefined,
       toPage: (message) => page.tell(message),
       loadStandby: (loaded) => loaded(Standby),
       ...deps,

@@ -37,7 +37,11 @@ self.onmessage = (event: MessageEvent<PageToNet>) => {
         const late = new AbortController();
         const options = { method: "HEAD", cache: "no-store", signal: late.signal } as const;
         realClock.after(TICK_MS, () => late.abort());
-        fetch(self.location.href, options).then(({ ok }) => ok && answered(), nothing);
+        // A bridge that is back with another build has no such file. A proxy without one says 502.
+        fetch(self.location.href, options).then(
+          ({ status }) => status < 500 && answered(),
+          nothing,
+        );
       },
       toPage: (news) => self.postMessage(news),
       loadStandby,

@@ -22,6 +22,7 @@ import {
   DIAL_MS,
   GROUP_WORKS_MS,
   KNOCKING_MS,
+  LATE_MS,
   MEETING_MS,
   PROBE_MS,
   TICK_MS,
@@ -151,8 +152,13 @@ const laterEpoch: Reason = ({ epoch, status }) =>
   epoch > 0 && status !== undefined && status.epoch > epoch && `${status.epoch}`;
 const earlierEpoch: Reason = ({ epoch, status }) =>
   status !== undefined && status.epoch > 0 && status.epoch < epoch;
+/** A host that names no branch is a page of ftweb 1.1, which would replay nothing. */
 const outranked: Reason = ({ epoch, status, host, via }) =>
-  epoch > 0 && host?.name === via && status?.quorum === true && status.epoch !== epoch;
+  epoch > 0 &&
+  host?.branch !== undefined &&
+  host.name === via &&
+  status?.quorum === true &&
+  status.epoch !== epoch;
 
 // prettier-ignore
 const AT_BRIDGE: readonly Rule[] = [
@@ -213,6 +219,7 @@ export class FailoverMachine {
   mode: Mode = "searching";
   /** When `step` must be called again, if nothing happens before. */
   wakeAt = Infinity;
+  private pingedAt = -Infinity;
   private readonly memory: Memory;
   private reasons = new Map<Rule, { readonly reason: string | true; due: number }>();
 
@@ -222,6 +229,7 @@ export class FailoverMachine {
 
   step(view: View): Action[] {
     const { memory } = this;
+    if (view.now - this.wakeAt > LATE_MS) this.waitAgain(view.now);
     this.remember(view);
     for (let next = this.next(view); next !== undefined; next = this.next(view)) {
       this.mode = next;
@@ -230,12 +238,15 @@ export class FailoverMachine {
       this.reasons.clear();
       if (next === "bridged") memory.group = NO_GROUP;
     }
-    const actions = RULES[this.mode].filter((rule) => this.isDue(rule, view));
+    const actions = RULES[this.mode]
+      .filter((rule) => this.isDue(rule, view))
+      .map(({ action }) => action);
+    if (actions.includes("ping")) this.pingedAt = view.now;
     this.wakeAt = view.now + this.pause();
     for (const { due } of this.reasons.values()) this.wakeAt = Math.min(this.wakeAt, due);
     // A bridge that has answered the ping is only behind with its news.
-    const answered = view.relay === "bridge" && view.silentFor < PROBE_MS;
-    return actions.map(({ action }) => action).filter((one) => one !== "redial" || !answered);
+    const answered = view.relay === "bridge" && view.silentFor < view.now - this.pingedAt;
+    return actions.filter((one) => one !== "redial" || !answered);
   }
 
   paths({ status, epoch, hasGuests }: View): Paths {
@@ -250,6 +261,13 @@ export class FailoverMachine {
       withoutBridge: mode !== "bridged" && mode !== "meeting",
       servesGuests: mode !== "bridged" || typeof status?.host !== "string",
     };
+  }
+
+  /** The page has slept, and news may be in its queue. A node must not give up its log before. */
+  private waitAgain(now: number): void {
+    this.memory.relay = { ...this.memory.relay, since: now };
+    for (const rule of this.reasons.keys())
+      if (rule.action === "hand in") this.reasons.delete(rule);
   }
 
   private remember({ now, status, epoch, quorum }: View): void {

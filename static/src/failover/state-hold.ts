@@ -27,8 +27,6 @@ export class StateHold {
   private held: { readonly state: State; readonly changes: Change[] } | undefined;
   private missingSince = Infinity;
   private unconfirmed: readonly Answered[] = [];
-  /** The requests of which the page knows that they are missing. */
-  private readonly told = new WeakSet<Answered>();
 
   constructor(
     /** The session's last answers, by serial. */
@@ -47,9 +45,12 @@ export class StateHold {
     if (frame.type === "change") {
       this.held?.changes.push(frame);
     } else if (frame.epoch !== this.shownEpoch || this.held !== undefined) {
-      this.unconfirmed = [...this.answered.values()].filter(({ reply }) => reply.error === null);
+      const accepted = [...this.answered.values()].filter(({ reply }) => reply.error === null);
+      // Earlier sessions have expired, so nobody can tell about their requests.
+      const session = accepted[accepted.length - 1]?.session;
+      this.unconfirmed = accepted.filter((one) => one.session === session);
       this.askAt = now;
-      this.missingSince = Infinity;
+      if (frame.epoch !== this.epoch) this.missingSince = Infinity;
       this.held = this.hasAnyToLose() ? { state: frame, changes: [] } : undefined;
       if (this.held === undefined) this.shownEpoch = frame.epoch;
     }
@@ -63,9 +64,7 @@ export class StateHold {
     this.askAt = last === undefined ? Infinity : now + (this.held ? PROBE_MS : IDLE_TICK_MS);
     if (last === undefined) return undefined;
     const { session } = last;
-    const serials = this.unconfirmed
-      .filter((one) => one.session === session)
-      .map(({ reply }) => reply.serial);
+    const serials = this.unconfirmed.map(({ reply }) => reply.serial);
     return { type: "ping", n: 0, requests: { epoch: this.epoch, session, serials } };
   }
 
@@ -77,20 +76,18 @@ export class StateHold {
       return [];
     }
     const asked = this.unconfirmed.filter((one) => this.answered.get(one.reply.serial) === one);
-    const lacks = (one: Answered): boolean => missing?.serials.includes(one.reply.serial) === true;
-    const news = asked
-      .filter((one) => !lacks(one) && this.told.delete(one))
-      .map((one) => outcome(one, true));
+    const lacks = (one: Answered): boolean =>
+      missing?.serials.includes(one.reply.serial) ?? isTold(one);
+    const news = asked.filter((one) => !lacks(one) && isTold(one)).map((one) => tell(one, true));
     this.unconfirmed = asked.filter(lacks);
     if (held === undefined) return news;
-    const untold = this.unconfirmed.filter((one) => !this.told.has(one));
+    const untold = this.unconfirmed.filter((one) => !isTold(one));
     this.missingSince = Math.min(this.missingSince, now);
     if (untold.length > 0 && now - this.missingSince < MISSING_MS) return news;
-    for (const one of untold) this.told.add(one);
     this.held = undefined;
     this.shownEpoch = held.state.epoch;
     const stream = { kind: "stream", frame: held.state, changes: held.changes } as const;
-    return [...news, ...untold.map((one) => outcome(one, false)), stream];
+    return [...news, ...untold.map((one) => tell(one, false)), stream];
   }
 
   private get epoch(): number {
@@ -99,13 +96,20 @@ export class StateHold {
 
   private hasAnyToLose(): boolean {
     for (const one of this.answered.values()) {
-      if (one.reply.error === null && !this.told.has(one)) return true;
+      if (one.reply.error === null && !isTold(one)) return true;
     }
     return false;
   }
 }
 
-function outcome({ request, reply }: Answered, arrived: boolean): NetToPage {
+/** Whether the page knows that this request is missing. */
+function isTold({ toldInstead }: Answered): boolean {
+  return toldInstead !== undefined;
+}
+
+function tell(one: Answered, arrived: boolean): NetToPage {
+  const { request, reply } = one;
+  one.toldInstead = arrived ? undefined : OUT_OF_REACH;
   const given = { reply: reply.payload, error: null };
   const [now, before] = arrived ? [given, OUT_OF_REACH] : [OUT_OF_REACH, given];
   return { kind: "turned", turned: { request, ...now, before } };

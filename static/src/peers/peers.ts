@@ -32,7 +32,7 @@ import { randomKey } from "../client/keys";
 import { addressesOf } from "./candidates";
 import { Peer, type HostTerm, type Letter, type BeatPlan } from "./peer";
 import { pipeOf } from "./pipe";
-import { Spares } from "./spares";
+import { spareOf, Spares } from "./spares";
 import {
   BEAT_MS,
   CHANNELS_ACCEPTED,
@@ -329,13 +329,15 @@ export class Peers {
     this.events.channelsChanged();
   }
 
-  /** If two calls crossed, keep only one channel. */
+  /** If two calls crossed, or a dormant channel was replaced, keep the open one with the lowest name. */
   private closeDuplicates(clientId: string): void {
     const same = [...this.links.values()].filter(
-      ({ peer }) => peer?.open === true && peer.source.client_id === clientId,
+      ({ peer }) => !isOpening(peer) && peer?.source.client_id === clientId,
     );
     same.sort((one, other) => (one.id < other.id ? -1 : 1));
-    for (const link of same.slice(1)) this.closeLink(link, false);
+    // A dormant one with a lower name stays too, since the other end may have chosen it.
+    const kept = same.findIndex(({ peer }) => peer?.open === true);
+    for (const link of same.slice(kept + 1)) this.closeLink(link, false);
   }
 
   private closeLink(link: Link, failed: boolean): void {
@@ -417,7 +419,10 @@ export class Peers {
 
   private isFull(): boolean {
     let accepted = this.spares.waiting;
-    for (const { called } of this.links.values()) if (called === undefined) accepted += 1;
+    for (const { id, called, peer } of this.links.values()) {
+      const counted = peer?.dormant === true && this.spares.has(spareOf(id));
+      if (called === undefined && !counted) accepted += 1;
+    }
     return accepted >= CHANNELS_ACCEPTED;
   }
 

@@ -54,6 +54,11 @@ interface Spare {
   knockedAt: number;
 }
 
+/** Of two channels to one client the lower name stays, and a spare must win over its channel. */
+export function spareOf(link: string): string {
+  return `-${link}`;
+}
+
 export class Spares {
   /** By link id, oldest first. */
   private readonly all = new Map<string, Spare>();
@@ -76,8 +81,7 @@ export class Spares {
 
   /** Take the next step towards a spare for this channel between members. */
   prepare(call: Call, peer: Peer): void {
-    // Of two channels to one client the lower name stays, and a spare must win over its channel.
-    const id = `-${call.id}`;
+    const id = spareOf(call.id);
     const description = peer.spareDescription;
     const offers = call.called !== undefined;
     if (!this.hadSpare.has(peer) && (offers || description !== undefined)) {

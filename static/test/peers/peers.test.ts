@@ -11,6 +11,7 @@ import { isOfAnotherEpoch, Peers, type OwnState } from "../../src/peers/peers";
 import {
   BEAT_MS,
   BEATS_MISSED,
+  BRANCH_FORKS,
   CHANNEL_BACKLOG_BYTES,
   CHANNELS_ACCEPTED,
   CONNECT_MS,
@@ -43,7 +44,10 @@ class End {
     this.tab.messages += 1;
     this.clock.after(1, () => {
       if (other === undefined || other.closed || this.tab.dead || other.tab.dead) return;
-      other.onmessage?.({ data });
+      const deliver = (): void => other.onmessage?.({ data });
+      const stalled = this.tab.stalled ?? other.tab.stalled;
+      if (stalled === undefined) deliver();
+      else stalled.push(deliver);
     });
   }
 
@@ -72,6 +76,8 @@ class Tab {
   dead = false;
   /** Its peer connections never open. */
   deaf = false;
+  /** What waits in its channels while they stall. */
+  stalled: (() => void)[] | undefined;
   calls = 0;
   woken = 0;
   /** The candidates of each knock. */
@@ -119,7 +125,8 @@ class Tab {
     });
     this.relayChannels = new RelayChannels(this.peers, room.clock, {
       toNode: () => undefined,
-      bridgeServes: () => false,
+      servesGuests: () => true,
+      guestsChanged: () => undefined,
     });
     this.update({});
   }
@@ -338,13 +345,13 @@ test("with trusted hosting, only admitted devices may claim a node", () => {
   room.pass(2_000);
   assert.ok(x.peers.sendRaft(raft("node-x", "node-a")));
   room.pass(10);
-  assert.deepEqual([a.open, a.peers.hostingPeer, a.got], [["x"], undefined, []]);
+  assert.deepEqual([a.open, a.relayChannels.host, a.got], [["x"], undefined, []]);
   a.update({ helpers: [{ ...helper, trusted: true }] });
   x.update({ hosts: [1, 10] });
   room.pass(10);
   x.peers.sendRaft(raft("node-x", "node-a"));
   room.pass(10);
-  assert.deepEqual([a.peers.hostingPeer?.hosts, a.got.length], [[1, 10], 1]);
+  assert.deepEqual([a.relayChannels.host?.term, a.got.length], [10, 1]);
 });
 
 test("one client's calls cannot take every channel", () => {
@@ -543,20 +550,20 @@ test("a new host is announced at once, and the latest term wins", () => {
   b.update({ hosts: [1, 4] });
   c.update({ hosts: [1, 5] });
   room.pass(2);
-  assert.equal(a.peers.hostingPeer?.source.client_id, "c");
+  assert.equal(a.relayChannels.host?.name, "tab c");
   c.update({ hosts: null });
   room.pass(2);
-  assert.equal(a.peers.hostingPeer?.source.client_id, "b");
+  assert.equal(a.relayChannels.host?.name, "tab b");
 });
 
 test("a socket to a tab opens only after a round trip", () => {
   const { room, a, b } = members();
-  b.relayChannels.ownHostTerm = [1, 4];
+  b.relayChannels.own = { hosts: [1, 4] };
   b.update({ hosts: [1, 4] });
   room.pass(10);
   const join = (): { opened: number } => {
     const seen = { opened: 0 };
-    const socket = a.relayChannels.target?.open();
+    const socket = a.relayChannels.host?.open();
     assert.ok(socket !== undefined);
     socket.onopen = () => (seen.opened += 1);
     room.pass(1);
@@ -595,6 +602,79 @@ void test("when two calls cross, both ends keep the same channel", () => {
     b.peers.open.map((peer) => peer.link),
   );
   assert.deepEqual([a.lost, b.lost], [[], []]);
+});
+
+test("a host names its branch, within a limit", () => {
+  const { room, a, b } = members();
+  for (const length of [BRANCH_FORKS, BRANCH_FORKS + 1]) {
+    const forks = Array.from({ length }, (): [number, number, number] => [1, 1, 1]);
+    b.update({ hosts: [2, length], branch: { since: 1, forks } });
+    room.pass(10);
+    assert.equal(a.relayChannels.host?.branch?.forks.length, BRANCH_FORKS);
+  }
+});
+
+// --- dormant channels ----------------------------------------------------------------------------
+
+/** A host and a page without a relay or a spare, whose channel has stalled for long. */
+function dormant(): { room: Room; a: Tab; x: Tab; recover: () => void } {
+  const room = new Room(["node-a"]);
+  const [a, x] = [room.add("a"), room.add("x")];
+  room.pass(2_000);
+  a.update({ connected: false, hosts: [1, 4] });
+  x.update({ connected: false });
+  room.pass(10);
+  const waiting: (() => void)[] = (x.stalled = []);
+  room.pass(2 * CONNECT_MS);
+  const recover = (): void => {
+    x.stalled = undefined;
+    for (const deliver of waiting) deliver();
+    room.pass(10);
+  };
+  return { room, a, x, recover };
+}
+
+test("a dormant channel is reported once, carries nothing, and needs no timer", () => {
+  const { room, x } = dormant();
+  const { messages } = x;
+  x.update({ connected: false, nodeId: "node-x2" });
+  assert.ok(!x.peers.sendRaft(raft("node-x2", "node-a")));
+  room.pass(60_000);
+  assert.deepEqual([x.lost, x.open, x.relayChannels.host], [["node-a"], [], undefined]);
+  assert.deepEqual([x.messages, room.clock.wait], [messages, undefined]);
+});
+
+test("a dormant channel opens again without a call, and brings the news", () => {
+  const { room, a, x, recover } = dormant();
+  a.update({ connected: false, hosts: [1, 5] });
+  recover();
+  assert.deepEqual([a.open, x.open, x.calls, x.relayChannels.host?.term], [["x"], ["a"], 1, 5]);
+  assert.deepEqual(x.heard, [["x", "1006"]], "a guest must join again");
+  a.dead = true;
+  room.pass((BEATS_MISSED + 1) * STANDBY_BEAT_MS);
+  assert.deepEqual(x.lost, ["node-a", "node-a"], "it is watched again");
+});
+
+for (const [when, happen] of Object.entries<(tab: Tab, link: string) => void>({
+  "a bridge is back": (tab) => tab.update({ viaBridge: true }),
+  "the browser gives it up": (tab, link) => tab.peers.handleRtcReport({ kind: "undone", link }),
+  "its device is shut out": (tab) => tab.peers.closeTo(() => true),
+})) {
+  test(`a dormant channel ends when ${when}`, () => {
+    const { room, a, recover } = dormant();
+    for (const link of a.ends.keys()) happen(a, link);
+    room.pass(1_000);
+    recover();
+    assert.deepEqual([a.open, a.lost], [[], ["node-x"]]);
+  });
+}
+
+test("a dormant channel does not stand in the way of a new call", () => {
+  const { room, x } = dormant();
+  x.stalled = undefined;
+  x.update({ connected: true });
+  room.pass(2_000);
+  assert.deepEqual([x.open, x.calls], [["a"], 2]);
 });
 
 // --- spare connections ---------------------------------------------------------------------------
@@ -643,6 +723,8 @@ test("members find each other without a relay, after every sleep", () => {
     a.peers.sendRaft(raft("node-a", "node-b"));
     room.pass(10);
     assert.equal(b.got.length, round);
+    const used = [...a.ends.values()].filter((end) => !end.closed && end.other !== undefined);
+    assert.equal(used.length, 2, "the dormant channels have ended");
   }
 });
 

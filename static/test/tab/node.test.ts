@@ -498,17 +498,22 @@ test("an ended worker is not heard any more", () => {
   assert.equal(workers[0]?.onmessage, null);
 });
 
-test("when its epoch ends, the node is replaced without counting a crash", () => {
-  const { supervisor, workers, sent, last, failures } = up();
+test("when its epoch ends, the same worker comes up as a new node, without counting a crash", () => {
+  const { clock, supervisor, workers, sent, last, failures } = up();
   for (let count = 0; count < CRASHES; count += 1) {
     const before = last();
     supervisor.handInAndRestart();
     supervisor.handInAndRestart();
     assert.deepEqual(before.heard.slice(-1), [{ kind: "over" }], "told once");
     before.say({ kind: "handed_in" });
-    assert.ok(before.terminated);
     supervisor.handInAndRestart();
-    assert.equal(workers.length, count + 2, "one that still boots has not been anywhere");
+    assert.equal(
+      before.heard.at(-1)?.["kind"],
+      "restart",
+      "one that is not up has nothing to hand in",
+    );
+    clock.pass(HAND_IN_MS);
+    assert.deepEqual([workers.length, before.terminated], [1, false]);
     last().say({ kind: "up", nodeId: `renewed${count}` });
   }
   assert.deepEqual(failures, []);
@@ -586,6 +591,29 @@ test("without a bridge, a hand-in waits for the same server's next bridge", () =
     supervisor.connect({ ...WELCOME, guid });
     assert.equal(sent.includes(PIECE), guid === WELCOME.guid);
   }
+});
+
+test("what a node hands in to a tab also goes to the next tab and to a bridge, however late", () => {
+  const { clock, supervisor, sent, last } = up();
+  supervisor.connect(WELCOME, "tab first");
+  supervisor.handInAndRestart();
+  last().say({ kind: "frame", text: PIECE });
+  last().say({ kind: "handed_in" });
+  for (const via of ["tab second", HOME.origin]) {
+    clock.pass(REPEAT_HAND_IN_MS);
+    supervisor.disconnect();
+    supervisor.connect(WELCOME, via);
+  }
+  assert.equal(sent.filter((one) => one === PIECE).length, 3);
+});
+
+test("a page that has slept gives its node time to hand in", () => {
+  const { supervisor, clock, workers } = up();
+  supervisor.handInAndRestart();
+  clock.stall(2 * HAND_IN_MS);
+  assert.equal(workers.length, 1);
+  clock.pass(HAND_IN_MS);
+  assert.equal(workers.length, 2);
 });
 
 test("a node that does not answer is not waited for", () => {
