@@ -49,7 +49,7 @@ from ftweb.client.events import (
 )
 from ftweb.client.state import StateCopy
 from ftweb.errors import RequestError
-from ftweb.limits import ANSWERS_KEPT, PENDING_REQUESTS, PING_SECONDS
+from ftweb.limits import ANSWERS_KEPT, LINK_SILENCE_SECONDS, PENDING_REQUESTS, PING_SECONDS
 from ftweb.protocol import frames
 
 FATAL_CODES = frozenset(
@@ -67,7 +67,7 @@ MISSED_PINGS = 2
 """A bridge that stays silent for this many pings is considered gone."""
 
 
-SEVERAL_PING_SECONDS = 0.5
+SEVERAL_PING_SECONDS = LINK_SILENCE_SECONDS / (MISSED_PINGS + 0.5)
 """The ping interval when another bridge is available. A silent bridge is then abandoned after 1.25
 s, the same timeout as between bridges."""
 

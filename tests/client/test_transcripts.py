@@ -12,7 +12,6 @@ import pytest
 from ftweb.client.events import Event, Outcome, Received, ReplyReceived, StateChanged
 from ftweb.client.session import ClientSession
 from ftweb.errors import RequestError
-from ftweb.limits import ANSWERS_KEPT, PING_SECONDS
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Prover
 
@@ -117,8 +116,3 @@ def test_transcripts(transcript: dict[str, Any]) -> None:
     client = Client()
     for step in transcript["steps"]:
         client.take(*step)
-
-
-def test_both_languages_use_the_same_constants() -> None:
-    constants = {"answers_kept": ANSWERS_KEPT, "repeat_seconds": PING_SECONDS}
-    assert constants == VECTORS["constants"]

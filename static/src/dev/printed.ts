@@ -5,12 +5,14 @@
  * Only `ftweb dev` gives pages the script that listens, so under `ftweb run` nothing leaves the tab.
  */
 
+import { PRINTED_CHARS, PRINTED_LINES } from "../generated";
+
 const CHANNEL = "ftweb-printed";
 const SEND_MS = 100;
 
-/** A little above the bridge's limits (`ftweb/limits.py`), so that it sees when they are passed. */
-const LINES = 250;
-const CHARS = 1001;
+/** A little above the bridge's limits, so that it sees when they are passed. */
+const LINES = PRINTED_LINES + 50;
+const CHARS = PRINTED_CHARS + 1;
 
 /** In the node worker, before Pyodide takes the console for Python's output. */
 export function sharePrinted(): void {

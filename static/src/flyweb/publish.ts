@@ -11,6 +11,7 @@
 
 import * as v from "valibot";
 
+import { JSON_DEPTH, JSON_KEY_CHARS, PAGE_STATE_BYTES } from "../generated";
 import { Target, FlyWebFetchEvent, FlyWebSocket, FlyWebWebSocketEvent } from "./events";
 import type { Handler } from "./events";
 import { Streams, type Server } from "./streams";
@@ -38,8 +39,11 @@ const Answer = v.variant("type", [
   v.object({ type: v.literal("ping") }),
 ]);
 
-/** The same as in `ftweb/limits.py`. */
-const STATE_LIMITS = { payload_bytes: 65_536, json_depth: 32, json_key_chars: 256 };
+const STATE_LIMITS = {
+  payload_bytes: PAGE_STATE_BYTES,
+  json_depth: JSON_DEPTH,
+  json_key_chars: JSON_KEY_CHARS,
+};
 
 /** The answer to the bridge's ping. The page sends it, so a frozen page does not answer. */
 const STILL_HERE = JSON.stringify({ type: "pong" });

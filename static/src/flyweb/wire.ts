@@ -18,7 +18,7 @@ export const TEXT = 2;
 /** Largest piece of a body in one frame. */
 export const PIECE_BYTES = 128 * 1024;
 /** The initial credit for a request body, in bytes. */
-export const UPLOAD_WINDOW = 256 * 1024;
+export { HTTP_UPLOAD_WINDOW as UPLOAD_WINDOW } from "../generated";
 
 const HEADER_BYTES = 10;
 

@@ -8,7 +8,6 @@ import { StateCopy } from "../../src/client/state";
 import type { Json } from "../../src/protocol/json";
 import type { NetToPage } from "../../src/protocol/workers";
 import { Runtime } from "../../src/runtime";
-import { ANSWERS_KEPT, REPEAT_MS } from "../../src/timing";
 import type { Frame } from "../support/bridge";
 import { ManualClock } from "../support/clock";
 import { FakeSocket } from "../support/socket";
@@ -18,7 +17,6 @@ declare const FTWEB_ROOT: string;
 type Step = readonly [kind: string, ...values: Json[]];
 
 interface Vectors {
-  readonly constants: { readonly answers_kept: number; readonly repeat_seconds: number };
   readonly frames: Readonly<Record<string, object>>;
   readonly transcripts: readonly { readonly name: string; readonly steps: readonly Step[] }[];
 }
@@ -161,8 +159,3 @@ for (const { name, steps } of vectors.transcripts) {
     for (const step of steps) client.take(step);
   });
 }
-
-test("both languages use the same limits", () => {
-  assert.equal(ANSWERS_KEPT, vectors.constants.answers_kept);
-  assert.equal(REPEAT_MS, vectors.constants.repeat_seconds * 1000);
-});

@@ -68,24 +68,6 @@ test("names and types are sanitised", () => {
   assert.equal(chunkBytesFor(limits.FILE_BYTES), limits.FILE_CHUNK_BYTES_MOST);
 });
 
-test("limits match ftweb/limits.py", () => {
-  const text = readFileSync(join(FTWEB_ROOT, "ftweb", "limits.py"), "utf8");
-  const known = new Map<string, number>();
-  for (const [, name = "", sum = ""] of text.matchAll(/^(FILES?_\w+): Final = (.+)$/gm)) {
-    const value = sum
-      .split("*")
-      .map((factor) => {
-        const word = factor.trim().replaceAll("_", "");
-        return known.get(factor.trim()) ?? Number(word);
-      })
-      .reduce((product, factor) => product * factor, 1);
-    known.set(name, value);
-  }
-  const wanted = Object.entries(limits);
-  assert.ok(wanted.length >= 10);
-  for (const [name, value] of wanted) assert.equal(value, known.get(name), name);
-});
-
 type Step = readonly [string, ...(readonly unknown[])];
 
 test("holders are asked as in Python", () => {
