@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
+from ftweb.simulation.actors.bridge import Bridge
+from ftweb.simulation.browser import engine
+from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Violation
 from ftweb.simulation.checks.timed import Timed
 from ftweb.simulation.checks.workload import App, Votes, Workload
@@ -55,42 +58,71 @@ def run(
         app: by default votes and registers. If partitions continue separately, only votes: ftweb
             does not promise linearizability across two histories.
         narrate: receives the lines of a transcript.
-
-    An exception from the code under simulation is a violation too: nothing there may raise.
     """
     if app is None or type(app) is Workload:
         app = Votes() if plan.apart else Workload()
         if plan.timed:
             app = Timed(leaps=any(fault.kind == "clock leap" for fault in plan.faults))
     room = SimulatedRoom(plan, app, narrate=narrate)
-    violation: Violation | None = None
-    try:
+
+    def play() -> None:
         room.run(faults.happen)
         sleep.judge_waits(room)
+
+    if (violation := violation_in(play, room.bridges)) is not None:
+        room.world.say(f"VIOLATION {violation}")
+    votes = sum(app.is_vote(request.payload) for request in room.history.acknowledged)
+    return result_of(
+        plan.seed, violation, room.bridge, room.history, votes=votes, nodes=room.nodes_made
+    )
+
+
+def violation_in(play: Callable[[], None], bridges: Sequence[Bridge]) -> Violation | None:
+    """Play a simulation, and close its disks. An exception is a violation: nothing may raise.
+
+    Raises:
+        FtwebError: pages cannot be run here.
+    """
+    engine.load()
+    try:
+        play()
     except Violation as found:
-        violation = found
+        return found
     except Exception as error:
         violation = Violation("no exception", f"{type(error).__name__}: {error}")
         violation.__cause__ = error
+        return violation
     finally:
-        for bridge in room.bridges:
+        for bridge in bridges:
             bridge.disk.close()
-    if violation is not None:
-        room.world.say(f"VIOLATION {violation}")
-    counts = dict(sorted(room.world.counts.items()))
-    failures = [request.error for request in room.history.requests if request.error is not None]
+    return None
+
+
+def result_of(
+    seed: int,
+    violation: Violation | None,
+    first: Bridge,
+    history: History,
+    *,
+    votes: int,
+    nodes: int,
+) -> Result:
+    """Sum up a simulation. Host changes are those that the ``first`` bridge has seen."""
+    world = first.world
+    counts = dict(sorted((+world.counts).items()))
+    failures = [request.error for request in history.requests if request.error is not None]
     errors = Counter(failure.code for failure in failures)
     if errors["session_expired"]:
         counts["session evicted"] = errors["session_expired"]
     return Result(
-        seed=plan.seed,
-        digest=room.world.digest(),
+        seed=seed,
+        digest=world.digest(),
         violation=violation,
-        votes=sum(app.is_vote(request.payload) for request in room.history.acknowledged),
-        nodes=room.nodes_made,
-        host_changes=max(0, len(room.bridge.hosts) - 1),
-        events=room.world.events,
-        seconds=room.world.now / 1000,
+        votes=votes,
+        nodes=nodes,
+        host_changes=max(0, len(first.hosts) - 1),
+        events=world.events,
+        seconds=(world.now + world.skipped) / 1000,
         counts=counts,
         errors=dict(errors),
         examples={failure.code: failure.message for failure in reversed(failures)},

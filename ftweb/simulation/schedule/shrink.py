@@ -20,7 +20,7 @@ from ftweb.simulation.schedule.plan import Fault, Plan
 from ftweb.simulation.schedule.run import run
 
 BUDGET: Final = 300
-"""The most schedules to try: about ten seconds' worth."""
+"""The most schedules to try: half a minute's worth or more."""
 
 _USUAL: Final = Plan(seed=0)
 _SETTINGS: Final = (

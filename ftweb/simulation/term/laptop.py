@@ -111,6 +111,8 @@ class Laptop(Bridge):
             checks=app.server(),  # upgrades take the app from here
         )
         self.device, self.starts = config.bridge_id, next_start(folder)
+        # Or pages would take a tab's relay for another server, and end their nodes.
+        self._genesis = replace(self._genesis, guid=config.guid)
         self.shown.clear()
         self._inherited = own_nodes(folder)
         check_database(folder)

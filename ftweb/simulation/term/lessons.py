@@ -22,11 +22,11 @@ _MERGE_STEPS: Final = ("leave", "left", "arrive", "arrived")
 
 
 class Lessons:
-    """What the timetable leaves open, such as who stops first, comes from the world's generator."""
+    """What the timetable leaves open, such as who stops first, is drawn on the way."""
 
     def __init__(self, school: School, root: Path) -> None:
         self._school = school
-        self._draw = school.world.random
+        self._draw = school.draw
         self._old_backup = root / "first-lesson.zip"
         self._owned: list[Laptop] = []
         self._asked = 0

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable
 from functools import partial
 
-from ftweb.simulation.checks.invariants import Violation
-from ftweb.simulation.schedule.run import Result
+from ftweb.simulation.schedule.run import Result, result_of, violation_in
 from ftweb.simulation.schedule.runner import Totals, run_each, sum_up
 from ftweb.simulation.term.lessons import Lessons
 from ftweb.simulation.term.school import School
@@ -19,36 +17,16 @@ from ftweb.simulation.world.world import World
 def run_term(seed: int, *, narrate: Callable[[str], None] | None = None) -> Result:
     """Run one term. ``narrate`` gets its transcript, in which ``==`` marks the story's lines."""
     timetable, world = draw_timetable(seed), World(seed, narrate=narrate)
-    violation: Violation | None = None
     with surroundings(world, seed) as root:
         school = School(world, timetable, root)
         school.tell(f"on_quorum_loss is {'continue' if timetable.continues else 'wait'}")
-        try:
-            Lessons(school, root).give(timetable.lessons)
-        except Violation as found:
-            violation = found
-        except Exception as error:
-            violation = Violation("no exception", f"{type(error).__name__}: {error}")
-            violation.__cause__ = error
-        finally:
-            for laptop in school.laptops:
-                laptop.disk.close()
+        lessons = Lessons(school, root)
+        violation = violation_in(lambda: lessons.give(timetable.lessons), school.laptops)
     if violation is not None:
         world.say(f"== VIOLATION {violation}")
-    failures = [request.error for request in school.history.requests if request.error is not None]
-    return Result(
-        seed=seed,
-        digest=world.digest(),
-        violation=violation,
-        votes=len(school.history.acknowledged),
-        nodes=school.pages_opened + sum(laptop.starts > 0 for laptop in school.laptops),
-        host_changes=max(0, len(school.laptops[0].hosts) - 1),
-        events=world.events,
-        seconds=school.ledger.now / 1000,
-        counts=dict(sorted(world.counts.items())),
-        errors=dict(Counter(failure.code for failure in failures)),
-        examples={failure.code: failure.message for failure in reversed(failures)},
-    )
+    votes = len(school.history.acknowledged)
+    nodes = school.pages_opened + sum(laptop.starts > 0 for laptop in school.laptops)
+    return result_of(seed, violation, school.laptops[0], school.history, votes=votes, nodes=nodes)
 
 
 def run_terms(

@@ -9,6 +9,7 @@ Besides those of :mod:`.ledger`, two invariants are checked here:
 
 from __future__ import annotations
 
+import random
 from collections.abc import Callable
 from itertools import combinations, permutations
 from pathlib import Path
@@ -43,12 +44,15 @@ class School:
     """Three laptops, of which a term may use only two.
 
     Attributes:
+        draw: what people do. The network has its own generator, so that a seed tells the same story
+            when the frames change.
         on: the laptops that are switched on. The teacher sits at the first.
         cut_off: the laptop that the others cannot reach, if any.
     """
 
     def __init__(self, world: World, timetable: Timetable, root: Path) -> None:
         self.world = world
+        self.draw = random.Random(f"people {timetable.seed}")
         self.history = History()
         self.ledger = Ledger(world, self.history, root)
         self._network = Network(world, Weather())
@@ -238,7 +242,7 @@ class School:
         if asking and not decides:
             self.tell("a choice is left open")
         elif asking:
-            self._decide(self.world.random.choice(asking)[0])
+            self._decide(self.draw.choice(asking)[0])
 
     def _decide(self, kept: Laptop) -> None:
         self.tell("is chosen", kept)

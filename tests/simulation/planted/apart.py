@@ -9,18 +9,17 @@ from ftweb.app import lineage as lineages
 from ftweb.app import sessions
 from ftweb.app.lineage import Lineage, OpenEpoch
 from ftweb.epochs import Summary
-from ftweb.protocol import frames
 from ftweb.rejoin import life
 from ftweb.rejoin.life import EpochLife
 from ftweb.rejoin.recall import RequestRecovery
 from ftweb.rejoin.verdict import Verdict
 from ftweb.rejoin.verdict import judge as real_judge
 from ftweb.replica.storage import SwitchableStorage
-from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.schedule.plan import Fault, Plan, draw_apart, draw_cut_off
 from tests.simulation.planted.bugs import Patch, bug
+from tests.simulation.planted.page_code import rewrite
 
-LOST = ("exactly once", "convergence", "state machine safety")
+LOST = ("exactly once", "convergence", "state machine safety", "own requests stay")
 
 
 def apart(plan: Plan) -> Plan:
@@ -38,12 +37,15 @@ def killed_on_arrival(plan: Plan) -> Plan:
         for x in (3.5 / 997, 993.5 / 997)
     ]
     faults = sorted([*drawn.faults, *kills], key=lambda fault: fault.at)
-    return replace(drawn, faults=tuple(faults))
+    return _reloaded(replace(drawn, faults=tuple(faults)))
 
 
 def reloaded_apart(plan: Plan) -> Plan:
+    return _reloaded(draw_apart(plan.seed))
+
+
+def _reloaded(drawn: Plan) -> Plan:
     """All pages are reloaded just before the bridges meet, so only those have what they ran."""
-    drawn = draw_apart(plan.seed)
     reloads = [
         Fault(at=fault.at + fault.lasts - 10.0, kind="reload")
         for fault in drawn.faults
@@ -71,7 +73,13 @@ def cut_off(plan: Plan) -> Plan:
     return draw_cut_off(plan.seed)
 
 
-@bug(*LOST, within=40, aim=apart)
+def host_cut_off_with_the_bridge(plan: Plan) -> Plan:
+    """What it has run without a quorum is acknowledged in the bridge's next epoch, which loses."""
+    away = Fault(at=2_000.0, kind="laptop away", lasts=3_000.0)
+    return replace(cut_off(plan), local=1, continues=True, duration=5_000.0, faults=(away,))
+
+
+@bug(*LOST, within=40, aim=host_cut_off_with_the_bridge)
 def journal_left_out_of_the_snapshot(patch: Patch) -> None:
     original = Lineage.load
 
@@ -128,7 +136,7 @@ def journal_dropped_on_leaving(patch: Patch) -> None:
     patch.setattr(EpochLife, "_start_join", leave)
 
 
-@bug(*LOST, within=100, aim=apart)
+@bug(*LOST, within=40, aim=host_cut_off_with_the_bridge)
 def end_of_the_saved_log_not_journaled(patch: Patch) -> None:
     class Forgetful(list[Any]):
         def append(self, item: Any) -> None:
@@ -152,11 +160,4 @@ def nobody_is_waited_for(patch: Patch) -> None:
 def bridges_neither_come_over_nor_ask(patch: Patch) -> None:
     """Either one of them alone loses little."""
     patch.setattr(RequestRecovery, "ask", lambda self, connection, left: None)
-    original = SimulatedPage._claim
-
-    def claim(self: SimulatedPage) -> dict[str, Any]:
-        claimed = original(self)
-        leads = claimed.get("leads")
-        return {**claimed, "leads": leads and frames.Leads(epoch=leads.epoch, term=leads.term)}
-
-    patch.setattr(SimulatedPage, "_claim", claim)
+    rewrite(patch, "{ epoch, term, ...history ? { history } : {} }", "{ epoch, term }")

@@ -19,7 +19,6 @@ import pytest
 from ftweb.app import Machine
 from ftweb.app.sessions import CachedReply, RequestStatus, Sessions
 from ftweb.bridge.replica import sqlite as bridge_storage
-from ftweb.client.session import ClientSession
 from ftweb.raft import quorum, snapshot
 from ftweb.raft.election import Election
 from ftweb.raft.follower import Follower
@@ -33,6 +32,7 @@ from ftweb.replica.replica import Replica
 from ftweb.replica.storage import Saved
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.schedule.plan import Fault, Plan, short_reigns
+from tests.simulation.planted.page_code import rewrite
 
 type Patch = pytest.MonkeyPatch
 
@@ -153,14 +153,21 @@ def votes_for_shorter_logs(patch: Patch) -> None:
     patch.setattr(Election, "answer", answer)
 
 
-@bug("election safety", "no exception", "convergence")
+def _reloading(plan: Plan) -> Plan:
+    """Pages are reloaded behind a partition, so that they are still voters when they return."""
+    plan = torn(plan)
+    reloads = [Fault(at=one.at + 20, kind="reload", x=one.y) for one in plan.faults]
+    return replace(plan, faults=(*plan.faults, *reloads))
+
+
+@bug("election safety", "no exception", "convergence", aim=_reloading)
 def node_id_reused_with_an_empty_log(patch: Patch) -> None:
     """A reloaded tab comes back under its old node id, without its log and its vote."""
     original = SimulatedPage.__init__
 
     def init(self: SimulatedPage, *where: Any, **options: Any) -> None:
         original(self, *where, **options)
-        self.node_id = f"node-of-{self.device}"
+        self._next_node = f"node-of-{self.device}"
 
     patch.setattr(SimulatedPage, "__init__", init)
 
@@ -375,14 +382,8 @@ def _evicting(plan: Plan) -> Plan:
 @bug("exactly once", "convergence", aim=_evicting)
 def expired_session_silently_reopened(patch: Patch) -> None:
     """What was sent in the old session is sent again in the new one."""
-
-    def expire(self: ClientSession, failure: Any, now: float) -> None:
-        self._expired_session = self._session or 0
-        self._session = None
-        if self._route is not None:
-            self._ask_session(now, again=True)
-
-    patch.setattr(ClientSession, "_expire", expire)
+    forget = "this.#session = void 0;\n"
+    rewrite(patch, f"{forget}      this.#failSent(failure);", forget)
 
 
 def _leaping(plan: Plan) -> Plan:
@@ -497,10 +498,4 @@ def _reconnecting(plan: Plan) -> Plan:
 @bug("message once", aim=_reconnecting)
 def messages_handled_again_after_a_reconnect(patch: Patch) -> None:
     """A client does not remember which messages it has had."""
-    original = ClientSession.receive
-
-    def receive(self: ClientSession, frame: Any, now: float) -> None:
-        original(self, frame, now)
-        self._last_message = (max(0, self._last_message[0] - 1), 0)
-
-    patch.setattr(ClientSession, "receive", receive)
+    rewrite(patch, "if (this.#messages.accept(frame))", "this.#messages.accept(frame);")

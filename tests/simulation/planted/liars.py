@@ -11,7 +11,7 @@ from tests.simulation.planted.bugs import Patch, bug
 
 def lied_to(plan: Plan) -> Plan:
     """Nothing fails, but one page lies that may not host."""
-    return replace(plan, faults=(), deaf=False, liar=True, trusted=True)
+    return replace(plan, faults=(), duration=8_000.0, deaf=False, liar=True, trusted=True)
 
 
 @bug("honest words count", "convergence", within=20, aim=lied_to)

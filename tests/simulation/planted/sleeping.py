@@ -35,7 +35,10 @@ def polite(plan: Plan) -> Plan:
 
 
 def silent(plan: Plan) -> Plan:
-    return lesson(plan.seed, "silent", continues=True)
+    """Three of four phones stop without a word, usually the host among them."""
+    stop = [Fault(at=2_000.0, kind="freeze", lasts=6_000.0, x=n / 4, y=0.9) for n in range(3)]
+    drawn = lesson(plan.seed, "silent", continues=True)
+    return replace(drawn, tabs=4, local=0, duration=7_000.0, faults=tuple(stop))
 
 
 def laptop_dies(plan: Plan) -> Plan:
@@ -61,6 +64,15 @@ def forgery(plan: Plan) -> Plan:
 
 def cut_off(plan: Plan) -> Plan:
     return replace(lesson(plan.seed, "rough", continues=True, kind="bridge cut off"), requests=40)
+
+
+def overruled(plan: Plan) -> Plan:
+    """The tabs count a forged vote, so the totals in their later replies do not last."""
+    faults = (
+        Fault(at=2_000.0, kind="bridge cut off", lasts=4_000.0),
+        Fault(at=3_500.0, kind="forgery"),
+    )
+    return replace(forgery(plan), duration=6_000.0, faults=faults)
 
 
 def forgery_in_a_snapshot(plan: Plan) -> Plan:
@@ -104,7 +116,7 @@ def claim_of_a_silent_leader_believed(patch: Patch) -> None:
     patch.setattr(BridgeRelay, "forget_claims", lambda self: None)
 
 
-@bug("final reply", within=60, aim=cut_off)
+@bug("final reply", within=20, aim=overruled)
 def replies_of_tabs_called_final(patch: Patch) -> None:
     original = Stream.__init__
     patch.setattr(Stream, "__init__", lambda self, provisional, **more: original(self, **more))

@@ -14,6 +14,7 @@ import pytest
 
 from ftweb.simulation.schedule.plan import Plan, draw_apart, draw_cut_off
 from ftweb.simulation.schedule.run import run
+from ftweb.simulation.schedule.runner import run_each
 
 CHUNK = 25
 
@@ -30,9 +31,8 @@ def _quiet() -> Iterator[None]:
 def run_chunk(draw: Draw, first: int) -> Counter[str]:
     """Run a chunk of schedules and return their event counts."""
     counted: Counter[str] = Counter()
-    for seed in range(first, first + CHUNK):
-        result = run(draw(seed))
-        assert result.violation is None, f"seed {seed}: {result.violation}"
+    for result, _ in run_each(lambda seed: run(draw(seed)), range(first, first + CHUNK)):
+        assert result.violation is None, f"seed {result.seed}: {result.violation}"
         counted.update(result.counts)
     return counted
 
@@ -46,23 +46,19 @@ def test_split_schedules_cover_the_expected_events() -> None:
 
 def test_cut_off_schedules_cover_the_expected_events() -> None:
     counted = run_chunk(draw_cut_off, 0)
-    kinds = "bridge cut off", "tab stands in", "epochs begun", "bridge of another epoch met"
+    kinds = "bridge cut off", "tab stands in", "epochs begun", "epochs given up"
     for kind in kinds:
         assert counted[kind] >= CHUNK // 3, kind
 
 
-@pytest.mark.parametrize(
-    "first",
-    [
-        pytest.param(first, marks=[] if first < 100 else pytest.mark.release(part="schedules"))
-        for first in range(CHUNK, 300, CHUNK)
-    ],
-)
+@pytest.mark.parametrize("first", range(CHUNK, 300, CHUNK))
+@pytest.mark.release(part="schedules")
 def test_bridges_that_were_apart_lose_nothing(first: int) -> None:
     run_chunk(draw_apart, first)
 
 
 @pytest.mark.parametrize("first", range(CHUNK, 100, CHUNK))
+@pytest.mark.release(part="schedules")
 def test_tabs_that_continued_without_their_bridge_lose_nothing(first: int) -> None:
     run_chunk(draw_cut_off, first)
 

@@ -43,8 +43,7 @@ def test_every_vote_counts_once_though_the_host_is_killed() -> None:
     assert report["violation"] is None
     assert (report["votes_acknowledged"], report["host_changes"]) == (100, 1)
     for page in campus.pages:
-        assert page.session.status is not None
-        assert len(page.session.status.bridges) == LINKED_BRIDGES
+        assert len(page.net.look("status")["bridges"]) == LINKED_BRIDGES
 
 
 def test_reports_and_pings_grow_with_bridges_not_links(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -55,7 +54,7 @@ def test_reports_and_pings_grow_with_bridges_not_links(monkeypatch: pytest.Monke
     kinds = Counter(map(type, heard))
     assert kinds[frames.LinkState] == BRIDGES - 1
     assert 0 < kinds[frames.Ping] <= 5 * 8 * BRIDGES  # pinging every link would take 68 a second
-    counts = {page.session.status.participants for page in campus.pages if page.session.status}
+    counts = {page.net.look("status")["participants"] for page in campus.pages}
     assert counts == {len(campus.pages)}
 
 

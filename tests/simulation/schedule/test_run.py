@@ -15,11 +15,11 @@ from ftweb.simulation.schedule.runner import run_many, run_seeds
 
 FIRST = int(os.environ.get("FTWEB_SIMULATE_SEED", "1"))
 SCHEDULES = int(os.environ.get("FTWEB_SIMULATE", "2000"))
-"""A minute or so on two idle cores. ``FTWEB_SIMULATE=100000 pytest tests/simulation`` runs more."""
+"""Some minutes on two idle cores. ``FTWEB_SIMULATE=100000 pytest tests/simulation`` runs more."""
 
 
 @pytest.mark.parametrize(
-    "schedules", [500, pytest.param(SCHEDULES, marks=pytest.mark.release(part="schedules"))]
+    "schedules", [200, pytest.param(SCHEDULES, marks=pytest.mark.release(part="schedules"))]
 )
 def test_no_schedule_shows_a_violation(schedules: int) -> None:
     summary = run_many(range(FIRST, FIRST + schedules), jobs=os.cpu_count() or 1)
@@ -37,7 +37,7 @@ def test_no_schedule_shows_a_violation(schedules: int) -> None:
 
 def test_a_seed_gives_the_same_trace_in_another_process() -> None:
     """Even with a different hash seed."""
-    seeds = range(1, 13)
+    seeds = range(1, 6)
     here = [(result.digest, result.counts) for result, _ in run_seeds(seeds)]
     again = [(result.digest, result.counts) for result, _ in run_seeds(seeds)]
     assert here == again

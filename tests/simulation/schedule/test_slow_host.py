@@ -4,6 +4,8 @@ import logging
 import os
 from dataclasses import replace
 
+import pytest
+
 from ftweb.raft.leadership import Leadership
 from ftweb.simulation.schedule.plan import Fault, draw_plan
 from ftweb.simulation.schedule.run import run
@@ -29,7 +31,10 @@ def with_slow_phones(plan):
     return replace(plan, local=0, low=10.0, high=20.0, duration=duration, faults=(*slow, *later))
 
 
-def test_slow_hosts_give_way_without_a_violation(monkeypatch, caplog):
+@pytest.mark.parametrize(
+    "schedules", [15, pytest.param(SCHEDULES, marks=pytest.mark.release(part="schedules"))]
+)
+def test_slow_hosts_give_way_without_a_violation(schedules, monkeypatch, caplog):
     caplog.set_level(logging.CRITICAL)
     gave_way, begin = set(), Leadership.begin_transfer
 
@@ -39,7 +44,7 @@ def test_slow_hosts_give_way_without_a_violation(monkeypatch, caplog):
         return begin(self, to, slow=slow)
 
     monkeypatch.setattr(Leadership, "begin_transfer", counted)
-    for seed in range(SCHEDULES):
+    for seed in range(schedules):
         assert run(with_slow_phones(draw_plan(seed))).violation is None, seed
-    print(f"in {len(gave_way)} of {SCHEDULES} schedules")
-    assert len(gave_way) >= SCHEDULES / 10
+    print(f"in {len(gave_way)} of {schedules} schedules")
+    assert len(gave_way) >= schedules / 10

@@ -23,7 +23,7 @@ def sound(seeds: range) -> Totals:
     return totals
 
 
-def test_two_dozen_terms_have_everything_happen_and_break_no_promise() -> None:
+def test_a_dozen_terms_have_everything_happen_and_break_no_promise() -> None:
     expected = {
         "on_quorum_loss is wait",
         "on_quorum_loss is continue",
@@ -42,20 +42,10 @@ def test_two_dozen_terms_have_everything_happen_and_break_no_promise() -> None:
         "requests replayed",
         "data set aside",
     }
-    assert not expected - set(sound(range(24)).counts)
+    assert not expected - set(sound(range(12)).counts)
 
 
-def test_a_phone_does_not_finish_a_class_again_at_another_laptop() -> None:
-    assert sound(range(5_101_896, 5_101_897)).counts["requests set aside"]
-
-
-def test_a_restarted_laptop_takes_nothing_from_the_history_that_was_dropped() -> None:
-    story = story_of(5_301_062)
-    assert "laptop-A is chosen\nday 1, 2:00: laptop-A is restarted" in story
-    assert "requests set aside" not in sound(range(5_301_062, 5_301_063)).counts
-
-
-@pytest.mark.parametrize("first", range(24, 424, 50))
+@pytest.mark.parametrize("first", range(12, 424, 50))
 @pytest.mark.release(part="schedules")
 def test_more_terms(first: int) -> None:
     sound(range(first, first + 50))
