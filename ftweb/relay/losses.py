@@ -21,12 +21,13 @@ from ftweb.relay.connection import Connection, Registry
 from ftweb.relay.routes import Routes
 from ftweb.relay.wire import Prepared
 from ftweb.replica.replica import Replica
+from ftweb.timing import SPREAD_MS
 
 LOST_KEPT_SECONDS: Final = 3.0
 """How long arriving nodes are told of a loss: longer than a page takes to find another bridge."""
 
-LOST_BACK_SECONDS: Final = 0.2
-"""Pages that lost their bridge come to the next one within this time (SPREAD_MS in timing.ts)."""
+LOST_BACK_SECONDS: Final = SPREAD_MS / 1000
+"""Pages that lost their bridge come to the next one within this time."""
 
 
 class Losses:
