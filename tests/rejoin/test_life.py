@@ -5,11 +5,13 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
+import msgspec
 import pytest
 
 from ftweb.epochs import generation_of
 from ftweb.limits import LISTEN_LONGER_SECONDS, LISTEN_SECONDS
-from ftweb.protocol import frames
+from ftweb.protocol import codec, frames
+from ftweb.rejoin.history import summary_of
 from ftweb.rejoin.life import Listening, NoQuorum, Running
 from ftweb.simulation.actors.page import SimulatedPage
 from ftweb.simulation.checks.history import Request
@@ -17,6 +19,7 @@ from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule import sleep
 from ftweb.simulation.schedule.plan import Fault, Plan
 from ftweb.simulation.schedule.room import SimulatedRoom
+from tests.relay.overhear import overhear
 
 FORGERY = Fault(at=0.0, kind="forgery")
 both_modes = pytest.mark.parametrize("continues", [False, True])
@@ -33,6 +36,7 @@ class Class:
         self.bridge = self.room.bridge
         self.bridge.start()
         self.laptop = self.room.join(local=True, replica=own_tab)
+        self._heard = overhear(self.laptop)
         self.wait(0.5)
         self.phones = [self.room.join() for _ in range(phones)]
         self.wait(2)
@@ -50,8 +54,9 @@ class Class:
 
     @property
     def status(self) -> frames.Status:
-        assert self.laptop.session.status is not None
-        return self.laptop.session.status
+        """The last one that the bridge has sent to the laptop's page."""
+        *_, last = (text for text in self._heard if text.startswith('{"type":"status"'))
+        return codec.decode(last)
 
     @property
     def generation(self) -> int:
@@ -98,7 +103,8 @@ def test_a_resignation_that_leaves_a_quorum_begins_no_epoch() -> None:
     hidden.show(False)
     assert is_final(lesson.vote(seconds=2))
     assert lesson.generation == 1
-    assert hidden.member, "it keeps its replica, under a new id"
+    members = lesson.bridge.node.replica.status.members
+    assert hidden.node_id in members, "it keeps its replica, under a new id"
 
 
 def test_an_app_that_continues_does_so_provisionally_until_a_phone_is_back() -> None:
@@ -116,7 +122,10 @@ def test_an_app_that_continues_does_so_provisionally_until_a_phone_is_back() -> 
 def test_a_leader_that_repeats_its_claim_does_not_lead_the_bridge_back() -> None:
     lesson = Class(continues=True)
     host = lesson.laptop
-    claim = frames.NodeUpdate(node_id=host.node_id, visible=True, **host._claim())
+    replica = host.node.replica
+    history = msgspec.to_builtins(summary_of(replica, bridge=host.node_id, quorum=True))
+    leads = frames.Leads(epoch=host.epoch, term=replica.status.term, history=history)
+    claim = frames.NodeUpdate(node_id=host.node_id, visible=True, epoch=host.epoch, leads=leads)
     lesson.stop(lesson.phones)
     while lesson.generation == 1:
         lesson.wait(0.0001)
@@ -186,13 +195,14 @@ def test_a_message_is_sent_once_if_only_the_new_epoch_commits_it() -> None:
     vars(lesson.room.checks)["message"] = lambda client, message: heard.append((client, message))
     away = lesson.room.join(replica=False)
     lesson.wait(1)
-    away.near = False
     away.drop_socket()
+    away.link.partition(True)
     assert lesson.vote(say=True).acknowledged
     lesson.stop(lesson.phones)
     assert lesson.vote(seconds=3, say=True).acknowledged
+    assert away.client_id not in dict(heard)
+    away.link.partition(False)
     for _ in range(2):
-        away.near = True
         away.drop_socket()
         lesson.wait(2)
     for page in (lesson.laptop, away):
@@ -230,7 +240,7 @@ def restart_with_one_tab(lesson: Class, *, reaches: int) -> None:
     lesson.wait(LISTEN_SECONDS - 1)
     assert not laptop.hosting
     laptop.say(
-        frames.NodeUpdate(node_id=laptop.node_id, visible=True, reaches=others, **laptop._claim())
+        frames.NodeUpdate(node_id=laptop.node_id, visible=True, reaches=others, epoch=laptop.epoch)
     )
 
 

@@ -10,7 +10,7 @@ import msgspec
 import pytest
 
 from ftweb.app import Server, commands
-from ftweb.protocol import codec, frames
+from ftweb.protocol import codec
 from ftweb.raft import Configuration, snapshot
 from ftweb.relay.inflight import POISONOUS
 from ftweb.simulation.actors.page import SimulatedPage
@@ -20,6 +20,7 @@ from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule.plan import Plan, draw_cut_off, draw_plan
 from ftweb.simulation.schedule.room import SimulatedRoom
 from ftweb.simulation.schedule.run import run
+from tests.relay.overhear import overhear
 
 STUFFED = {"change": [{"op": "add", "path": "/votes/LIE", "value": 1}]}
 
@@ -48,14 +49,7 @@ class Class:
         self.bridge.start()
         self.tabs = [self.room.join() for _ in range(4)]
         self.voter = self.room.join(replica=False)
-        self.heard = ""
-        hear = self.voter.hear
-
-        def note(frame: frames.Frame) -> None:
-            self.heard += codec.encode(frame)
-            hear(frame)
-
-        vars(self.voter)["hear"] = note
+        self._heard = overhear(self.voter)
         self.wait(5)
         self.first = self.host
         assert self.first.node is not None
@@ -66,6 +60,10 @@ class Class:
     def host(self) -> SimulatedPage:
         (host,) = (tab for tab in self.tabs if tab.hosting)
         return host
+
+    @property
+    def heard(self) -> str:
+        return "".join(self._heard)
 
     @property
     def overruled(self) -> int:

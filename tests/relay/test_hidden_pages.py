@@ -98,6 +98,13 @@ def test_holding_back_does_not_cost_the_whole_state():
     assert 3 <= len(got) <= 7
 
 
+def test_it_is_sent_the_state_of_which_it_asks_what_is_missing():
+    hidden = Hidden()
+    hidden.count(1, 2)
+    missing = hidden.stream.missing(hidden.page, frames.OwnRequests(epoch=1, session=1, serials=[]))
+    assert (hidden.got(), missing.index) == ([2], hidden.machine.applied_index)
+
+
 def test_a_bridge_learns_from_a_volunteer_that_it_is_hidden():
     room = SimulatedRoom(Plan(seed=1, standbys=4), Votes())
     room.bridge.start()

@@ -143,8 +143,6 @@ def test_a_duplicated_tab_cannot_resign_for_a_node_that_rests():
     wait(room, 4_000)
     for _ in range(10):
         wait(room, 500)
-        for connection in room.bridge.registry.nodes():
-            connection.last_heard -= 5  # its model pings more often than a page
         copy.say(frames.NodeDown(node_id=phone.node_id, reason="leaving"))
         wait(room, 20)
         assert room.bridge.registry.with_node(phone.node_id) is not None

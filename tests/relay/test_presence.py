@@ -14,6 +14,7 @@ from ftweb.relay.presence import UNHEARD_SECONDS
 from ftweb.simulation.checks.workload import Votes
 from ftweb.simulation.schedule.plan import Plan
 from ftweb.simulation.schedule.room import SimulatedRoom
+from ftweb.timing import BEAT_MS, BEATS_MISSED
 
 
 class App(Votes):
@@ -121,6 +122,7 @@ def test_a_takeover_neither_ends_nor_lengthens_an_absence():
 @pytest.mark.parametrize("seconds, turns", [(UNHEARD_SECONDS + 3, "+"), (30, "+-+")])
 def test_a_locked_phone_keeps_its_socket_and_leaves_only_after_a_long_lock(seconds, turns):
     lesson = Class()
+    lesson.phone.say(frames.Ping(n=0))  # the silence counts from its last frame
     lesson.phone.process.frozen = True
     lesson.wait(seconds)
     lesson.phone.process.thaw()
@@ -148,6 +150,7 @@ def test_presence_and_jobs_go_on_without_a_bridge():
     assert (lesson.left, lesson.rings) == ([], [pytest.approx(due, abs=0.02)])
     gone = next(tab for tab in lesson.tabs if not tab.hosting)
     gone.crash()
+    lesson.wait(BEATS_MISSED * BEAT_MS / 1000)  # nobody closes its channels
     lesson.wait(6)
     assert lesson.left == [f"-{gone.device}"]
 

@@ -9,8 +9,9 @@ import pytest
 
 from ftweb.app import Effect
 from ftweb.limits import LEFT_EPOCHS
-from ftweb.protocol import frames
+from ftweb.protocol import codec, frames
 from ftweb.raft import NodeId
+from ftweb.raft.messages import AppendEntries
 from ftweb.replica.interface import Clock, Listener, NodeStatus
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import MemoryStorage, Saved
@@ -91,3 +92,24 @@ def test_an_ended_replica_ignores_new_epochs(replica: Replica, paper: Paper) -> 
     enter(replica, 2)
     assert replica.epoch == 1
     assert paper.restorations == told
+
+
+def test_a_restarted_replica_has_no_past_and_may_enter_an_older_epoch(replica: Replica) -> None:
+    enter(replica, 5)
+    list(replica.end())
+    replica.restart(NodeId("new"))
+    assert (replica.node_id, replica.epoch) == ("new", 0)
+    heartbeat = AppendEntries(
+        sender=NodeId("host"),
+        to=replica.node_id,
+        term=1,
+        prev_log_index=0,
+        prev_log_term=0,
+        entries=(),
+        commit_index=0,
+        sent_at=0.0,
+        election_timeout=1500.0,
+    )
+    replica.receive(codec.decode(codec.encode(codec.encode_message(heartbeat, epoch=3))))
+    replica.turn()
+    assert (replica.epoch, replica.status.failed, replica.retained.positions) == (3, False, [])

@@ -26,6 +26,7 @@ from tests.tab.bridge import WELCOME
                 successors=["ab"],
                 hosting=True,
                 quorum=False,
+                branch=messages.Branch(5, [(1, 2, 3)]),
             ),
             {
                 "kind": "status",
@@ -39,6 +40,7 @@ from tests.tab.bridge import WELCOME
                 "resting": False,
                 "left": [],
                 "history": None,
+                "branch": {"since": 5, "forks": [[1, 2, 3]]},
             },
         ),
         (
@@ -61,6 +63,7 @@ def test_outgoing(message: messages.Outgoing, expected: dict[str, object]) -> No
     [
         ('{"kind": "frame", "text": "{}"}', messages.FrameIn(text="{}")),
         ('{"kind": "over", "more": 1}', messages.EpochOver()),
+        ('{"kind": "restart", "nodeId": "ab"}', messages.Restart(node_id="ab")),
     ],
 )
 def test_incoming(text: str, expected: messages.Incoming) -> None:

@@ -19,6 +19,7 @@ from ftweb.replica.driver import drive
 from ftweb.replica.runner import BUSY_REQUESTS, NEW_HOST_MS
 from ftweb.tab import messages
 from ftweb.tab.node import TabNode
+from tests.bridge.conftest import eventually
 from tests.tab.bridge import CLOCK, SOURCE, WELCOME, Bridge
 
 TAB = NodeId("f" * 32)
@@ -220,6 +221,26 @@ async def test_a_node_whose_epoch_is_over_hands_in_what_nobody_else_may_know(
         node.receive(json.dumps({"kind": "frame", "text": codec.encode(request)}))
         await bridge.until(lambda: not bridge.led_by(TAB))
         assert not any(post["kind"] in ("frame", "begin") for post in posts[2:])
+
+
+async def test_a_restarted_node_is_empty_and_ignores_frames_for_its_old_id(
+    tmp_path: Path, server: Server
+) -> None:
+    bridge = Bridge(tmp_path, state={"sum": 0})
+    async with together(bridge, server) as (node, posts):
+        late: list[frames.Frame] = []
+        bridge.to_tab = late.append
+        node.hear(bridge.forward())
+        await eventually(lambda: any(isinstance(frame, frames.Raft) for frame in late))
+        node.take(messages.EpochOver())
+        node.take(messages.Restart(node_id="new"))
+        assert {"kind": "up", "nodeId": "new"} in posts
+        replica = node._replica
+        assert (replica.node_id, replica.epoch, replica.node.last_index) == ("new", 0, 0)
+        received: list[frames.Frame] = []
+        vars(replica)["receive"] = received.append
+        node.hear(next(frame for frame in late if isinstance(frame, frames.Raft)))
+        assert received == []
 
 
 async def test_runs_a_batch_of_requests_in_order(tmp_path: Path, server: Server) -> None:
