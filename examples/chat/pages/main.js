@@ -176,10 +176,12 @@ connection.onStatus((status) => {
   showStatus(status);
   draw();
 });
-connection.onOutcome(({ request, error }) => {
+connection.onOutcome(({ request, error, before }) => {
   const { text: words } = /** @type {{ text?: string }} */ (request);
   const what = words ? `Your message “${words}”` : "Something that you sent while cut off";
-  if (error) setText(byId("notice"), `${what} was refused after all. ${error.message}`);
+  const fate = error?.code === "out_of_reach" ? "is delayed" : "was refused after all";
+  if (error) setText(byId("notice"), `${what} ${fate}. ${error.message}`);
+  else if (before.error) setText(byId("notice"), `${what} has arrived.`);
 });
 // Load the sealing code now, while the laptop can serve it. If that fails, first use retries.
 connection.sealingKey().catch(() => {});

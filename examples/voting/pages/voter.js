@@ -6,7 +6,7 @@ import { createBallot } from "./lib/ballot.js";
 import { INPUTS } from "./lib/inputs.js";
 import { describe, same } from "./lib/polls.js";
 import { createTimer } from "./lib/timer.js";
-import { explain, t, words } from "./lib/words.js";
+import { explain, explainOutcome, t, words } from "./lib/words.js";
 
 /** The state may lag behind a reply. Trust the reply this long. */
 const REPLY_LEADS_MS = 3000;
@@ -122,7 +122,7 @@ try {
   connection.onOutcome(({ request, error }) => {
     const { poll_id, choice, name, run } = Object(request);
     const poll = run === connection.state?.run.id && connection.state?.polls[poll_id];
-    if (choice ?? name) warn(t(error ? "lost" : "counts", poll ? describe(poll, choice) : (name ?? "…"), explain(error)));
+    if (choice ?? name) warn(explainOutcome(poll ? describe(poll, choice) : (name ?? "…"), error));
   });
   toggle.before(createTimer(connection));
 } catch (error) {

@@ -19,6 +19,15 @@ export function explain(error) {
   return words[code] ?? String(message);
 }
 
+/**
+ * @param {string} what
+ * @param {{ code: string } | null} error
+ */
+export function explainOutcome(what, error) {
+  if (error === null) return t("counts", what);
+  return t(error.code === "out_of_reach" ? "away" : "lost", what, explain(error));
+}
+
 export function translate() {
   for (const element of document.querySelectorAll("[data-t]")) element.textContent = t(element.getAttribute("data-t") ?? "");
 }

@@ -4,7 +4,7 @@
 import { connect } from "/ftweb/client.js";
 import { byId, guardClicks, setText, showStatus } from "/ftweb/kit.js";
 import "./words.js";
-import { explain, t, words } from "../lib/words.js";
+import { explain, explainOutcome, t, words } from "../lib/words.js";
 import { createClaims, createWarnings } from "./alerts.js";
 import { offerBackup } from "./backup.js";
 import { createClass } from "./class.js";
@@ -40,9 +40,9 @@ function start(connection, shelf) {
   connection.onState(render);
   connection.onStatus(render);
   document.addEventListener("viewed", render);
-  connection.onOutcome(({ request, error }) => {
+  connection.onOutcome(({ request, error, before }) => {
     const { type, question } = Object(request);
-    if (error) warn(t("lost", question ?? type, explain(error)));
+    if (error ?? before.error) warn(explainOutcome(question ?? type, error));
   });
 }
 

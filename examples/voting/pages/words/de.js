@@ -48,6 +48,7 @@ export default {
   toApprove: "Die Lehrkraft sieht sie zuerst.",
   ended: "Die Abstimmung ist beendet.",
   lost: "Die Klasse ist wieder verbunden. „{}“ zählt doch nicht: {}",
+  away: "„{}“ liegt auf Geräten außer Reichweite. Es zählt, sobald sie zurück sind.",
   counts: "Die Klasse ist wieder verbunden. „{}“ zählt jetzt.",
   votes: "{} Stimmen",
   votes1: "1 Stimme",

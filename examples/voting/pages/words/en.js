@@ -38,6 +38,7 @@ export default {
   toApprove: "Your teacher sees it first.",
   ended: "Voting is closed.",
   lost: "The class is together again. “{}” does not count after all: {}",
+  away: "“{}” is on devices that are out of reach. It counts once they are back.",
   counts: "The class is together again. “{}” counts now.",
   votes: "{} votes",
   votes1: "1 vote",

@@ -48,6 +48,7 @@ export default {
   toApprove: "Tu docente lo verá primero.",
   ended: "La votación está cerrada.",
   lost: "La clase vuelve a estar conectada. «{}» al final no cuenta: {}",
+  away: "«{}» está en dispositivos fuera de alcance. Contará cuando vuelvan.",
   counts: "La clase vuelve a estar conectada. «{}» ya cuenta.",
   votes: "{} votos",
   votes1: "1 voto",

@@ -48,6 +48,7 @@ export default {
   toApprove: "L’enseignant le voit d’abord.",
   ended: "Le vote est clos.",
   lost: "La classe est réunie. « {} » ne compte finalement pas : {}",
+  away: "« {} » est sur des appareils hors de portée, et comptera à leur retour.",
   counts: "La classe est réunie. « {} » compte maintenant.",
   votes: "Votes : {}",
   up: "Monter",
