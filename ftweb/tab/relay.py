@@ -195,7 +195,9 @@ class TabRelay(Relay):
     def _handle(self, connection: Connection, frame: frames.Frame, text: str) -> None:
         if type(frame) is not frames.Recalled:
             super()._handle(connection, frame, text)
-        elif not self._found:  # or the guest is about to give it to a bridge
+        elif self._found:
+            pass  # the guest is about to give it to a bridge
+        elif self._nodes.trust.admits(connection):  # it could forge as much if it hosted
             self._merge.add(connection, frame)
 
     def _send_directory(self) -> None:
