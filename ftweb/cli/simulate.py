@@ -26,6 +26,7 @@ from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, T
 
 from ftweb.cli.packages import prepare
 from ftweb.cli.terminal import quoted
+from ftweb.simulation.browser import engine
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.schedule import shrink
 from ftweb.simulation.schedule.campus import Campus
@@ -59,6 +60,7 @@ class SimulateOptions:
 
 def simulate(options: SimulateOptions) -> int:
     """Run the command; returns the exit status."""
+    engine.load()
     if options.app_dir is not None:
         prepare(options.app_dir)
     app = load_app(options.app_dir)  # early, so that errors show before the run

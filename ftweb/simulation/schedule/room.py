@@ -25,6 +25,7 @@ from ftweb.simulation.actors.cable import Cable
 from ftweb.simulation.actors.liar import Liar, TabDoor
 from ftweb.simulation.actors.node import CheckedMachine, Environment, SimulatedNode
 from ftweb.simulation.actors.page import Lan, SimulatedPage
+from ftweb.simulation.browser import engine
 from ftweb.simulation.checks.authors_app import Person
 from ftweb.simulation.checks.history import History
 from ftweb.simulation.checks.invariants import Checks, Violation
@@ -55,6 +56,7 @@ class SimulatedRoom:
     def __init__(
         self, plan: Plan, app: App, *, narrate: Callable[[str], None] | None = None
     ) -> None:
+        engine.load()  # now, so that a missing engine is an error and no violation
         self.plan = plan
         self.app = app
         self.world = World(plan.seed, narrate=narrate)

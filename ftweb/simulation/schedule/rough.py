@@ -99,7 +99,9 @@ def draw_alone(seed: int) -> Plan:
 
 def draw_return(seed: int) -> Plan:
     draw = random.Random(f"return {seed}")
-    fault = _fault(draw, "laptop is back", READY, draw.uniform(2_000.0, 12_000.0))
+    # In the first seconds both sides change their plans, so that their news may cross.
+    lasts = draw.uniform(1_000.0, draw.choice((4_000.0, 12_000.0)))
+    fault = _fault(draw, "laptop is back", READY, lasts)
     return _plan(draw, seed, [fault], 0.0)
 
 

@@ -129,6 +129,7 @@ export class Failover {
       overdueFor: rest.silentFor,
       host: relayChannels.host,
       epoch: node.epoch,
+      term: status.facts.node?.term ?? 0,
       quorum: node.hasQuorum,
       hasGuests: relayChannels.hasClients,
       severalBridges: bridges.severalBridges,

@@ -47,6 +47,7 @@ export interface View {
   readonly host: (Host & { readonly own: boolean }) | undefined;
   /** The epoch of this tab's node; 0 if it has none. */
   readonly epoch: number;
+  readonly term: number;
   /** That node is a member, and hears a majority or its leader. */
   readonly quorum: boolean;
   readonly hasGuests: boolean;
@@ -75,8 +76,13 @@ interface Memory {
   host: string | false;
   /** The relay's epoch, and since when. */
   relay: { readonly epoch: number; readonly since: number };
-  /** The epoch of the group that was last seen working without a bridge, and when. */
-  group: { readonly epoch: number; readonly at: number };
+  /**
+   * The epoch of the group that was last seen working without a bridge, and when. If no relay has
+   * told of its leader yet, statuses from before that `term` are stale.
+   */
+  group: { readonly epoch: number; readonly at: number; readonly term?: number };
+  /** The last status of any relay. */
+  status: Status | undefined;
 }
 
 type Condition = (view: View, memory: Readonly<Memory>) => boolean;
@@ -89,12 +95,15 @@ const silent: Condition = ({ overdueFor }) => overdueFor >= BRIDGE_QUIET_MS;
 const heard: Condition = ({ overdueFor }) => overdueFor < BRIDGE_QUIET_MS;
 const groupIsGone: Condition = ({ now }, { group }) => now - group.at >= GROUP_WORKS_MS;
 const atBridgeWithGroup: Condition = (...known) => atBridge(...known) && !groupIsGone(...known);
+const heardWithGroup: Condition = (...known) => heard(...known) && !groupIsGone(...known);
 const served: Condition = ({ status }, { group }) =>
-  status?.epoch === group.epoch && status.host !== null;
+  status?.epoch === group.epoch && status.host !== null && status.term >= (group.term ?? 0);
+const groupHasMoved: Condition = ({ status, quorum }) =>
+  !quorum && status?.quorum === true && status.host !== null && !status.provisional;
 const overruled: Condition = ({ status }, { group }) =>
   status?.overruled?.includes(group.epoch) === true;
-const waitedInVain: Condition = ({ now, status }, { relay }) =>
-  status !== undefined && now - relay.since >= MEETING_MS;
+const waitedInVain: Condition = ({ now, status }, { relay, since }) =>
+  status !== undefined && now - Math.max(relay.since, since) >= MEETING_MS;
 
 /** The first condition that holds gives the next mode. A page leaves a relay before the next. */
 // prettier-ignore
@@ -106,12 +115,14 @@ const TRANSITIONS: Readonly<Record<Mode, readonly (readonly [Condition, Mode])[]
   bridged:   [[lost,              "searching"],
               [silent,            "doubting"]],
   doubting:  [[lost,              "searching"],
+              [heardWithGroup,    "meeting"],
               [heard,             "bridged"]],
   guest:     [[lost,              "searching"]],
   hosting:   [[lost,              "searching"]],
   meeting:   [[lost,              "searching"],
               [served,            "bridged"],
               [overruled,         "bridged"],
+              [groupHasMoved,     "bridged"],
               [groupIsGone,       "bridged"],
               [waitedInVain,      "bridged"]],
 };
@@ -224,7 +235,13 @@ export class FailoverMachine {
   private reasons = new Map<Rule, { readonly reason: string | true; due: number }>();
 
   constructor(now: number) {
-    this.memory = { since: now, host: false, relay: { epoch: 0, since: now }, group: NO_GROUP };
+    this.memory = {
+      since: now,
+      host: false,
+      relay: { epoch: 0, since: now },
+      group: NO_GROUP,
+      status: undefined,
+    };
   }
 
   step(view: View): Action[] {
@@ -270,14 +287,19 @@ export class FailoverMachine {
       if (rule.action === "hand in") this.reasons.delete(rule);
   }
 
-  private remember({ now, status, epoch, quorum }: View): void {
+  private remember({ now, status, epoch, term, quorum }: View): void {
     const { memory, mode } = this;
     const relays = status?.epoch ?? -1;
     if (relays !== memory.relay.epoch) memory.relay = { epoch: relays, since: now };
+    const told = (memory.status = status ?? memory.status);
+    const isAhead = told !== undefined && (epoch - told.epoch || term - told.term) > 0;
     if (mode === "guest" || mode === "hosting") {
       if (quorum) memory.group = { epoch, at: now };
       else if (status?.quorum === true) memory.group = { epoch: status.epoch, at: now };
-    } else if (quorum && epoch === memory.group.epoch) memory.group = { epoch, at: now };
+    } else if ((mode === "doubting" || mode === "searching") && quorum && isAhead) {
+      // The bridge will hear of this leader, and may join it just as the node follows the bridge.
+      memory.group = { epoch, at: now, term };
+    } else if (quorum && epoch === memory.group.epoch) memory.group = { ...memory.group, at: now };
   }
 
   private next(view: View): Mode | undefined {

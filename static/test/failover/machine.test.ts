@@ -56,6 +56,7 @@ class Page {
     overdueFor: 0,
     host: undefined,
     epoch: 5,
+    term: 1,
     quorum: true,
     hasGuests: false,
     severalBridges: false,
@@ -262,4 +263,30 @@ test("a page that has slept does not give up its log on what it knew before", ()
     assert.ok(!page.see({ now: 60_000 }).includes("hand in"));
     assert.ok(page.pass(MEETING_MS).includes("hand in"));
   }
+});
+
+test("a group that has elected a leader while it had no relay stays together", () => {
+  const page = new Page({ ...BRIDGE, status: status(5, { term: 1 }) }, LOST, { term: 2 });
+  page.see({ ...BRIDGE, status: status(7) });
+  assert.equal(page.mode, "meeting");
+});
+
+test("a straggler without a quorum follows a firm epoch at once", () => {
+  const page = meeting(7);
+  page.see({ quorum: false, status: status(7, { provisional: true }) });
+  assert.equal(page.mode, "meeting");
+  page.see({ status: status(7) });
+  assert.equal(page.mode, "bridged");
+});
+
+test("a group that has elected a host while the bridge was silent stays together", () => {
+  const page = new Page({ ...BRIDGE, status: status(5, { term: 1 }) });
+  page.pass(2 * MEETING_MS);
+  page.see({ overdueFor: BRIDGE_QUIET_MS });
+  page.see({ term: 2 });
+  page.see({ overdueFor: 0 });
+  assert.deepEqual(page.see({ status: status(7) }), []);
+  assert.equal(page.paths.followsRelay, false);
+  page.see({ status: status(5, { term: 2 }) });
+  assert.equal(page.mode, "bridged");
 });

@@ -1,0 +1,51 @@
+"""Bugs of the page's failover, to be planted as :mod:`.bugs`."""
+
+from dataclasses import replace
+
+from ftweb.relay import reach
+from ftweb.simulation.schedule import rough
+from tests.simulation.planted.bugs import bug
+from tests.simulation.planted.page_code import rewrite
+
+
+def aimed(plan, kind, **details):
+    """Keep one kind of fault, with these details."""
+    faults = (replace(fault, **details) for fault in plan.faults if fault.kind == kind)
+    return replace(plan, continues=True, faults=tuple(faults))
+
+
+def host_is_lost(plan):
+    return aimed(rough.draw_one_loss(plan.seed), "one tab is lost", at=rough.READY, y=0.0)
+
+
+def alone(plan):
+    return rough.draw_alone(plan.seed)
+
+
+def back(plan, how="cut off"):
+    choice = (rough.RETURNS.index(how) + 0.5) / len(rough.RETURNS)
+    return aimed(rough.draw_return(plan.seed), "laptop is back", x=choice, lasts=8_000.0)
+
+
+def host_is_late(plan):
+    return back(plan, "late host")
+
+
+@bug("no needless epoch", within=60, aim=host_is_lost)
+def busy_voters_get_no_election_timeout(patch):
+    patch.setattr(reach, "QUORUM_LOSS_SECONDS", 0.0)
+
+
+@bug("one class", within=60, aim=alone)
+def no_node_yields_to_another_tabs_epoch(patch):
+    rewrite(patch, "reason: outranked", "reason: () => false")
+
+
+@bug("own requests stay", within=40, aim=alone)
+def another_epochs_state_is_shown_at_once(patch):
+    rewrite(patch, "    hasAnyToLose() {", "    hasAnyToLose() { return false;")
+
+
+@bug("host keeps its quorum", within=20, aim=host_is_late)
+def guests_leave_their_host_for_any_bridge(patch):
+    rewrite(patch, '[atBridgeWithGroup, "meeting"],', "")
