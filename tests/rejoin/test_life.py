@@ -131,6 +131,7 @@ def test_a_leader_that_repeats_its_claim_does_not_lead_the_bridge_back() -> None
         lesson.wait(0.0001)
     host.say(claim)
     assert lesson.vote(seconds=1).acknowledged
+    assert lesson.generation == 2
 
 
 def test_an_app_that_waits_says_so_and_goes_on_when_a_phone_is_back() -> None:
