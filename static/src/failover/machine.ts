@@ -98,8 +98,12 @@ const atBridgeWithGroup: Condition = (...known) => atBridge(...known) && !groupI
 const heardWithGroup: Condition = (...known) => heard(...known) && !groupIsGone(...known);
 const served: Condition = ({ status }, { group }) =>
   status?.epoch === group.epoch && status.host !== null && status.term >= (group.term ?? 0);
-const groupHasMoved: Condition = ({ status, quorum }) =>
-  !quorum && status?.quorum === true && status.host !== null && !status.provisional;
+const groupHasMoved: Condition = ({ status, quorum, host }, { group }) =>
+  !quorum &&
+  host?.epoch !== group.epoch &&
+  status?.quorum === true &&
+  status.host !== null &&
+  !status.provisional;
 const overruled: Condition = ({ status }, { group }) =>
   status?.overruled?.includes(group.epoch) === true;
 const waitedInVain: Condition = ({ now, status }, { relay, since }) =>

@@ -254,7 +254,7 @@ test("a guest that reaches the bridge before its host goes back, with or without
 test("a member holds on to its group for an election, and then takes a bridge's word", () => {
   const page = new Page(GUEST, { ...LOST, host: undefined, quorum: false });
   page.pass(GROUP_WORKS_MS - 1);
-  assert.deepEqual(page.see({ ...BRIDGE, status: status(7) }), []);
+  assert.deepEqual(page.see({ ...BRIDGE, status: status(7, { provisional: true }) }), []);
   assert.deepEqual(page.pass(PROBE_MS), ["enter"]);
 });
 
@@ -273,7 +273,7 @@ test("a group that has elected a leader while it had no relay stays together", (
 
 test("a straggler without a quorum follows a firm epoch at once", () => {
   const page = meeting(7);
-  page.see({ quorum: false, status: status(7, { provisional: true }) });
+  page.see({ quorum: false, host: undefined, status: status(7, { provisional: true }) });
   assert.equal(page.mode, "meeting");
   page.see({ status: status(7) });
   assert.equal(page.mode, "bridged");
