@@ -33,6 +33,10 @@ class Report:
     cast: int
     acknowledged: list[Acknowledged]
     refused: list[tuple[int, str, str]]
+    vanished: Sequence[int] = ()
+    """Acknowledged votes that the page saw in one state, and not in the next."""
+    changed: Sequence[int] = ()
+    """Votes of which ``onOutcome`` has told it."""
 
 
 @dataclass(kw_only=True)
@@ -54,6 +58,7 @@ class Outcome:
         assert not self.invented
         for report in self.reports:
             assert not report.refused, report.refused
+            assert set(report.vanished) <= set(report.changed)
             assert len(report.acknowledged) == report.cast  # each got its answer in the end
             assert report.cast > 0
 
@@ -89,6 +94,8 @@ async def report_of(tab: Tab, *, settled: bool = True) -> Report:
         cast=got["cast"],
         acknowledged=[Acknowledged(*vote) for vote in got["acknowledged"]],
         refused=[(n, code, text) for n, code, text in got["refused"]],
+        vanished=got["vanished"],
+        changed=got["changed"],
     )
 
 

@@ -137,9 +137,6 @@ async def laptop_dies_in_a_lull(made: Classroom, *, hidden: int) -> float:
             await tab.until("s.bridge !== null && s.hostId !== null", 60)
         await made.open(made.laptop)
         await made.presenter.until("s.state === 'connected' && s.hosting", 60)
-        # A page follows the bridge at once, but its node may hold on to the phones' epoch for ten
-        # seconds. Only then does it hand in the votes that were acknowledged there.
-        await made.laptop_hosts()
     outcome.assert_exactly_once()
     assert (await made.script())["state"]["counted"]["before"] == {"1": 1}
     return max(report.acknowledged[0].done for report in outcome.reports) - shown

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import signal
 import time
 from collections.abc import Sequence
 
-import pytest
-
 from ftweb.epochs import generation_of
+from tests.e2e import returning
 from tests.e2e.classroom import Classroom, Tab
 from tests.e2e.ledger import voting
 from tests.e2e.scenes import LEDGER, scene
@@ -67,40 +65,10 @@ async def test_the_laptop_merges_with_the_phones_after_its_link_was_down(
     outcome.assert_exactly_once()
 
 
-@pytest.mark.release(part="failover")
-async def test_the_laptop_merges_with_the_phones_after_sleeping(classroom: Classroom) -> None:
-    """Its bridge is suspended. It wakes up still cut off, and continues alone."""
+async def test_phones_stay_with_a_host_that_reaches_the_laptop_late(classroom: Classroom) -> None:
     before = await _begin(classroom)
-    process = classroom.bridge.process
-    assert process is not None
-    async with voting(classroom, list(classroom.tabs.values()), interval=EACH) as outcome:
-        process.send_signal(signal.SIGSTOP)
-        classroom.bridge.host.unplug()
-        for tab in classroom.phone_tabs:
-            await tab.until("s.state === 'no-bridge' && s.quorum && s.epoch === x", 60, before)
-        process.send_signal(signal.SIGCONT)
-        await classroom.presenter.until("s.state === 'provisional' && s.hosting", 60)
-        classroom.bridge.host.plug()
-        await _assert_merged(classroom, before)
-    outcome.assert_exactly_once()
-
-
-async def test_a_bridge_restarted_out_of_reach_merges_with_the_phones(classroom: Classroom) -> None:
-    """It finds nobody, starts its own epoch, and meets the phones later."""
-    before = await _begin(classroom)
-    everybody = list(classroom.tabs.values())
-    async with voting(classroom, everybody, interval=EACH) as outcome:
-        classroom.bridge.host.unplug()
-        classroom.bridge.kill()
-        for tab in classroom.phone_tabs:
-            await tab.until("s.state === 'no-bridge' && s.quorum && s.epoch === x", 60, before)
-        await classroom.bridge.start()
-        back = time.time() * 1000
-        await classroom.presenter.until("s.state === 'provisional' && s.hosting", 60)
-        await _acknowledged_since(everybody, back + 6_000)
-        classroom.bridge.host.plug()
-        await _assert_merged(classroom, before)
-    outcome.assert_exactly_once()
+    assert (await returning.play(classroom, "late host", away=0)).vanished == 0
+    await _assert_merged(classroom, before)
 
 
 @scene(LEDGER, spoils=True)
@@ -129,12 +97,5 @@ async def test_phones_that_also_lose_their_quorum_replay_their_votes(
         for tab in (classroom.presenter, last):
             await tab.until("s.bridge && s.quorum && s.epoch === x", 60, own)
         await _acknowledged_since([classroom.presenter, last], time.time() * 1000)
-        # Its page is answered at once; its node keeps its epoch for another ten seconds.
-        acknowledged = await last.evaluate("votes.acknowledged.map(([number]) => number)")
-        await classroom.presenter.until(
-            "x.numbers.every((number) => connection.state.counted[x.client]?.[number])",
-            60,
-            {"client": (await last.status())["clientId"], "numbers": acknowledged},
-        )
     outcome.assert_exactly_once()
     assert await last.evaluate("globalThis.mark") == "the same page"

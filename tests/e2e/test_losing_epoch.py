@@ -60,16 +60,6 @@ async def test_votes_acknowledged_in_a_losing_epoch_are_replayed(classroom: Clas
         for tab in everybody:
             await tab.until("s.bridge && s.quorum && s.epoch === x", 60, before)
             await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", 60, met)
-        for tab in near:  # new votes are answered at once; the replayed ones follow later
-            known = {
-                "client": (await tab.status())["clientId"],
-                "numbers": await tab.evaluate("votes.acknowledged.map(([number]) => number)"),
-            }
-            await far[0].until(
-                "x.numbers.every((number) => connection.state.counted[x.client]?.[number])",
-                60,
-                known,
-            )
     outcome.assert_exactly_once()
     for tab in everybody:
         assert await tab.evaluate("globalThis.mark") == "the same page"

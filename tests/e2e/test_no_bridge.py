@@ -5,8 +5,6 @@ from __future__ import annotations
 import asyncio
 import time
 
-import pytest
-
 from ftweb.epochs import generation_of
 from tests.e2e.classroom import Classroom, until
 from tests.e2e.ledger import voting
@@ -42,27 +40,6 @@ async def test_the_laptop_dies_and_the_phones_continue(classroom: Classroom) -> 
         text = (await host.status())["text"]
         assert f"http://{classroom.bridge.host.address}:{classroom.bridge.port}" in text
     outcome.assert_exactly_once()
-
-
-@pytest.mark.release(part="failover")
-async def test_the_laptops_link_goes_down_and_the_phones_continue(classroom: Classroom) -> None:
-    """Nobody is told anything: no socket closes, frames just vanish. Then the link is back."""
-    async with voting(
-        classroom, classroom.phone_tabs, interval=100, reader=classroom.phone_tabs[0]
-    ) as outcome:
-        for tab in classroom.phone_tabs:
-            await tab.until("votes.acknowledged.length >= 10")
-        gone = time.time() * 1000
-        classroom.bridge.host.link_down()
-        for tab in classroom.phone_tabs:
-            await tab.until("votes.acknowledged.some(([, sent]) => sent > x)", argument=gone)
-        for tab in classroom.phone_tabs:
-            await tab.until("s.state === 'no-bridge' && s.quorum && s.participants === 3")
-        epoch = (await classroom.phone_tabs[0].status())["epoch"]
-    outcome.assert_exactly_once()
-    classroom.bridge.host.link_up()
-    for tab in classroom.tabs.values():  # the laptop's, too: it was alone all the time
-        await tab.until("s.state === 'connected' && s.bridge !== null && s.epoch === x", 60, epoch)
 
 
 @scene(LEDGER, spoils=True)

@@ -11,6 +11,9 @@ globalThis.votes = {
   refused: [], // [number, code, message]
   waiting: new Set(), // numbers, the oldest first
   timer: null,
+  shown: 0, // the newest acknowledged vote that a state has had
+  vanished: [], // such votes that a later state lacked
+  changed: [], // votes of which onOutcome has told
 
   cast() {
     // Stay well below the limit on how far a page may run ahead of its oldest open request.
@@ -33,6 +36,7 @@ globalThis.votes = {
   },
   start(interval) {
     this.stop();
+    Object.assign(this, { shown: 0, vanished: [], changed: [] });
     this.timer = setInterval(() => this.cast(), interval);
   },
   stop() {
@@ -46,7 +50,19 @@ globalThis.votes = {
     }
   },
   report() {
-    const { acknowledged, refused, next } = this;
-    return { clientId: connection.clientId, cast: next - 1, acknowledged, refused };
+    const { acknowledged, refused, next, vanished, changed } = this;
+    const { clientId } = connection;
+    return { clientId, cast: next - 1, acknowledged, refused, vanished, changed };
   },
 };
+
+connection.onState((state) => {
+  const mine = state.counted[connection.clientId] ?? {};
+  const [newest = 0] = votes.acknowledged.at(-1) ?? [];
+  if (votes.shown > 0 && !(votes.shown in mine)) {
+    votes.vanished.push(votes.shown);
+    votes.shown = 0;
+  }
+  if (newest in mine) votes.shown = newest;
+});
+connection.onOutcome(({ request }) => votes.changed.push(request.n));
