@@ -27,7 +27,13 @@ job in time             jobs run in order of time, never early, and once they ar
 presence                a device joins before it asks, and leaves only after it has been away; in
                         the end those with a page are present
 answered in time        see :mod:`ftweb.simulation.schedule.sleep`
-honest words count      no replica refuses a message as one that no honest node could send
+own requests stay       a page never sees its own acknowledged request vanish, unless ``onOutcome``
+                        has told it of a changed answer
+one class               tabs that reach each other end in one epoch, with or without a bridge
+no needless epoch       the loss of one tab begins no epoch while the others answer in time
+host keeps its quorum   a host that finds the returning bridge after its guests does not lose them;
+                        for these three see :mod:`ftweb.simulation.schedule.rough`
+honest words count      no replica or page refuses a message as one that nobody honest could send
 convergence             once everything is healed, all requests are answered and all replicas
                         equal, within ten election timeouts
 ======================  ==========================================================================

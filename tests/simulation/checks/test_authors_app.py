@@ -149,9 +149,9 @@ VOTING = Path(__file__).parents[3] / "examples" / "voting"
 
 
 def test_the_voting_apps_invariants_hold() -> None:
-    summary = run_many(range(1, 16), app_dir=VOTING)
+    summary = run_many(range(1, 19), app_dir=VOTING)
     assert [str(found.violation) for found in summary.violations] == []
-    assert summary.votes >= 15 * 30
+    assert summary.votes >= 450
     assert summary.with_host_change >= 8
 
 

@@ -46,9 +46,11 @@ def test_a_phone_does_not_finish_a_class_again_at_another_laptop(school, monkeyp
         monkeypatch.setattr(RequestRecovery, "_may_have_bridge", lambda self, epoch: False)
     first, second = school.on
     presenter = school.open(second, second.name)
+    school.wait("hand-over", lambda: presenter.hosting)
     do(school, presenter, "question")
     monkeypatch.setattr(second._archivist, "_round", lambda: None)  # it stops before that
     do(school, presenter, "class")
+    school.pause(500.0)
     school.switch_off(second)
     school.pause(10_000.0)
     assert ("question at laptop-A" in str(first.state()["class"])) == fixed, "its own class goes on"
