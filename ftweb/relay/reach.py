@@ -26,6 +26,8 @@ class Reach:
         self.routes = Routes("") if links is None else links.routes
         self.silence = Silence()
         self._lost_one_at = -math.inf
+        self._leaders: dict[str, float] = {}
+        """The leader, and former ones that have been silent since, with when each was replaced."""
 
     def send(self, node_id: str, text: str) -> None:
         """Send a frame to a node, wherever it is. Drops the frame if the node is unreachable."""
@@ -139,7 +141,14 @@ class Reach:
                 heard[member] = now if self._is_connected(member) else None
         self.silence.check(heard, now)
         status = self._replica.status
-        is_led = status.leader_id is not None and status.leader_id not in self.silence.quiet
+        self._leaders = {
+            one: min(until, now)
+            for one, until in self._leaders.items()
+            if one in status.voters and (heard.get(one) or 0.0) <= until
+        }
+        if status.leader_id is not None:
+            self._leaders[status.leader_id] = math.inf
+        is_led = status.leader_id is not None and self.silence.quiet.isdisjoint(self._leaders)
         if len(status.voters) == 1:
             self._lost_one_at = -math.inf
         elif not is_led or None in map(heard.get, status.voters):

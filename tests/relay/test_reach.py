@@ -20,7 +20,7 @@ class Voters:
         self.now = 100.0
         self.sockets = {name: SimpleNamespace(alive_at=self.now) for name in "abcd"}
         voters = ("bridge", *self.sockets)
-        replica = SimpleNamespace(
+        self.replica = replica = SimpleNamespace(
             node_id="bridge",
             epoch=1,
             node=SimpleNamespace(election_timeout=election_timeout),
@@ -72,3 +72,9 @@ def test_the_extra_time_ends_once_the_group_has_recovered() -> None:
     assert voters.given_up_after(answering="bc") is None
     assert voters.given_up_after(answering="abcd") is None
     assert voters.given_up_after(answering="a") == about(SILENT_VOTER_SECONDS)
+
+
+def test_a_host_that_is_lost_as_it_hands_over_counts_as_a_loss() -> None:
+    voters = Voters()
+    voters.replica.status.leader_id = "b"
+    assert voters.given_up_after(answering="b") == about(ELECTION_MS / 1000 + QUIET_VOTER_SECONDS)
