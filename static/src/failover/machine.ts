@@ -291,16 +291,17 @@ export class FailoverMachine {
       if (rule.action === "hand in") this.reasons.delete(rule);
   }
 
-  private remember({ now, status, epoch, term, quorum }: View): void {
+  private remember({ now, status, epoch, term, quorum, host }: View): void {
     const { memory, mode } = this;
     const relays = status?.epoch ?? -1;
     if (relays !== memory.relay.epoch) memory.relay = { epoch: relays, since: now };
     const told = (memory.status = status ?? memory.status);
     const isAhead = told !== undefined && (epoch - told.epoch || term - told.term) > 0;
+    const leads = mode === "searching" && host?.own === true;
     if (mode === "guest" || mode === "hosting") {
       if (quorum) memory.group = { epoch, at: now };
       else if (status?.quorum === true) memory.group = { epoch: status.epoch, at: now };
-    } else if ((mode === "doubting" || mode === "searching") && quorum && isAhead) {
+    } else if ((mode === "doubting" || mode === "searching") && quorum && (isAhead || leads)) {
       // The bridge will hear of this leader, and may join it just as the node follows the bridge.
       memory.group = { epoch, at: now, term };
     } else if (quorum && epoch === memory.group.epoch) memory.group = { ...memory.group, at: now };

@@ -271,6 +271,11 @@ test("a group that has elected a leader while it had no relay stays together", (
   assert.equal(page.mode, "meeting");
 });
 
+test("a host that goes straight to another bridge keeps its epoch for the meeting", () => {
+  const page = new Page({ ...BRIDGE, host: host("own") }, LOST, { ...BRIDGE, status: status(7) });
+  assert.equal(page.mode, "meeting");
+});
+
 test("a straggler without a quorum follows a firm epoch at once", () => {
   const page = meeting(7);
   page.see({ quorum: false, host: undefined, status: status(7, { provisional: true }) });
