@@ -48,7 +48,6 @@ class Environment:
         settings: the consensus settings.
         sessions: how many a replica keeps.
         compact_entries: how many applied entries trigger a snapshot.
-        apart: parts of the class may continue in separate epochs, and meet again.
         continues: the app continues without a quorum.
         channels: tabs reach one another without a bridge.
         trusted: the presenter decides who may host, and has let in everybody but the liar.
@@ -64,7 +63,6 @@ class Environment:
     settings: Settings
     sessions: int
     compact_entries: int
-    apart: bool
     continues: bool
     channels: bool
     trusted: bool

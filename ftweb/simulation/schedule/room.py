@@ -91,7 +91,6 @@ class SimulatedRoom:
             ),
             sessions=plan.sessions,
             compact_entries=plan.compact_entries,
-            apart=plan.apart,
             continues=plan.continues,
             channels=plan.channels,
             trusted=plan.trusted,

@@ -65,7 +65,6 @@ class School:
             settings=Settings(heartbeat=300.0),
             sessions=SESSIONS,
             compact_entries=timetable.compact_entries,
-            apart=True,
             continues=timetable.continues,
             channels=False,
             trusted=False,
