@@ -38,7 +38,7 @@ def test_imports_only_msgspec_and_the_standard_library_and_none_of_its_io() -> N
     assert tops <= set(sys.stdlib_module_names)
     assert not tops & {"asyncio", "random", "secrets", "socket", "ssl", "js", "pyodide"}
     ours = {name for name in found if name.startswith("ftweb.") and "raft" not in name}
-    assert ours <= {"ftweb.errors", "ftweb.limits"}
+    assert ours <= {"ftweb.errors", "ftweb.limits", "ftweb.timing"}
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)

@@ -22,7 +22,7 @@ class ChecksumProver:
     """Signs a page's requests."""
 
     def __init__(self, source: Source) -> None:
-        self._head = f"{source.client_id} {source.device_id} {source.presenter:d}"
+        self._head = f"{source.client_id}|{source.device_id}|{source.presenter:d}"
 
     def request(self, *, guid: str, session: int, serial: int, payload: Any) -> str:
         return f"{_sum(self._head, session, serial, payload)} {self._head}"
@@ -41,7 +41,7 @@ class ChecksumVerifier:
             if self._lies:
                 raise FrameError("The proof belongs to something else.", code="bad_proof")
             raise Violation("honest words count", f"no proof of {payload} ({session}, {serial})")
-        client_id, device_id, presenter = head.split(" ")
+        client_id, device_id, presenter = head.split("|")
         return Source(client_id=client_id, device_id=device_id, presenter=presenter == "1")
 
 
