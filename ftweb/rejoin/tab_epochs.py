@@ -8,8 +8,8 @@ with ``on_quorum_loss="continue"`` then goes on like this:
 2. The one with the longest log begins an epoch from it, if those that it hears could not elect a
    leader. It must hear another device: a phone that is alone has usually left the room.
 3. It tells the others where it left the old epoch (``begun``). They follow unless their log is
-   longer. Such a node hands its entries in to the new host (:mod:`ftweb.tab.merge`). So do the nodes
-   of the lesser epoch, if two have begun at once.
+   longer. Such a node hands its entries in to the new host (:mod:`ftweb.tab.merge`). So do the
+   nodes of the lesser epoch, if two have begun at once.
 4. The epoch misses every bridge, so it is provisional and keeps a journal. That reaches back to
    before the bridge was lost, since the tabs may have gone on without it. When a bridge returns,
    one of them joins the other (:mod:`ftweb.rejoin.verdict`).

@@ -14,8 +14,8 @@
   worker; nothing inside the worker could. A busy host does not name each request, which would take
   a quarter of its time. If one of those hangs, the next host finds it, since a new host names all.
 - It follows a later epoch only if a bridge leads it there, or a tab has begun one that has its
-  whole log (:mod:`ftweb.rejoin.tab_epochs`). To get to any other epoch it hands in its requests, and
-  starts again as a new node.
+  whole log (:mod:`ftweb.rejoin.tab_epochs`). To get to any other epoch it hands in its requests,
+  and starts again as a new node.
 """
 
 from __future__ import annotations

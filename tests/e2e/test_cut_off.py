@@ -68,7 +68,7 @@ async def test_the_laptop_merges_with_the_phones_after_its_link_was_down(
 async def test_phones_stay_with_a_host_that_reaches_the_laptop_late(classroom: Classroom) -> None:
     before = await _begin(classroom)
     assert (await returning.play(classroom, "late host", away=0)).vanished == 0
-    await _assert_merged(classroom, before)
+    assert (await classroom.presenter.status())["epoch"] == before
 
 
 @scene(LEDGER, spoils=True)
