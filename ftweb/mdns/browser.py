@@ -18,7 +18,7 @@ from zeroconf import BadTypeInNameException, IPVersion, ServiceStateChange, Zero
 from zeroconf.asyncio import AsyncServiceBrowser, AsyncServiceInfo, AsyncZeroconf
 
 from ftweb.mdns.address_watch import mdns_addresses
-from ftweb.mdns.publisher import DOT, LABEL_BYTES, TYPES, check_multicast
+from ftweb.mdns.publisher import DOT, LABEL_BYTES, TYPES, check_multicast, close
 
 RESOLVE_MILLISECONDS: Final = 1500
 """How long to query for records that an announcement did not include."""
@@ -73,20 +73,21 @@ async def browse(
     listen_on = list(await mdns_addresses(interfaces))
     check_multicast(listen_on)
     seen: dict[str, _Seen] = {}
-    async with AsyncZeroconf(interfaces=listen_on, ip_version=IPVersion.V4Only) as zeroconf:
-        browser = AsyncServiceBrowser(zeroconf.zeroconf, list(TYPES), handlers=[heard])
-        try:
-            while True:
-                # The timeout must not span the yield, or it would cancel the consumer.
-                async with asyncio.timeout_at(deadline):
-                    event = await queue.get()
-                found = await _take(zeroconf, seen, *event, each=each)
-                if found is not None:
-                    yield found
-        except TimeoutError:
-            return
-        finally:
-            await browser.async_cancel()
+    zeroconf = AsyncZeroconf(interfaces=listen_on, ip_version=IPVersion.V4Only)
+    browser = AsyncServiceBrowser(zeroconf.zeroconf, list(TYPES), handlers=[heard])
+    try:
+        while True:
+            # The timeout must not span the yield, or it would cancel the consumer.
+            async with asyncio.timeout_at(deadline):
+                event = await queue.get()
+            found = await _take(zeroconf, seen, *event, each=each)
+            if found is not None:
+                yield found
+    except TimeoutError:
+        return
+    finally:
+        await browser.async_cancel()
+        await close(zeroconf)
 
 
 async def _take(

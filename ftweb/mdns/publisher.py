@@ -185,7 +185,7 @@ class Publisher:
             NAMES_TRIED,
             self._name,
         )
-        await self._zeroconf.async_close()
+        await close(self._zeroconf)
         self._zeroconf = None
 
     async def _register(self, zeroconf: AsyncZeroconf, number: int) -> None:
@@ -252,7 +252,12 @@ class Publisher:
         self.published_as = None
         if zeroconf is not None:
             with contextlib.suppress(OSError, RuntimeError):
-                await zeroconf.async_close()  # sends the goodbyes
+                await close(zeroconf)  # sends the goodbyes
+
+
+async def close(zeroconf: AsyncZeroconf) -> None:
+    """Close in a task of its own. In a cancelled one, zeroconf may leave its sockets open."""
+    await asyncio.shield(zeroconf.async_close())
 
 
 def check_multicast(addresses: Sequence[str]) -> None:

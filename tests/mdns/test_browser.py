@@ -13,6 +13,7 @@ from zeroconf import (  # type: ignore[attr-defined]  # exported, but not in its
     DNSOutgoing,
     DNSPointer,
 )
+from zeroconf.asyncio import AsyncZeroconf
 
 from ftweb.mdns.browser import Found, browse
 from ftweb.mdns.publisher import FLYWEB, MULTICAST, Publisher, TxtRecord
@@ -150,3 +151,23 @@ async def test_browsing_ends_in_time_and_does_not_cut_the_consumer_off() -> None
             await late.wait()
             finished += 1
     assert finished >= 1
+
+
+@pytest.mark.parametrize("turns", range(8))
+async def test_a_browser_that_is_cancelled_as_it_starts_closes_its_sockets(turns, monkeypatch):
+    made = asyncio.get_running_loop().create_future()
+
+    def make(**options):
+        made.set_result(AsyncZeroconf(**options))
+        return made.result()
+
+    monkeypatch.setattr("ftweb.mdns.browser.AsyncZeroconf", make)
+    listening = asyncio.create_task(Browser().listen())
+    zeroconf = (await made).zeroconf
+    for _ in range(turns):
+        await asyncio.sleep(0)
+    listening.cancel()
+    with pytest.raises(asyncio.CancelledError):
+        await listening
+    assert zeroconf.done
+    assert all(reader.transport.is_closing() for reader in zeroconf.engine.readers)
