@@ -102,6 +102,8 @@ async def bridge_killed(cluster: Cluster, found: Measurements) -> None:
     found.add("pause", "bridge killed", cluster.setup.tabs, served - gone)
     await asyncio.sleep(REST_SECONDS)
     await propagate(cluster, found, "data channels")
+    hosts = {(one["epoch"], one["hostId"]) for one in await cluster.ask("ftweb.status()")}
+    assert len(hosts) == 1, f"the class is split: {hosts}"
 
 
 async def recover(
