@@ -186,7 +186,7 @@ const RULES: Readonly<Record<Mode, readonly Rule[]>> = {
   searching: [
     { action: "redial",                reason: newHost,        after: SOON_MS },
     { action: "redial",                reason: anyHost,        after: TICK_MS,  every: TICK_MS },
-    { action: "knock",                 reason: recentlyLost,   after: PROBE_MS, every: TICK_MS },
+    { action: "knock",                 reason: recentlyLost,   after: TICK_MS,  every: TICK_MS },
   ],
   bridged: [
     ...AT_BRIDGE,

@@ -131,6 +131,11 @@ export class Peer {
     return this.pipe.backlog;
   }
 
+  /** A beat has just been sent, and is not answered yet. */
+  get isBeingAsked(): boolean {
+    return this.beatAt > this.heardAt && this.clock.now() - this.beatAt < OPENING_TICK_MS;
+  }
+
   /** Send a beat if due. Returns milliseconds until the next call, or 0 if dead. */
   tick(plan: BeatPlan, late: boolean): number {
     const now = this.clock.now();

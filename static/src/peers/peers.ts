@@ -454,7 +454,10 @@ export class Peers {
   /** Report each silent peer as lost, once. `reported` holds those already reported. */
   private reportSilentPeers(reported: Set<string>, matters: (peer: Peer) => boolean): void {
     const asked = this.clock.now();
-    for (const peer of this.open) if (matters(peer)) peer.beat(this.beatPlanFor(peer));
+    for (const peer of this.open) {
+      // All pages ask the same five members at this moment, who have an election to hold.
+      if (matters(peer) && !peer.isBeingAsked) peer.beat(this.beatPlanFor(peer));
+    }
     this.clock.after(PROBE_MS, () => {
       const now = this.clock.now();
       if (now - asked > PROBE_MS + LATE_MS) return;

@@ -111,12 +111,18 @@ test("a guest whose new host does not answer takes a bridge", () => {
 
 test("a bridge that answers a knock gets a fresh socket, but only one", () => {
   const page = new Page(OWN_TAB);
-  page.clock.pass(DIAL_MS + TICK_MS);
+  const hostFor = (milliseconds: number): void => {
+    for (let left = milliseconds; left > 0; left -= TICK_MS) {
+      page.clock.pass(TICK_MS);
+      page.socketTo(OWN_TAB).say(STATUS);
+    }
+  };
+  hostFor(DIAL_MS + TICK_MS);
   const stale = page.socketTo(HOME);
   page.bridgeIsBack = true;
-  page.clock.pass(TICK_MS);
+  hostFor(TICK_MS);
   const fresh = page.socketTo(HOME);
-  page.clock.pass(2 * TICK_MS);
+  hostFor(2 * TICK_MS);
   assert.deepEqual([stale.closed, fresh.closed], [true, false]);
 });
 

@@ -155,7 +155,7 @@ test("a tab's claim to host takes a page only from a bridge that does not answer
 test("a page without a relay dials a new host at once, and keeps trying", () => {
   const page = new Page(BRIDGE, LOST, { host: host("a") });
   assert.deepEqual(page.pass(1), ["redial"]);
-  assert.deepEqual(page.pass(2 * TICK_MS), ["knock", "redial", "knock", "redial"]);
+  assert.deepEqual(page.pass(2 * TICK_MS), ["redial", "knock", "redial", "knock"]);
 });
 
 test("a page that is left alone stops knocking", () => {
@@ -223,7 +223,7 @@ test("a group that is overruled follows at once, and does not meet again", () =>
   const page = meeting(7);
   const actions = page.see({ hasGuests: true, status: status(7, { overruled: [5] }) });
   assert.deepEqual(actions, ["ping", "send guests to bridge", "enter"]);
-  page.see(LOST);
+  page.see({ ...LOST, host: undefined });
   page.see({ ...BRIDGE, status: undefined });
   assert.equal(page.mode, "bridged");
 });
