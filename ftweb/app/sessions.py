@@ -85,7 +85,7 @@ class CachedReply(Record, frozen=True, kw_only=True):
 @dataclass(kw_only=True, slots=True)
 class _Session:
     numbers: list[Index]
-    """The first one is told to the client; the others were adopted."""
+    """The first one is told to the client; the others were adopted, or told earlier."""
     used: int
     """The table's time when it was last used."""
     floor: int = 0
@@ -236,6 +236,16 @@ class Sessions:
     def renumber(self, client_id: str, index: Index) -> None:
         """Give the final number to a session that a host opened ahead of the log."""
         self._to_change(client_id).numbers[0] = index
+
+    def reissue(self, entries: range, number: Index) -> None:
+        """Give a new first number to the unused sessions that these entries have opened.
+
+        An epoch begins from entries that may be uncommitted. Another branch may have replaced them,
+        and would take their numbers for expired ones of its own.
+        """
+        for client_id, one in list(self._sessions.items()):
+            if one.numbers[0] in entries and not (one.floor or one.replies):
+                self._to_change(client_id).numbers.insert(0, number)
 
     def answer(
         self,

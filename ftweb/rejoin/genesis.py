@@ -107,6 +107,7 @@ def build_epoch(
             upgrade(machine)
         term, index = end_of(saved)
         base = machine.applied_index = first_index(index, epoch)
+        machine.sessions.reissue(range(index - len(saved.entries) + 1, index + 1), base + 1)
         is_dead = at - machine.clock > 1000 * SETTLE_SECONDS
         if not is_dead and (before := last_configurations(saved)):
             configuration = msgspec.structs.replace(configuration, first_host=before[-1].first_host)

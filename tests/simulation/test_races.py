@@ -92,6 +92,19 @@ def the_bridge_has_more_entries_of_an_earlier_term(stage: Stage) -> None:
     vote_and_return_one_by_one(stage, stage.cut_bridge_off(host))
 
 
+def sessions_keep_their_numbers(patch: Patch) -> None:
+    patch.setattr("ftweb.app.sessions.Sessions.reissue", lambda self, entries, number: None)
+
+
+@race(sessions_keep_their_numbers, LOST)
+def a_page_joins_a_bridge_that_has_just_been_cut_off(stage: Stage) -> None:
+    host, newcomer = stage.host(), stage.join(replica=False)
+    stage.send_vote(newcomer)
+    far = stage.cut_bridge_off(host, newcomer)
+    stage.vote(newcomer)
+    stage.vote(far[0])
+
+
 def an_empty_log_is_retained(patch: Patch) -> None:
     leave = retained_log.RetainedLog.leave
 
