@@ -195,6 +195,8 @@ class SimulatedNode(Listener, Wakeups):
             )
         self._been |= {(self.id, self.replica.epoch), (node_id, epoch)}
         self.id = self.storage.node = node_id
+        if node_id.startswith("bridge"):
+            self._checks.bridge_enters(epoch)
         self.process.world.say(f"{node_id} goes to epoch {epoch}")
         self.process.world.counts["epochs entered"] += 1
 

@@ -222,6 +222,10 @@ class Checks:
             for index, position in [place for place in places if place[0] > base]:
                 del places[index, position]
 
+    def bridge_enters(self, epoch: int) -> None:
+        """Even without a partition, a restarted bridge may return to the epoch of its tabs."""
+        self._apart |= epoch < self._epoch
+
     def applied(
         self,
         node: CheckedNode | None,
