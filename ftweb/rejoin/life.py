@@ -493,6 +493,7 @@ class EpochLife:
             # Tabs that have begun an epoch which does not survive will never make it a member.
             stays = (Verdict.STAY, Verdict.APART)
             found = any(judge(mine, one) in stays and one.quorum for one in others)
+            found &= not any(one.epoch == mine.epoch and one.quorum for one in others)
             return late or found or mine.epoch == self._forced
         if mine.epoch != self._forced:
             leaderless = isinstance(phase, NoQuorum) and now - phase.since >= QUORUM_LOSS_SECONDS

@@ -217,9 +217,15 @@ class Replica:
             yield from self.retained.hand_in_past()
 
     def restart(self, node_id: NodeId) -> None:
-        """Begin again after :meth:`end`, as a new node that knows nothing."""
+        """Begin again after :meth:`end`, as a new node.
+
+        One that has only passed through its epoch still answers for the log before. It may have the
+        only copy, and no bridge has had the time to ask for it.
+        """
         self._failed = False
-        self.retained, self.epoch = RetainedLog(), 0
+        if self.node.last_index or not any(left.index for left in self.retained.positions):
+            self.retained = RetainedLog()
+        self.epoch = 0
         self.begin(Saved(epoch=0), node_id=node_id)
 
     def _fail(self) -> None:

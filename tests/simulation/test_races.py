@@ -151,6 +151,7 @@ def tabs_of_a_killed_bridge_find_it_in_an_earlier_epoch(stage: Stage) -> None:
 
 def the_last_epoch_is_not_handed_in(patch: Patch) -> None:
     patch.setattr(retained_log.RetainedLog, "hand_in_past", lambda self: iter(()))
+    a_new_node_forgets_every_log(patch)  # or the bridge would ask for it
 
 
 @race(the_last_epoch_is_not_handed_in, LOST, tabs=6)
@@ -158,6 +159,24 @@ def tabs_pass_through_an_epoch_and_end(stage: Stage) -> None:
     near = vote_in_an_epoch_that_the_bridge_leaves(stage)
     enter(near, next_epoch(near[0].epoch, 0))
     stage.pause(5_000.0)  # they stop waiting for the bridge to join them
+
+
+def a_new_node_forgets_every_log(patch: Patch) -> None:
+    restart = Replica.restart
+
+    def forget_first(self: Replica, node_id: Any) -> None:
+        self.retained = retained_log.RetainedLog()
+        restart(self, node_id)
+
+    patch.setattr(Replica, "restart", forget_first)
+
+
+@race(a_new_node_forgets_every_log, LOST)
+def tabs_without_a_journal_pass_through_an_epoch_and_end(stage: Stage) -> None:
+    far = stage.cut_bridge_off()
+    stage.vote(far[0])
+    enter(far, next_epoch(stage.epoch, 0))
+    stage.pause(5_000.0)
 
 
 # --- a bridge joins another epoch -------------------------------------------------------------
