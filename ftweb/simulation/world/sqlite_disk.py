@@ -56,6 +56,8 @@ class SqliteDisk(SqliteStorage, Disk):
         main, after = self._path.read_bytes(), log.read_bytes()
         if main != main_before:  # a checkpoint ran, so the log was already flushed
             return False
+        if after == before:  # a bridge that is joining another epoch saves in memory
+            return False
         # After a checkpoint the log restarts, and overwrites its old content.
         begin = len(before) if after.startswith(before) else 0
         end = len(after)

@@ -56,6 +56,11 @@ def test_a_torn_save_leaves_no_trace(disk: SqliteDisk, seed: int) -> None:
     assert torn > 5
 
 
+def test_a_save_that_writes_nothing_is_not_torn(disk: SqliteDisk) -> None:
+    saving(disk, 1)()
+    assert not disk.tear(lambda: None, lambda: 0.4)
+
+
 def test_a_restarted_write_ahead_log_can_be_torn_too(disk: SqliteDisk) -> None:
     saving(disk, 1)()
     disk._db.execute("PRAGMA wal_checkpoint(RESTART)")
