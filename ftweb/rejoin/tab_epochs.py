@@ -161,7 +161,9 @@ class TabEpochs:
         voters = node.configuration.voters
         lately = (one for one, (_, at) in self._heard.items() if now - at <= self._answer_seconds)
         could_elect = quorum.holds(voters, {node.id, *lately})
-        patience = self._answer_seconds if len(voters) > 2 else LEADERLESS_SECONDS
+        # Until something is committed without it, the lost bridge is one of the voters.
+        tabs = len(voters) - (self._unlinked_at == node.commit_index)
+        patience = self._answer_seconds if tabs > 2 else LEADERLESS_SECONDS
         if leaderless < (max(QUORUM_LOSS_SECONDS, patience) if could_elect else patience):
             return False
         best = max((report.term, report.index, other) for other, report in present.items())
