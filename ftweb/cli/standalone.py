@@ -43,7 +43,8 @@ def main() -> None:
     arguments = sys.argv[1:]
     if tuple(arguments[: len(check.PYTHON_OPTIONS)]) == check.PYTHON_OPTIONS:
         check.print_facts(*arguments[len(check.PYTHON_OPTIONS) :])
-    if sys.platform == "linux":
+    # The simulator opens no browser, and its workers need this process's unpacked files.
+    if sys.platform == "linux" and arguments[:1] != ["simulate"]:
         _restore_library_path()
     if sys.platform != "win32":
         signal.signal(signal.SIGHUP, lambda *_: signal.raise_signal(signal.SIGTERM))
