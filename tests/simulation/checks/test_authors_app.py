@@ -151,7 +151,7 @@ VOTING = Path(__file__).parents[3] / "examples" / "voting"
 def test_the_voting_apps_invariants_hold() -> None:
     summary = run_many(range(1, 19), app_dir=VOTING)
     assert [str(found.violation) for found in summary.violations] == []
-    assert summary.votes >= 450
+    assert summary.votes >= 18 * 30
     assert summary.with_host_change >= 8
 
 
