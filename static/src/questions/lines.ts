@@ -115,7 +115,7 @@ function liftLabel(text: string): string {
 }
 
 /** The number of a question, if its text begins with one. */
-export function takeNumber(text: string): Partial<Token> {
+function takeNumber(text: string): Partial<Token> {
   const lifted = liftLabel(text);
   const named = NAMED.exec(lifted);
   if (named) return { label: named[1], text: named[2] ?? "", named: true };

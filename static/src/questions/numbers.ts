@@ -68,11 +68,3 @@ export function setNumbers(question: Found, texts: string[], line = question.lin
   if (doubtful) question.notes.push(note("twoReadings", line, doubtful));
   return true;
 }
-
-/** A text that has only one reading. */
-export function writeNumber(key: string, unit = ""): string {
-  return key
-    .split("±")
-    .map((part) => `${part}${TWO_READINGS.test(part) ? "0" : ""} ${unit}`.trim())
-    .join(" ± ");
-}

@@ -17,7 +17,7 @@ import {
 import { type Columns, last, letterOf, LIMITS, note, type Reading, Refused } from "./model";
 import { cellsOf, judgeAnswers, type Layout, readRow } from "./rows";
 
-export { findHeader, type Row };
+export type { Row };
 
 const TEMPLATES = Object.entries({
   Kahoot: /max \d+ char|^\|?question\|answer 1.*time limit/i,
@@ -67,7 +67,7 @@ function layoutOf(head: Row | undefined, rows: Row[], picked?: Columns): Layout 
 }
 
 /** A reading that has the rows as its source, and no questions yet. */
-export function listRows(rows: Row[]): Reading {
+function listRows(rows: Row[]): Reading {
   const source = rows.filter(isFilled).map(({ line, cells }) => ({
     line,
     text: cells.flatMap((cell) => cell.trim().slice(0, LIMITS.questionChars) || []).join(" | "),

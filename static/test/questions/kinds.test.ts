@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { readNumber, writeNumber } from "../../src/questions/numbers";
+import { readNumber } from "../../src/questions/numbers";
 import { results } from "./results";
 
 const expect = (text: string, ...questions: string[]): void =>
@@ -53,10 +53,9 @@ test("the answer decides the kind of a question without options", () => {
   );
 });
 
-test("a number is written so that it has one reading", () => {
-  for (const key of ["1.234", "-3±1.125", "6e23", "1e-9", "50±5"])
-    for (const unit of ["", "%", "m/s", "eV"])
-      assert.deepEqual(readNumber(writeNumber(key, unit)), { key, unit, doubtful: false });
+test("a unit is told from an exponent and from a relative tolerance", () => {
+  assert.deepEqual(readNumber("1e-9 eV"), { key: "1e-9", unit: "eV", doubtful: false });
+  assert.deepEqual(readNumber("-3 % ± 1.1250 %"), { key: "-3±1.125", unit: "%", doubtful: false });
 });
 
 test("matching", () => {
