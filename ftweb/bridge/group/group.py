@@ -22,7 +22,6 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
-import logging
 from collections.abc import Iterable
 from typing import Final
 from urllib.parse import urlsplit
@@ -45,8 +44,6 @@ from ftweb.protocol import frames
 from ftweb.protocol.whereabouts import AddressProver
 from ftweb.relay.bridge_relay import BridgeRelay
 from ftweb.relay.identity import Hosting, RelayInfo
-
-_log = logging.getLogger(__name__)
 
 LINK_FIRST_SECONDS: Final = 2.0
 """A bridge that knows others waits this long for a link before it publishes the server."""
