@@ -18,7 +18,7 @@ export function heading({ question }) {
 export const image = ({ picture }, source) => (picture || source ? h("img", { src: source ?? `/ftweb/files/${picture?.id}`, alt: picture?.alt ?? "" }) : undefined);
 
 /** Whether this device's answer to a revealed quiz question is right. @param {Poll} poll */
-export const isRight = ({ mine, right }) => (typeof mine === "string" ? !!right?.includes(mine) : same(mine, right));
+const isRight = ({ mine, right }) => (typeof mine === "string" ? !!right?.includes(mine) : same(mine, right));
 
 let ballots = 0;
 

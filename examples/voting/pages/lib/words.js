@@ -28,7 +28,7 @@ export function explainOutcome(what, error, outOfReach = false) {
   return t("lost", what, explain(error));
 }
 
-export function translate() {
+function translate() {
   for (const element of document.querySelectorAll("[data-t]")) element.textContent = t(element.getAttribute("data-t") ?? "");
 }
 

@@ -29,7 +29,7 @@ const gauge = (limit: Gauge["limit"], used = 0, of = ""): Gauge => ({
 });
 
 /** How many runs are archived, paused, or both. */
-export const earlierCount = ({ _archive, _paused }: VotingState): number =>
+const earlierCount = ({ _archive, _paused }: VotingState): number =>
   Object.keys(_archive).length +
   Object.values(_paused).filter(({ id }) => !(id in _archive)).length;
 

@@ -15,7 +15,7 @@ const STALLED_MS = 8000;
 export type Listed = ArchiveItem["about"] & { id: string; paused?: true };
 
 /** A lesson's run, if it is in progress or paused. */
-export function runOf(now: VotingState, lesson_id: string): ArchivedRun | undefined {
+function runOf(now: VotingState, lesson_id: string): ArchivedRun | undefined {
   const lesson = now.lessons[lesson_id];
   if (!lesson) return undefined;
   const { id, _name: name, _date: date } = now.run;

@@ -157,7 +157,6 @@ export default {
   runMissing: "ملف هذه الحصة مفقود أو تالف على الحاسوب. قد تجده في نسخة احتياطية.",
   runNeedsLaptop: "الأرشيف موجود على الحاسوب. شغّل ftweb عليه ثم حاول مجددًا.",
   runUnreadable: "تعذّر فتح ملف هذه الحصة: إنه تالف أو مختوم لرابط مقدّم آخر.",
-  results: "النتائج",
   viewResults: "عرض",
   saveXlsx: "Excel (xlsx)",
   csvQuestions: "لكل سؤال (CSV)",

@@ -159,7 +159,6 @@ export default {
   runMissing: "Die Datei dieser Klasse fehlt auf dem Laptop oder ist beschädigt. Vielleicht ist sie noch in einer Sicherung.",
   runNeedsLaptop: "Das Archiv liegt auf dem Laptop. Dort ftweb starten und noch einmal versuchen.",
   runUnreadable: "Die Datei dieser Klasse lässt sich nicht öffnen: Sie ist beschädigt oder für einen anderen Präsentationslink versiegelt.",
-  results: "Ergebnisse",
   viewResults: "Ansehen",
   saveXlsx: "Excel (xlsx)",
   csvQuestions: "Pro Frage (CSV)",

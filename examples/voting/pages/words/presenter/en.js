@@ -145,7 +145,6 @@ export default {
   runMissing: "The file of this class is missing or damaged on the laptop. A backup may still have it.",
   runNeedsLaptop: "The archive is on the laptop. Start ftweb there, and try again.",
   runUnreadable: "The file of this class cannot be opened: it is damaged, or was sealed for another presenter’s link.",
-  results: "Results",
   viewResults: "View",
   saveXlsx: "Excel (xlsx)",
   csvQuestions: "By question (CSV)",

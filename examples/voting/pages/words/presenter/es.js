@@ -159,7 +159,6 @@ export default {
   runMissing: "El fichero de esta clase falta o está dañado en el portátil. Puede que siga en una copia de seguridad.",
   runNeedsLaptop: "El archivo está en el portátil. Inicia ftweb allí y vuelve a intentarlo.",
   runUnreadable: "No se puede abrir el fichero de esta clase: está dañado o se selló para otro enlace de presentador.",
-  results: "Resultados",
   viewResults: "Ver",
   saveXlsx: "Excel (xlsx)",
   csvQuestions: "Por pregunta (CSV)",

@@ -158,7 +158,6 @@ export default {
   runMissing: "Le fichier de cette séance est absent ou endommagé sur l’ordinateur. Une sauvegarde le contient peut-être encore.",
   runNeedsLaptop: "Les archives sont sur l’ordinateur. Lancez-y ftweb, puis réessayez.",
   runUnreadable: "Impossible d’ouvrir le fichier de cette séance : il est endommagé, ou scellé pour un autre lien de présentation.",
-  results: "Résultats",
   viewResults: "Voir",
   saveXlsx: "Excel (xlsx)",
   csvQuestions: "Par question (CSV)",
