@@ -170,13 +170,6 @@ def test_one_ballot_per_device_and_it_can_be_changed(voting: Room) -> None:
     assert sorted(voting.state["polls"][poll_id]["_of"].values()) == ["1", "2", "2"]
 
 
-def test_two_pages_of_one_device_share_a_ballot(voting: Room) -> None:
-    poll_id = create(voting)
-    for choice in "01":
-        vote(voting, poll_id, choice, "phone")
-    assert tally(voting, poll_id) == {"0": 0, "1": 1, "2": 0}
-
-
 def test_the_presenter_may_vote(voting: Room) -> None:
     poll_id = create(voting)
     message = {"type": "vote", "poll_id": poll_id, "choice": "0"}
