@@ -97,6 +97,24 @@ def torn(plan: Plan) -> Plan:
     )
 
 
+def rival_candidates(plan: Plan) -> Plan:
+    """Frames take longer than successors wait for one another, so several campaign in one term."""
+    return Plan(
+        seed=plan.seed,
+        tabs=6,
+        requests=10,
+        bursts=5,
+        duration=6_000.0,
+        high=80.0,
+        heartbeat=50.0,
+        election_timeout=250.0,
+        faults=tuple(
+            Fault(at=at, kind="host cut off", lasts=900.0, x=0.5, y=0.5)
+            for at in range(1_000, 6_000, 1_000)
+        ),
+    )
+
+
 def churning(plan: Plan) -> Plan:
     """Members come and go all the time, cut apart from one another, under changing hosts."""
     draw = random.Random(plan.seed)
@@ -118,7 +136,7 @@ def churning(plan: Plan) -> Plan:
 # --- elections ------------------------------------------------------------------------------
 
 
-@bug("election safety", "leader completeness", "no exception", aim=torn)
+@bug("election safety", "leader completeness", "no exception", aim=rival_candidates)
 def votes_twice_in_a_term(patch: Patch) -> None:
     """A vote is given whoever had it before."""
     original = Election.answer

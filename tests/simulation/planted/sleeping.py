@@ -21,6 +21,7 @@ from ftweb.relay.stream import Stream
 from ftweb.simulation.schedule.plan import Fault, Plan
 from ftweb.simulation.schedule.sleep import draw_sleep
 from tests.simulation.planted.bugs import Patch, bug
+from tests.simulation.planted.page_code import pages_keep_no_requests
 
 
 def lesson(seed: int, sort: str, *, continues: bool, kind: str = "question") -> Plan:
@@ -124,6 +125,7 @@ def replies_of_tabs_called_final(patch: Patch) -> None:
 
 @bug("exactly once", "final reply", within=20, aim=laptop_dies_in_a_lull)
 def epoch_of_tabs_keeps_no_journal(patch: Patch) -> None:
+    pages_keep_no_requests(patch)
     original = Lineage.fork
 
     def fork(self: Lineage, where: Any, bridge: str, rest: Any = None) -> None:
