@@ -12,8 +12,10 @@
  * @property {Record<string, Record<string, number>>} answers by device, by question
  *
  * @typedef {{quiz: Quiz | null}} State
+ * @typedef {typeof loadModule<typeof import("/ftweb/text.js")>} Load
  */
 
+import { loadModule } from "/ftweb/client.js";
 import { h, setAttribute, setText } from "/ftweb/kit.js";
 
 /**
@@ -44,7 +46,7 @@ export function rightOptions({ key }) {
  */
 function typed(element, text) {
   element.append(text);
-  if (/[$*`]/.test(text)) import("/ftweb/text.js").then(({ drawText }) => drawText(element, text), () => {});
+  if (/[$*`]/.test(text)) /** @type {Load} */ (loadModule)("/ftweb/text.js").then(({ drawText }) => drawText(element, text), () => {});
   return element;
 }
 
