@@ -105,7 +105,8 @@ def _run(options: RunOptions) -> None:
         note_app(data_dir, app_dir)
         command = f"ftweb audit {quoted(data_dir)}"
         click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
-    for note in notes(app_dir, facts):
+    # Looking for mistakes would take a third of the voting app's start, and tests have done it.
+    for note in [] if label.built_in else notes(app_dir, facts):
         click.echo(f"Note: {note}", err=True)
     if config.helpers is not None:
         click.echo(
