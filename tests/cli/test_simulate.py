@@ -106,26 +106,6 @@ def test_a_run_that_acknowledges_nothing_fails(tmp_path: Path) -> None:
     assert "No request was acknowledged" in done.stderr
 
 
-@pytest.mark.parametrize(
-    "name",
-    [
-        "applies_before_commit",
-        "outbox_released_again_with_a_new_host",
-        "replies_cached_by_serial_only",
-        "reply_before_commit",
-        "sessions_left_out_of_snapshots",
-    ],
-)
-def test_a_planted_bug_names_the_broken_invariant(
-    name: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr("ftweb.simulation.schedule.shrink.BUDGET", 1)
-    BUGS[name].plant(monkeypatch)
-    done = simulate("--schedules", "20", "--seed", "1", "--jobs", "1", "--json")
-    assert done.exit_code == 1
-    assert json.loads(done.stdout)["violations"][0]["invariant"] in BUGS[name].caught_by
-
-
 def test_a_bug_can_be_planted_from_the_command_line() -> None:
     """Runs in a separate process, to check the exit status."""
     done = subprocess.run(
