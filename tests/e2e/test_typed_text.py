@@ -94,6 +94,7 @@ async def test_the_queue_calls_one_student_and_projects_no_name(tmp_path: Path) 
         projector = await opened.value
         await expect(projector.get_by_test_id("join-qr").locator("svg")).to_be_visible()
 
+        await assistant.bring_to_front()  # a covered tab draws one frame a second
         await click_twice(assistant.locator("#next"))
         await click_twice(assistant.locator("#queue button").first, touch=True)
         await expect(assistant.locator("#called")).to_have_text("Now: Bob")
@@ -111,9 +112,11 @@ async def test_the_queue_calls_one_student_and_projects_no_name(tmp_path: Path) 
 async def a_colleague_has_a_turn_and_goes(assistant: Page, projector: Page, dee: Page) -> None:
     ada, bob, colleague, _ = dee.context.pages
     for phone, number in ((ada, 5), (bob, 6)):
+        await phone.bring_to_front()
         await phone.get_by_role("button", name="Join the queue").click()
         await expect(phone.locator("#number")).to_have_text(f"Your number: {number}")
     key = (await assistant.locator("#projector").get_attribute("href")).partition("#")[2]
+    await colleague.bring_to_front()
     await colleague.goto(urljoin(colleague.url, f"/presenter.html#{key}"))
     await colleague.get_by_text("Tell students who calls").click()
     await colleague.get_by_label("Your name or table").fill("Sam <b>, table 2")
@@ -123,16 +126,21 @@ async def a_colleague_has_a_turn_and_goes(assistant: Page, projector: Page, dee:
     await expect(projector.locator("#now")).to_have_text("4, 5")
     await expect(dee.locator("#caller")).to_have_text("Called by Assistant 1")
     assert not re.search("Ada|Sam", await projector.content())
+    await projector.bring_to_front()
     await check_page(projector, "queue-projector", PROJECTOR)
+    await ada.bring_to_front()
     await check_page(ada, "queue-called")
+    await colleague.bring_to_front()
     await colleague.reload()
     await expect(colleague.locator("#called")).to_have_text("Now: Ada")
     await colleague.locator("#known-as").click()
     await check_page(colleague, "queue-colleague")
     await colleague.close()
 
+    await dee.bring_to_front()
     await dee.get_by_role("button", name="Leave the queue").click()
     await expect(assistant.locator("#called")).to_have_text("1 waiting")
+    await assistant.bring_to_front()
     await assistant.get_by_role("button", name="Take over").click()
     await expect(ada.locator("#caller")).to_have_text("Called by Assistant 1")
     await assistant.locator("#end").click()

@@ -12,7 +12,7 @@ from tests.e2e.test_voting import recorded
 from tests.e2e.test_voting_import import file
 from tests.e2e.test_voting_lesson import toggle_full_screen
 from tests.e2e.test_voting_stage import hall, write  # noqa: F401 - a fixture
-from tests.lan.browsers import find_chromium
+from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
 
 LAPTOP = {"width": 1366, "height": 768}
 CODE = 'What does this print?\n```python\nfor i in range(2):\n    print("a")\n```'
@@ -62,6 +62,7 @@ class Desk:
         self.context = await chromium.launch_persistent_context(
             self.profile,
             executable_path=find_chromium(Browsers(chromium=chromium)),
+            args=LAUNCH_FLAGS,
             viewport=LAPTOP,
         )
         await self.context.add_init_script("delete globalThis.WebAssembly")  # it need not host
@@ -327,7 +328,12 @@ async def adding_students(made):
     await expect(teacher.get("student")).to_contain_text(["Jo B. Öz", "Jo Öz", "Sabine L."])
 
     await teacher.get("add-students").click()
-    await teacher.get("pasted-names").fill("\n".join(f"Pupil {one}" for one in range(1001)))
+    # Really pasted: fill() would fire an event for each line.
+    await made.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    await teacher.get("pasted-names").focus()
+    pupils = "\n".join(f"Pupil {one}" for one in range(1001))
+    await teacher.page.evaluate("text => navigator.clipboard.writeText(text)", pupils)
+    await teacher.page.keyboard.press("ControlOrMeta+V")
     await expect(dialog).to_contain_text("up to 1,000 students")
     await teacher.get("pasted-names").fill("öz\tjo\nRoth\tEva")
     await teacher.get("names-column").first.select_option(index=1)

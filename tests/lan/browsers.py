@@ -36,6 +36,13 @@ from tests.lan.lan import Host, LanError, MissingError
 
 __all__ = ["LAPTOP", "PHONE", "Device", "find_chromium"]
 
+NO_EXTRAS = (
+    "--disable-features=Translate,OptimizationHints,MediaRouter,DialMediaRouteProvider,"
+    # The address bar's pop-ups are web pages. Loading them takes a second, even without a screen.
+    "WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI,"
+    "SpareRendererForSitePerProcess"
+)
+
 FLAGS = (
     "--headless=new",
     "--no-sandbox",
@@ -50,10 +57,7 @@ FLAGS = (
     "--disable-default-apps",
     "--disable-extensions",
     "--disable-search-engine-choice-screen",
-    "--disable-features=Translate,OptimizationHints,MediaRouter,DialMediaRouteProvider,"
-    # The address bar's pop-ups are web pages. Loading them takes a second, even without a screen.
-    "WebUIOmniboxPopup,WebUIOmniboxAimPopup,InitialWebUI,WebUIReloadButton,PreloadTopChromeWebUI,"
-    "SpareRendererForSitePerProcess",
+    NO_EXTRAS,
     "--password-store=basic",
     "--use-mock-keychain",
     "--mute-audio",
@@ -65,6 +69,15 @@ QUICK_START = "--js-flags=--wasm-tiering-budget=1000000000 --wasm-lazy-validatio
 """Optimize only the hottest WebAssembly. By default the optimizer takes half the CPU time of
 Python's start, and all devices here share the same cores. With no optimizer, hashing files is ten
 times slower. For tests only: benchmarks use the browser's defaults."""
+
+LAUNCH_FLAGS = [
+    QUICK_START,
+    # Chromium reads only the last such list, so this repeats what Playwright's own control needs.
+    f"{NO_EXTRAS},AvoidUnnecessaryBeforeUnloadCheckSync,DestroyProfileOnBrowserClose,PaintHolding,"
+    "HttpsUpgrades,HttpsFirstBalancedModeAutoEnable,ThirdPartyStoragePartitioning,LensOverlay,"
+    "AvoidCorsURLLoaderRestartOnRedirect,NetworkTimeServiceQuerying,AimEnabled,PreconnectToSearch",
+]
+"""For a Chromium that Playwright starts."""
 
 EXPECTED_CONSOLE = (
     # The browser logs each connection that fails (no bridge) or that it cuts (frozen page).

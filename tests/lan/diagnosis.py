@@ -15,7 +15,7 @@ from pathlib import Path
 from playwright import sync_api
 from playwright.async_api import Browser, async_playwright
 
-from tests.lan.browsers import QUICK_START, find_chromium
+from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
 from tests.lan.device import AnyPage
 
 STATUS = "globalThis.ftweb?.status?.() ?? null"
@@ -80,7 +80,7 @@ async def chromium(*logs: Path) -> AsyncIterator[Browser]:
         return "\n".join([*pages, *(last_lines("this machine", log) for log in logs)])
 
     async with async_playwright() as playwright:
-        options = {"executable_path": find_chromium(playwright), "args": [QUICK_START]}
+        options = {"executable_path": find_chromium(playwright), "args": LAUNCH_FLAGS}
         async with await playwright.chromium.launch(**options) as browser, diagnosed(describe):
             yield browser
 
@@ -100,7 +100,7 @@ def sync_chromium() -> Iterator[sync_api.Browser]:
         return "\n".join(map(line, frames_of(browser)))
 
     with sync_api.sync_playwright() as playwright, _listed(describe):
-        options = {"executable_path": find_chromium(playwright), "args": [QUICK_START]}
+        options = {"executable_path": find_chromium(playwright), "args": LAUNCH_FLAGS}
         browser = playwright.chromium.launch(**options)
         try:
             yield browser
