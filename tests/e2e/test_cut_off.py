@@ -6,6 +6,8 @@ import asyncio
 import time
 from collections.abc import Sequence
 
+import pytest
+
 from ftweb.epochs import generation_of
 from tests.e2e import returning
 from tests.e2e.classroom import Classroom, Tab
@@ -72,6 +74,7 @@ async def test_phones_stay_with_a_host_that_reaches_the_laptop_late(classroom: C
 
 
 @scene(LEDGER, spoils=True)
+@pytest.mark.release(part="failover")
 async def test_phones_that_also_lose_their_quorum_replay_their_votes(
     classroom: Classroom,
 ) -> None:

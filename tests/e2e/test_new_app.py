@@ -23,7 +23,7 @@ from playwright.sync_api import expect, sync_playwright
 from ftweb.testing.classroom import opened
 from tests.docs.test_tutorial import first_version
 from tests.e2e.classroom import APPS, PATIENCE, ROOT
-from tests.lan.browsers import QUICK_START, find_chromium
+from tests.lan.browsers import LAUNCH_FLAGS, find_chromium
 from tests.lan.diagnosis import sync_chromium
 
 CONFTEST = """\
@@ -32,7 +32,7 @@ import pytest
 
 @pytest.fixture(scope="session")
 def browser_type_launch_args():
-    return {{"executable_path": {path!r}, "args": [{quick!r}]}}
+    return {{"executable_path": {path!r}, "args": {flags!r}}}
 """
 
 
@@ -63,7 +63,7 @@ def passed(app: Path) -> str:
     """Run an app's own tests as its author would, and return pytest's output."""
     with sync_playwright() as playwright:
         path = find_chromium(playwright)  # may differ from Playwright's own
-    (app / "conftest.py").write_text(CONFTEST.format(path=path, quick=QUICK_START))
+    (app / "conftest.py").write_text(CONFTEST.format(path=path, flags=LAUNCH_FLAGS))
     done = subprocess.run(
         [sys.executable, "-m", "pytest", "-p", "no:cacheprovider"],
         cwd=app,
@@ -82,6 +82,7 @@ def app(tmp_path: Path) -> Path:
     return tmp_path / "sale"
 
 
+@pytest.mark.release(part="install")
 def test_a_new_app_passes_its_tests(app: Path) -> None:
     assert "2 passed" in passed(app)
 

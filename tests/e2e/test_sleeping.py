@@ -57,7 +57,8 @@ async def reload_out_of_range(made: Classroom, tab: Tab) -> None:
 
 
 @scene(LEDGER, code=WAIT, phones=5)
-async def test_four_of_five_phones_leave_an_app_that_waits(classroom: Classroom) -> None:
+@pytest.mark.release(part="failover")
+async def test_an_app_that_waits_goes_on_when_phones_resign_or_return(classroom: Classroom) -> None:
     presenter = classroom.presenter
     await announced_departures_cost_no_final_reply(classroom)
 
@@ -79,6 +80,10 @@ async def test_four_of_five_phones_leave_an_app_that_waits(classroom: Classroom)
         assert await asyncio.wait_for(vote, 30) == {"accepted": True}
     assert "provisional" not in await presenter.evaluate("[...seen]")
 
+
+@scene(LEDGER, code=WAIT, phones=5)
+async def test_four_of_five_phones_leave_an_app_that_waits(classroom: Classroom) -> None:
+    presenter = classroom.presenter
     await awake(classroom)
     gone = await sleeping.leavers(classroom)
     (student,) = (tab for tab in classroom.phone_tabs if tab not in gone)
@@ -95,10 +100,10 @@ async def test_four_of_five_phones_leave_an_app_that_waits(classroom: Classroom)
 
 
 @scene(LEDGER)
-async def test_the_laptop_dies_in_a_lull_and_restarts(classroom: Classroom) -> None:
-    for hidden in (2, 3):
-        await awake(classroom)
-        await sleeping.laptop_dies_in_a_lull(classroom, hidden=hidden)
+@pytest.mark.parametrize("hidden", [pytest.param(2, marks=pytest.mark.release(part="failover")), 3])
+async def test_the_laptop_dies_in_a_lull_and_restarts(classroom: Classroom, hidden: int) -> None:
+    await awake(classroom)
+    await sleeping.laptop_dies_in_a_lull(classroom, hidden=hidden)
     await awake(classroom)
     await sleeping.newcomer_after_a_restart(classroom)
 
