@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.packaging.voting import count_a_vote
+from tests.packaging.apps import count_a_vote, pin_a_note
 
 ROOT = Path(__file__).parents[2]
 SECONDS = 600
@@ -68,6 +68,12 @@ def installed(url, tmp_path_factory):
 @pytest.mark.release(part="install")
 async def test_the_installed_voting_app_counts_a_vote(installed, tmp_path):
     await count_a_vote(installed / "bin", tmp_path)
+
+
+@pytest.mark.browser
+@pytest.mark.release(part="install")
+async def test_the_flask_template_saves_a_note(installed, tmp_path):
+    await pin_a_note(installed / "bin", tmp_path)
 
 
 @pytest.mark.release(part="install")

@@ -18,7 +18,7 @@ import httpx
 import pytest
 
 from tests.lan.diagnosis import chromium
-from tests.packaging.voting import count_a_vote
+from tests.packaging.apps import count_a_vote, pin_a_note
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 SECONDS = 60
@@ -169,7 +169,14 @@ async def test_the_voting_app_counts_a_vote(installed: Path, tmp_path: Path) -> 
 
 
 @pytest.mark.browser
+@pytest.mark.release(part="install")
+async def test_the_flask_template_saves_a_note(installed, tmp_path):
+    await pin_a_note(installed, tmp_path)
+
+
+@pytest.mark.browser
 @pytest.mark.parametrize("running", ["quiz", "files", "asgi"], indirect=True)
+@pytest.mark.release(part="install")
 async def test_a_tab_hosts_each_built_in_app(running: dict[str, object]) -> None:
     async with (
         chromium() as browser,

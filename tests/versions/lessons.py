@@ -23,6 +23,7 @@ QUESTION = "Größer als 七?"
 KEY = "01:salt"
 COMMITMENT = hashlib.sha256(KEY.encode()).hexdigest()
 HANDOUT = b"Read chapter 7.\n"
+ACCOUNT = {"name": "Ada", "password": "made for this test"}
 
 
 @dataclass
@@ -42,6 +43,11 @@ class Running:
 
     def student(self, device_key=ADA):
         return ftweb.connect(self.origin, token=self.banner["join_token"], device_key=device_key)
+
+    def browser(self):
+        return httpx.AsyncClient(
+            verify=False, base_url=self.origin, trust_env=False, timeout=SECONDS
+        )
 
 
 @contextlib.asynccontextmanager
@@ -128,18 +134,26 @@ async def _auction(running, teacher, ada):
 
 
 async def _asgi(running, teacher, ada):
-    async with httpx.AsyncClient(
-        verify=False, base_url=running.origin, trust_env=False, timeout=SECONDS
-    ) as http:
+    async with running.browser() as http:
         assert (await http.post("/notes", data={"text": QUESTION})).status_code == 303
         assert QUESTION in (await http.get("/")).text
 
 
 async def _fastapi(running, teacher, ada):
-    async with httpx.AsyncClient(
-        verify=False, base_url=running.origin, trust_env=False, timeout=SECONDS
-    ) as http:
+    async with running.browser() as http:
         assert (await http.post("/suggestions", json={"text": QUESTION})).status_code == 201
+
+
+async def _flask(running, teacher, ada):
+    async with running.browser() as http:
+        assert (await http.post("/register", data=ACCOUNT)).status_code == 303
+        note = {"data": {"text": QUESTION}, "files": {"file": ("handout.txt", HANDOUT)}}
+        assert (await http.post("/notes", **note)).status_code == 303
+        assert QUESTION in (await http.get("/")).text
+
+
+async def _sketch(running, teacher, ada):
+    await ada.send({"type": "sit", "name": "Ada", "number": 7})
 
 
 async def give_lesson(running):
