@@ -94,7 +94,7 @@ def main(target: Path) -> None:
         config = configure(Path(work))
         wire = asyncio.run(play(Bridge(config)))
         # Tests must not dial the port that the second bridge happened to have.
-        ignore = shutil.ignore_patterns("bridges.json")
+        ignore = shutil.ignore_patterns("bridges.json", "copies")
         shutil.copytree(config.data_dir, target / "data", ignore=ignore)
     texts = [call.args[0] for call in decode.call_args_list if isinstance(call.args[0], str)]
     wire["frames"] = {json.loads(text)["type"]: text for text in texts}

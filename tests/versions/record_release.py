@@ -25,10 +25,6 @@ from playwright.async_api import async_playwright
 def copy_sources(checkout, work):
     archive = subprocess.check_output(["git", "archive", "HEAD", "examples"], cwd=checkout)
     subprocess.run(["tar", "x", "-C", work], input=archive, check=True)
-    for built in checkout.glob("examples/*/pages/built"):
-        # pdf.js is large, and no lesson here loads it.
-        target = work / built.relative_to(checkout)
-        shutil.copytree(built, target, ignore=shutil.ignore_patterns("pdf.js"))
     (work / "docs").mkdir()
     for page in (checkout / "README.md", *checkout.glob("docs/*.md")):
         blocks = re.findall(r"^```python\n(.*?)^```$", page.read_text("utf-8"), re.M | re.S)
