@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import subprocess
 
 import pytest
 import pytest_asyncio
@@ -9,7 +10,7 @@ from playwright.async_api import expect
 
 from tests.lan.diagnosis import chromium
 from tests.versions import surface
-from tests.versions.lessons import QUESTION, give_lesson, running, without_chance
+from tests.versions.lessons import ACCOUNT, HANDOUT, QUESTION, give_lesson, running, without_chance
 from tests.versions.releases import APPS, RELEASES, ROOT, recorded_surface, unpack
 from tests.versions.test_surface import KINDS
 
@@ -65,16 +66,24 @@ async def test_nothing_has_gone_from_routes_outputs_and_javascript(profile, tmp_
 RECORDED = pytest.mark.release(part="recorded")
 
 
+def prepared(old, name):
+    """A recorded app with its packages and built pages, for which no registry is needed."""
+    app = old / "examples" / name
+    if (app / "requirements.txt").exists():
+        shutil.copytree(ROOT / "examples" / name / ".ftweb", app / ".ftweb")
+    if (app / "web" / "build.mjs").exists():
+        (old / "node_modules").symlink_to(ROOT / "node_modules")
+        subprocess.run(["node", "build.mjs"], cwd=app / "web", check=True)
+    return app
+
+
 @pytest.mark.parametrize(
     "release, name",
     [pytest.param(old, app, marks=[] if app == "voting" else RECORDED) for old, app in APPS],
 )
 async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path):
     old = unpack(release, tmp_path)
-    app, packages = old / "examples" / name, ROOT / "examples" / name / ".ftweb"
-    if (app / "requirements.txt").exists():
-        shutil.copytree(packages, app / ".ftweb")  # so that no registry is needed
-    async with running(app, tmp_path / "data") as bridge:
+    async with running(prepared(old, name), tmp_path / "data") as bridge:
         await visit(profile, bridge.banner["presenter_url"])
         state = await give_lesson(bridge)
         recorded = json.loads((old / "data" / f"{name}.json").read_text())
@@ -85,6 +94,21 @@ async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path
             await expect(phone.get_by_text(QUESTION).first).to_be_visible()
         for page in profile.pages:
             await page.close()  # before the bridge stops under their downloads
+
+
+@pytest.mark.parametrize("release", [old for old, app in APPS if app == "flask"])
+async def test_saved_accounts_rows_and_uploads_are_served(profile, release, tmp_path):
+    old = unpack(release, tmp_path)
+    async with (
+        running(prepared(old, "flask"), old / "data" / "flask") as bridge,
+        bridge.browser() as http,
+    ):
+        page = await visit(profile, bridge.banner["presenter_url"])
+        await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
+        assert (await http.post("/login", data=ACCOUNT)).status_code == 303
+        assert QUESTION in (await http.get("/")).text
+        assert (await http.get("/notes/1/file")).content == HANDOUT
+        await page.close()
 
 
 @pytest_asyncio.fixture(loop_scope="module", scope="module")

@@ -161,3 +161,10 @@ async def test_a_device_is_still_the_same(opened):
     async with opened("files") as (running, teacher), running.student() as ada:
         await ada.send({"type": "delete", "file": next(iter(teacher.state["files"]))})
         await teacher.wait_for(lambda state: not state["files"], PATIENCE)
+
+
+@pytest.mark.parametrize("release", [old for old, app in APPS if app == "sketch"])
+async def test_a_device_is_still_in_its_group(opened):
+    async with opened("sketch") as (running, _), running.student() as ada:
+        state = await ada.wait_for(bool, PATIENCE)
+        assert [one["name"] for one in state["ours"]["7"]["players"].values()] == ["Ada"]

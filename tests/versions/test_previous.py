@@ -1,7 +1,8 @@
-"""Clients, bridges and data from 0.1 work, or get a clear refusal (docs/versions.md).
+"""Clients, bridges and data of earlier versions work, or get a clear refusal (docs/versions.md).
 
 ``record.py`` made the material with the old code: ``0.1-early`` at commit 0ce230b, the last with
-protocol 1, and ``0.1-late`` at 69efdb5. The tokens in it were made for these recordings.
+protocol 1, and ``0.1-late`` at 69efdb5. Later folders are releases. The tokens in it were made for
+these recordings.
 """
 
 from __future__ import annotations
@@ -31,8 +32,9 @@ from tests.bridge.conftest import PATIENCE, QUICK, Bridge, app_dir, make_server,
 __all__ = ["app_dir", "runtime_dir"]
 
 HERE = Path(__file__).parent
-EARLY, LATE = "0.1-early", "0.1-late"
-WIRE = {old: json.loads((HERE / old / "wire.json").read_text()) for old in (EARLY, LATE)}
+EARLY = "0.1-early"
+WIRE = {path.parent.name: json.loads(path.read_text()) for path in HERE.glob("*/wire.json")}
+LATE = sorted(WIRE.keys() - {EARLY})
 
 
 @pytest.fixture
@@ -81,7 +83,7 @@ async def exchange(socket: ClientConnection, text: str, **wanted: object) -> Any
                 return frame
 
 
-@pytest.mark.parametrize("old", [EARLY, LATE])
+@pytest.mark.parametrize("old", [EARLY, *LATE])
 async def test_a_data_directory_keeps_its_state_and_its_token(upgraded: Bridge, old: str) -> None:
     token = json.loads(WIRE[old]["frames"]["hello"])["token"]
     await (await upgraded.tab()).hosts()
@@ -118,7 +120,7 @@ async def test_a_script_at_an_early_bridge_says_what_to_do(said: list[str]) -> N
                 pass
 
 
-@pytest.mark.parametrize("old", [LATE])
+@pytest.mark.parametrize("old", LATE)
 async def test_a_late_client_resumes_its_session(
     upgraded: Bridge, old: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -135,7 +137,7 @@ async def test_a_late_client_resumes_its_session(
         assert (repeated["payload"], fresh["payload"]) == ({"count": 7}, {"count": 8})
 
 
-@pytest.mark.parametrize("old", [LATE])
+@pytest.mark.parametrize("old", LATE)
 async def test_a_late_bridge_links(upgraded: Bridge, old: str) -> None:
     """TLS cannot be replayed. So we show the old certificate, and send the old frames inside."""
     said = WIRE[old]["frames"]
@@ -151,6 +153,7 @@ async def test_a_late_bridge_links(upgraded: Bridge, old: str) -> None:
             pass
 
 
-def test_late_frames_are_read_and_written_as_before() -> None:
-    for text in WIRE[LATE]["frames"].values():
+@pytest.mark.parametrize("old", LATE)
+def test_late_frames_are_read_and_written_as_before(old: str) -> None:
+    for text in WIRE[old]["frames"].values():
         assert json.loads(codec.encode(codec.decode(text))) == json.loads(text)
