@@ -28,6 +28,8 @@ export const connect = () => new Promise((connected) => {
   const waiting = [];
   const connection = {
     status: () => ({ term: 0 }),
+    onState() {},
+    onOutcome() {},
     send: (message) => new Promise((answered) => {
       waiting.push(answered);
       socket.send(JSON.stringify(message));
