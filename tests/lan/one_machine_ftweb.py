@@ -7,7 +7,6 @@ share the machine, so only loopback counts.
 from __future__ import annotations
 
 import ipaddress
-from types import SimpleNamespace
 from typing import Any
 from unittest import mock
 
@@ -18,8 +17,8 @@ from ftweb.cli import main
 
 class SocketsOfOneMachine(Sockets):
     def __init__(self, **arguments: Any) -> None:
-        arguments["hosts"] = SimpleNamespace(
-            owns_ip=arguments["hosts"].owns_ip,
+        arguments["hosts"] = mock.Mock(
+            wraps=arguments["hosts"],
             is_local=lambda scope: ipaddress.ip_address(scope["client"][0]).is_loopback,
         )
         super().__init__(**arguments)
