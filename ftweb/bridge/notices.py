@@ -81,7 +81,8 @@ class Notices:
 
     def _of_address(self) -> list[frames.Notice]:
         relay = self._relay
-        text = self._move.look(Audience(relay.info.urls[0], relay.audience, time.time()))
+        now = Audience(relay.info.urls[0], relay.audience, time.time())
+        text = self._move.look(now, goodbyes=relay.goodbyes)
         return [frames.Notice(id=self._id("address"), kind="address", text=text)] if text else []
 
     def _of_app(self, others: list[frames.LinkState]) -> list[frames.Notice]:

@@ -86,6 +86,8 @@ class BridgeRelay(Relay, LinkListener):
         self._invitations = Invitations(
             places=info.standbys, registry=registry, trust=self.trust, loop=loop, reach=self.reach
         )
+        self.goodbyes = 0
+        """How often a device of the audience has said goodbye or was shut out, and was not lost."""
         self._entered = 0
         """The epoch last announced to all nodes."""
         self._count_alarm = Alarm(loop, self._announce_bridges)
@@ -160,6 +162,8 @@ class BridgeRelay(Relay, LinkListener):
         super().leave(connection)
 
     def _came_or_went(self, connection: Connection) -> None:
+        if (connection.leaving or connection.out) and not connection.presenter:
+            self.goodbyes += connection.device_id not in self._registry.devices
         crowd = self.links.many or (self.links.routes.size > 1 and len(self._registry) > CROWD)
         if crowd and connection.node is None:
             self._count_alarm.set_if_idle(1 / STATUS_PER_SECOND)

@@ -38,11 +38,19 @@ class MoveWatch:
         self._path = data_dir / AUDIENCE_FILE
         self._last = Audience()
         self._moved_at: float | None = None
+        self._goodbyes = 0
         with suppress(OSError, ValueError):
             self._last = msgspec.json.decode(self._path.read_bytes(), type=Audience)
 
-    def look(self, now: Audience) -> str:
-        """What to tell the presenter; empty if nothing."""
+    def look(self, now: Audience, *, goodbyes: int = 0) -> str:
+        """What to tell the presenter; empty if nothing.
+
+        ``goodbyes`` is the running count of devices that left on purpose. They are not missed.
+        """
+        left, self._goodbyes = goodbyes - self._goodbyes, goodbyes
+        if left and now.origin == self._last.origin:
+            expected = max(now.devices, self._last.devices - left)
+            self._save(Audience(now.origin, expected, self._last.at))
         last, age = self._last, abs(now.at - self._last.at)
         if now.origin != last.origin and now.devices < last.devices and age < SETTLE_SECONDS:
             self._moved_at = self._moved_at or now.at

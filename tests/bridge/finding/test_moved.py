@@ -1,7 +1,12 @@
+import json
+import time
+
 import pytest
 
 from ftweb.bridge.finding.moved import AUDIENCE_FILE, SHOWN_SECONDS, Audience, MoveWatch
 from ftweb.limits import SETTLE_SECONDS
+from ftweb.protocol import frames
+from tests.bridge.conftest import eventually
 
 OLD, NEW = "http://192.0.2.1:8765", "http://192.0.2.9:8000"
 
@@ -32,6 +37,28 @@ def test_the_notice_can_be_dismissed(watch):
 @pytest.mark.parametrize("first, after", [(300, SHOWN_SECONDS), (SETTLE_SECONDS + 2, 5)])
 def test_a_class_that_has_left_is_not_missed(watch, first, after):
     assert [watch.look(Audience(NEW, 0, at)) for at in (first, first + after)] == ["", ""]
+
+
+async def test_a_device_that_said_goodbye_is_not_missed(bridge):
+    data = bridge.config.data_dir
+    saved = data / AUDIENCE_FILE
+    lost, leaves, _, second_tab = [
+        await bridge.join(bridge.prover(device_key=key * 32)) for key in "abcc"
+    ]
+    await eventually(lambda: saved.exists() and json.loads(saved.read_text())["devices"] == 3)
+    await lost.close()
+    for client in (second_tab, leaves):
+        client.link.send(frames.Bye())
+        await client.wait_closed()
+    await eventually(lambda: json.loads(saved.read_text())["devices"] < 3)
+    watch, now = MoveWatch(data), time.time()
+    watch.look(Audience(NEW, 1, now))
+    assert "1 of 2 devices" in watch.look(Audience(NEW, 1, now + 5))
+
+
+def test_reloading_at_the_new_address_hides_nobody(watch):
+    watch.look(Audience(NEW, 1, 300))
+    assert "19 of 20" in watch.look(Audience(NEW, 1, 305), goodbyes=30)
 
 
 def test_a_damaged_file_means_no_notice(tmp_path):
