@@ -6,6 +6,7 @@ import asyncio
 import contextlib
 import secrets
 import socket
+import sys
 from collections.abc import AsyncIterator
 from typing import Any
 
@@ -338,6 +339,14 @@ async def test_other_changes_are_announced_at_once(
     assert wire.statuses == [HOSTED, without]
 
 
+@pytest.fixture
+def portable_python(monkeypatch):
+    """Like conda's build for Linux, whichever Python runs the tests."""
+    if sys.platform == "linux":
+        monkeypatch.delattr(socket, "TCP_NOTSENT_LOWAT", raising=False)
+
+
+@pytest.mark.usefixtures("portable_python")
 async def test_a_slow_phone_gets_the_latest_state_and_not_every_one(
     hosted: tuple[Bridge, Tab],
 ) -> None:

@@ -13,6 +13,7 @@ import itertools
 import logging
 import os
 import socket
+import sys
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, Final
 
@@ -61,11 +62,19 @@ def _bound(host: str, port: int) -> Iterator[socket.socket]:
             listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
         if host == "::":  # Windows would leave out IPv4
             listener.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
-        if hasattr(socket, "TCP_NOTSENT_LOWAT"):  # accepted sockets inherit it
-            listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT, UNSENT_BYTES)
+        _limit_unsent(listener)
         with _explained(host, port):
             listener.bind((host, port))
         yield listener
+
+
+def _limit_unsent(listener: socket.socket) -> None:
+    """Keep the kernel from hiding a slow reader's backlog. Accepted sockets inherit the limit."""
+    # A Python that was built to run on old systems too, as conda's is, lacks Linux's number.
+    option = getattr(socket, "TCP_NOTSENT_LOWAT", 25 if sys.platform == "linux" else None)
+    if option is not None:
+        with contextlib.suppress(OSError):  # the kernel may lack it too
+            listener.setsockopt(socket.IPPROTO_TCP, option, UNSENT_BYTES)
 
 
 @contextlib.contextmanager
