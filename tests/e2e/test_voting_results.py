@@ -169,8 +169,8 @@ async def without_its_file(made: Classroom) -> None:
     await teacher.get("run-name").fill("7a, continued")
     await teacher.get("run-name").blur()
     await teacher.until("JSON.stringify(connection.state).includes('7a, continued')")
-    await teacher.get("end-class").click()
-    await teacher.get("confirm-delete").click()
+    # The button "End class" would show the results, and so download the new file too.
+    await teacher.send({"type": "start_run", "lesson_id": "l0", "name": ""})
     await teacher.until("connection.state._archive.r1?.file")
     await asyncio.to_thread(shutil.rmtree, made.bridge.data / "files" / "chunks")
     await teacher.get("archive").click()
