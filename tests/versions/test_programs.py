@@ -3,32 +3,13 @@
 import ast
 import runpy
 import shutil
-import zipfile
 
 import pytest
 
 from ftweb.simulation.schedule.runner import run_many
-from tests.versions.releases import APPS, HERE, RELEASES, names, unpack
+from tests.versions.releases import APPS, RELEASES, names, unpack
 
-
-def code_of(release, app):
-    """All files of an app but its pages and manual, which the simulator does not run."""
-    folder = f"examples/{app}/"
-    unused = (f"{folder}pages/", f"{folder}web/", f"{folder}README.md")
-    with zipfile.ZipFile(HERE / release / "release.zip") as archive:
-        return frozenset(
-            (name, archive.read(name))
-            for name in archive.namelist()
-            if name.startswith(folder) and not name.startswith(unused)
-        )
-
-
-SIMULATED = {
-    code_of(old, app): (old, app)
-    for old, app in reversed(APPS)
-    if f"examples/{app}/simulation.py" in names(old)
-}
-"""Each distinct program, with the first release that had it."""
+SIMULATED = [(old, app) for old, app in APPS if f"examples/{app}/simulation.py" in names(old)]
 
 
 @pytest.mark.parametrize("release", RELEASES)
@@ -52,7 +33,7 @@ def test_the_guide_of_the_first_release_plays_the_host_by_hand(tmp_path, monkeyp
     assert capsys.readouterr().out.endswith(" {'ballots': {'phone': 'B'}}\n")
 
 
-@pytest.mark.parametrize("release, app", sorted(SIMULATED.values()))
+@pytest.mark.parametrize("release, app", SIMULATED)
 def test_an_example_can_be_simulated(release, app, tmp_path):
     summary = run_many(range(2), app_dir=unpack(release, tmp_path) / "examples" / app)
     assert [str(found.violation) for found in summary.violations] == []
