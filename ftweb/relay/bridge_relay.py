@@ -87,7 +87,7 @@ class BridgeRelay(Relay, LinkListener):
             places=info.standbys, registry=registry, trust=self.trust, loop=loop, reach=self.reach
         )
         self.goodbyes = 0
-        """How often a device of the audience has said goodbye or was shut out, and was not lost."""
+        """How often a device of the audience has said goodbye or been shut out."""
         self._entered = 0
         """The epoch last announced to all nodes."""
         self._count_alarm = Alarm(loop, self._announce_bridges)

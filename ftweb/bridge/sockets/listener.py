@@ -70,7 +70,7 @@ def _bound(host: str, port: int) -> Iterator[socket.socket]:
 
 def _limit_unsent(listener: socket.socket) -> None:
     """Keep the kernel from hiding a slow reader's backlog. Accepted sockets inherit the limit."""
-    # A Python that was built to run on old systems too, as conda's is, lacks Linux's number.
+    # Portable builds of Python, such as conda's, lack the constant. Its value is in linux/tcp.h.
     option = getattr(socket, "TCP_NOTSENT_LOWAT", 25 if sys.platform == "linux" else None)
     if option is not None:
         with contextlib.suppress(OSError):  # the kernel may lack it too
