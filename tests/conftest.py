@@ -18,6 +18,7 @@ from hypothesis import HealthCheck, settings
 from tests.lan.diagnosis import describe_open
 from tests.lan.lan import MissingError, become_root, check_possible
 from tests.lan.lock import only_class
+from tests.layout_guard import check_test
 
 # No deadlines: tests share the processor with browsers.
 settings.register_profile("ftweb", deadline=None, suppress_health_check=[HealthCheck.too_slow])
@@ -67,8 +68,16 @@ def pytest_runtest_setup(item: pytest.Item) -> Generator[None]:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_runtest_call() -> Generator[None]:
-    return (yield from _skipping())
+def pytest_runtest_call(item: pytest.Item) -> Generator[None]:
+    result = yield from _skipping()
+    check_test(item)  # while its fixtures' bridges still run
+    return result
+
+
+@pytest.fixture(autouse=True)
+def _stopped_bridges_leave_only_known_files(request: pytest.FixtureRequest) -> Generator[None]:
+    yield
+    check_test(request.node)
 
 
 @pytest.hookimpl(wrapper=True)

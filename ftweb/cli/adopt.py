@@ -7,7 +7,6 @@ belong to somebody's own version of the app.
 
 from __future__ import annotations
 
-import shutil
 import tempfile
 from contextlib import suppress
 from pathlib import Path
@@ -16,9 +15,10 @@ from typing import Any
 import click
 
 from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.layout import LOCK
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import read_label
-from ftweb.bridge.data.restore import copy_shared_files
+from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import in_use
 from ftweb.cli.datadir import data_dir_by_path, data_dir_of, label_of
 from ftweb.errors import StorageError
@@ -78,9 +78,6 @@ def _state_in(data_dir: Path) -> Any:
 
 def _copy(source: Path, data_dir: Path) -> None:
     with tempfile.TemporaryDirectory(prefix=".adopting.", dir=data_dir.parent) as folder:
-        copy = shutil.copytree(
-            source, Path(folder, "data"), ignore=shutil.ignore_patterns("files", "running")
-        )
-        if (source / "files").is_dir():
-            copy_shared_files(source, copy)
+        copy = Path(folder, "data")
+        copy_files((one for one in source.iterdir() if not LOCK.matches(one.name)), source, copy)
         copy.rename(data_dir)

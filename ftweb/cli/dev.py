@@ -10,7 +10,6 @@ import asyncio
 import contextlib
 import json
 import os
-import shutil
 import socket
 import time
 from dataclasses import dataclass, replace
@@ -21,7 +20,7 @@ import click
 
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.bundle import Bundle, make_bundle
-from ftweb.bridge.base.private import OURS
+from ftweb.bridge.data.restore import clear_data
 from ftweb.bridge.playground import NAMES, PATH, Playground, server_part
 from ftweb.cli.check import AppFacts
 from ftweb.cli.datadir import data_dir_by_path
@@ -207,15 +206,6 @@ class _Run:
         for note in self._noted:
             if note not in before:
                 _say(f"Note: {note}")
-
-
-def clear_data(data_dir: Path) -> None:
-    """Delete only the bridge's own files, since ``--data`` may name a folder that has others."""
-    for path in {path for pattern in OURS for path in data_dir.glob(pattern)}:
-        if path.is_dir():
-            shutil.rmtree(path, ignore_errors=True)
-        else:
-            path.unlink()
 
 
 def _join_path(started: Started) -> str:

@@ -15,6 +15,7 @@ import pytest
 
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
+from ftweb.bridge.data.backup import FORMAT
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.label import Label, keep_label
 from ftweb.cli.commands import main
@@ -165,7 +166,7 @@ def adding(name, content):
         (adding("../outside", "x"), "which ftweb never puts there"),
         (adding("identity.json", "{}"), "its keys are missing"),
         (adding("replica.sqlite3", "x" * 5000), "its database is damaged"),
-        (adding("ftweb-backup.json", json.dumps({"format": 2})), "a later release"),
+        (adding("ftweb-backup.json", json.dumps({"format": FORMAT + 1})), "a later release"),
     ],
 )
 def test_a_bad_file_is_named_and_changes_nothing(command, data, file, spoil, said):

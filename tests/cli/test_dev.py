@@ -8,7 +8,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from ftweb.cli.dev import clear_data
+from ftweb.bridge.data.restore import clear_data
 from ftweb.cli.saves import saves, source_stamps
 from tests.cli.conftest import GOOD_APP, SECONDS
 

@@ -27,7 +27,8 @@ def test_it_has_at_most_44000_words():
 @pytest.mark.parametrize("name", READERS["For teachers"])
 def test_a_teachers_page_has_no_jargon(name):
     shown = re.sub(r"\]\(.*?\)", "]", PAGES[name])  # without the addresses of links and pictures
-    assert JARGON.findall(shown) == []
+    prose = re.sub(r"(?<!`)`[^`\n]+`(?!`)", "", shown)  # a file or an option keeps its real name
+    assert JARGON.findall(prose) == []
 
 
 def test_the_teachers_first_page_has_pictures():

@@ -37,6 +37,7 @@ from tests.lan.lan import Host, Lan
 from tests.lan.lock import only_class
 from tests.lan.one_machine import make_lan
 from tests.lan.playwright_browsers import other_browser
+from tests.layout_guard import WATCHED
 
 ROOT = Path(__file__).parents[2]
 APPS = Path(__file__).parent / "apps"
@@ -84,6 +85,7 @@ class Bridge:
         self.options = tuple(options)
         self.directory = Path(tempfile.mkdtemp(prefix="bridge-", dir=host.lan.directory))
         self.data = self.directory / "data"
+        WATCHED.add(self.data)
         self.log = self.directory / "log"
         self.process: subprocess.Popen[str] | None = None
         self.info: dict[str, Any] = {}

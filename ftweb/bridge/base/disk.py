@@ -1,16 +1,26 @@
-"""Says why a data directory cannot be used."""
+"""Helpers for the disk: deleting, and saying why a data directory cannot be used."""
 
 from __future__ import annotations
 
 import errno
 import shutil
 import sqlite3
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Final
 
 from ftweb.errors import StorageError
 
 NEARLY_FULL_BYTES: Final = 1024 * 1024
+
+
+def delete_paths(paths: Iterable[Path]) -> None:
+    """Delete files and whole folders, or raise ``OSError``. No symbolic link is followed."""
+    for path in paths:
+        if path.is_dir() and not path.is_symlink():
+            shutil.rmtree(path)
+        else:
+            path.unlink(missing_ok=True)
 
 
 def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:

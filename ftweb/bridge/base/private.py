@@ -10,9 +10,10 @@ import os
 import secrets
 from collections.abc import Iterator
 from contextlib import contextmanager
-from fnmatch import fnmatch
 from pathlib import Path
 from typing import BinaryIO, Final
+
+from ftweb.bridge.base.layout import owns_top_level
 
 _log = logging.getLogger(__name__)
 
@@ -20,33 +21,6 @@ FOLDER: Final = 0o700
 FILE: Final = 0o600
 
 DATABASE_FILE: Final = "replica.sqlite3"
-
-OURS: Final = (
-    ".*.????????",  # left over by write_private
-    "app-*.zip",
-    "audience.json",
-    "audit",
-    "bridge-id",
-    "bridges.json",
-    "epoch",
-    "files",
-    "ftweb-app.json",
-    "http-journal*",
-    "identity.json",
-    "ignored-epochs",
-    "journal.json",  # of ftweb 1.1
-    "nats-*.conf",
-    "nats-servers",
-    "nodes",
-    "replica*.sqlite3*",
-    "restored",
-    "server.json",
-    "start",
-)
-"""What a bridge keeps in its data directory."""
-
-OLDER: Final = ("copies", "identity.damaged-*", "replaced-*", "set-aside")
-"""Earlier data in that directory, which outlives a fresh start of ``ftweb dev``."""
 
 
 def write_private(path: Path, data: bytes) -> None:
@@ -82,7 +56,7 @@ def make_private(data_dir: Path) -> None:
     """
     try:
         found = list(data_dir.iterdir())
-        ours = [path for path in found if any(fnmatch(path.name, name) for name in OURS + OLDER)]
+        ours = [path for path in found if owns_top_level(path.name)]
         for path in _all_in(ours if len(ours) < len(found) else [data_dir]):
             mode = FOLDER if path.is_dir() else FILE
             if path.stat().st_mode & 0o777 != mode:

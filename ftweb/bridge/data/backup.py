@@ -2,6 +2,7 @@
 
 Its members have the names that they have in the directory. ``ftweb-backup.json`` describes it.
 
+- :mod:`ftweb.bridge.base.layout` says which files it has.
 - It has the files that its state needs, each verified, and no others. Of these a dated copy
   (:mod:`.copies`) has only the archive's.
 - A chunk that the directory has lost is taken from a copy, or from the backup that is being
@@ -10,7 +11,6 @@ Its members have the names that they have in the directory. ``ftweb-backup.json`
 
 from __future__ import annotations
 
-import re
 import shutil
 import tempfile
 import time
@@ -25,6 +25,7 @@ from typing import Final
 import msgspec
 
 from ftweb.app import Machine
+from ftweb.bridge.base.layout import LAYOUT, InBackup, find_paths, find_row
 from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, writing_private
 from ftweb.bridge.data.label import Label, read_label
 from ftweb.bridge.data.survey import Survey, hashes_of, needs_of, survey
@@ -38,15 +39,10 @@ from ftweb.rejoin.genesis import end_of, last_configurations, replayed
 from ftweb.rejoin.restart import may_have_continued
 from ftweb.replica.storage import Saved
 
-FORMAT: Final = 1
+FORMAT: Final = max(row.backup_format for row in LAYOUT)
+"""The newest format. A backup has the oldest one that allows its members."""
+
 ABOUT_FILE: Final = "ftweb-backup.json"
-
-_SMALL: Final = re.compile(
-    r"identity\.json|bridge-id|epoch|nodes|start|server\.json|bridges\.json|app-[0-9a-f]+\.zip"
-)
-"""Left out are the audit's archive, and NATS credentials, which belong to one machine."""
-
-_SHARED: Final = re.compile(r"files/manifests/[0-9a-f]+\.json|files/chunks/[0-9a-f]{2}/[0-9a-f]+")
 
 COPIED_BYTES: Final = 32 * 1024 * 1024
 """How much of the archive a dated copy holds. There are several, and one every ten minutes."""
@@ -95,8 +91,10 @@ def write_backup(
         chunks = Chunks(data_dir, also=[target], mends=shared)
         needs = needs_of(machine.state, chunks)
         lost = survey([need for need in needs if need.is_value], chunks).lost
+        copied = find_paths(data_dir, lambda row: row.backup is InBackup.COPIED)
+        names = [path.relative_to(data_dir).as_posix() for path in copied]
         about = BackupInfo(
-            format=FORMAT,
+            format=max((row.backup_format for row in map(find_row, names) if row), default=1),
             taken=int(time.time()),
             saves=saves,
             label=read_label(data_dir),
@@ -109,10 +107,9 @@ def write_backup(
         ):
             _add(archive, ABOUT_FILE, msgspec.json.encode(about))
             archive.write(clean, DATABASE_FILE, zipfile.ZIP_DEFLATED)
-            for small in data_dir.iterdir():
-                if _SMALL.fullmatch(small.name):
-                    with suppress(FileNotFoundError):  # an app's bundle may have been replaced
-                        archive.write(small, small.name)
+            for name in names:
+                with suppress(FileNotFoundError):  # an app's bundle may have been replaced
+                    archive.write(data_dir / name, name)
             found = _add_files(archive, needs if shared else _for_a_copy(needs), chunks)
     return Written(path=path, missing=found.missing, borrowed=found.borrowed)
 
@@ -202,7 +199,7 @@ class Backup:
             name = member.filename
             if member.is_dir():
                 continue
-            if not (name == DATABASE_FILE or _SMALL.fullmatch(name) or _SHARED.fullmatch(name)):
+            if (row := find_row(name)) is None or row.backup is InBackup.NO:
                 raise ValueError(f"it holds {name!a:.80}, which ftweb never puts there")
             for parent in reversed(Path(name).parents):
                 (folder / parent).mkdir(FOLDER, exist_ok=True)

@@ -6,13 +6,15 @@ import os
 import shutil
 import tempfile
 import time
+from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
-from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, OURS, write_private
+from ftweb.bridge.base.disk import delete_paths, unusable
+from ftweb.bridge.base.layout import OnRestore, find_paths, owns_top_level
+from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, write_private, writing_private
 from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.copies import COPIES
 from ftweb.bridge.data.database import is_in_use, read_database
@@ -26,13 +28,14 @@ from ftweb.raft.types import Json
 
 _RESTORED: Final = "restored"
 
-_STAY: Final = (EPOCH_FILE, START_FILE, "nats-servers")
-"""Epochs and starts must only rise, and the NATS servers are this machine's."""
-
 
 def has_data(data_dir: Path) -> bool:
-    """Whether restoring would replace anything."""
-    return any(_ours(data_dir))
+    """Return whether restoring would replace anything, or raise ``StorageError``."""
+    replaced = (OnRestore.MOVED, OnRestore.COPIED)
+    try:
+        return any(find_paths(data_dir, lambda row: row.restore in replaced))
+    except OSError as error:
+        raise unusable(data_dir, error) from error
 
 
 def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path | None:
@@ -56,6 +59,7 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
                 if label := label or backup.about.label:
                     keep_label(unpacked, label)
                 aside = _set_aside(data_dir) if has_data(data_dir) else None
+                delete_paths(find_paths(data_dir, lambda row: row.restore is OnRestore.DELETED))
                 _move_in(unpacked, data_dir)
         beside = file.resolve().parent
         chunks = Chunks(data_dir, also=[beside.parent] if beside.name == COPIES else [], mends=True)
@@ -100,39 +104,54 @@ def _check(unpacked: Path) -> Json:
         return database.machine.state
 
 
-def _ours(data_dir: Path) -> set[Path]:
-    patterns = (pattern for pattern in OURS if not pattern.startswith("."))
-    return {path for pattern in patterns for path in data_dir.glob(pattern)}
-
-
 def _set_aside(data_dir: Path) -> Path:
     prefix = time.strftime("replaced-%Y-%m-%d-%H%M-")
     aside = Path(tempfile.mkdtemp(prefix=prefix, dir=data_dir))
-    for path in _ours(data_dir):
-        if path.name == "files":
-            copy_shared_files(data_dir, aside)  # they stay too, since a dated copy lacks some
-        elif path.name.startswith("http-journal"):
-            path.unlink()  # it holds cookies
-        elif path.name in _STAY:
-            shutil.copy(path, aside)
-        else:
-            path.replace(aside / path.name)
+    copy_files(find_paths(data_dir, lambda row: row.restore is OnRestore.COPIED), data_dir, aside)
+    for path in find_paths(data_dir, lambda row: row.restore is OnRestore.MOVED):
+        path.replace(_make_place(aside, path.relative_to(data_dir)))
     return aside
 
 
-def copy_shared_files(data_dir: Path, target: Path) -> None:
-    """Copy the folder ``files``. Its files never change, so links will do."""
-    shutil.copytree(data_dir / "files", target / "files", copy_function=_link_or_copy)
+def copy_files(paths: Iterable[Path], data_dir: Path, target: Path) -> None:
+    """Copy files and folders of a data directory to the same places in another folder."""
+    for path in paths:
+        name = path.relative_to(data_dir)
+        copy = _make_place(target, name)
+        if path.is_dir():
+            copy.mkdir(FOLDER, exist_ok=True)
+            copy_files(path.iterdir(), data_dir, target)
+        else:
+            with suppress(FileNotFoundError):  # a running bridge has deleted it meanwhile
+                _copy_file(path, copy, may_link=name.parts[0] == "files")  # these never change
 
 
-def _link_or_copy(source: str, target: str) -> None:
-    if Path(source).parent.name == "incoming":
-        return  # still being written
-    try:
-        os.link(source, target)
-    except OSError:
-        with suppress(FileNotFoundError):  # a running bridge has deleted it meanwhile
-            shutil.copy2(source, target)
+def _copy_file(path: Path, copy: Path, *, may_link: bool) -> None:
+    if may_link:
+        with suppress(OSError):
+            os.link(path, copy)
+            return
+    times = path.stat()  # a manifest's time says when its file may be deleted
+    with path.open("rb") as source, writing_private(copy) as file:
+        shutil.copyfileobj(source, file)
+    os.utime(copy, (times.st_atime, times.st_mtime))
+
+
+def _make_place(folder: Path, name: Path) -> Path:
+    """Make the private folders that lead to ``folder / name``, and return that path."""
+    for parent in reversed(name.parents):
+        (folder / parent).mkdir(FOLDER, exist_ok=True)
+    return folder / name
+
+
+def clear_data(data_dir: Path) -> None:
+    """Delete what a restore would replace, and the folders that this leaves empty."""
+    delete_paths(find_paths(data_dir, lambda row: row.restore is not OnRestore.UNTOUCHED))
+    for top in data_dir.glob("*/"):
+        if owns_top_level(top.name):
+            for folder, _, _ in top.walk(top_down=False):
+                with suppress(OSError):
+                    folder.rmdir()
 
 
 def _move_in(unpacked: Path, data_dir: Path) -> None:

@@ -26,9 +26,10 @@ from msgspec.structs import replace
 
 from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.layout import find_paths
 from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
 from ftweb.bridge.data.copies import add_copy, dated_copies
-from ftweb.bridge.data.restore import copy_shared_files
+from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.limits import PENDING_CHARS
 from ftweb.rejoin.aside import Keeper, OwnWork, Reason
@@ -51,8 +52,6 @@ ROOM: Final[dict[Reason, int]] = {
 }
 """A phone can invent requests. So once a case has this many bytes, further ones are only counted.
 Those that matter least stop first."""
-
-_BESIDE: Final = ("identity.json", "epoch", "ftweb-app.json", "server.json", "app-*.zip")
 
 
 class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -108,11 +107,8 @@ def read_requests(folder: Path) -> list[KeptRequest]:
 
 def copy_all_but_database(data_dir: Path, target: Path) -> None:
     """Copy the keys, the app and the shared files. The copy is not the same bridge."""
-    for pattern in _BESIDE:
-        for path in data_dir.glob(pattern):
-            write_private(target / path.name, path.read_bytes())
-    if (data_dir / "files").exists():
-        copy_shared_files(data_dir, target)
+    paths = find_paths(data_dir, lambda row: row.set_aside)
+    copy_files((path for path in paths if path.name != DATABASE_FILE), data_dir, target)
 
 
 class FolderKeeper(Keeper):

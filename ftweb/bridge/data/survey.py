@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ftweb.bridge.base.config import IDENTITY_FILE, parse_identity
+from ftweb.bridge.base.layout import USERS_BACKUP, Expiry, find_paths
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.replica.chunks import Chunks
@@ -72,8 +73,10 @@ def survey_directory(data_dir: Path) -> Survey:
 
 def earlier_data(data_dir: Path) -> str:
     """A sentence about the data that waits for a person; empty if there is none."""
-    patterns = ("set-aside/*/", "replaced-*", "replica.given-up-*.sqlite3")
-    found = {path.relative_to(data_dir).parts[0] for one in patterns for path in data_dir.glob(one)}
+    paths = find_paths(
+        data_dir, lambda row: row.expiry is Expiry.BY_HAND and row is not USERS_BACKUP
+    )
+    found = {path.relative_to(data_dir).parts[0] for path in paths}
     names = ", ".join(sorted(found))
     return (
         names

@@ -14,13 +14,13 @@ from functools import cached_property
 from pathlib import Path
 from typing import Final
 
+from ftweb.bridge.base.layout import find_paths
 from ftweb.bridge.base.private import FOLDER, write_private
 from ftweb.limits import FILE_CHUNK_BYTES_MOST
 
 DAMAGED: Final = "damaged"
 """The folder within ``files`` that keeps what failed its check."""
 
-_SPARES: Final = ("copies/*.zip", "replaced-*", "set-aside/*")
 _UNREADABLE: Final = (
     *(OSError, EOFError, KeyError, ValueError, RuntimeError),
     *(zipfile.BadZipFile, zlib.error),
@@ -79,7 +79,7 @@ class Chunks:
 
     @cached_property
     def _spares(self) -> dict[Path, set[str]]:
-        own = (path for pattern in _SPARES for path in self.data_dir.glob(pattern))
+        own = find_paths(self.data_dir, lambda row: row.has_spare_chunks)
         return {place: _names(place) for place in (*own, *self._also)}
 
     def _put_back(self, sha256: str, data: bytes) -> None:

@@ -197,6 +197,7 @@ async def test_the_start_mends_from_a_dated_copy(config, classes, caplog):
     assert len(list((data / "files" / "damaged").iterdir())) == 2
 
 
+@pytest.mark.users_files("copies/term.zip")
 async def test_a_lost_class_keeps_its_picture_and_the_last_good_copy(
     config, command, tmp_path, days_pass, monkeypatch, caplog
 ):
