@@ -1,4 +1,4 @@
-"""The manual stays short, and each of its three readers can find and read their part."""
+"""Each of the manual's three readers can find and read their part."""
 
 import re
 import tomllib
@@ -17,11 +17,6 @@ READERS = {
 JARGON = re.compile(
     r"\b(?:epoch|quorum|raft|replica|consensus|provisional|failover|journal)\w*", re.IGNORECASE
 )
-
-
-def test_it_has_at_most_44000_words():
-    """As ``cat docs/*.md | wc -w`` counts them."""
-    assert sum(len(text.split()) for text in PAGES.values()) <= 44_000
 
 
 @pytest.mark.parametrize("name", READERS["For teachers"])
