@@ -9,9 +9,9 @@ import pytest_asyncio
 from playwright.async_api import expect
 
 from tests.lan.diagnosis import chromium
-from tests.versions import surface
+from tests.versions import surface, term
 from tests.versions.lessons import ACCOUNT, HANDOUT, QUESTION, give_lesson, running, without_chance
-from tests.versions.releases import APPS, RELEASES, ROOT, recorded_surface, unpack
+from tests.versions.releases import APPS, RELEASES, ROOT, WITH_TERM, recorded_surface, unpack
 from tests.versions.test_surface import KINDS
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -40,7 +40,7 @@ async def launched():
 async def profile(launched):
     """A browser profile whose pages must raise no error."""
     errors = []
-    async with await launched.new_context() as context:
+    async with await launched.new_context(**term.TEACHER_SETTINGS) as context:
         context.on("weberror", lambda event: errors.append(event.error))
         yield context
     assert errors == []
@@ -71,7 +71,7 @@ def prepared(old, name):
     app = old / "examples" / name
     if (app / "requirements.txt").exists():
         shutil.copytree(ROOT / "examples" / name / ".ftweb", app / ".ftweb")
-    if (app / "web" / "build.mjs").exists():
+    if (app / "web" / "build.mjs").exists() and not (app / "pages" / "built").exists():
         (old / "node_modules").symlink_to(ROOT / "node_modules")
         subprocess.run(["node", "build.mjs"], cwd=app / "web", check=True)
     return app
@@ -94,6 +94,22 @@ async def test_an_example_gives_the_same_lesson(profile, release, name, tmp_path
             await expect(phone.get_by_text(QUESTION).first).to_be_visible()
         for page in profile.pages:
             await page.close()  # before the bridge stops under their downloads
+
+
+@pytest.mark.parametrize("pages", ["today", "recorded"])
+@pytest.mark.parametrize("release", WITH_TERM)
+async def test_a_saved_term_has_its_list_codes_and_marks(profile, release, pages, tmp_path):
+    old = unpack(release, tmp_path)
+    recorded = json.loads((old / "term" / "results.json").read_text())
+    app = (ROOT if pages == "today" else old) / "examples" / "voting"
+    async with running(app, old / "term" / "data") as bridge:
+        teacher = await visit(profile, bridge.banner["presenter_url"])
+        results = await term.read_results(teacher)
+        await teacher.close()
+    assert results["codes"] == recorded["codes"]
+    for name, rows in recorded["tables"].items():
+        columns = rows[0].keys()  # a later release may add others
+        assert [{key: row[key] for key in columns} for row in results["tables"][name]] == rows
 
 
 @pytest.mark.parametrize("release", [old for old, app in APPS if app == "flask"])

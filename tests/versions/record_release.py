@@ -3,8 +3,9 @@
     CHECKOUT/.venv/bin/python tests/versions/record_release.py CHECKOUT tests/versions/NUMBER
 
 CHECKOUT is the release after ``make setup``. ``surface.txt`` gets its public surface.
-``release.zip`` gets its examples, the Python code in its documentation, and for each app the data
-directory and the state after a lesson that a real tab hosted. The tokens in it are made for this.
+``release.zip`` gets its examples with their built pages, the Python code in its documentation, and
+for each app the data directory and the state after a lesson that a real tab hosted. Its ``term``
+has the voting app's data, state and results after ``term.py``. The tokens in it are made for this.
 """
 
 import asyncio
@@ -18,18 +19,37 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import surface
-from lessons import give_lesson, running
-from playwright.async_api import async_playwright
+import term
+from lessons import SECONDS, give_lesson, running
+from playwright.async_api import Browser, async_playwright, expect
 
 
 def copy_sources(checkout, work):
     archive = subprocess.check_output(["git", "archive", "HEAD", "examples"], cwd=checkout)
     subprocess.run(["tar", "x", "-C", work], input=archive, check=True)
+    for built in checkout.glob("examples/*/pages/built"):
+        shutil.copytree(built, work / built.relative_to(checkout))
     (work / "docs").mkdir()
     for page in (checkout / "README.md", *checkout.glob("docs/*.md")):
         blocks = re.findall(r"^```python\n(.*?)^```$", page.read_text("utf-8"), re.M | re.S)
         for number, code in enumerate(blocks):
             (work / "docs" / f"{page.stem}-{number}.py").write_text(code, "utf-8")
+
+
+async def record_term(browser: Browser, app: Path, folder: Path) -> None:
+    expect.set_options(timeout=SECONDS * 1000)
+    async with running(app, folder / "data") as bridge:
+        page = await browser.new_page(**term.TEACHER_SETTINGS)
+        await page.goto(bridge.banner["presenter_url"])
+        await term.teach_class(browser, page)
+        results = await term.read_results(page)
+        async with bridge.teacher() as teacher:
+            state = await teacher.wait_for(
+                lambda state: all("file" in item for item in state["_archive"].values()), SECONDS
+            )
+        await page.close()
+    (folder / "state.json").write_text(json.dumps(state))
+    (folder / "results.json").write_text(json.dumps(results))
 
 
 async def use_apps(checkout, work, apps):
@@ -45,6 +65,7 @@ async def use_apps(checkout, work, apps):
                     lines |= await surface.with_a_bridge(bridge, page, checkout)
                 await page.close()
             (work / "data" / f"{app.name}.json").write_text(json.dumps(state))
+        await record_term(browser, checkout / "examples" / "voting", work / "term")
     return lines
 
 

@@ -1,6 +1,7 @@
 """The releases that ``record_release.py`` has recorded: 0.1 is commit 6e7b3c5, 1.0 is 0744fcd.
 
-1.1-final is 5fa39e1, which was released as 1.1. The record 1.1 is of an earlier commit.
+1.1-final is 5fa39e1 and 1.2-final is fef44afe, which were released as 1.1 and 1.2. The records 1.1
+and 1.2 are of earlier commits.
 """
 
 import zipfile
@@ -22,6 +23,9 @@ APPS = [
     for name in sorted(names(release))
     if name.startswith("examples/") and name.endswith("/app.py")
 ]
+
+WITH_TERM = [release for release in RELEASES if "term/state.json" in names(release)]
+"""The records that have a class with a list and an archived lesson (``term.py``)."""
 
 
 def unpack(release, folder):

@@ -12,7 +12,8 @@ from ftweb.bridge import BridgeConfig
 from ftweb.files import find_manifests
 from tests.bridge.conftest import PATIENCE, QUICK, Bridge, runtime_dir
 from tests.versions.lessons import HANDOUT, KEY, QUESTION, Running
-from tests.versions.releases import APPS, RELEASES, ROOT, unpack
+from tests.versions.releases import APPS, RELEASES, ROOT, WITH_TERM, unpack
+from tests.versions.term import CHOICES, LISTED
 
 __all__ = ["runtime_dir"]
 
@@ -22,8 +23,8 @@ SINCE_1_0 = [release for release in RELEASES if release != "0.1"]
 @pytest.fixture
 def opened(release, tmp_path, runtime_dir):
     @contextlib.asynccontextmanager
-    async def open_data(app, *, hosted=True):
-        data = unpack(release, tmp_path) / "data" / app
+    async def open_data(app, *, hosted=True, folder=None):
+        data = unpack(release, tmp_path) / (folder or f"data/{app}")
         app_dir = ROOT / "examples" / app
         server = load_app(app_dir)
         config = BridgeConfig.create(
@@ -124,6 +125,24 @@ async def test_polls_keep_their_votes_and_no_warning_is_given(opened, caplog):
             assert (written["counts"], single["counts"]) == ({"naïve": 1}, {"0": 0, "1": 1})
             asked = await teacher.send({"type": "open_poll", "poll_id": "p3"})
             assert asked["status"] == "open"
+    assert caplog.messages == []
+
+
+@pytest.mark.parametrize("release", WITH_TERM)
+async def test_a_class_list_and_an_archived_class_are_whole(opened, caplog):
+    with caplog.at_level(logging.WARNING):
+        async with (
+            opened("voting", hosted=False, folder="term/data") as (running, teacher),
+            httpx.AsyncClient(verify=False, trust_env=False) as http,
+        ):
+            assert teacher.state == json.loads(running.data.with_name("state.json").read_text())
+            (manifest,) = find_manifests(teacher.state["_archive"])
+            bearer = {"authorization": f"Bearer {running.banner['presenter_token']}"}
+            file = await http.get(f"{running.origin}/ftweb/files/{manifest.id}", headers=bearer)
+            run = teacher.open(file.raise_for_status().text)
+    (poll,), names = run["polls"].values(), run["names"]
+    assert {names["_of"][device]: choice for device, choice in poll["_of"].items()} == CHOICES
+    assert {student["name"] for student in names["_students"].values()} == {*LISTED, *CHOICES}
     assert caplog.messages == []
 
 
