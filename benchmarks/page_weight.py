@@ -34,8 +34,9 @@ CHANNELS = ("/standby.js", "/rtc.js")
 BACKGROUND = (*CHANNELS, *AHEAD, "/pyodide/", "/ftweb/bundle/", "node-worker", "/awake.js")
 
 
-async def weigh(phone: Device, urls: list[str]) -> list[dict[str, Any]]:
-    files = [await asyncio.to_thread(fetch, phone.host, url) for url in urls]
+async def weigh(phone: Device, bridge: Bridge, urls: list[str]) -> list[dict[str, Any]]:
+    token = bridge.info["join_token"]
+    files = [await asyncio.to_thread(fetch, phone.host, url, token) for url in urls]
     return [
         {**file, "background": any(word in file["path"] for word in BACKGROUND)} for file in files
     ]
@@ -46,7 +47,7 @@ async def uninvited(phone: Device, bridge: Bridge) -> list[dict[str, Any]]:
     seen = watch(phone)
     tab = Tab(phone, await phone.open(bridge.join_url))
     await tab.until("s.state === 'connected' && s.channels === 2")
-    return await weigh(phone, seen)
+    return await weigh(phone, bridge, seen)
 
 
 async def measure() -> tuple[dict[str, Any], bool]:
@@ -64,10 +65,10 @@ async def measure() -> tuple[dict[str, Any], bool]:
             tab = Tab(phone, await phone.open(bridge.join_url))
             await tab.until("s.state === 'connected' && s.hostId")
             await tab.until("s.ready", 60)
-            files = await weigh(phone, seen)
+            files = await weigh(phone, bridge, seen)
             await second.start(playwright)
             light = await uninvited(second, bridge)
-            standby = sum(file["bytes"] for file in await weigh(phone, seen))
+            standby = sum(file["bytes"] for file in await weigh(phone, bridge, seen))
             problems = laptop.problems + phone.problems + second.problems
             await asyncio.gather(laptop.stop(), phone.stop(), second.stop())
             await bridge.stop()

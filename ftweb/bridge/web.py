@@ -28,6 +28,7 @@ from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.member import Member
 from ftweb.bridge.metrics import Metrics
 from ftweb.bridge.pages.assets import Assets
+from ftweb.bridge.pages.bundle_access import guard_bundle
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.pages.sharing import shared_with_pages
 from ftweb.bridge.playground import Playground
@@ -95,7 +96,7 @@ class Web:
                 WebSocketRoute("/ftweb/publish", self._page_servers),
                 WebSocketRoute(LINK_PATH, links),
                 Mount("/ftweb/files", app=self._files),
-                Mount("/", app=shared_with_pages(assets, hosts)),
+                Mount("/", app=shared_with_pages(guard_bundle(assets, gate, verifier), hosts)),
             ]
         )
         app: App = Front(own=own, tab=self._tab, assets=assets, serves_http=config.serves_http)

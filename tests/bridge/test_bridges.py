@@ -481,8 +481,9 @@ async def test_tabs_at_both_bridges_load_the_app_without_the_pages_that_it_lists
     await second.start()
     try:
         (sha256,) = {(await one.join()).of(frames.Welcome)[0].bundle for one in (first, second)}
+        token = f"Bearer {config.identity.join_token}"
         for one in (first, second):
-            loaded = (await one.get(f"/ftweb/bundle/{sha256}.zip")).content
+            loaded = (await one.get(f"/ftweb/bundle/{sha256}.zip", authorization=token)).content
             assert hashlib.sha256(loaded).hexdigest() == sha256
             assert (b"a caption" in loaded, b"a large picture" in loaded) == (True, False)
             assert (await one.get("/pictures/large.png")).content == b"a large picture"

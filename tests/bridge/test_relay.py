@@ -34,7 +34,8 @@ async def test_a_client_is_welcomed_with_what_it_needs(bridge: Bridge) -> None:
     assert welcome.join_url == "", "only presenters are given the token to show"
     assert welcome.runtime == "/ftweb/runtime/testbuild/"
     assert welcome.limits.pending_requests == PENDING_REQUESTS
-    assert (await bridge.get(f"/ftweb/bundle/{welcome.bundle}.zip")).status_code == 200
+    path = f"/ftweb/bundle/{welcome.bundle}.zip"
+    assert (await bridge.get(path, authorization=f"Bearer {welcome.ticket}")).status_code == 200
     presenter = await bridge.join(bridge.prover(presenter=True), token="")
     welcome = await presenter.wait(frames.Welcome)
     assert welcome.presenter

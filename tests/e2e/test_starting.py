@@ -55,7 +55,8 @@ async def test_a_standby_of_the_voting_app_downloads_at_most_7_mb(classroom: Cla
         await asyncio.gather(bridge.start(), phone.start(classroom.playwright))
         seen = watch(phone)
         await Tab(phone, await phone.open(bridge.join_url)).until("s.hosting", 60)
-        files = [await asyncio.to_thread(fetch, phone.host, url) for url in seen]
+        token = bridge.info["join_token"]
+        files = [await asyncio.to_thread(fetch, phone.host, url, token) for url in seen]
     finally:
         await asyncio.gather(phone.stop(), bridge.stop())
     assert any(file["path"].endswith("/snapshot.bin.zst") for file in files)  # a worker's request

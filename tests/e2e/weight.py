@@ -28,14 +28,16 @@ AHEAD = (
 """What every phone loads after joining, in case the laptop goes. No first vote waits for it."""
 
 
-def fetch(host: Host, url: str) -> dict[str, Any]:
-    """One GET from a host of the LAN: bytes on the wire, type, coding."""
+def fetch(host: Host, url: str, token: str = "") -> dict[str, Any]:
+    """One GET from a host of the LAN: bytes on the wire, type, coding. A bundle needs `token`."""
     parts = urlsplit(url)
     assert parts.hostname
     connection = http.client.HTTPConnection(parts.hostname, parts.port)
     connection.sock = host.connect(parts.hostname, parts.port or 80)
-    connection.request("GET", parts.path or "/", headers={"Accept-Encoding": "gzip, deflate"})
+    headers = {"Accept-Encoding": "gzip, deflate", "Authorization": f"Bearer {token}"}
+    connection.request("GET", parts.path or "/", headers=headers)
     response = connection.getresponse()
+    assert response.status != 403, f"{url} was refused, so its weight is unknown"
     body = response.read()
     connection.close()
     return {

@@ -5,9 +5,9 @@
   answer is 421 (``bad_host``).
 - **Origin** (against cross-site WebSockets and posts): on WebSockets, and on every method except
   GET and HEAD, an ``Origin`` must be an allowed host. Browsers always send one
-  there. Python clients send none, but still need the token. WebSockets and files also accept the
-  origins of this server's other bridges, learned over proven links, since pages move here when
-  their own bridge is gone. So do former origins, which :mod:`.vouchers` name.
+  there. Python clients send none, but still need the token. WebSockets, files and the bundle also
+  accept the origins of this server's other bridges, learned over proven links, since pages move
+  here when their own bridge is gone. So do former origins, which :mod:`.vouchers` name.
   Otherwise the answer is 403 (``bad_origin``). Under ``ftweb dev``
   another server on this machine, such as Vite's, may stand in front. Then any port is allowed,
   but a page may only ask the very Host that it came from.
@@ -50,6 +50,11 @@ type Scope = MutableMapping[str, Any]
 type Receive = Callable[[], Awaitable[MutableMapping[str, Any]]]
 type Send = Callable[[MutableMapping[str, Any]], Awaitable[None]]
 type App = Callable[[Scope, Receive, Send], Awaitable[None]]
+
+BUNDLE_PATH = "/ftweb/bundle/"
+
+_SHARED_PATHS = ("/ftweb/files/", BUNDLE_PATH)
+"""Where pages of this server's other origins may send more than a plain GET."""
 
 HOST_CHARS = 255
 """The longest DNS name."""
@@ -210,7 +215,7 @@ class Guard:
             return None  # this is how a page shows that its origin is a former one
         if scope["type"] == "websocket" or scope["method"] not in ("GET", "HEAD"):
             origins = [value for name, value in scope["headers"] if name == b"origin"]
-            shared = scope["type"] == "websocket" or scope["path"].startswith("/ftweb/files/")
+            shared = scope["type"] == "websocket" or scope["path"].startswith(_SHARED_PATHS)
             allows = self._hosts.allows_page if shared else self._hosts.allows_origin
             if self._hosts.fronted:
                 allows = (b"http://" + hosts[0]).__eq__

@@ -2,7 +2,8 @@
 
 - From the first bridge, over a link: the server's GUID, name and join token. Both sides have
   proved by then that they know the presenter token (:mod:`ftweb.bridge.group.tls`).
-- From the same address, over HTTP: the app's bundle, checked by its hash.
+- From the same address, over HTTP: the app's bundle, checked by its hash. It shows a ticket there,
+  which passes a locked door and gives an eavesdropper no more than a phone's would.
 - Both are saved in the data directory with the addresses of known bridges, so that the next start
   needs no other bridge. Only the owner can read the tokens. The replica follows by itself, since
   upkeep makes every bridge a member.
@@ -34,7 +35,9 @@ from ftweb.bridge.base.config import (
     load_identity,
 )
 from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.gate import Admission, Gate
 from ftweb.bridge.base.private import FOLDER, write_private
+from ftweb.bridge.base.security import BUNDLE_PATH
 from ftweb.bridge.group.links import DialedLink, greet
 from ftweb.bridge.group.nats_links import visit
 from ftweb.bridge.group.tls import TlsContexts, TlsWire
@@ -166,7 +169,11 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
         if presenter.servers:
             data = await _fetch_over_nats(presenter)
         else:
-            data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle)
+            admission = Admission(
+                began=Door.load(welcome.door).began, device_id=secrets.token_hex(16)
+            )
+            ticket = Gate(identity).ticket(admission)
+            data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, ticket)
         bundle = read_bundle(data, sha256=welcome.bundle)
         _write(_bundle_file(data_dir, welcome.bundle), data)
     joined = Joined(
@@ -251,12 +258,13 @@ def _kept_bundle(data_dir: Path, sha256: str) -> Bundle | None:
         return None
 
 
-def _fetch(origin: str, sha256: str) -> bytes:
+def _fetch(origin: str, sha256: str, ticket: str) -> bytes:
     """Download the bundle over HTTP. Blocks, so run it in a thread."""
-    url = f"{origin}/ftweb/bundle/{sha256}.zip"
+    request = urllib.request.Request(f"{origin}{BUNDLE_PATH}{sha256}.zip")
+    request.add_unredirected_header("Authorization", f"Bearer {ticket}")
     opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     try:
-        with opener.open(url, timeout=FETCH_SECONDS) as answer:
+        with opener.open(request, timeout=FETCH_SECONDS) as answer:
             data: bytes = answer.read(BUNDLE_BYTES + 1)
     except (OSError, ValueError) as error:
         raise AppLoadError(

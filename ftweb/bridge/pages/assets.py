@@ -4,7 +4,7 @@
 path                               caching
 =================================  ==========================================================
 ``/ftweb/runtime/<build>/<file>``  one year, immutable: the build is part of the address
-``/ftweb/bundle/<sha256>.zip``     one year, immutable: so is the content's hash
+``/ftweb/bundle/<sha256>.zip``     the same, but private (:mod:`.bundle_access`)
 ``/ftweb/client.js`` and others    ``no-cache`` with a strong ETag: 304 when unchanged
 ``/ftweb/host`` and its files      the same (:mod:`ftweb.bridge.pages.host_page`)
 pages of the app                   the same
@@ -32,7 +32,7 @@ from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ftweb.bridge.base.bundle import Bundle
-from ftweb.bridge.base.security import Receive, Scope, Send
+from ftweb.bridge.base.security import BUNDLE_PATH, Receive, Scope, Send
 from ftweb.bridge.pages import host_page
 from ftweb.errors import AppLoadError
 
@@ -71,6 +71,7 @@ NOT_SERVED = ("simulation.js",)
 """Runtime files that no browser loads."""
 
 IMMUTABLE = b"public, max-age=31536000, immutable"
+PRIVATE = b"private, max-age=31536000, immutable"
 REVALIDATE = b"no-cache"
 
 _TYPES = {
@@ -249,12 +250,12 @@ class Assets:
 
 
 def _of_app(bundle: Bundle) -> dict[str, Asset]:
-    for_tabs = Asset.of("app.zip", bundle.tab_data, cache=IMMUTABLE)
-    found = {f"/ftweb/bundle/{bundle.tab_sha256}.zip": for_tabs}
+    for_tabs = Asset.of("app.zip", bundle.tab_data, cache=PRIVATE)
+    found = {f"{BUNDLE_PATH}{bundle.tab_sha256}.zip": for_tabs}
     if bundle.tab_sha256 != bundle.sha256:
         # Only bridges load this one, and they do not ask for gzip.
-        whole = Asset.of("app.zip", bundle.data, cache=IMMUTABLE, level=0)
-        found[f"/ftweb/bundle/{bundle.sha256}.zip"] = whole
+        whole = Asset.of("app.zip", bundle.data, cache=PRIVATE, level=0)
+        found[f"{BUNDLE_PATH}{bundle.sha256}.zip"] = whole
     for name, body in bundle.pages.items():
         path = f"/{name}"
         if path == "/healthz" or path.startswith("/ftweb/"):

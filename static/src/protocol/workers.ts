@@ -187,6 +187,8 @@ export type NetToNode =
       readonly runtime: string;
       readonly bundleUrl: string;
       readonly bundle: string;
+      /** What a presenter shows for the bundle. Everybody else has the welcome's ticket. */
+      readonly bundleProof?: string;
       readonly visible: boolean;
       readonly welcome: Welcome;
       /** The WebSocket through which it answers HTTP. */

@@ -50,7 +50,7 @@ function sendBytes(socket: WebSocket, bytes: PyBuffer): void {
 
 async function boot(options: Start): Promise<Receive | undefined> {
   performance.mark("ftweb:start");
-  const download = prefetch(options.bundleUrl);
+  const download = prefetch(options.bundleUrl, options.bundleProof ?? options.welcome.ticket);
   let python: PyodideAPI;
   try {
     python = await loadPython(`${options.runtime}pyodide/`);

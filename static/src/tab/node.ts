@@ -94,6 +94,9 @@ interface HandIn {
 /** How browsers and Python say that there is not enough memory. */
 const NO_MEMORY = /out of memory|MemoryError|RangeError|could not allocate|allocation failed/i;
 
+/** As in ftweb/bridge/pages/bundle_access.py. */
+const BUNDLE_NONCE = "bundle";
+
 const UNSUPPORTED =
   "This browser is too old or too locked down to host. It takes part without hosting.";
 
@@ -391,6 +394,7 @@ export class NodeSupervisor {
       runtime,
       bundleUrl: new URL(`/ftweb/bundle/${welcome.bundle}.zip`, origin).href,
       bundle: welcome.bundle,
+      ...(welcome.presenter ? { bundleProof: this.access(origin, BUNDLE_NONCE).proof } : {}),
       visible: this.visible,
       welcome,
       httpUrl: this.httpUrl,

@@ -12,22 +12,28 @@ import { ENVIRONMENT, restore, type Emscripten } from "./snapshot";
 import { offerWrites } from "./writes";
 import { loadZstd } from "./zstd";
 
-async function get(url: string): Promise<Response> {
-  const response = await fetch(url);
+async function get(url: string, options?: RequestInit): Promise<Response> {
+  const response = await fetch(url, options);
   if (!response.ok) throw new Error(`${url} answered ${response.status}.`);
   return response;
 }
 
-async function download(url: string): Promise<ArrayBuffer> {
-  return (await get(url)).arrayBuffer();
+async function download(url: string, options?: RequestInit): Promise<ArrayBuffer> {
+  return (await get(url, options)).arrayBuffer();
 }
 
-/** Start a download early. The returned function hands it out once, so that it can be freed. */
-export function prefetch(first: string): (url: string) => Promise<ArrayBuffer> {
-  const started = new Map([[first, download(first)]]);
+/**
+ * Start the bundle's download early. The returned function hands it out once, so that it can be
+ * freed, and downloads later versions.
+ *
+ * @param credential - see ftweb/bridge/pages/bundle_access.py.
+ */
+export function prefetch(first: string, credential = ""): (url: string) => Promise<ArrayBuffer> {
+  const options = { headers: { authorization: `Bearer ${credential}` } };
+  const started = new Map([[first, download(first, options)]]);
   started.get(first)?.catch(() => {}); // the caller gets the error later
   return (url) => {
-    const content = started.get(url) ?? download(url);
+    const content = started.get(url) ?? download(url, options);
     started.delete(url);
     return content;
   };

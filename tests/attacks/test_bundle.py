@@ -1,0 +1,88 @@
+"""Somebody who has not joined asks for the app's bundle."""
+
+from __future__ import annotations
+
+import httpx
+import pytest
+
+from ftweb.bridge.base.config import load_identity
+from ftweb.bridge.group.join import Presenter, ask, join
+from ftweb.protocol import frames
+from tests.bridge.conftest import Bridge
+from tests.bridge.test_door import (
+    inside,
+    order,
+    teacher,  # noqa: F401 - a fixture
+    token_of,
+)
+
+pytestmark = pytest.mark.usefixtures("teacher")
+
+
+async def download(bridge: Bridge, shown: str | None, **headers: str) -> httpx.Response:
+    presenter = await bridge.join(bridge.prover(presenter=True))
+    if shown is not None:
+        headers["authorization"] = f"Bearer {shown}"
+    return await bridge.get(
+        f"/ftweb/bundle/{presenter.of(frames.Welcome)[0].bundle}.zip", **headers
+    )
+
+
+async def test_the_bundle_needs_the_join_token(bridge: Bridge) -> None:
+    for shown in (None, "wrong-token-of-some-length", "0.0.0"):
+        refused = await download(bridge, shown)
+        assert (refused.status_code, refused.text[:10]) == (403, "bad_token:")
+        assert refused.headers["cache-control"] == "no-store"
+    allowed = await download(bridge, bridge.config.identity.join_token)
+    assert allowed.content.startswith(b"PK")
+    assert allowed.headers["cache-control"].startswith("private,")
+    cached = await download(bridge, None, if_none_match=allowed.headers["etag"])
+    assert cached.status_code == 403
+
+
+async def test_a_new_code_shuts_out_the_old_token_but_no_standby(bridge: Bridge) -> None:
+    presenter, ada = await bridge.join(bridge.prover(presenter=True)), await inside(bridge)
+    await order(presenter, "code")
+    assert (await download(bridge, bridge.config.identity.join_token)).status_code == 403
+    assert (await download(bridge, token_of(presenter))).status_code == 200
+    await order(presenter, "lock")
+    assert (await download(bridge, token_of(presenter))).text.startswith("door_locked:")
+    assert (await download(bridge, ada.ticket)).status_code == 200
+    await order(presenter, "end")
+    assert (await download(bridge, ada.ticket)).text.startswith("class_ended:")
+
+
+async def test_only_a_presenters_proof_for_this_address_stands_in_for_a_token(
+    bridge: Bridge,
+) -> None:
+    host = f"127.0.0.1:{bridge.port}"
+    presenter, phone = bridge.prover(presenter=True), bridge.prover()
+    assert (await download(bridge, presenter.hello("http", host, "bundle"))).status_code == 200
+    for proof in (
+        phone.hello("http", host, "bundle"),
+        presenter.hello("http", "localhost:1", "bundle"),
+        presenter.hello("http", host, "0" * 32),  # overheard on a socket
+    ):
+        assert (await download(bridge, proof)).status_code == 403
+
+
+async def test_a_second_laptop_gets_the_bundle_through_a_locked_door(bridge: Bridge) -> None:
+    presenter = await bridge.join(bridge.prover(presenter=True))
+    for name in ("end", "code", "lock"):
+        await order(presenter, name)
+    first = Presenter(origin=bridge.origin, token=bridge.config.identity.presenter_token)
+    data_dir = bridge.config.data_dir.with_name("second")
+    bundle = await join(first, await ask(first), data_dir)
+    assert "index.html" in bundle.pages
+    assert load_identity(data_dir) == bridge.config.identity
+
+
+async def test_only_the_servers_own_pages_may_send_a_token(bridge: Bridge) -> None:
+    async with httpx.AsyncClient(trust_env=False) as client:
+        own, foreign = [
+            await client.options(f"{bridge.origin}/ftweb/bundle/0.zip", headers={"origin": origin})
+            for origin in (f"http://localhost:{bridge.port}", "http://example.org")
+        ]
+    assert (own.status_code, own.headers["access-control-allow-headers"]) == (204, "authorization")
+    assert own.headers["access-control-allow-origin"] == f"http://localhost:{bridge.port}"
+    assert foreign.status_code == 403
