@@ -130,7 +130,10 @@ def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:
             raise StorageError(
                 f"{data_dir / DATABASE_FILE} {database.loss}.", code="storage_untrusted"
             )
-    return Verifier(guid=identity.guid, presenter_token=identity.presenter_token), database.saved
+    token = identity.presenter_token
+    return Verifier(
+        guid=identity.guid, presenter_token=token, accepts_replaced=True
+    ), database.saved
 
 
 def _for_people(report: AuditReport, app_dir: Path) -> Iterator[str]:

@@ -28,7 +28,7 @@ from websockets.exceptions import InvalidStatus
 from ftweb.client.address import Target, origin_of, socket_url
 from ftweb.client.connection import Connection
 from ftweb.client.lookup import find_server
-from ftweb.client.sealing import KeyPair
+from ftweb.client.sealing import KeyPair, derive_presenter_pairs
 from ftweb.client.search import Wanted, find_again
 from ftweb.client.session import FATAL_CODES
 from ftweb.client.socket import ClientSocket, SocketClosedError
@@ -142,7 +142,7 @@ class ReconnectingSocket:
         prover = Prover(device_key=device_key, presenter_token=presenter_token)
         keys = [KeyPair("device", device_key)]
         if presenter_token:
-            keys.append(KeyPair("presenter", presenter_token))
+            keys += derive_presenter_pairs(presenter_token)
         return Connection(token=self._target.token, prover=prover, keys=keys)
 
     async def _stop(self) -> None:

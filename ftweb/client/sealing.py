@@ -28,7 +28,7 @@ from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 from cryptography.hazmat.primitives.hpke import AEAD, KDF, KEM, Suite
 
 from ftweb.errors import RequestError
-from ftweb.protocol.keys import key_pair
+from ftweb.protocol.keys import key_pair, list_presenter_tokens
 from ftweb.protocol.senders import id_of
 
 _SUITE: Final = Suite(KEM.X25519, KDF.HKDF_SHA256, AEAD.CHACHA20_POLY1305)
@@ -48,6 +48,11 @@ class KeyPair:
         self.opening = X25519PrivateKey.from_private_bytes(scalar)
         self.public = signing.public_key().public_bytes_raw().hex()
         """The sealing key, to which others seal: 64 hex digits."""
+
+
+def derive_presenter_pairs(token: str) -> list[KeyPair]:
+    """Return the key pair of a presenter token, then those of the tokens that it has replaced."""
+    return [KeyPair("presenter", one) for one in list_presenter_tokens(token)]
 
 
 def device_of(sealing_key: str) -> str:

@@ -32,7 +32,7 @@ from nacl.exceptions import BadSignatureError
 
 from ftweb.errors import FrameError
 from ftweb.limits import CONNECTIONS, PROOFS_KNOWN
-from ftweb.protocol.keys import key_pair
+from ftweb.protocol.keys import key_pair, list_presenter_tokens
 from ftweb.protocol.senders import PAGE_BYTES, Parts, split
 from ftweb.protocol.types import Source
 
@@ -76,11 +76,19 @@ class Prover:
 
 
 class Verifier:
-    """Verifies proofs for one server, and caches recent valid ones."""
+    """Verifies proofs for one server, and caches recent valid ones.
 
-    def __init__(self, *, guid: str, presenter_token: str) -> None:
+    Args:
+        accepts_replaced: also accept the presenter tokens that this one has replaced. That is only
+            for reading old logs.
+    """
+
+    def __init__(self, *, guid: str, presenter_token: str, accepts_replaced: bool = False) -> None:
         self._guid = guid
-        self._presenter = key_pair("presenter", presenter_token).public_key().public_bytes_raw()
+        tokens = list_presenter_tokens(presenter_token) if accepts_replaced else [presenter_token]
+        self._presenters = [
+            key_pair("presenter", one).public_key().public_bytes_raw() for one in tokens
+        ]
         self._known: dict[bytes, Source] = {}
         self._sender = lru_cache(CONNECTIONS)(self._check_sender)
 
@@ -123,7 +131,7 @@ class Verifier:
         return self._sender(public, page, given)
 
     def _check_sender(self, public: bytes, page: bytes, given: bytes) -> Source:
-        if given and not _is_signed(self._presenter, given, _pass_of(public)):
+        if given and not any(_is_signed(key, given, _pass_of(public)) for key in self._presenters):
             raise FrameError("The presenter token is wrong.", code="bad_token")
         return Parts(public, page, given, b"").source
 

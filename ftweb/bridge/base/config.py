@@ -35,7 +35,8 @@ IDENTITY_FILE = "identity.json"
 BRIDGE_ID_FILE = "bridge-id"
 
 _HEX = re.compile(r"[0-9a-f]{32}")
-_TOKEN = re.compile(r"[A-Za-z0-9_-]{16,64}")
+_TOKEN = re.compile(r"[A-Za-z0-9_-]{16,64}(\.[A-Za-z0-9_-]{16,64})*")
+"""A presenter token that has replaced others ends in them."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

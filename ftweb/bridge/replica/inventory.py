@@ -13,7 +13,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from ftweb.app.machine import archive
-from ftweb.client.sealing import KeyPair, open_sealed
+from ftweb.client.sealing import derive_presenter_pairs, open_sealed
 from ftweb.errors import FileError, RequestError
 from ftweb.files import Manifest, find_manifests, parse_manifest
 from ftweb.limits import STATE_BYTES
@@ -48,7 +48,7 @@ class Inventory:
     """Remembers what the archived values name, so that each is opened once."""
 
     def __init__(self, presenter_token: str) -> None:
-        self._keys = KeyPair("presenter", presenter_token)
+        self._keys = derive_presenter_pairs(presenter_token)
         self._inside: dict[str, list[Manifest]] = {}
 
     def unopened(self, state: Json) -> list[Manifest]:
@@ -65,7 +65,7 @@ class Inventory:
                     return
                 sealed += chunk[: manifest.chunk_size(index)]
             with suppress(RequestError):  # sealed for keys that were lost
-                value = open_sealed(sealed.decode("latin-1"), [self._keys])
+                value = open_sealed(sealed.decode("latin-1"), self._keys)
         self._inside[manifest.id] = list({one.id: one for one in find_manifests(value)}.values())
 
     def needs(self, state: Json) -> list[Need]:

@@ -42,8 +42,10 @@ export class Sealer {
   ) {
     const device = secretOf("device", deviceKey);
     this.key = bytesToHex(ed25519.getPublicKey(device));
-    this.secrets =
-      presenterToken === "" ? [device] : [device, secretOf("presenter", presenterToken)];
+    // A token ends in those that it has replaced, each after a dot. What they sealed still opens.
+    const parts = presenterToken === "" ? [] : presenterToken.split(".");
+    const tokens = parts.map((_, first) => parts.slice(first).join("."));
+    this.secrets = [device, ...tokens.map((token) => secretOf("presenter", token))];
   }
 
   /**

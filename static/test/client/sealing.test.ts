@@ -38,6 +38,14 @@ test("values sealed in either language open only for their recipients", async ()
   }
 });
 
+test("a presenter token opens what was sealed for those that it has replaced", async () => {
+  const presenterToken = `the-third-token-0000.the-second-token-0000.${vectors.presenter_token}`;
+  const successor = new Sealer({ ...secrets, presenterToken }, RequestError);
+  for (const { sealed, value } of vectors.sealed) {
+    assert.deepEqual(await successor.open(sealed), value);
+  }
+});
+
 test("a value that does not open rejects with bad_seal", async () => {
   for (const sealed of vectors.bad) {
     await assert.rejects(presenter.open(sealed), refusal("bad_seal"), sealed);

@@ -1,0 +1,49 @@
+"""Replaces a presenter token that has leaked, and keeps the data.
+
+The new token is a fresh secret, a dot, and the old token. Every proof, link and new seal comes from
+the whole, so the old token can do nothing any more. The old part still opens what was sealed for it
+(:func:`ftweb.client.sealing.derive_presenter_pairs`), so nothing has to be sealed again.
+"""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from ftweb.app import Machine
+from ftweb.app.machine.door import Door
+from ftweb.bridge.base.config import BridgeConfig, keep_identity, new_identity
+from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.data.check import check_database
+from ftweb.bridge.replica.archive import ArchivingStorage
+from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
+from ftweb.bridge.replica.sqlite import SqliteStorage
+
+
+def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
+    """Save a new presenter token and join token, while the bridge is stopped.
+
+    Args:
+        bundle: the hash of the tabs' bundle.
+
+    Raises:
+        StorageError: the data is damaged, or cannot be written.
+    """
+    check_database(config.data_dir)
+    open_storage = ArchivingStorage if config.audit else SqliteStorage
+    with open_storage(config.data_dir / DATABASE_FILE) as storage:
+        if storage.load() is not None:
+            # A new epoch has no log, whose old signatures other bridges would now refuse.
+            genesis = identity_of(config, bundle)
+            records = RecordFiles(storage, genesis, config.data_dir, _revoke_orders)
+            storage.save(records.build_next_epoch(records.new_node_id()))
+    fresh, old = new_identity(), config.identity
+    token = f"{fresh.presenter_token}.{old.presenter_token}"
+    identity = replace(old, join_token=fresh.join_token, presenter_token=token)
+    keep_identity(config.data_dir, identity)
+    return replace(config, identity=identity)
+
+
+def _revoke_orders(machine: Machine) -> None:
+    """Forget who may join and host: whoever had the old token may have decided that."""
+    machine.door = Door()
+    machine.helpers = {}
