@@ -352,9 +352,8 @@ def _event(event: Event) -> str:
 
 def server_part(bundle: Bundle) -> dict[str, int]:
     """The name and checksum of every file except the pages."""
+    pages = {f"pages/{name}" for name in bundle.pages}
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         return {
-            info.filename: info.CRC
-            for info in archive.infolist()
-            if not info.filename.startswith("pages/")
+            info.filename: info.CRC for info in archive.infolist() if info.filename not in pages
         }

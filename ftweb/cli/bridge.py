@@ -29,6 +29,7 @@ from ftweb.bridge.group.join import (
     parse_presenter,
     remember_nats,
 )
+from ftweb.bridge.replica.inventory import printable
 from ftweb.bridge.replica.sqlite import in_use
 from ftweb.cli.backup import offering_copy
 from ftweb.cli.datadir import joined_data_dir, user_data_dir
@@ -72,6 +73,12 @@ async def _run(options: BridgeOptions) -> None:
     kept = load_joined(data_dir)
     assert kept is not None
     joined, bundle = kept
+    for one in bundle.selection.withheld:
+        click.echo(
+            f"Note: The app came with {printable(one.name)}, which is {one.description}. Phones "
+            "do not get it from this laptop. Upgrade ftweb on the first one, and join it again.",
+            err=True,
+        )
     nats = remember_nats(data_dir, options.network.nats)
     check_nats(nats)
     load_keys(data_dir)

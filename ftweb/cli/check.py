@@ -78,7 +78,7 @@ def check_app(
 
     packages = prepare(app_dir)
     command = [sys.executable, *PYTHON_OPTIONS, str(app_dir.absolute())]
-    from ftweb.bridge.base.bundle import note_data_folders
+    from ftweb.bridge.base.bundle import note_declared_data
     from ftweb.bridge.pages.assets import find_runtime  # likewise
 
     with contextlib.suppress(AppLoadError):  # a missing runtime is reported when serving
@@ -111,7 +111,7 @@ def check_app(
     try:
         told = json.loads(done.stdout)
         if done.returncode == 0:
-            note_data_folders(app_dir, told["folders"])
+            note_declared_data(app_dir, databases=told["databases"], folders=told["folders"])
             return AppFacts(**told, packages=packages)
         message, code = str(told["message"]), str(told["code"])
     except (ValueError, KeyError, TypeError):

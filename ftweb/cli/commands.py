@@ -144,6 +144,12 @@ def cli(context: click.Context) -> None:
     help="Replace the join code and the link in the QR code. The old ones stop working.",
 )
 @click.option(
+    "--new-presenter-token",
+    is_flag=True,
+    help="Replace the presenter's link and the join code, if the link or a backup has leaked. The "
+    "data stays.",
+)
+@click.option(
     "--json",
     "as_json",
     is_flag=True,
@@ -156,6 +162,7 @@ def run(
     no_browser: bool,
     audit: bool,
     new_join_code: bool,
+    new_presenter_token: bool,
     as_json: bool,
     **network: Any,
 ) -> None:
@@ -193,6 +200,7 @@ def run(
             open_browser=not no_browser,
             audit=audit,
             new_join_code=new_join_code,
+            new_presenter_token=new_presenter_token,
             as_json=as_json,
         )
     )
@@ -269,7 +277,13 @@ def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: 
 @cli.command()
 @click.argument("app_dir", metavar="APP_DIR", type=click.Path(path_type=Path))
 @click.option("--json", "as_json", is_flag=True, help="Print one JSON object.")
-def check(app_dir: Path, as_json: bool) -> None:
+@click.option(
+    "--files",
+    "with_files",
+    is_flag=True,
+    help="List every file that phones get, and what stays on the laptop and why.",
+)
+def check(app_dir: Path, as_json: bool, with_files: bool) -> None:
     """Describe an app, or what is wrong with it, without running it.
 
     app.py is imported in a separate process, with only the modules that tabs have. Missing packages
@@ -279,6 +293,7 @@ def check(app_dir: Path, as_json: bool) -> None:
     \b
     Examples:
       ftweb check my_app
+      ftweb check my_app --files       with --json: sent, stays
       ftweb check my_app --json        name, messages, http, on_quorum_loss, hosting,
                                        packages, hidden, pages, presenter_page, files,
                                        bytes, simulation, notes
@@ -286,7 +301,7 @@ def check(app_dir: Path, as_json: bool) -> None:
     from ftweb.cli.builtin import find_app
     from ftweb.cli.report import report_app
 
-    report_app(find_app(app_dir), as_json=as_json)
+    report_app(find_app(app_dir), as_json=as_json, with_files=with_files)
 
 
 @cli.command()

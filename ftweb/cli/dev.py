@@ -98,7 +98,7 @@ class _Run:
             if (start.first and fatal) or not self._app_dir.is_dir():
                 raise
             _say(f"{error.message} The app starts once you fix that.")
-        async with contextlib.aclosing(saves(self._app_dir, stamps)) as saved:
+        async with contextlib.aclosing(saves(self._app_dir, stamps, self._options.data)) as saved:
             await anext(saved)
         return start
 
@@ -107,7 +107,7 @@ class _Run:
         data_dir = self._options.data or data_dir_by_path(self._app_dir, "dev")
         if start.fresh:
             clear_data(data_dir)
-        await self._note(facts)
+        await self._note(facts, bundle)
         config = BridgeConfig.create(
             name=facts.name,
             app_dir=self._app_dir,
@@ -172,7 +172,7 @@ class _Run:
         the bridge started with."""
         facts, latest, checked = running, bundle.sha256, server_part(bundle)
         fixed = _fixed(running, bundle)
-        async for saved in saves(self._app_dir, stamps):
+        async for saved in saves(self._app_dir, stamps, self._options.data):
             names = ", ".join(saved)
             try:
                 bundle = make_bundle(self._app_dir)
@@ -197,12 +197,12 @@ class _Run:
                 self._stop.set()
                 return
             _say(f"{names} taken up.")
-            with contextlib.suppress(AppLoadError):  # saved again meanwhile, which is seen next
-                await self._note(facts)
+            await self._note(facts, bundle)
 
-    async def _note(self, facts: AppFacts) -> None:
+    async def _note(self, facts: AppFacts, bundle: Bundle) -> None:
         """Name the likely mistakes that the last version did not have."""
-        before, self._noted = self._noted, await asyncio.to_thread(notes, self._app_dir, facts)
+        before = self._noted
+        self._noted = await asyncio.to_thread(notes, self._app_dir, facts, bundle)
         for note in self._noted:
             if note not in before:
                 _say(f"Note: {note}")

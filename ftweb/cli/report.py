@@ -13,11 +13,17 @@ from typing import Any, Final
 import click
 
 from ftweb.app.api.loader import SITE
-from ftweb.bridge.base.bundle import make_bundle
+from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.data_mistakes import data_mistakes
 from ftweb.cli.page_mistakes import page_mistakes
 from ftweb.cli.python_mistakes import python_mistakes
+from ftweb.cli.sent_files import (
+    describe_data_files,
+    format_file_lists,
+    list_sent_files,
+    list_staying_files,
+)
 from ftweb.cli.terminal import quoted
 from ftweb.testing.imports import lacking
 
@@ -25,7 +31,7 @@ NOTES: Final = 30
 """More would push the address to join off the screen."""
 
 
-def report_app(app_dir: Path, *, as_json: bool) -> None:
+def report_app(app_dir: Path, *, as_json: bool, with_files: bool = False) -> None:
     """Run the command.
 
     Raises:
@@ -50,9 +56,13 @@ def report_app(app_dir: Path, *, as_json: bool) -> None:
         "files": len(sizes),
         "bytes": sum(sizes),
         "simulation": (app_dir / "simulation.py").is_file(),
-        "notes": notes(app_dir, facts),
+        "notes": notes(app_dir, facts, bundle),
     }
+    if with_files:
+        found |= {"sent": list_sent_files(bundle), "stays": list_staying_files(app_dir, bundle)}
     click.echo(json.dumps(found) if as_json else _for_people(found, app_dir))
+    if with_files and not as_json:
+        click.echo("\n".join(format_file_lists(found["sent"], found["stays"])))
 
 
 def hidden_names(app_dir: Path) -> list[str]:
@@ -61,9 +71,9 @@ def hidden_names(app_dir: Path) -> list[str]:
     return sorted({name for text in sources for name in re.findall(r"[\"'](_[a-z]\w*)[\"']", text)})
 
 
-def notes(app_dir: Path, facts: AppFacts) -> list[str]:
+def notes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> list[str]:
     """Warnings about probable mistakes that do not keep an app from starting."""
-    found = [*_surroundings(app_dir, facts), *_mistakes(app_dir.absolute(), facts)]
+    found = [*_surroundings(app_dir, facts), *_mistakes(app_dir.absolute(), facts, bundle)]
     if len(found) > NOTES:
         found[NOTES:] = [f"And {len(found) - NOTES} more. Fix those above to see them."]
     if not (facts.serves_http or (app_dir / "pages" / "index.html").is_file()):
@@ -71,7 +81,7 @@ def notes(app_dir: Path, facts: AppFacts) -> list[str]:
             "There is no pages/index.html, so phones that open the address get a page that only "
             "stands by as host. Put there what everybody is to see."
         )
-    return found
+    return [*describe_data_files(bundle, facts.databases), *found]
 
 
 def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
@@ -93,13 +103,13 @@ def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
         )
 
 
-def _mistakes(app_dir: Path, facts: AppFacts) -> Iterator[str]:
+def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
     """In the app's own files that go to tabs and phones."""
     lacks = lacking(app_dir)
-    with zipfile.ZipFile(io.BytesIO(make_bundle(app_dir).data)) as archive:
+    with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         for name in sorted(archive.namelist()):
             found = []
-            if name.startswith("pages/"):
+            if name.startswith("pages/") and name.removeprefix("pages/") in bundle.pages:
                 found = page_mistakes(name, archive.read(name))
             elif name.endswith(".py") and not name.startswith(f"{SITE}/"):
                 found = python_mistakes(archive.read(name), lacks)

@@ -22,9 +22,11 @@ import click
 from ftweb.app import Server, load_app
 from ftweb.app.api.server import check_name
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.data.check import load_keys
 from ftweb.bridge.data.database import is_in_use
 from ftweb.bridge.data.label import keep_label
+from ftweb.bridge.data.presenter_token import replace_presenter_token
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.replica.sqlite import in_use
 from ftweb.cli import banner
@@ -35,6 +37,7 @@ from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.datadir import label_of
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.report import notes
+from ftweb.cli.sent_files import describe_data_files
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background, quoted
 from ftweb.cli.watcher import Watcher
@@ -53,6 +56,7 @@ class RunOptions:
     as_json: bool
     audit: bool
     new_join_code: bool = False
+    new_presenter_token: bool = False
 
 
 def run_app(options: RunOptions) -> None:
@@ -86,9 +90,11 @@ def _run(options: RunOptions) -> None:
         raise in_use(data_dir)
     load_keys(data_dir, new_join_code=options.new_join_code)
     keep_label(data_dir, label)
+    bundle = make_bundle(app_dir)  # only now, so that a new data directory in it is recognised
     config = BridgeConfig.create(
         name=name,
         app_dir=app_dir,
+        bundle=bundle,
         data_dir=data_dir,
         initial_state=facts.state,
         version=facts.version,
@@ -101,19 +107,13 @@ def _run(options: RunOptions) -> None:
         helpers=() if facts.options["hosting"] == "trusted" else None,
         **network,
     )
+    if options.new_presenter_token:
+        config = replace_presenter_token(config, bundle.tab_sha256)
     if options.audit:
         note_app(data_dir, app_dir)
         command = f"ftweb audit {quoted(data_dir)}"
         click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
-    # Looking for mistakes would take a third of the voting app's start, and tests have done it.
-    for note in [] if label.built_in else notes(app_dir, facts):
-        click.echo(f"Note: {note}", err=True)
-    if config.helpers is not None:
-        click.echo(
-            "Note: The class can continue without this laptop only if you let two phones host, "
-            "on the presenter's page.",
-            err=True,
-        )
+    _print_notes(app_dir, facts, bundle, is_built_in=label.built_in)
     asyncio.run(
         serve_and_print(
             config,
@@ -122,6 +122,20 @@ def _run(options: RunOptions) -> None:
             open_browser=options.open_browser,
         )
     )
+
+
+def _print_notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, is_built_in: bool) -> None:
+    # Looking for mistakes would take a third of the voting app's start, and tests have done it.
+    found = describe_data_files(bundle, facts.databases)
+    if not is_built_in:
+        found = notes(app_dir, facts, bundle)
+    if facts.options["hosting"] == "trusted":
+        found.append(
+            "The class can continue without this laptop only if you let two phones host, on the "
+            "presenter's page."
+        )
+    for note in found:
+        click.echo(f"Note: {note}", err=True)
 
 
 def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:

@@ -14,7 +14,9 @@ from pathlib import Path
 from watchfiles import DefaultFilter, awatch
 
 from ftweb.app.api.loader import KEPT
-from ftweb.bridge.base.bundle import Bundle, files_to_bundle, make_bundle
+from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.bridge.base.layout import owns_top_level
+from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.cli.check import AppFacts, check_app
 from ftweb.cli.packages import WANTED
 from ftweb.errors import AppLoadError
@@ -35,7 +37,7 @@ def source_stamps(app_dir: Path) -> Stamps:
     """Stamp the code, pages and requirements. The app may write other files as it is imported."""
     paths = [
         path
-        for name, path in files_to_bundle(app_dir)
+        for name, path in list_folder(app_dir).files.items()
         if name.endswith(".py") or name.startswith("pages/")
     ]
     stamps: Stamps = set()
@@ -72,17 +74,29 @@ async def read_app(app_dir: Path) -> tuple[AppFacts, Bundle]:
     return await read()
 
 
-async def saves(app_dir: Path, since: Stamps) -> AsyncGenerator[list[str]]:
-    """Yield the names of the files of each save, beginning with those saved since these stamps."""
+async def saves(
+    app_dir: Path, since: Stamps, data_dir: Path | None = None
+) -> AsyncGenerator[list[str]]:
+    """Yield the names of the files of each save, beginning with those saved since these stamps.
+
+    What a bridge writes to ``data_dir`` is no save, even if that is in the app's folder.
+    """
     watcher = awatch(
         app_dir, watch_filter=_SOURCE, rust_timeout=_CATCH_UP_MS, yield_on_timeout=True
     )
     caught_up = False
     async with contextlib.aclosing(watcher):
         async for changes in watcher:
-            names = {Path(path).name for _, path in changes}
+            names = {Path(path).name for _, path in changes if not _is_data(Path(path), data_dir)}
             if not caught_up:
                 names |= {path.name for path, _, _ in since ^ source_stamps(app_dir)}
                 caught_up = True
             if names:
                 yield sorted(names)
+
+
+def _is_data(path: Path, data_dir: Path | None) -> bool:
+    if data_dir is None or not path.resolve().is_relative_to(data_dir := data_dir.resolve()):
+        return False
+    parts = path.resolve().relative_to(data_dir).parts
+    return not parts or (owns_top_level(parts[0]) and path.suffix != ".py")

@@ -98,6 +98,11 @@ def uses_disk(directory: Path) -> bool:
         text = (directory / APP_FILE).read_text(encoding="utf-8", errors="replace")
     except OSError:
         return False
+    return declares_disk(text)
+
+
+def declares_disk(text: str) -> bool:
+    """Whether the source of an ``app.py`` declares a database or a folder."""
     callers = re.findall(r"^[^#\n]*?\b(\w+)\.(?:database|folder)\(", text, re.MULTILINE)
     made = r"\b{}\b[^=\n]*=\s*[\w.]*(init_server|Server)\("
     return any(name == "server" or re.search(made.format(name), text) for name in callers)

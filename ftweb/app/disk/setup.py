@@ -15,6 +15,7 @@ from typing import Final
 
 from ftweb.app.disk import connections, schema
 from ftweb.app.disk.image import Disk
+from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.workspace import SIDE_FILES, Workspace, write_file
 from ftweb.errors import AppLoadError
 
@@ -39,11 +40,17 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
     workspace = Workspace(Path(top, directory.resolve().name))
     weakref.finalize(workspace, shutil.rmtree, top, ignore_errors=True)
     try:
+        listing = directory / PART_OF_APP
+        whole = parse_paths(listing.read_bytes()) if listing.is_file() else []
         for folder, folders, files in directory.walk():
+            if "identity.json" in files and "bridge-id" in files:
+                # A data directory. Even reading its database would release a bridge's lock on it.
+                files[:] = [name for name in files if not name.startswith("replica.")]
             folders[:] = [one for one in folders if one[0] != "." and one not in _NOT_COPIED]
             (target := workspace.root / folder.relative_to(directory)).mkdir()
             for path in (folder / name for name in files if name[0] != "."):
-                if outlined and schema.is_database(path):
+                is_whole = is_listed(path.relative_to(directory).as_posix(), whole)
+                if outlined and not is_whole and schema.is_database(path):
                     schema.write_outline(target / path.name, schema.outline(path))
                 elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
                     shutil.copyfile(path, target / path.name)

@@ -1,10 +1,7 @@
 """The app as one file: a zip that is the same, byte for byte, wherever it is made.
 
-- It holds every file in the app's directory except hidden files, ``__pycache__``, compiled Python,
-  wheels and development files (:data:`NOT_SENT`). Symbolic links are followed only inside the
-  directory. The app's dependencies are in ``site-packages``.
-- An app that keeps a database or a folder sends no data with it: only the outlines of its SQLite
-  files, and nothing from the folders in :data:`DATA_FOLDERS`.
+- It holds the files of the app's directory that :mod:`.selection` picks: no development files, and
+  no data. Of a database it has only the outline. The app's dependencies are in ``site-packages``.
 - Entries are sorted by path. Timestamps, permissions and the creating system are fixed. Nothing is
   compressed, since deflate's output depends on the version of zlib. HTTP compresses instead.
 - Its name is the SHA-256 of its bytes.
@@ -19,30 +16,29 @@ import hashlib
 import io
 import unicodedata
 import zipfile
-from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 from types import MappingProxyType
 from typing import Final
 
 from ftweb.app.api.loader import KEPT, SITE, TABS, uses_disk
 from ftweb.app.disk import schema
-from ftweb.app.disk.workspace import SIDE_FILES
+from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
+from ftweb.bridge.base.selection.pages import PAGES, select_pages
+from ftweb.bridge.base.selection.rules import Selection, select_files
+from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.errors import AppLoadError
 from ftweb.limits import BUNDLE_BYTES
-
-NOT_SENT: Final = frozenset(
-    {"node_modules", "requirements.lock", "requirements.txt", "simulation.py", "tests", "web"}
-)
-"""Names at the top of an app's directory that stay on the laptop."""
 
 PACKAGES: Final = f"{KEPT}/{TABS}/{SITE}"
 """The folder in an app's directory that holds its dependencies for tabs."""
 
 NOT_FOR_TABS: Final = "not-for-tabs.txt"
 
-DATA_FOLDERS: Final = f"{KEPT}/folders.txt"
-"""Lists an app's folders that have first content. Only an import can tell, so a check writes it."""
+DECLARED: Final = f"{KEPT}/folders.txt"
+"""Lists what the app declares as its data, where no other rule would keep that from phones. Only an
+import can tell, so a check writes it."""
 
 _EPOCH = (1980, 1, 1, 0, 0, 0)
 _UNIX = 3
@@ -59,6 +55,8 @@ class Bundle:
     tab_sha256: str
     """The hash by which tabs and the log know the app."""
     tab_data: bytes
+    selection: Selection = field(compare=False)
+    """What was left out, and why."""
 
 
 def make_bundle(app_dir: Path) -> Bundle:
@@ -78,7 +76,8 @@ def make_bundle(app_dir: Path) -> Bundle:
     folded: dict[str, str] = {}
     size = 0
     try:
-        for name, path in sorted(_all_files(app_dir)):
+        members, selection = _select(app_dir)
+        for name, path in sorted(members.items()):
             key = unicodedata.normalize("NFC", name).casefold()
             if key in folded:
                 raise AppLoadError(
@@ -100,11 +99,13 @@ def make_bundle(app_dir: Path) -> Bundle:
         raise AppLoadError(
             f"{error.filename or app_dir} cannot be read: {error.strerror}."
         ) from error
-    return _bundle(_zip(contents), contents)
+    return _make(_zip(contents), contents, selection)
 
 
 def read_bundle(data: bytes, *, sha256: str) -> Bundle:
     """Verify and read a bundle from another bridge.
+
+    One that an earlier release has made may hold data. That is taken out, which changes its hash.
 
     Raises:
         AppLoadError: ``app_broken``: it has the wrong hash, is too large, or is damaged.
@@ -120,10 +121,15 @@ def read_bundle(data: bytes, *, sha256: str) -> Bundle:
                 contents[info.filename] = archive.read(info)
     except (zipfile.BadZipFile, NotImplementedError, RuntimeError, OSError) as error:
         raise AppLoadError(f"The app that came from the other bridge is damaged: {error}") from None
-    return _bundle(data, contents)
+    own = {name for name in contents if not name.startswith(f"{SITE}/")}
+    selection = select_files(own, lambda name: io.BytesIO(contents[name]))
+    if unwanted := own.difference(selection.sent):
+        contents = {name: content for name, content in contents.items() if name not in unwanted}
+        data = _zip(contents)
+    return _make(data, contents, selection)
 
 
-def _bundle(data: bytes, contents: Mapping[str, bytes]) -> Bundle:
+def _make(data: bytes, contents: Mapping[str, bytes], selection: Selection) -> Bundle:
     unwanted = _not_for_tabs(contents)
     wanted = {name: content for name, content in contents.items() if name not in unwanted}
     tab_data = _zip(wanted) if unwanted else data
@@ -132,85 +138,57 @@ def _bundle(data: bytes, contents: Mapping[str, bytes]) -> Bundle:
         tab_data=tab_data,
         sha256=hashlib.sha256(data).hexdigest(),
         data=data,
-        pages=MappingProxyType(
-            {
-                name.removeprefix("pages/"): content
-                for name, content in contents.items()
-                if name.startswith("pages/")
-            }
-        ),
+        pages=MappingProxyType(select_pages(contents)),
+        selection=selection,
     )
 
 
 def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
-    """Raises AppLoadError for a line that names no page, since it may be misspelt."""
-    text = contents.get(NOT_FOR_TABS, b"").decode("utf-8-sig", "replace")
-    pages = [name for name in contents if name.startswith("pages/")]
-    unwanted: set[str] = set()
-    for line in map(str.strip, text.splitlines()):
-        if line and not line.startswith("#"):
-            path = line.replace("\\", "/").rstrip("/")
-            found = [name for name in pages if f"{name}/".startswith(f"{path}/")]
-            if not found:
-                raise AppLoadError(f"{NOT_FOR_TABS} names {line!r}, which is not in pages/.")
-            unwanted.update(found)
-    return unwanted
+    paths = parse_paths(contents.get(NOT_FOR_TABS, b""))
+    return {name for name in contents if name.startswith(PAGES) and is_listed(name, paths)}
 
 
-def _all_files(app_dir: Path) -> Iterator[tuple[str, Path]]:
-    yield from _without_data(app_dir) if uses_disk(app_dir) else files_to_bundle(app_dir)
-    for name, path in files_to_bundle(app_dir / PACKAGES):
-        yield f"{SITE}/{name}", path
+def _select(app_dir: Path) -> tuple[dict[str, Path], Selection]:
+    """Return the source of each member of the bundle, and what became of the app's own files."""
+    files = list_folder(app_dir).files
+    _check_list(PART_OF_APP, files, within="")
+    _check_list(NOT_FOR_TABS, files, within=PAGES)
+    noted = app_dir / DECLARED
+    is_noted = uses_disk(app_dir) and noted.exists()
+    declared = list(filter(None, noted.read_text("utf-8").splitlines())) if is_noted else []
+    selection = select_files(files, lambda name: files[name].open("rb"), declared)
+    members = {name: files[name] for name in selection.sent}
+    members |= {name + schema.OUTLINE: files[name] for name in selection.outlined}
+    packages = list_folder(app_dir / PACKAGES).files
+    return members | {f"{SITE}/{name}": path for name, path in packages.items()}, selection
 
 
-def _without_data(app_dir: Path) -> Iterator[tuple[str, Path]]:
-    listed = app_dir / DATA_FOLDERS
-    folders = tuple(listed.read_text("utf-8").splitlines()) if listed.exists() else ()
-    for name, path in files_to_bundle(app_dir):
-        is_side = name.endswith(SIDE_FILES) and (app_dir / name.rpartition("-")[0]).is_file()
-        if schema.is_database(path) and not name.startswith("pages/"):
-            yield name + schema.OUTLINE, path
-        elif not (is_side or name.startswith(folders)):
-            yield name, path
+def _check_list(list_name: str, files: Mapping[str, Path], *, within: str) -> None:
+    """Raise AppLoadError for a line that names no file, since it may be misspelt."""
+    for path in parse_paths(files[list_name].read_bytes()) if list_name in files else ():
+        if not any(name.startswith(within) and is_listed(name, [path]) for name in files):
+            where = within or "the app's folder, or is only for development"
+            raise AppLoadError(f"{list_name} names {path!r}, which is not in {where}.")
 
 
-def note_data_folders(app_dir: Path, declared: Sequence[str]) -> None:
-    """Keep these folders out of the app's bundles.
+def note_declared_data(app_dir: Path, *, databases: Sequence[str], folders: Sequence[str]) -> None:
+    """Keep the first content of these out of the app's bundles.
 
     Raises:
         AppLoadError: that cannot be noted.
     """
-    listed = app_dir / DATA_FOLDERS
-    text = "".join(f"{name}\n" for name in declared if any((app_dir / name).glob("*")))
+    noted, has_list = app_dir / DECLARED, (app_dir / PART_OF_APP).exists()
+    # No more than is needed, since an app's folder may be read-only.
+    names = [name for name in folders if any((app_dir / name).glob("*"))]
+    names += [name for name in databases if has_list or name.startswith(PAGES)]
+    text = "".join(f"{name}\n" for name in names)
     try:
-        if text != (listed.read_text("utf-8") if listed.exists() else ""):
-            listed.parent.mkdir(exist_ok=True)
-            listed.with_name(".gitignore").write_text("*\n", "utf-8")
-            listed.write_text(text, "utf-8")
+        if text != (noted.read_text("utf-8") if noted.exists() else ""):
+            noted.parent.mkdir(exist_ok=True)
+            noted.with_name(".gitignore").write_text("*\n", "utf-8")
+            noted.write_text(text, "utf-8")
     except OSError as error:
-        raise AppLoadError(f"{listed} cannot be written: {error.strerror}.") from error
-
-
-def files_to_bundle(app_dir: Path) -> Iterator[tuple[str, Path]]:
-    """The files in this directory that belong in a bundle, each with its relative name."""
-    root = app_dir.resolve()
-    for folder, directories, names in app_dir.walk():
-        left_out = NOT_SENT if folder == app_dir else frozenset()
-        directories[:] = [
-            name
-            for name in directories
-            if not name.startswith(".")
-            and name != "__pycache__"
-            and name not in left_out
-            and not (folder / name / "pyvenv.cfg").exists()  # a virtual environment
-        ]
-        for name in names:
-            path = folder / name
-            if name.startswith(".") or name.endswith((".pyc", ".pyo", ".whl")) or name in left_out:
-                continue
-            if not path.resolve().is_relative_to(root) or not path.is_file():
-                continue
-            yield path.relative_to(app_dir).as_posix(), path
+        raise AppLoadError(f"{noted} cannot be written: {error.strerror}.") from error
 
 
 def _zip(contents: Mapping[str, bytes]) -> bytes:

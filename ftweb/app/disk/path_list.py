@@ -1,0 +1,23 @@
+"""Reads the text files in which an app lists paths, one file or folder a line."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import PurePosixPath
+from typing import Final
+
+PART_OF_APP: Final = "part-of-app.txt"
+"""Lists files that look like data, but that tabs need whole."""
+
+
+def parse_paths(content: bytes) -> list[str]:
+    """Return the paths with forward slashes. A line that begins with ``#`` is a comment."""
+    is_wide = content.startswith((b"\xff\xfe", b"\xfe\xff"))  # from Windows PowerShell
+    lines = content.decode("utf-16" if is_wide else "utf-8-sig", "replace").splitlines()
+    paths = (line.strip().replace("\\", "/") for line in lines)
+    return [str(PurePosixPath(path)) for path in paths if path and not path.startswith("#")]
+
+
+def is_listed(name: str, paths: Iterable[str]) -> bool:
+    """Return whether a file is one of these paths, or is in one of these folders."""
+    return any(f"{name}/".startswith(f"{path}/") for path in paths)

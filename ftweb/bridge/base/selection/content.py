@@ -1,0 +1,246 @@
+"""Recognises backups, exports and dumps by their content, also inside archives."""
+
+from __future__ import annotations
+
+import bz2
+import codecs
+import gzip
+import lzma
+import re
+import stat
+import tarfile
+import zipfile
+import zlib
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass, replace
+from typing import IO, Any, Final
+
+from ftweb.app.disk.image import MAGIC
+from ftweb.limits import BUNDLE_BYTES
+
+
+@dataclass(frozen=True, slots=True)
+class Kind:
+    """A kind of data that an app's folder may hold by accident."""
+
+    description: str
+    is_ftwebs: bool = False
+    """It is a part of a data directory, which no app has a use for."""
+
+
+BACKUP: Final = Kind("a backup of ftweb", is_ftwebs=True)
+KEYS: Final = Kind("a file with ftweb's keys", is_ftwebs=True)
+REPLICA: Final = Kind("ftweb's own database", is_ftwebs=True)
+REQUESTS: Final = Kind("a list of requests that ftweb has set aside", is_ftwebs=True)
+DATABASE: Final = Kind("a SQLite database")
+JOURNAL: Final = Kind("a SQLite journal")
+SQL_DUMP: Final = Kind("an SQL dump with rows")
+DJANGO_DUMP: Final = Kind("a dump of Django's rows")
+FOLDER_EXPORT: Final = Kind("an export of uploads")
+RESULTS: Final = Kind("an export of results")
+LESSON: Final = Kind("an export of a lesson")
+PRESENTER_LINK: Final = Kind("a text with the presenter's link")
+PRIVATE_KEY: Final = Kind("a private key")
+
+BACKUP_MARKER: Final = "ftweb-backup.json"
+
+_HEAD_BYTES: Final = 64 * 1024
+_MAX_DEPTH: Final = 6
+"""Of archives in archives. An archive can hold itself."""
+
+_DECOMPRESSORS: Final[dict[bytes, Callable[[IO[bytes]], Any]]] = {
+    b"\x1f\x8b": gzip.open,
+    b"BZh": bz2.open,
+    b"\xfd7zXZ\0": lzma.open,
+}
+
+_UNREADABLE: Final = (
+    EOFError,
+    NotImplementedError,
+    OSError,
+    RuntimeError,  # an encrypted member
+    ValueError,
+    lzma.LZMAError,
+    tarfile.TarError,
+    zipfile.BadZipFile,
+    zlib.error,
+)
+
+_SIGNATURES: Final = {
+    b"\x37\x7f\x06\x82": JOURNAL,  # a write-ahead log, in either byte order
+    b"\x37\x7f\x06\x83": JOURNAL,
+    b"\xd9\xd5\x05\xf9\x20\xa1\x63\xd7": JOURNAL,
+    b"PGDMP": SQL_DUMP,
+}
+
+_APPLICATION_ID: Final = slice(68, 72)
+"""In the header of a SQLite database."""
+
+_MEMBER_NAMES: Final = {BACKUP_MARKER: BACKUP, "replica.sqlite3": REPLICA}
+"""Names can be read even if an archive is encrypted."""
+
+_OWN_WORKBOOK: Final = b'<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xfId="0" apply'
+"""The style of headings in ``static/src/text/xlsx.ts``. The headings themselves are translated."""
+
+
+def _heading(*cells: str) -> str:
+    """Return a pattern for the first cells of a CSV file, which a spreadsheet may have saved."""
+    return r'\A"?' + r'"?[,;\t]"?'.join(map(re.escape, cells)) + r'"?[,;\t\r\n]'
+
+
+_DJANGO_MODEL: Final = r'"model"\s*:\s*"\w+\.\w+"'
+
+_TEXTS: Final = tuple(
+    (kind, re.compile(pattern))
+    for kind, pattern in (
+        (KEYS, r'\A\s*\{(?=[^{]*"guid"\s*:)[^{]*"presenter_token"\s*:\s*"[\w.-]{16,}"'),
+        (REQUESTS, r'\A\{"reason":"(?:changed|late|incomplete)","request":'),
+        (DJANGO_DUMP, rf'\A[\s\[]*\{{\s*(?:"pk"\s*:[^,]*,\s*)?{_DJANGO_MODEL}[^{{]*"fields"\s*:'),
+        (DJANGO_DUMP, rf'\A[\s\[]*\{{\s*"fields"\s*:\s*\{{[\s\S]*?\}},\s*{_DJANGO_MODEL}'),
+        (DJANGO_DUMP, r"\A- model: \w+\.\w+\r?\n(?:  pk: .*\n)?  fields:"),
+        (DJANGO_DUMP, r"\A<\?xml[^>]*>\s*<django-objects[^>]*>\s*<object\b"),
+        (RESULTS, _heading("Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes")),
+        (RESULTS, _heading("Name", "Points")),
+        (RESULTS, _heading("Name", "Attended", "Lessons")),
+        (LESSON, _heading("Question (Markdown)", "Kind")),
+        (LESSON, r"\A// ftweb title: "),
+        (PRESENTER_LINK, r"ftweb bridge \S*http\S+#presenter=[\w.-]{22}"),
+        (PRIVATE_KEY, r"(?m)^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n[\w+/]{40}"),
+    )
+)
+
+_SQL_COMMENT: Final = re.compile(r"\s+|;|(?:--|#|\\|mysqldump: ).*|(?s:/\*.*?\*/)")
+"""What tools write before the first statement, with psql's commands and mysqldump's warnings."""
+
+_SQL_STATEMENT: Final = re.compile(
+    r"(?i)BEGIN\s*;|(?:ALTER|BEGIN|COPY|CREATE|DELETE|DROP|INSERT|LOCK|PRAGMA|REPLACE|SELECT|SET"
+    r"|START|TRUNCATE|USE)\s+[\w`\"@\[]"
+)
+
+_SQL_ROW: Final = re.compile(
+    r"(?i)\b(?:INSERT|REPLACE)\s+(?:\w+\s+){0,2}INTO\b[^;]{1,4000}?\bVALUES\s*\("
+    r"|\bFROM stdin;\r?\n(?!\\\.)"
+)
+
+_LESSON_LINE: Final = re.compile(
+    r"\r?$|##? |>|- |  ->|  >|!\[|\[picture \d|<!--|(?:answer|distractor|explanation|kind|marking"
+    r"|time|unit): "
+)
+"""The lines that ``static/src/questions/markdown.ts`` writes."""
+
+_LESSON_KEY: Final = re.compile(r"(?m)^(?:- \[x\] |answer: |  -> |kind: )")
+
+
+def recognise(file: IO[bytes], depth: int = 0) -> Kind | None:
+    """Return the kind of data in a seekable file; None for any other content.
+
+    Raises:
+        OSError: the file cannot be read.
+    """
+    head = file.read(_HEAD_BYTES)
+    if head.startswith(MAGIC):
+        return REPLICA if head[_APPLICATION_ID] == b"ftwb" else DATABASE
+    for signature, kind in _SIGNATURES.items():
+        if head.startswith(signature):
+            return kind
+    if depth < _MAX_DEPTH and (packed := _recognise_packed(head, file, depth + 1)):
+        return packed
+    file.seek(len(head))
+    return _recognise_text(head, file)
+
+
+def _recognise_packed(head: bytes, file: IO[bytes], depth: int) -> Kind | None:
+    file.seek(0)
+    if head.startswith(b"PK\3\4"):
+        if head[30:].startswith(BACKUP_MARKER.encode()):  # even if the file is cut short
+            return BACKUP
+        with suppress(*_UNREADABLE), zipfile.ZipFile(file) as archive:
+            return _recognise_zip(archive, depth)
+    elif head[257:].startswith(b"ustar"):
+        return _pick_gravest(_recognise_tar_members(file, depth))
+    for signature, decompress in _DECOMPRESSORS.items():
+        if head.startswith(signature):
+            with suppress(*_UNREADABLE), decompress(file) as inner:
+                return _pick_gravest([recognise(inner, depth)])
+    return None
+
+
+def _recognise_zip(archive: zipfile.ZipFile, depth: int) -> Kind | None:
+    names = archive.namelist()
+    if "xl/styles.xml" in names and "docProps/app.xml" not in names:
+        with archive.open("xl/styles.xml") as styles:
+            return RESULTS if _OWN_WORKBOOK in styles.read(_HEAD_BYTES) else None
+    found = _pick_gravest(_recognise_zip_members(archive, depth))
+    return found or (FOLDER_EXPORT if _is_folder_export(archive.infolist()) else None)
+
+
+def _recognise_zip_members(archive: zipfile.ZipFile, depth: int) -> Iterator[Kind | None]:
+    for member in archive.infolist():
+        yield _MEMBER_NAMES.get(member.filename.rpartition("/")[2])
+        with suppress(*_UNREADABLE), archive.open(member) as inner:
+            yield recognise(inner, depth)
+
+
+def _recognise_tar_members(file: IO[bytes], depth: int) -> Iterator[Kind | None]:
+    with suppress(*_UNREADABLE), tarfile.open(fileobj=file, mode="r:") as archive:
+        for member in archive:
+            if member.isfile() and (inner := archive.extractfile(member)) is not None:
+                yield recognise(inner, depth)
+
+
+def _pick_gravest(members: Iterable[Kind | None]) -> Kind | None:
+    """Return the kind of an archive, given those of its members."""
+    found = None
+    for kind in filter(None, members):
+        found = kind if found is None or kind.is_ftwebs else found
+        if found.is_ftwebs:
+            break
+    if found is None or found.description.startswith("an archive"):
+        return found
+    return replace(found, description=f"an archive with {found.description}")
+
+
+def _is_folder_export(members: list[zipfile.ZipInfo]) -> bool:
+    """Return whether a zip is as ``ftweb database export`` writes it: one folder and its content,
+    uncompressed. Its files have the mode 0600 with no file type, which no archiver gives them."""
+    files = [member for member in members if not member.is_dir()]
+    return (
+        bool(files)
+        and members[0].is_dir()
+        and all(member.filename.startswith(members[0].filename) for member in files)
+        and all(member.compress_type == zipfile.ZIP_STORED for member in files)
+        and all(member.external_attr >> 16 == stat.S_IRUSR | stat.S_IWUSR for member in files)
+    )
+
+
+def _recognise_text(head: bytes, rest: IO[bytes]) -> Kind | None:
+    # Windows PowerShell writes UTF-16 where a command's output is redirected.
+    is_wide = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
+    encoding = "utf-16" if is_wide else "utf-8-sig"
+    text = head.decode(encoding, "replace")
+    if "\0" in text[:512]:
+        return None
+    if _begins_like_sql(text):  # the rows may follow a long schema
+        whole = (head + rest.read(BUNDLE_BYTES)).decode(encoding, "replace")
+        if _SQL_ROW.search(whole):
+            return SQL_DUMP
+    if _is_markdown_lesson(text):
+        return LESSON
+    return next((kind for kind, pattern in _TEXTS if pattern.search(text)), None)
+
+
+def _begins_like_sql(text: str) -> bool:
+    position = 0
+    while comment := _SQL_COMMENT.match(text, position):
+        position = comment.end()
+    return _SQL_STATEMENT.match(text, position) is not None
+
+
+def _is_markdown_lesson(text: str) -> bool:
+    lines = text.split("\n")[:-1]  # the last may be cut off
+    return (
+        re.match(r"# .*\r?\n\r?\n## ", text) is not None
+        and _LESSON_KEY.search(text) is not None
+        and all(map(_LESSON_LINE.match, lines))
+    )

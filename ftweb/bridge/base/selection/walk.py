@@ -1,0 +1,53 @@
+"""Lists the files of an app's folder, leaving out those that are only for development."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+NOT_SENT: Final = frozenset(
+    {"node_modules", "requirements.lock", "requirements.txt", "simulation.py", "tests", "web"}
+)
+"""Names at the top of an app's directory that stay on the laptop."""
+
+
+@dataclass(frozen=True, slots=True)
+class Listing:
+    """A folder's content, by relative names with forward slashes."""
+
+    files: dict[str, Path]
+    skipped: dict[str, str]
+    """Why each other file or folder is left out. A folder's name ends in a slash."""
+
+
+def list_folder(root: Path) -> Listing:
+    """List a folder by names alone. No file is opened."""
+    listing, resolved = Listing({}, {}), root.resolve()
+    for folder, directories, names in root.walk():
+        for name in [*directories, *names]:
+            path, is_folder = folder / name, name in directories
+            relative = path.relative_to(root).as_posix()
+            if reason := _find_reason_to_skip(path, relative, resolved, is_folder=is_folder):
+                listing.skipped[relative + "/" * is_folder] = reason
+                if is_folder:
+                    directories.remove(name)
+            elif not is_folder:
+                listing.files[relative] = path
+    return listing
+
+
+def _find_reason_to_skip(path: Path, relative: str, root: Path, *, is_folder: bool) -> str:
+    if path.name.startswith("."):
+        return "hidden"
+    if relative in NOT_SENT:
+        return "only for development"
+    if is_folder:
+        if path.name == "__pycache__":
+            return "compiled Python"
+        return "a virtual environment" if (path / "pyvenv.cfg").exists() else ""
+    if path.name.endswith((".pyc", ".pyo", ".whl")):
+        return "compiled Python"
+    if not path.resolve().is_relative_to(root):
+        return "a link that leads out of the folder"
+    return "" if path.is_file() else "not a regular file"

@@ -1,0 +1,96 @@
+"""Tells people which files of an app's folder go to phones, and which stay on the laptop."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from collections.abc import Collection, Iterator
+from pathlib import Path
+from typing import Final, TypedDict
+
+from ftweb.app.disk.path_list import PART_OF_APP
+from ftweb.app.disk.schema import OUTLINE
+from ftweb.bridge.base.bundle import NOT_FOR_TABS, Bundle
+from ftweb.bridge.base.selection.pages import PAGES
+from ftweb.bridge.base.selection.walk import list_folder
+from ftweb.bridge.replica.inventory import printable
+
+_MAX_NOTES: Final = 20
+"""More would push the address to join off the screen."""
+
+_OUTLINED: Final = "a SQLite database; phones get only its empty tables"
+
+
+class SentFile(TypedDict):
+    path: str
+    bytes: int
+    page: bool
+    """Anybody on the network can load it."""
+    remark: str
+
+
+class StayingFile(TypedDict):
+    path: str
+    why: str
+
+
+def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list[str]:
+    """Return a note for each file that looks like data, but none for the declared ``databases``."""
+    selection = bundle.selection
+    notes = [
+        f"{one.name} looks like {one.description}, but phones get it, since {one.source} may read "
+        f"it. If the app needs it, list it in {PART_OF_APP}. If not, move it out of the folder."
+        for one in selection.admitted
+        if not one.is_certain
+    ]
+    for one in selection.withheld:
+        remedy = f" If the app needs it, list it in {PART_OF_APP}." if one.may_be_listed else ""
+        notes.append(f"{one.name} is {one.description}, so it stays on this laptop.{remedy}")
+    notes += [f"{name} is {_OUTLINED}." for name in selection.outlined if name not in databases]
+    if len(notes) > _MAX_NOTES:
+        notes[_MAX_NOTES:] = [f"And {len(notes) - _MAX_NOTES} more. See `ftweb check --files`."]
+    return [printable(note) for note in notes]
+
+
+def list_sent_files(bundle: Bundle) -> list[SentFile]:
+    """Return every file that a phone can get, with the bundle or as a page."""
+    remarks = {
+        one.name: f"looks like {one.description}; "
+        + ("named in" if one.is_certain else "may be read by")
+        + f" {one.source}"
+        for one in bundle.selection.admitted
+    }
+    remarks |= {name + OUTLINE: "empty tables" for name in bundle.selection.outlined}
+    with zipfile.ZipFile(io.BytesIO(bundle.tab_data)) as archive:
+        sizes = {member.filename: member.file_size for member in archive.infolist()}
+    pages = {PAGES + name: len(content) for name, content in bundle.pages.items()}
+    remarks |= dict.fromkeys(pages.keys() - sizes.keys(), f"only as a page, by {NOT_FOR_TABS}")
+    return [
+        SentFile(path=name, bytes=size, page=name in pages, remark=remarks.get(name, ""))
+        for name, size in sorted((sizes | pages).items())
+    ]
+
+
+def list_staying_files(app_dir: Path, bundle: Bundle) -> list[StayingFile]:
+    """Return the rest of an app's folder. A folder that stays is one entry."""
+    selection = bundle.selection
+    reasons = list_folder(app_dir).skipped | selection.kept_with_data
+    reasons |= {one.name: one.description for one in selection.withheld}
+    reasons |= dict.fromkeys(selection.outlined, _OUTLINED)
+    return [StayingFile(path=name, why=why) for name, why in sorted(reasons.items())]
+
+
+def format_file_lists(sent: list[SentFile], staying: list[StayingFile]) -> Iterator[str]:
+    """Yield the lines of ``ftweb check --files``."""
+    for title, is_page in (
+        ("Pages, which anybody on the network can load:", True),
+        ("Further files, which phones that have joined can get:", False),
+    ):
+        yield f"\n{title}"
+        for one in sent:
+            if one["page"] == is_page:
+                remark = one["remark"] and f"  ({one['remark']})"
+                yield printable(f"  {one['bytes']:>10,}  {one['path']}{remark}")
+    yield "\nStays on the laptop:" + ("" if staying else " nothing")
+    for entry in staying:
+        yield printable(f"  {entry['path']}  ({entry['why']})")

@@ -1,0 +1,329 @@
+"""Which files of an app's folder are in its bundle, and which are pages."""
+
+from __future__ import annotations
+
+import bz2
+import gzip
+import hashlib
+import io
+import json
+import lzma
+import re
+import sqlite3
+import subprocess
+import tarfile
+import zipfile
+from collections.abc import Mapping
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from ftweb.bridge.base.bundle import Bundle, make_bundle, read_bundle
+from ftweb.bridge.playground import server_part
+from ftweb.errors import AppLoadError
+
+ROOT = Path(__file__).parents[3]
+VERSIONS = ROOT / "tests" / "versions"
+
+type Files = Mapping[str, str | bytes]
+
+SCHEMA = "CREATE TABLE users (name);\nINSERT INTO users VALUES ('ada');\n"
+ROWS = json.dumps([{"model": "auth.user", "pk": 1, "fields": {"username": "ada"}}], indent=2)
+WITH_DISK = "server = ftweb.init_server('a')\nserver.database('own.db')\n"
+
+
+def encoded(content: str | bytes) -> bytes:
+    return content.encode() if isinstance(content, str) else content
+
+
+def zipped(files: Files, compression: int = zipfile.ZIP_DEFLATED) -> bytes:
+    buffer = io.BytesIO()
+    with zipfile.ZipFile(buffer, "w", compression) as archive:
+        for name, content in files.items():
+            archive.writestr(name, content)
+    return buffer.getvalue()
+
+
+def tarred(files: Files) -> bytes:
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w:gz") as archive:
+        for name, content in files.items():
+            member = tarfile.TarInfo(name)
+            member.size = len(encoded(content))
+            archive.addfile(member, io.BytesIO(encoded(content)))
+    return buffer.getvalue()
+
+
+def make_database() -> tuple[bytes, str]:
+    with closing(sqlite3.connect(":memory:")) as db:
+        db.executescript(SCHEMA)
+        return db.serialize(), "\n".join(db.iterdump())
+
+
+DATABASE, DUMP = make_database()
+DATA = {path.name: path.read_bytes() for path in (VERSIONS / "0.1-late" / "data").iterdir()}
+BACKUP = zipped({"ftweb-backup.json": '{"format":1}', **DATA})
+
+
+def write_app(folder: Path, files: Files) -> Path:
+    for name, content in {"app.py": "", "pages/index.html": "<p>", **files}.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(encoded(content))
+    return folder
+
+
+def list_members(bundle: Bundle) -> set[str]:
+    """Also checks that a second laptop keeps the bundle as it is."""
+    assert read_bundle(bundle.data, sha256=bundle.sha256) == bundle
+    with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
+        return set(archive.namelist()) - {"app.py", "pages/index.html"}
+
+
+ACCIDENTS = {
+    "backup": BACKUP,
+    "backup cut short": BACKUP[:200],
+    "backup zipped twice more": zipped({"a/b": zipped({"c": BACKUP})}),
+    "backup in a tarball": tarred({"a": "text", "b": BACKUP}),
+    "data directory in a zip": zipped({f"saved/{name}": DATA[name] for name in DATA}),
+    "keys": DATA["identity.json"],
+    "replica": DATA["replica.sqlite3"],
+    "database": DATABASE,
+    "database in xz": lzma.compress(DATABASE),
+    "write-ahead log": b"\x37\x7f\x06\x82" + bytes(28),
+    "iterdump": DUMP,
+    "sqlite3 .dump": f"PRAGMA foreign_keys=OFF;\nBEGIN TRANSACTION;\n{SCHEMA}COMMIT;\n",
+    "rows after a long schema": "CREATE TABLE t (a);\n" * 9000 + SCHEMA,
+    "dump in gzip": gzip.compress(DUMP.encode()),
+    "dump from PowerShell": DUMP.replace("\n", "\r\n").encode("utf-16"),
+    "both": bz2.compress(DUMP.encode("utf-16")),
+    "pg_dump": "--\n-- dump\n\\restrict a\nSET a = 0;\nCOPY public.t (a) FROM stdin;\nada\n\\.\n",
+    "pg_dump -Fc": b"PGDMP\1\x0e\0",
+    "mysqldump": "-- MySQL\n/*!40101 SET a=1 */;\nINSERT INTO `t` VALUES (1);",
+    "dumpdata": ROWS,
+    "dumpdata from PowerShell": ROWS.encode("utf-16"),
+    "dumpdata without keys": '{"model": "auth.user", "fields": {"username": "ada"}}\n',
+    "dumpdata as YAML": "- model: auth.user\n  pk: 1\n  fields:\n    username: ada\n",
+    "dumpdata as XML": '<?xml version="1.0"?>\n<django-objects version="1.0"><object model="a.b">',
+    "results of 0.1": "\ufeffPoll,Question,Kind,Status,Option,Answer,Votes,Percent,Voters\r\n",
+    "marks saved by a spreadsheet": "Name;Points;Capital?\r\nAda;3;Paris\r\n",
+    "terminal's output": "Run\n  ftweb bridge 'http://a:1/#presenter=Xr3vQ0c1d2e3f4a5b6c7d8'\n",
+    "private key": f"-----BEGIN {'PRIVATE'} KEY-----\n{'A' * 64}\n",
+}
+
+
+@pytest.mark.parametrize("name", ["notes", "pages/logo.png"])
+@pytest.mark.parametrize("what", ACCIDENTS)
+def test_data_stays_whatever_it_is_called(tmp_path: Path, what: str, name: str) -> None:
+    before = make_bundle(write_app(tmp_path, {}))
+    after = make_bundle(write_app(tmp_path, {name: ACCIDENTS[what]}))
+    assert after == before
+    assert [one.name for one in after.selection.withheld] == [name]
+
+
+def test_every_releases_data_and_backups_stay(tmp_path: Path) -> None:
+    before = make_bundle(write_app(tmp_path, {}))
+    for recording in VERSIONS.glob("*/*.zip"):
+        with zipfile.ZipFile(recording) as archive:
+            names = [name for name in archive.namelist() if not name.endswith("/")]
+            tops = tuple(n.removesuffix("identity.json") for n in names if "identity.json" in n)
+            data = [name for name in names if name.startswith(tops) or name.endswith(".zip")]
+            assert data, recording
+            archive.extractall(tmp_path / f"{recording.parent.name}-{recording.stem}", data)
+    assert make_bundle(tmp_path) == before
+
+
+def test_the_headings_of_the_voting_apps_tables_are_recognised(tmp_path: Path) -> None:
+    results = ROOT / "examples" / "voting" / "web" / "results"
+    words = dict(re.findall(r'(col\w+): "(.*)"', (results / "headings.ts").read_text("utf-8")))
+    source = "".join((results / name).read_text("utf-8") for name in ("tables.ts", "term.ts"))
+    rows = re.findall(r"header = \[\s*\[?(w\.[^;]*;(?:\s*header\.push\([^;]*;)?)", source)
+    assert len(rows) >= 3
+    for row in rows:
+        line = ",".join(words[key] for key in re.findall(r"w\.(col\w+)", row))
+        assert not list_members(make_bundle(write_app(tmp_path, {"a": f"\ufeff{line}\r\n"})))
+
+
+WRITE_EXPORTS = """
+import { writeFileSync } from "node:fs";
+import { writeCsv } from "./static/src/questions/csv";
+import { writeGift } from "./static/src/questions/giftout";
+import { writeMarkdown } from "./static/src/questions/markdown";
+import { toXlsx } from "./static/src/text/xlsx";
+
+const options = [{ text: "Paris", right: true }, { text: "Rome", right: false }];
+const drafts = [{ kind: "single", question: "Capital?\\nOf France", options, seconds: 20 }];
+for (const write of [writeCsv, writeGift, writeMarkdown]) {
+  writeFileSync(write.name, write("Europe", drafts));
+}
+const workbook = toXlsx([{ name: "Schüler", rows: [["Nr."], ["Ada"]] }]);
+writeFileSync("toXlsx", new Uint8Array(await workbook.arrayBuffer()));
+"""
+
+
+def test_the_voting_apps_workbooks_and_lessons_are_recognised(tmp_path: Path) -> None:
+    esbuild = [ROOT / "node_modules" / ".bin" / "esbuild", "--bundle", "--format=esm"]
+    script = subprocess.check_output(
+        [*esbuild, "--platform=node"], input=WRITE_EXPORTS.encode(), cwd=ROOT
+    )
+    subprocess.run(["node", "--input-type=module"], input=script, cwd=tmp_path, check=True)
+    bundle = make_bundle(write_app(tmp_path, {}))
+    assert (list_members(bundle), len(bundle.selection.withheld)) == (set(), 4)
+
+
+@pytest.mark.parametrize("folder", ["saved/", "pages/saved/", ""])
+def test_a_data_directory_stays_but_the_apps_files_in_it_do_not(
+    tmp_path: Path, folder: str
+) -> None:
+    own = {"app.py": "open(HERE / 'words.txt')", f"{folder}words.txt": "one"}
+    before = make_bundle(write_app(tmp_path, own))
+    inside = {
+        **DATA,
+        f"files/chunks/ab/{'ab' * 32}": "a shared file",
+        "audit/00000001.json": "{}",
+        "http-journal.jsonl": "{}",
+        "set-aside/a/requests.jsonl": "{}",
+        "replaced-2026-01-01-1200-a/epoch": "1",
+    }
+    write_app(tmp_path, own | {folder + name: inside[name] for name in inside})
+    assert make_bundle(tmp_path) == before
+    assert f"{folder}words.txt" in list_members(before)
+
+
+def test_what_is_left_in_or_taken_from_a_data_directory_stays(tmp_path: Path) -> None:
+    files = {
+        "old/bridge-id": DATA["bridge-id"],
+        "old/class list.txt": "Ada",
+        "case/notice.json": '{"kind":"requests","made":1}',
+        "case/requests.jsonl": "{}",
+    }
+    assert not list_members(make_bundle(write_app(tmp_path, files)))
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        "CREATE TABLE users (name);",
+        "# Notes\n\n## Usage\n- [x] done\nRun it, and INSERT INTO t VALUES (1).\n",
+        '{"model": "large", "fields": {}}',
+        "Name,Capital\nFrance,Paris\n",
+        zipped({"words/": "", "words/en.txt": "one"}),
+        gzip.compress(b"words"),
+        b"PK\3\4 and no more",
+        b"\x1f\x8b and no more",
+        b"",
+    ],
+)
+def test_other_files_are_sent_whatever_they_are_called(
+    tmp_path: Path, content: str | bytes
+) -> None:
+    files = dict.fromkeys(["backup.zip", "dump.sql", "identity.json", "files/a", "start"], content)
+    assert list_members(make_bundle(write_app(tmp_path, files))) == set(files)
+
+
+@pytest.mark.parametrize(
+    "code, name, content",
+    [
+        ("db.executescript(open('schema.sql').read())", "schema.sql", SCHEMA),
+        ("def f():\n  app.open_resource('schema.sql')", "blog/schema.sql", SCHEMA),
+        ("Path(__file__).with_name('Words.db')", "words.db", DATABASE),
+        ("connect(f'file:{HERE}/words.db?mode=ro', uri=True)", "words.db", DATABASE),
+        ("create_engine('sqlite:///words.db')", "instance/words.db", DATABASE),
+        ("db.execute(\"ATTACH 'words.db' AS w\")", "words.db", DATABASE),
+        ("connect(Path(__file__).with_suffix('.db'))", "app.db", DATABASE),
+        ("connect(os.path.join(HERE, 'lang', code + '.db'))", "lang/en.db", DATABASE),
+        ("connect('lang/%s.db' % code)", "lang/en.db", DATABASE),
+        ("SQL = HERE / 'sql'\nsorted(SQL.glob('*.sql'))", "sql/01.sql", SCHEMA),
+        ("for name in os.listdir('seeds'): pass", "seeds/users", SCHEMA),
+        ("for n in ('a', 'b'): open('{}.sql'.format(n))", "a.sql", SCHEMA),
+        ("call_command('loaddata', 'users')", "polls/fixtures/users.json", ROWS),
+        ("call_command('loaddata', *names)", "polls/fixtures/users.json", ROWS),
+        ("ZipFile('seed.zip')", "seed.zip", zipped({"seed.sql": SCHEMA})),
+        ("import store", "seed.sql", SCHEMA),
+        ("json.load(open('config.json'))", "atlas.db", DATABASE),
+        ("", "pages/map.db", DATABASE),
+    ],
+)
+def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
+    tmp_path: Path, code: str, name: str, content: str | bytes
+) -> None:
+    others = {
+        "store.py": "SEED = 'seed.sql'",
+        "config.json": '{"database": "atlas.db"}',
+        "pages/main.js": "fetch('./map.db')",
+    }
+    write_app(tmp_path, {"app.py": code, name: content, "old/all.dump": DUMP, **others})
+    assert list_members(make_bundle(tmp_path)) == {name, *others}
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"app.py": '"""dump.sql"""\n# dump.sql'},
+        {"app.py": "if __name__ == '__main__':\n  run('dump.sql')"},
+        {"app.py": "OUT = HERE / 'dump.sql'\nopen(OUT, 'w')"},
+        {"app.py": "(HERE / 'sql').glob('*.sql'); open('sql/' + name); f'd{n}'; HERE / name"},
+        {"backup.py": "run('dump.sql')", "scripts/load.py": "open('dump.sql')"},
+        {"README.md": "dump.sql", "compose.yml": "- ./dump.sql:/init"},
+    ],
+)
+def test_a_mere_mention_does_not_send_a_dump(tmp_path: Path, files: Files) -> None:
+    write_app(tmp_path, {"dump.sql": DUMP, **files})
+    assert "dump.sql" not in list_members(make_bundle(tmp_path))
+
+
+def test_a_copy_with_the_same_name_is_not_what_the_app_reads(tmp_path: Path) -> None:
+    code = "connect(HERE / 'words.db'); open('sql/seed.sql'); request['rows']"
+    meant = {"words.db": DATABASE, "sql/seed.sql": SCHEMA, "pages/map.db": DATABASE}
+    copies = dict.fromkeys(["old/words.db", "seed.sql", "old/map.db", "rows"], DATABASE)
+    write_app(tmp_path, {"app.py": code, "pages/index.html": "<a href=map.db>", **meant, **copies})
+    assert list_members(make_bundle(tmp_path)) == set(meant)
+
+
+def test_a_list_sends_data_but_never_the_keys(tmp_path: Path) -> None:
+    files = {"seed/a": DUMP, "seed/b": DATABASE, "seed/term": BACKUP, "seed2": DUMP}
+    listing = "# Seeds\r\n.\\seed\\\r\n".encode("utf-16")
+    code = f"{WITH_DISK}open('seed/term')"
+    write_app(tmp_path, {"app.py": code, "part-of-app.txt": listing, **files})
+    assert list_members(make_bundle(tmp_path)) == {"part-of-app.txt", "seed/a", "seed/b"}
+    write_app(tmp_path, {"part-of-app.txt": "sede"})
+    with pytest.raises(AppLoadError, match="names 'sede'"):
+        make_bundle(tmp_path)
+
+
+def test_an_app_with_a_database_sends_no_rows_of_a_copy(tmp_path: Path) -> None:
+    copies = {"own.db": DATABASE, "own.db-shm": "a", "own.bak": DATABASE, "pages/a": DATABASE}
+    bundle = make_bundle(write_app(tmp_path, {"app.py": WITH_DISK, **copies}))
+    assert list_members(bundle) == {"own.db.ftweb-outline", "own.bak.ftweb-outline"}
+    assert b"ada" not in bundle.data
+
+
+def test_a_bundle_of_an_earlier_release_loses_its_data(tmp_path: Path) -> None:
+    own = {"app.py": "open('schema.sql')", "pages/index.html": "<p>", "schema.sql": SCHEMA}
+    data = {"pages/term.zip": BACKUP, "dump": DUMP} | {f"saved/{n}": DATA[n] for n in DATA}
+    old = zipped(dict(sorted((own | data).items())), zipfile.ZIP_STORED)
+    read = read_bundle(old, sha256=hashlib.sha256(old).hexdigest())
+    assert read == make_bundle(write_app(tmp_path, own))
+    assert {one.name for one in read.selection.withheld} == {"pages/term.zip", "dump", "saved/"}
+
+
+@pytest.mark.parametrize(
+    "sign",
+    [
+        {"pages/__init__.py": ""},
+        {"app.py": "from pages import views"},
+        {"app.py": "import site_.urls", "site_/urls.py": "include('pages.urls')"},
+    ],
+)
+def test_a_package_called_pages_goes_to_tabs_but_is_not_served(tmp_path: Path, sign: Files) -> None:
+    source = ["views.py", "views.py~", "migrations/0001.py", "templates/pages/a.html", "base.html"]
+    files = {f"pages/{name}": "x = '{% block %}'" for name in source}
+    bundle = make_bundle(write_app(tmp_path, {**files, **sign, "pages/style.css": ""}))
+    assert set(bundle.pages) == {"index.html", "style.css"}
+    assert list_members(bundle) >= set(files)
+    assert "pages/views.py" in server_part(bundle), "ftweb dev must reload it as code"
+
+
+def test_a_script_among_the_pages_is_still_served(tmp_path: Path) -> None:
+    files = {"pages/exercise.py": "", "pages/lib/__init__.py": "", "pages/lib/secret.py": ""}
+    assert set(make_bundle(write_app(tmp_path, files)).pages) == {"index.html", "exercise.py"}
