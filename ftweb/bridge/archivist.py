@@ -13,14 +13,12 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import logging
-from pathlib import Path
 from typing import Final
 
 import msgspec
 
 from ftweb.app.machine import archive
 from ftweb.app.state import payload
-from ftweb.bridge.data.copies import note_deletion
 from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.inventory import SEALED_NAME
@@ -44,10 +42,9 @@ _log = logging.getLogger(__name__)
 class Archivist:
     """``token`` is the presenter token, from which the seals are derived."""
 
-    def __init__(self, member: Member, store: FileStore, data_dir: Path, token: str) -> None:
+    def __init__(self, member: Member, store: FileStore, token: str) -> None:
         self._member = member
         self._store = store
-        self._data_dir = data_dir
         self._token = token
         self._saved: dict[str, Manifest] = {}
         """The files of the values that are waiting, by the value's digest."""
@@ -55,8 +52,6 @@ class Archivist:
 
     async def run(self) -> None:
         """Archive whatever is waiting, until cancelled."""
-        with contextlib.suppress(OSError):
-            (self._data_dir / "journal.json").unlink()  # ftweb 1.1 kept archived requests there
         news, replica = self._member.archive_changed, self._member.replica
         loop = asyncio.get_running_loop()
         due = loop.time() + FORGET_SECONDS
@@ -66,8 +61,6 @@ class Archivist:
             before = keys
             if replica.machine.guid:  # one that is joining an epoch has no state yet
                 keys = set(archive.items(replica.machine.state))
-            if before - keys:
-                note_deletion(self._data_dir)
             if before - keys or loop.time() >= due:
                 replica.forget_log()
                 due = loop.time() + FORGET_SECONDS

@@ -80,7 +80,7 @@ class Web:
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica
         )
         token = config.identity.presenter_token
-        self._archivist = Archivist(member, self._files.store, config.data_dir, token)
+        self._archivist = Archivist(member, self._files.store, token)
         self._page_servers = PageServers(config, gate)
         own = Starlette(
             routes=[

@@ -16,6 +16,7 @@ from ftweb.app.disk import schema, setup
 from ftweb.app.disk.image import Disk
 from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.bridge import BridgeConfig
+from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import writing_private
 from ftweb.bridge.data.check import data_lost, load_keys
 from ftweb.bridge.data.database import is_in_use, read_database
@@ -165,4 +166,4 @@ class _StoppedApp:
         # Not on stdout, which belongs to the program.
         click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
         if copy is not None:
-            click.echo(f"The old data is kept in {copy}.", err=True)
+            click.echo(f"For {COPY_EXPIRY_DAYS} days the old data is kept in {copy}.", err=True)

@@ -17,6 +17,7 @@ import click
 import msgspec
 
 from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
 from ftweb.bridge.data.label import read_label
 from ftweb.bridge.data.set_aside import Case, KeptRequest, read_case, read_requests
 from ftweb.bridge.data.throwaway import make_throwaway
@@ -103,7 +104,7 @@ def _configure(folder: Path, name: str, app: Path | None) -> tuple[BridgeConfig,
     if (kept := load_joined(folder)) is None:
         raise click.UsageError("The app of this data is not here. Say where it is with --app.")
     joined, bundle = kept
-    if len(list(folder.glob("app-*.zip"))) > 1:
+    if len(find_paths(folder, lambda row: row is APP_BUNDLE)) > 1:
         click.echo(
             "Note: This data may be older than its app. If the page does not get ready, name the "
             "app, such as --app voting. That upgrades the copy.",

@@ -65,6 +65,7 @@ class Expiry(Enum):
     UNUSED = "once nothing uses it"
     FINAL = "once all responses are final"
     MONTH = f"after {COPY_EXPIRY_DAYS} days"
+    OUTDATED = f"{COPY_EXPIRY_DAYS} days after another version came"
     OVER_QUOTA = f"the oldest, beyond {ARCHIVE_BYTES >> 20} MiB"
 
 
@@ -122,7 +123,7 @@ UPGRADE_COPY: Final = Row(
 
 EXPIRY_MARK: Final = Row(
     names=("copies/before-version-*.zip.expiring-since-*",),
-    holds="the first of that copy's days",
+    holds="the day from which that copy's time runs",
     backup=InBackup.NO,
     restore=OnRestore.UNTOUCHED,
     set_aside=False,
@@ -145,7 +146,7 @@ APP_BUNDLE: Final = Row(
     backup=InBackup.COPIED,
     restore=OnRestore.MOVED,
     set_aside=True,
-    expiry=Expiry.UNUSED,
+    expiry=Expiry.OUTDATED,
 )
 
 LOCK: Final = Row(

@@ -2,26 +2,37 @@
 
 - They are backups that have no shared files but the archive's. Their names begin with a number
   that gives their order, since the date may come from a wrong clock.
-- They hold what the app has deleted, so they expire after KEPT_DAYS. Whatever the clock says, the
-  newest good one stays.
-- A copy from before an upgrade is the only way back. Its days count only from when an item has
-  left the archive. An empty file beside it has that day in its name.
+- They hold what the app has deleted, so they expire after COPY_EXPIRY_DAYS. Whatever the clock
+  says, the newest good one stays.
+- A copy from before an upgrade expires in the same way. Its days count from the date in the name of
+  an empty file beside it. Releases up to 1.2 kept such copies without a limit, and their users get
+  a warning and the full time to save them.
 """
 
 from __future__ import annotations
 
 import asyncio
 import logging
-import shutil
 import tempfile
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.base.config import BridgeConfig
+from ftweb.bridge.base.disk import delete_paths
+from ftweb.bridge.base.layout import (
+    APP_BUNDLE,
+    COPY_EXPIRY_DAYS,
+    DATED_COPY,
+    EXPIRY_MARK,
+    UPGRADE_COPY,
+    Expiry,
+    find_half_written,
+    find_paths,
+)
 from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER
 from ftweb.bridge.data.backup import BackupInfo, open_backup, write_backup
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -32,29 +43,32 @@ _log = logging.getLogger(__name__)
 
 COPIES: Final = "copies"
 
-KEPT_DAYS: Final = 30
-
-_NAME: Final = "######-####-##-##-####.zip".replace("#", "[0-9]")
 _NUMBER: Final = slice(0, 6)
 _DAY: Final = slice(7, 17)
-_BEFORE_UPGRADE: Final = "before-version-*.zip"
 _SINCE: Final = ".expiring-since-"
+_EXPIRY_SECONDS: Final = COPY_EXPIRY_DAYS * 86_400
 
 
 def dated_copies(data_dir: Path) -> list[Path]:
     """The newest first."""
-    return sorted((data_dir / COPIES).glob(_NAME), reverse=True)
+    return find_paths(data_dir, lambda row: row is DATED_COPY)[::-1]
 
 
 def newest_copy(data_dir: Path, *, whole: bool = False) -> tuple[Path, BackupInfo] | None:
     """The newest copy that is not damaged. If ``whole``, it has lost no archived value either."""
-    for path in dated_copies(data_dir):
-        with suppress(StorageError), open_backup(path) as backup:
-            if whole and backup.about.lost:
-                continue
-            backup.verify()
-            return path, backup.about
-    return None
+    return next(_filter_good(dated_copies(data_dir), whole=whole), None)
+
+
+def _filter_good(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[Path, BackupInfo]]:
+    for path in paths:
+        try:
+            with open_backup(path) as backup:
+                if whole and backup.about.lost:
+                    continue
+                backup.verify()
+        except StorageError:
+            continue
+        yield path, backup.about
 
 
 def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
@@ -79,36 +93,57 @@ def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
     _drop(data_dir, surplus)
 
 
-def note_deletion(data_dir: Path) -> None:
-    """An item has left the archive, so the copies from before an upgrade begin to expire."""
-    expiring = {mark.stem for mark in _marks(data_dir)}
-    for path in (data_dir / COPIES).glob(_BEFORE_UPGRADE):
-        if path.name not in expiring:
-            with suppress(OSError):
-                path.with_name(path.name + _SINCE + time.strftime("%Y-%m-%d")).touch(FILE)
-                _log.warning(
-                    "%s may hold what has just left the archive, and will be deleted in %d days. "
-                    "To keep it, move it elsewhere.",
-                    path,
-                    KEPT_DAYS,
-                )
+def start_expiry(copy: Path) -> None:
+    """Count the days of a copy from before an upgrade from today, or raise ``OSError``."""
+    copy.with_name(copy.name + _SINCE + time.strftime("%Y-%m-%d")).touch(FILE)
 
 
 def drop_expired(data_dir: Path) -> None:
-    """Delete the copies whose KEPT_DAYS are over."""
-    last = time.strftime("%Y-%m-%d", time.localtime(max(0, time.time() - KEPT_DAYS * 86_400)))
+    """Delete the copies whose days are over, except the newest good one."""
+    last = time.strftime("%Y-%m-%d", time.localtime(max(0, time.time() - _EXPIRY_SECONDS)))
     _drop(data_dir, [path for path in dated_copies(data_dir) if path.name[_DAY] <= last])
-    for mark in _marks(data_dir):
-        if mark.suffix <= _SINCE + last and newest_copy(data_dir, whole=True):
-            with suppress(OSError):
-                if (path := mark.with_suffix("")).exists():
+    marks = {
+        mark.with_suffix(""): mark for mark in find_paths(data_dir, lambda row: row is EXPIRY_MARK)
+    }
+    upgrades = find_paths(data_dir, lambda row: row is UPGRADE_COPY)
+    for path in set(upgrades) - marks.keys():
+        with suppress(OSError):
+            start_expiry(path)
+            _log.warning(
+                "%s may hold deleted data, and will be deleted in %d days. To keep it, move it "
+                "elsewhere.",
+                path,
+                COPY_EXPIRY_DAYS,
+            )
+    if expired := {path for path, mark in marks.items() if mark.suffix <= _SINCE + last}:
+        for path in expired - _find_irreplaceable(data_dir, upgrades):
+            with suppress(OSError):  # it is being read on Windows
+                if path.exists():
                     path.unlink()
                     _log.info("Deleted %s, which may have held deleted data.", path)
-                mark.unlink()
+                marks[path].unlink()
 
 
-def _marks(data_dir: Path) -> list[Path]:
-    return list((data_dir / COPIES).glob(f"{_BEFORE_UPGRADE}{_SINCE}*"))
+def _find_irreplaceable(data_dir: Path, upgrades: list[Path]) -> set[Path]:
+    """Return the newest good and the newest whole of these, unless a dated copy is as recent."""
+    found = set()
+    for whole in (False, True):
+        good = [(about.taken, path) for path, about in _filter_good(upgrades, whole=whole)]
+        dated = newest_copy(data_dir, whole=whole)
+        if good and (dated is None or dated[1].taken < max(good)[0]):
+            found.add(max(good)[1])
+    return found
+
+
+def drop_old_bundles(data_dir: Path, sha256: str) -> None:
+    """Delete a second laptop's other versions of the app, once it has had this one for a month.
+
+    Until then they tell ``ftweb open`` that data which is set aside may be older than its app.
+    """
+    bundles = find_paths(data_dir, lambda row: row is APP_BUNDLE)
+    for current in (path for path in bundles if sha256.startswith(path.stem.removeprefix("app-"))):
+        if time.time() - current.stat().st_mtime >= _EXPIRY_SECONDS:
+            delete_paths(set(bundles) - {current})
 
 
 def _drop(data_dir: Path, copies: list[Path]) -> None:
@@ -120,21 +155,22 @@ def _drop(data_dir: Path, copies: list[Path]) -> None:
 
 
 def _drop_leftovers(data_dir: Path) -> None:
-    """Delete what a crash has left half written."""
-    for path in (data_dir / COPIES).glob(".*.zip.????????"):
-        path.unlink()
-    for path in data_dir.glob(".restoring.*"):
-        shutil.rmtree(path)
+    """Delete what a crash has left half written, and whatever else expires at a start."""
+    expired = find_paths(data_dir, lambda row: row.expiry is Expiry.AT_START)
+    for path in (*find_half_written(data_dir), *expired):
+        with suppress(OSError):
+            delete_paths([path])
 
 
 class Copier:
     """Takes a running bridge's copies: at the start, every COPY_SECONDS, and at the end. It
-    scrubs the database at the same times."""
+    scrubs the database, and deletes what has expired, at the same times."""
 
     def __init__(self, storage: SqliteStorage, config: BridgeConfig) -> None:
         self._storage = storage
         self._data_dir = config.data_dir
         self._wanted = config.copies
+        self._joined_bundle = config.bundle if config.app_dir is None else None
         self._copied = self._scrubbed = 0
         self._writing = threading.Lock()
 
@@ -148,8 +184,7 @@ class Copier:
                     loop = asyncio.get_running_loop()
                     # Even if the bridge stops now, the thread must run: it removes the folder.
                     await asyncio.shield(loop.run_in_executor(None, self._write, *self._take()))
-            elif self._copied:
-                await asyncio.to_thread(drop_expired, self._data_dir)
+            await asyncio.to_thread(self._drop_expired)
             await asyncio.sleep(COPY_SECONDS)
 
     def close(self) -> None:
@@ -158,6 +193,13 @@ class Copier:
         if self._is_due():
             with self._attempt():
                 self._write(*self._take())
+        self._drop_expired()
+
+    def _drop_expired(self) -> None:
+        with self._writing, suppress(OSError):  # the next round tries again
+            drop_expired(self._data_dir)
+            if self._joined_bundle is not None:
+                drop_old_bundles(self._data_dir, self._joined_bundle.sha256)
 
     def _scrub(self) -> None:
         if self._storage.saves > self._scrubbed and not self._storage.failed:
@@ -184,7 +226,6 @@ class Copier:
             if saves > self._copied:
                 add_copy(self._data_dir, database=Path(folder.name, DATABASE_FILE), saves=saves)
                 self._copied = saves
-                drop_expired(self._data_dir)
 
     @contextmanager
     def _attempt(self) -> Iterator[None]:

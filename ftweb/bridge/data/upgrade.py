@@ -24,9 +24,10 @@ from ftweb.app.api.loader import uses_disk
 from ftweb.app.api.upgrade import check_not_newer, upgraded
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.disk import unusable
+from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.private import DATABASE_FILE, FOLDER
 from ftweb.bridge.data.backup import write_backup
-from ftweb.bridge.data.copies import COPIES
+from ftweb.bridge.data.copies import COPIES, start_expiry
 from ftweb.bridge.data.migrate import migrated
 from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -81,7 +82,10 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machin
         if disk.files and disk.files != machine.disk.files:
             done.append("The app's import has changed its database or files.")
     if done:
-        _log.info("%s The old data is kept in %s.", " ".join(done), keep_copy(storage, config))
+        copy = keep_copy(storage, config)
+        _log.info(
+            "%s For %d days the old data is kept in %s.", " ".join(done), COPY_EXPIRY_DAYS, copy
+        )
 
 
 def as_work(first: Saved) -> Saved:
@@ -101,7 +105,7 @@ def as_work(first: Saved) -> Saved:
 
 
 def keep_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
-    """Unlike the dated copies beside it, this one is not dropped for its age alone."""
+    """Copy the data before it is changed. It lasts a month, however many copies follow."""
     name = time.strftime(f"before-version-{config.version}-%Y-%m-%d-%H%M%S.zip")
     path = config.data_dir / COPIES / name
     try:
@@ -112,6 +116,7 @@ def keep_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
             write_backup(
                 path, config.data_dir, database=database, saves=storage.saves, shared=False
             )
+        start_expiry(path)
     except OSError as error:
         raise unusable(config.data_dir, error) from error
     return path

@@ -94,7 +94,7 @@ class Laptop(Bridge):
     def start(self) -> None:
         super().start()
         self._store = FileStore(self.folder / "files", free=0)
-        self._archivist = Archivist(cast(Member, self), self._store, self.folder, "token")
+        self._archivist = Archivist(cast(Member, self), self._store, "token")
         self._archiving = Alarm(cast(asyncio.AbstractEventLoop, self.process), self._archive)
         self._archiving.set(0)
         self._look()

@@ -16,6 +16,7 @@ import pytest
 
 from ftweb.bridge import archivist
 from ftweb.bridge.base.gate import Gate
+from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
 from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.data import backup, copies
 from ftweb.bridge.data.copies import dated_copies
@@ -309,7 +310,7 @@ async def test_a_deleted_class_leaves_backups_at_once_and_the_disk_in_a_month(
     assert traces(file, *secrets) == []
     assert any(name.startswith("before-version") for name in traces(data, *secrets))
     assert all(traces(data, secret) for secret in secrets[2:])
-    days_pass(copies.KEPT_DAYS + 1)
+    days_pass(COPY_EXPIRY_DAYS + 1)
     async with running(config) as bridge:
         await eventually(lambda: not traces(data, *secrets))
         await serves(bridge, classes[1])
@@ -328,7 +329,7 @@ async def test_deleted_answers_leave_a_bridge_that_never_stops(
         file.write_bytes((await post(bridge, await proven(bridge))).content)
         assert traces(file, *secrets) == []
         await eventually(lambda: not any("sqlite" in name for name in traces(data, *secrets)))
-        days_pass(copies.KEPT_DAYS + 1)
+        days_pass(COPY_EXPIRY_DAYS + 1)
         await eventually(lambda: not traces(data, *secrets))
 
 
@@ -337,6 +338,6 @@ async def test_nor_do_they_stay_in_a_reply(config, days_pass):
         asked = await teach(bridge, teacher, "Otters")
         assert "Timbuktu" in str(await (await bridge.join()).request({"type": "tally", **asked}))
         await teacher.send({"type": "delete_lesson", "lesson_id": "l0"})
-    days_pass(copies.KEPT_DAYS + 1)
+    days_pass(COPY_EXPIRY_DAYS + 1)
     async with running(config):
         await eventually(lambda: not traces(config.data_dir, b"Timbuktu"))

@@ -39,9 +39,9 @@ def left_on(day, data, monkeypatch):
     return sorted(path.name[:6] for path in (data / "copies").iterdir())
 
 
-def test_copies_expire_but_not_a_backup_or_the_way_back(tmp_path, monkeypatch):
+def test_copies_expire_but_not_a_backup_that_somebody_put_there(tmp_path, monkeypatch):
     take(tmp_path, monkeypatch, "2026-11-02", "2026-11-03", "2026-11-30")
-    for name in ("before-version-2-2026-11-02-080000.zip", "backup-2026-01-01-0800.zip"):
+    for name in ("before-version-2-2026-11-02-080000-mine.zip", "backup-2026-01-01-0800.zip"):
         (tmp_path / "copies" / name).touch()
     assert len(left_on("2026-12-01", tmp_path, monkeypatch)) == 5
     assert left_on("2026-12-02", tmp_path, monkeypatch) == ["000002", "000003", "backup", "before"]

@@ -58,8 +58,9 @@ def _put_journals_away(patch: Patch) -> None:
 
     def save(self: Archivist, key: str, value: Any) -> Any:
         lineage = self._member.replica.machine.lineage
-        items = [*put_away(self._data_dir, lineage), *lineage.journal]
-        (self._data_dir / "journal.json").write_bytes(msgspec.json.encode((lineage.since, items)))
+        folder = self._member.folder
+        items = [*put_away(folder, lineage), *lineage.journal]
+        (folder / "journal.json").write_bytes(msgspec.json.encode((lineage.since, items)))
         return real_save(self, key, value)
 
     def apply(self: Lineage, command: commands.Command, position: Position) -> None:

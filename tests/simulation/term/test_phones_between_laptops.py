@@ -74,3 +74,18 @@ def test_a_restarted_laptop_takes_nothing_from_a_rival_history(school, monkeypat
     school.switch_off(second)
     school.pause(20_000.0)
     assert ("question at laptop-B" not in str(first.state())) == fixed
+
+
+def test_nor_does_a_laptop_that_was_restored_from_a_backup(school):
+    first, second = school.on
+    do(school, school.presenter(), "class")
+    do(school, presenter := school.open(second, second.name), "class")
+    school.split(None)
+    school.meet(decides=False)
+    do(school, presenter, "question")
+    school.switch_off(first)
+    first.move()
+    school.switch_on(first)
+    school.switch_off(second)
+    school.pause(20_000.0)
+    assert "question at laptop-B" not in str(first.state())

@@ -1,0 +1,137 @@
+"""Drives each feature that writes to a data directory: its files are the table's, no more or fewer.
+
+Some files exist only for a moment, so the check after each test would miss them.
+"""
+
+import asyncio
+import contextlib
+import dataclasses
+
+from ftweb.bridge.base.config import keep_identity
+from ftweb.bridge.base.layout import LAYOUT, USERS_BACKUP
+from ftweb.bridge.data import restore as restoring
+from ftweb.bridge.data.check import load_keys
+from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.label import Label, keep_label
+from ftweb.bridge.files.store import FileStore
+from ftweb.bridge.finding.moved import Audience, MoveWatch
+from ftweb.bridge.group.join import Presenter, ask, join, keep_bridges, remember_nats
+from ftweb.bridge.http.journal import HttpJournal
+from ftweb.bridge.nats import embedded
+from ftweb.cli import adopt, commands, network, standalone
+from ftweb.cli.audit import note_app
+from tests.bridge.conftest import eventually
+from tests.bridge.data.test_classes import PICTURE, PIXELS, chunk, running, upload
+from tests.bridge.data.test_upgrade import lesson, version_of
+from tests.bridge.http.test_journal import add
+from tests.bridge.laptops import teacher_at
+from tests.bridge.test_notices import laptops, teach_apart, told
+from tests.layout_guard import find_unnamed, list_files
+
+__all__ = ["laptops"]
+
+NOT_WRITTEN = {
+    *("journal.json", "replica.given-up-*.sqlite3"),  # by earlier releases
+    *("replica.sqlite3-shm", "replica.sqlite3-journal"),  # by SQLite, within one call
+}
+
+
+class Census:
+    """Collects the names of the files that have existed."""
+
+    def __init__(self):
+        self.names = set()
+
+    def take(self, data_dir):
+        assert find_unnamed(data_dir) == []
+        self.names.update(list_files(data_dir))
+
+    def find_unused_patterns(self):
+        single = (
+            dataclasses.replace(row, names=(name,))
+            for row in LAYOUT
+            if row is not USERS_BACKUP
+            for name in row.names
+        )
+        return {row.names[0] for row in single if not any(map(row.matches, self.names))}
+
+
+async def part_and_choose(laptops, census):
+    await teach_apart(laptops)
+    async with teacher_at(laptops.first) as teacher:
+        (conflict,) = await told(teacher, "conflict")
+        teacher.answer_notice(conflict.id, conflict.choices[0].id)
+        await told(teacher, "data")
+    census.take(laptops.second.config.data_dir)
+    await laptops.stop()
+
+
+async def upgrade_and_audit(config, census):
+    note_app(config.data_dir, config.app_dir)
+    keep_label(config.data_dir, Label(name="tests", app=str(config.app_dir), built_in=False))
+    for version in (1, 2):
+        await lesson(version_of(config, version), "grow")
+    census.take(config.data_dir)
+
+
+async def join_and_share(config, census):
+    second = config.data_dir.with_name("joined")
+    async with running(config) as bridge:
+        presenter = Presenter(origin=bridge.origin, token=config.identity.presenter_token)
+        await join(presenter, await ask(presenter), second)
+        keep_bridges(second, (bridge.origin,))
+        remember_nats(second, "nats://127.0.0.1")
+        census.take(second)
+        await upload(bridge, PICTURE, PIXELS)
+        census.take(config.data_dir)
+
+
+def damage_and_restore(data_dir, census, monkeypatch):
+    chunk(data_dir, PICTURE).write_bytes(b"short")
+    with contextlib.closing(FileStore(data_dir / "files").receive("0" * 64, 1)):
+        census.take(data_dir)
+    (data_dir / "identity.json").write_text("{")
+    load_keys(data_dir)
+    move_in = restoring._move_in
+    monkeypatch.setattr(
+        restoring, "_move_in", lambda *paths: (census.take(data_dir), move_in(*paths))
+    )
+    restoring.restore(dated_copies(data_dir)[0], data_dir)
+    census.take(data_dir)
+
+
+async def write_notes(data_dir, census, monkeypatch):
+    add(HttpJournal(data_dir), 1)
+    MoveWatch(data_dir).look(Audience("http://127.0.0.1", devices=3, at=1))
+    started = []
+
+    async def run_once(*_):
+        started.append(census.take(data_dir))
+        await asyncio.Event().wait()
+
+    monkeypatch.setattr(embedded, "find_program", lambda: "nats-server")
+    monkeypatch.setattr(embedded, "_run_once", run_once)
+    server = embedded.run_server(host="127.0.0.1", port=4222, login="x", data_dir=data_dir)
+    task = asyncio.create_task(server)
+    await eventually(lambda: started or (task.done() and task.result()))
+    task.cancel()
+
+
+def double_click(data_dir, census, monkeypatch):
+    monkeypatch.setattr(adopt, "find_data_dir", lambda *_: data_dir)
+    monkeypatch.setattr(network, "free_port", lambda *_: 8765)
+    monkeypatch.setattr(commands, "cli", lambda *_, **__: census.take(data_dir))
+    standalone._vote()
+
+
+async def test_the_features_write_exactly_the_files_of_the_table(config, laptops, monkeypatch):
+    census = Census()
+    await part_and_choose(laptops, census)
+    config = dataclasses.replace(config, data_dir=config.data_dir.with_name("own"))
+    keep_identity(config.data_dir, config.identity)
+    await upgrade_and_audit(config, census)
+    await join_and_share(dataclasses.replace(config, version=2), census)
+    damage_and_restore(config.data_dir, census, monkeypatch)
+    await write_notes(config.data_dir, census, monkeypatch)
+    double_click(config.data_dir, census, monkeypatch)
+    assert census.find_unused_patterns() - NOT_WRITTEN == set(), "add the feature that writes it"
