@@ -58,7 +58,10 @@ def check_folder(top: Path, users_files: Collection[str] = ()) -> None:
         if name not in users_files
     ]
     if unnamed:
-        pytest.fail(f"Add a row to ftweb/bridge/base/layout.py for: {', '.join(unnamed)}")
+        pytest.fail(
+            f"Add a row to ftweb/bridge/base/layout.py for: {', '.join(unnamed)}. If the test "
+            "itself put that there, use @pytest.mark.users_files."
+        )
 
 
 def check_test(item: pytest.Item) -> None:

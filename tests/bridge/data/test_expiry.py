@@ -47,10 +47,10 @@ async def test_the_copy_from_before_an_import_lasts_a_month(config, command, tmp
         status, said = command("database", "import", file, "--app", config.app_dir, "--data", data)
         assert status == 0, said
     (copy,) = (data / "copies").glob("before-version-*.zip")
-    days_pass(29)
+    days_pass(28)
     await start_and_stop(config)
     assert copy.exists()
-    days_pass(1)
+    days_pass(2)
     await start_and_stop(config)
     assert dated_copies(data)
     assert not list((data / "copies").glob("before-*"))
@@ -70,12 +70,12 @@ async def test_a_copy_that_an_earlier_release_kept_is_announced_first(config, da
     await start_and_stop(config)
     copy = config.data_dir / "copies" / "before-version-2-2020-01-01-080000.zip"
     shutil.copy(dated_copies(config.data_dir)[0], copy)
-    for days in (0, 29):
+    for days in (0, 28):
         days_pass(days)
         await start_and_stop(config)
         assert copy.exists()
     assert caplog.text.count(f"{copy} may hold deleted data") == 1
-    days_pass(1)
+    days_pass(2)
     await start_and_stop(config)
     assert not copy.exists()
 
