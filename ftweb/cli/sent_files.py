@@ -86,11 +86,11 @@ def format_file_lists(sent: list[SentFile], staying: list[StayingFile]) -> Itera
         ("Pages, which anybody on the network can load:", True),
         ("Further files, which phones that have joined can get:", False),
     ):
-        yield f"\n{title}"
-        for one in sent:
-            if one["page"] == is_page:
-                remark = one["remark"] and f"  ({one['remark']})"
-                yield printable(f"  {one['bytes']:>10,}  {one['path']}{remark}")
+        files = [one for one in sent if one["page"] == is_page]
+        yield f"\n{title}" + ("" if files else " none")
+        for one in files:
+            remark = one["remark"] and f"  ({one['remark']})"
+            yield printable(f"  {one['bytes']:>10,}  {one['path']}{remark}")
     yield "\nStays on the laptop:" + ("" if staying else " nothing")
     for entry in staying:
         yield printable(f"  {entry['path']}  ({entry['why']})")

@@ -10,6 +10,7 @@ import httpx
 import pytest
 
 from ftweb.app.api.loader import uses_disk
+from ftweb.bridge.base.bundle import make_bundle
 from ftweb.cli.page_mistakes import page_mistakes
 from ftweb.cli.python_mistakes import python_mistakes
 from ftweb.cli.report import _mistakes
@@ -107,7 +108,9 @@ def test_what_the_policy_allows_is_left_alone() -> None:
 )
 def test_the_examples_have_no_mistakes(app_file: Path) -> None:
     kept = ["a name"] if uses_disk(app_file.parent) else []
-    assert list(_mistakes(app_file.parent, SimpleNamespace(databases=kept, folders=kept))) == []
+    facts, bundle = SimpleNamespace(databases=kept, folders=kept), make_bundle(app_file.parent)
+    assert list(_mistakes(app_file.parent, facts, bundle)) == []
+    assert bundle.selection.withheld == []
 
 
 @pytest.mark.parametrize("command", ["check", "run", "dev"])

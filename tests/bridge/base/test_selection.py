@@ -298,6 +298,13 @@ def test_an_app_with_a_database_sends_no_rows_of_a_copy(tmp_path: Path) -> None:
     assert b"ada" not in bundle.data
 
 
+def test_an_export_in_pages_does_not_pass_for_the_apps_database(tmp_path: Path) -> None:
+    code = f"{WITH_DISK}connect(HERE / 'pages' / 'map.db'); redirect(f'/old/{{name}}')"
+    files = {"pages/own.db": DATABASE, "pages/map.db": DATABASE, "old/dump": DUMP}
+    bundle = make_bundle(write_app(tmp_path, {"app.py": code, **files}))
+    assert list_members(bundle) == {"pages/map.db"}
+
+
 def test_a_bundle_of_an_earlier_release_loses_its_data(tmp_path: Path) -> None:
     own = {"app.py": "open('schema.sql')", "pages/index.html": "<p>", "schema.sql": SCHEMA}
     data = {"pages/term.zip": BACKUP, "dump": DUMP} | {f"saved/{n}": DATA[n] for n in DATA}

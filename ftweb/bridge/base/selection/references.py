@@ -69,13 +69,13 @@ class References:
         self._sources = sorted(set(names).difference(data))
         self._read = read
 
-    def find(self, name: str) -> Reference | None:
-        """Return the best reference to a file."""
-        if source := self._find_in_python(name) or self._find_in_texts(name):
+    def find(self, name: str, *, through: str = "") -> Reference | None:
+        """Return the best reference to a file. Python's paths must name the folder ``through``."""
+        if source := self._find_in_python(name, through) or self._find_in_texts(name):
             return Reference(source, is_exact=True)
         parts = tuple(name.lower().split("/"))
         for module in self._modules:
-            if any(_fits_wildcard(pattern, parts) for pattern in module.patterns):
+            if any(_fits_wildcard(pattern, parts) for pattern in module.list_patterns(through)):
                 return Reference(module.name, is_exact=False)
         return None
 
@@ -83,10 +83,10 @@ class References:
         """Return whether the app uses a folder at its top as a Python package."""
         return any(package in module.imports for module in self._modules)
 
-    def _find_in_python(self, name: str) -> str | None:
+    def _find_in_python(self, name: str, through: str = "") -> str | None:
         base = _split_path(name)[-1:]
         for module in self._modules:
-            for pattern in module.patterns:
+            for pattern in module.list_patterns(through):
                 if pattern[-1:] == base and self._is_meant(name, pattern, module.name):
                     return module.name
         return None
@@ -190,9 +190,12 @@ class _Module:
             case ast.For(target=ast.Name(id=variable), iter=ast.List() | ast.Tuple() as items):
                 self._values.setdefault(variable, []).extend(items.elts)
 
+    def list_patterns(self, through: str) -> list[Parts]:
+        """Return the paths that it may read; given a folder's name, only those that have it."""
+        return [pattern for pattern in self._patterns if not through or through in pattern]
+
     @cached_property
-    def patterns(self) -> set[Parts]:
-        """The paths that it may read, each split into its parts."""
+    def _patterns(self) -> set[Parts]:
         read: set[str] = set()
         written: set[str] = set()
         inner: set[ast.AST] = set()
@@ -211,7 +214,8 @@ class _Module:
                         one for one in self._evaluate(node) if is_path or {".", "/"} & set(one)
                     )
                 inner.update(_split_path_expression(node))
-        return {parts for text in read - written if (parts := _split_path(text))}
+        addresses = {text for text in read if text.startswith("/") and "*" in text}
+        return {parts for text in read - written - addresses if (parts := _split_path(text))}
 
     def _find_fixtures(self, call: ast.Call) -> Iterator[str]:
         """Django's ``loaddata`` takes a fixture's name without its extensions."""

@@ -180,6 +180,8 @@ class _Judge:
     def place(self, name: str, kind: Kind | None, selection: Selection) -> None:
         """Add a file to the right part of the selection."""
         database = name.rpartition("-")[0] if name.endswith(SIDE_FILES) else ""
+        # Such an app names its own database, and an export in pages/ may be called the same.
+        may_be_own = kind is DATABASE and self._has_disk
         if self._kinds.get(database) is not None:
             if database in selection.sent:  # it comes first in the alphabet
                 selection.sent.append(name)
@@ -192,9 +194,9 @@ class _Judge:
         elif is_listed(name, self._listed):
             selection.sent.append(name)
             selection.admitted.append(Admitted(name, kind.description, PART_OF_APP, True))
-        elif kind is DATABASE and self._has_disk and not name.startswith(PAGES):
+        elif may_be_own and not name.startswith(PAGES):
             selection.outlined.append(name)
-        elif use := self._references.find(name):
+        elif use := self._references.find(name, through="pages" if may_be_own else ""):
             selection.sent.append(name)
             selection.admitted.append(Admitted(name, kind.description, use.source, use.is_exact))
         else:
