@@ -10,8 +10,26 @@ from playwright.async_api import expect
 
 from tests.lan.diagnosis import chromium
 from tests.versions import surface, term
-from tests.versions.lessons import ACCOUNT, HANDOUT, QUESTION, give_lesson, running, without_chance
-from tests.versions.releases import APPS, RELEASES, ROOT, WITH_TERM, recorded_surface, unpack
+from tests.versions.lessons import (
+    ACCOUNT,
+    HANDOUT,
+    QUESTION,
+    SECONDS,
+    give_lesson,
+    running,
+    without_chance,
+)
+from tests.versions.releases import (
+    APPS,
+    HERE,
+    RELEASES,
+    ROOT,
+    WITH_IMPORTS,
+    WITH_TERM,
+    read_question_files,
+    recorded_surface,
+    unpack,
+)
 from tests.versions.test_surface import KINDS
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -110,6 +128,52 @@ async def test_a_saved_term_has_its_list_codes_and_marks(profile, release, pages
     for name, rows in recorded["tables"].items():
         columns = rows[0].keys()  # a later release may add others
         assert [{key: row[key] for key in columns} for row in results["tables"][name]] == rows
+
+
+READ_QUESTIONS = """async (given) => {
+  const { readQuestions } = await import("/ftweb/questions.js");
+  const toFile = ([name, bytes]) => new File([Uint8Array.from(bytes)], name);
+  const files = Object.entries(JSON.parse(given)).map(toFile);
+  return JSON.stringify((await readQuestions(files)).map(({ source, ...report }) => report));
+}"""
+
+
+async def import_file(bridge, page, name, content, count):
+    """Choose a file on the presenter's page. Returns the kinds and texts of the questions."""
+    await page.wait_for_function("() => globalThis.ftweb?.status().hosting")
+    file = {"name": name, "mimeType": "text/plain", "buffer": content}
+    await page.get_by_test_id("import").set_input_files(file)
+    await expect(page.get_by_test_id("select-poll")).to_have_count(count)
+    async with bridge.teacher() as teacher:
+        state = await teacher.wait_for(lambda state: len(state["_questions"]) == count, SECONDS)
+    return [(one["kind"], one["question"]) for one in state["_questions"].values()]
+
+
+@pytest.mark.parametrize("release", WITH_IMPORTS)
+async def test_a_voting_template_imports_what_it_imported_in_its_day(profile, release, tmp_path):
+    files = read_question_files()
+    recorded = json.loads((HERE / release / "imports.json").read_text("utf-8"))
+    (gift,) = [report for report in recorded if report["file"] == "kinds.gift"]
+    expected = [(one["draft"]["kind"], one["draft"]["question"]) for one in gift["questions"]]
+    async with running(prepared(unpack(release, tmp_path), "voting"), tmp_path / "data") as bridge:
+        page = await visit(profile, bridge.banner["presenter_url"])
+        content = bytes(files["kinds.gift"])
+        assert await import_file(bridge, page, "kinds.gift", content, len(expected)) == expected
+        assert json.loads(await page.evaluate(READ_QUESTIONS, json.dumps(files))) == recorded
+        await page.close()
+
+
+@RECORDED
+async def test_the_voting_template_of_1_0_imports_with_its_own_reader(profile, tmp_path):
+    """That of 0.1 has no import."""
+    old = unpack("1.0", tmp_path)
+    content = (old / "examples" / "solar-system.md").read_bytes()
+    async with running(prepared(old, "voting"), tmp_path / "data") as bridge:
+        page = await visit(profile, bridge.banner["presenter_url"])
+        imported = await import_file(bridge, page, "solar-system.md", content, 6)
+        await page.close()
+    kinds = ["single", "single", "ranking", "cloud", "questions", "rating"]
+    assert [kind for kind, _ in imported] == kinds
 
 
 @pytest.mark.parametrize("release", [old for old, app in APPS if app == "flask"])

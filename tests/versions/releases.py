@@ -27,6 +27,9 @@ APPS = [
 WITH_TERM = [release for release in RELEASES if "term/state.json" in names(release)]
 """The records that have a class with a list and an archived lesson (``term.py``)."""
 
+WITH_IMPORTS = [release for release in RELEASES if (HERE / release / "imports.json").exists()]
+"""The releases whose voting app loads ``/ftweb/questions.js`` (``record_imports.py``)."""
+
 
 def unpack(release, folder):
     """Returns a folder with the release's ``examples``, ``docs`` and ``data``."""
@@ -37,3 +40,9 @@ def unpack(release, folder):
 
 def recorded_surface(release):
     return set((HERE / release / "surface.txt").read_text("utf-8").splitlines())
+
+
+def read_question_files() -> dict[str, list[int]]:
+    """Return the bytes of the files that ``record_imports.py`` reads, in a form for JavaScript."""
+    with zipfile.ZipFile(HERE / "question-files.zip") as archive:
+        return {name: list(archive.read(name)) for name in archive.namelist()}

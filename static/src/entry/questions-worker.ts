@@ -1,1 +1,2 @@
+import "../questions/has-own";
 import "../questions/worker";

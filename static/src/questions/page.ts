@@ -6,6 +6,7 @@
  */
 
 import { otherVersion, startWorker } from "../module";
+import { isVotingApp11 } from "./callers";
 import type { Format, Job } from "./job";
 import {
   type Draft,
@@ -24,7 +25,9 @@ declare const FTWEB_BUILD: string;
 
 /** Resolves to undefined if the time runs out. */
 function inWorker<T>(job: Job): Promise<T | undefined> {
-  const url = new URL(`/ftweb/runtime/${FTWEB_BUILD}/questions-worker.js`, import.meta.url);
+  // 1.1 had no `readTable`.
+  const script = isVotingApp11() && !("table" in job) ? "questions-worker-1.1" : "questions-worker";
+  const url = new URL(`/ftweb/runtime/${FTWEB_BUILD}/${script}.js`, import.meta.url);
   const worker = startWorker(url, "ftweb-questions");
   let timer: ReturnType<typeof setTimeout>;
   return new Promise<T | undefined>((resolve, reject) => {

@@ -1,0 +1,2 @@
+import "../questions/has-own";
+import "../questions/v1.1/worker";
