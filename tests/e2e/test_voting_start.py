@@ -34,6 +34,31 @@ async def test_a_teacher_finds_her_way_from_one_class_to_the_next(hall):  # noqa
     await addresses(await hall.open(presenter=True, locale="ar"))
 
 
+async def test_a_typed_class_stays_until_a_class_starts(hall):  # noqa: F811
+    other = (await hall.do("create_lesson", title="Waves"))["lesson_id"]
+    await hall.do("start_run", lesson_id="l0", name="9b")
+    await hall.ask("rating", "How was it?")
+    page = await hall.open(presenter=True)
+    get = page.get_by_test_id
+    await get("today-class").fill("9c")
+    await hall.do("start_run", lesson_id="l0")  # what End class sends, here or on the remote
+    await expect(get("run-name")).to_have_value("")
+    await expect(get("today-class")).to_have_value("9c")
+
+    await get("today-class").fill("9a")
+    await get("today-lesson").select_option(other)
+    await expect(get("run-date")).to_contain_text("Waves")
+    await get("start-class").click()
+    await expect(get("class-name")).to_have_value("9a")
+    await get("class-name").fill("")
+    await get("confirm-delete").click()
+    await expect(get("today-class")).to_have_value("")
+
+    await get("today-class").fill("9a")
+    await hall.do("start_run", lesson_id="l0", name="10a")
+    await expect(get("today-class")).to_have_value("10a")
+
+
 async def is_in(page, place):
     await expect(page).to_have_url(re.compile(f"place={place}"))
     await expect(page.get_by_test_id(f"to-{place}")).to_have_attribute("aria-current", "page")

@@ -17,7 +17,7 @@ import { ClassField } from "./class-field";
 import { CodeField, isVouchedFor, suggestCode } from "./code";
 import { isShuttingOut, oweCode, oweList } from "./owed";
 import type { CodeChoice } from "./owed";
-import { begun, lastName, NAME_LENGTH, runId, runLesson, runName } from "./run";
+import { begun, lastName, NAME_LENGTH, runId, runLesson, runName, typedName } from "./run";
 
 interface Answer {
   name: string;
@@ -38,6 +38,7 @@ async function ask(title: string, fields: VNode, yes: string): Promise<Answer | 
 async function begin(lesson_id: string, code: CodeChoice, name?: string): Promise<void> {
   const [after, tag] = [runId.value, newTag()];
   await send("start_run", { lesson_id, name: name ?? "", tag });
+  if (name !== undefined) typedName.value = undefined;
   const changed = oweCode(code, after);
   if (name !== undefined) oweList(`r${tag}`, name);
   await changed;
@@ -60,7 +61,10 @@ function StartFields({ proposed }: { proposed: string }): VNode {
 }
 
 /** Asks, and then gives a lesson to a new class. Resolves to whether it did. */
-export async function startClass(lessonId: string, name = lastName.value): Promise<boolean> {
+export async function startClass(
+  lessonId: string,
+  name = typedName.value ?? lastName.value,
+): Promise<boolean> {
   const title = t("startTitle", state.value.lessons[lessonId]?._title || t("untitled"));
   const answer = await ask(title, <StartFields proposed={name} />, t("startClass"));
   if (answer) await begin(lessonId, answer.code, answer.name);

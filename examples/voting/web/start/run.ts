@@ -1,6 +1,6 @@
 // What the start place reads of the class in progress. Votes change none of it.
 
-import { computed } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import { isIdle } from "../classes/idle";
 import { earlier } from "../classes/lists";
 import { hasBegun } from "../classes/runs";
@@ -24,6 +24,12 @@ export const over = computed(() => {
 export const lastName = computed(
   () => runName.value || (begun.value ? "" : (earlier.value[0]?.name ?? "")),
 );
+
+/**
+ * The class that the teacher has typed or picked, but not started yet. It is not tied to a run,
+ * since choosing a lesson and ending a class both replace the run with an empty one.
+ */
+export const typedName = signal<string | undefined>(undefined);
 
 /** Resolves once another run is in progress. The state may lag behind a reply. */
 export async function runAfter(id: string): Promise<void> {

@@ -2,7 +2,7 @@
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
 import { classKey } from "../classes/names";
 import { FlagNote } from "../edit/flag-note";
@@ -15,16 +15,19 @@ import { warn } from "../ui/notice";
 import { ClassField } from "./class-field";
 import { lookAt, startClass } from "./handover";
 import { isAdmitted } from "./owed";
-import { begun, lastName, over, runAfter, runId, runLesson, runName } from "./run";
+import { begun, lastName, over, runAfter, runId, runLesson, runName, typedName } from "./run";
 
 const lessons = computed(() => state.value.lessons);
 const underWay = computed(() => (begun.value ? !over.value : runName.value !== "" || isAdmitted()));
 
 export function Today(): VNode {
-  const [typed, setTyped] = useState({ run: "", name: "" });
+  useLayoutEffect(() => {
+    // A class has been started or reopened, perhaps on another page.
+    if (runName.peek() || begun.peek()) typedName.value = undefined;
+  }, [runId.value]);
   const { busy, attempt } = useAttempt();
   const proposed = underWay.value ? runName.value : lastName.value;
-  const name = typed.run === runId.value ? typed.name : proposed;
+  const name = typedName.value ?? proposed;
   const goesOn =
     underWay.value &&
     viewedId.value === runLesson.value &&
@@ -51,7 +54,7 @@ export function Today(): VNode {
         label={t("startWhich")}
         handle="today-class"
         name={name}
-        onName={(now) => setTyped({ run: runId.value, name: now })}
+        onName={(now) => (typedName.value = now)}
       />
       <LessonField />
       <FlagNote />
