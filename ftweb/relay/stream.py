@@ -45,7 +45,7 @@ import msgspec
 from ftweb.alarm import Alarm
 from ftweb.app import Changed, ChangedReply, Effect, Machine, Replied, Sent, SessionOpened
 from ftweb.app.machine.groups import Groups
-from ftweb.app.state import cut, view
+from ftweb.app.state import aliases, cut, view
 from ftweb.limits import (
     CHANGES_IN_ALL_PER_SECOND,
     CHANGES_KEPT_BYTES,
@@ -83,6 +83,8 @@ class _Entry(Record, frozen=True):
     owners: frozenset[str] = frozenset()
     """Devices whose view of it differs from the public one."""
     regrouped: tuple[str, ...] = ()
+    expanded: list[dict[str, Any]] | None = None
+    """The patch for presenters, if aliases make it another."""
 
 
 class _Message(Record, frozen=True):
@@ -124,7 +126,9 @@ class _Changes:
             return None
         seen = self._seen.copy()
         for place in places:
-            patch = self._entries[place].patch or ()
+            entry = self._entries[place]
+            patch = entry.expanded if presenter and entry.expanded is not None else entry.patch
+            patch = patch or []
             seen[place] = _encode(view.see_patch(patch, device_id, groups, presenter=presenter))
         return _patch(seen)
 
@@ -172,6 +176,7 @@ class Stream:
         self._loop = loop
         self._machine: Machine | None = None
         self._groups = Groups()
+        self._aliases = aliases.Tracker()
         self._epoch = 0
         self._head = 0
         """Index of the last entry that changed the state; 0 while there is none."""
@@ -215,6 +220,7 @@ class Stream:
             self._message_bytes = 0
         self._epoch = epoch
         self._machine, self._groups = machine, machine.agenda.groups
+        self._aliases = aliases.Tracker(machine.state)
         self._head = self._base = machine.applied_index
         self._patches.clear()
         self._patch_bytes = 0
@@ -372,17 +378,20 @@ class Stream:
         elif removals:
             patch = cut.expanded(patch)
         encoded = _encode(patch)
-        if not (view.may_hide(encoded) or effect.regrouped):
+        expanded = self._expand_aliases(patch)
+        if not (view.may_hide(encoded) or effect.regrouped or expanded is not None):
             entry = _Entry(
                 index=effect.index, seen=encoded, size=len(encoded), overwrites=_overwrites(patch)
             )
         else:
             public, members = view.see_patch(patch), self._groups.members
+            size = len(encoded) + len(encoded if expanded is None else _encode(expanded))
             entry = _Entry(
                 index=effect.index,
                 seen=_encode(public),
                 overwrites=_overwrites(public),
-                size=2 * len(encoded) + ID_CHARS * len(effect.regrouped),
+                size=size + ID_CHARS * len(effect.regrouped),
+                expanded=expanded,
                 patch=patch,
                 owners=frozenset[str]().union(*(view.owners(one, members) for one in patch)),
                 regrouped=effect.regrouped,
@@ -399,6 +408,15 @@ class Stream:
         self._head = effect.index
         self._state_frame = None
         self._want_flush()
+
+    def _expand_aliases(self, patch: list[dict[str, Any]]) -> list[dict[str, Any]] | None:
+        """Return the patch for presenters; None if it is the same, or they get the whole state."""
+        state = self._machine.state if self._machine is not None else None
+        if any(operation["path"] == "" for operation in patch):
+            self._aliases = aliases.Tracker(state)
+            return None
+        expanded = self._aliases.translate(patch, state)
+        return None if expanded == patch else expanded
 
     def _want_flush(self) -> None:
         if not self._flush_alarm.is_set:

@@ -16,7 +16,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from ftweb.app.state import payload
+from ftweb.app.state import aliases, payload
 from ftweb.app.state.draft import escape
 from ftweb.protocol.frames import ArchiveFile
 from ftweb.raft.types import Json
@@ -36,8 +36,10 @@ def items(state: Json) -> dict[str, dict[str, Json]]:
 
 
 def waiting(state: Json) -> dict[str, Json]:
-    """The values that no bridge has saved yet, by key."""
-    return {key: item[WAITING] for key, item in items(state).items() if WAITING in item}
+    """The values that no bridge has saved yet, by key, as their files will have them."""
+    return {
+        key: aliases.expand(item[WAITING]) for key, item in items(state).items() if WAITING in item
+    }
 
 
 def path_of(key: str, member: str) -> str:

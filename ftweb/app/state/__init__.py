@@ -7,4 +7,5 @@
 - ``cut``: the log's operation for removing many items
 - ``payload``: which values can be sent
 - ``view``: what each viewer sees of the state
+- ``aliases``: hidden members that presenters see in the place of public ones
 """

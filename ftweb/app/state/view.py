@@ -5,6 +5,7 @@
   inside it stay hidden. The name ``mine`` is reserved in objects that have ``_of``.
 - A device that is in any group also sees ``ours`` next to each ``_in``, with its groups' entries.
   It may be empty, so that an entry can always be added to it.
+- Presenters see :mod:`~ftweb.app.state.aliases` filled in. That module prepares their changes.
 - :func:`view` filters a state for a viewer, and :func:`translate` filters a change. Applying the
   translated change to the old view produces the new view.
 - Operations are translated without the previous state, so a relay needs no copy of it. When a whole
@@ -17,6 +18,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from typing import Final
 
+from ftweb.app.state import aliases
 from ftweb.raft.types import Json
 
 HIDDEN: Final = "_"
@@ -37,7 +39,9 @@ def view(
     state: Json, device_id: str | None = None, groups: Names = (), *, presenter: bool = False
 ) -> Json:
     """A state as a viewer sees it; without a device, as everybody does."""
-    return _see(state, device_id, groups, presenter=presenter)
+    return _see(
+        aliases.expand(state) if presenter else state, device_id, groups, presenter=presenter
+    )
 
 
 def may_hide(encoded: str | bytes) -> bool:
