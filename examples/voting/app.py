@@ -388,6 +388,10 @@ def reopen_part(run_id: str, part: int, path: list[str], value: dict[str, Any] |
 def reopen_run(run_id: str, parts: int) -> None:
     """Archive the results so far, and go on with an earlier class."""
     runs.reopen(server, run_id, parts)
+    with server.change() as state:
+        for poll_id, poll in state["polls"].items():
+            if digest.clear(poll):
+                tell_soon(poll_id, poll)  # all digests together may not fit into this change
 
 
 @server.on("delete_run", presenter=True)

@@ -9,18 +9,17 @@
    (``digest.py``). The kinds in ``SOLVED`` stay in ``_counts``.
 4. Where students ask questions, a ballot lists the questions that the device supports. Asking and
    upvoting are the same message.
-5. Written answers with the same ``fold`` are one answer: counted, hidden and marked together.
+5. Written answers with the same fold (``folds.py``) are one answer.
 """
 
 from __future__ import annotations
 
 import math
 import re
-import unicodedata
 from collections import Counter
-from functools import lru_cache
 from typing import Any, Final
 
+from folds import choose_fold
 from questions import ARRANGED, WRITTEN, clean
 
 from ftweb import Refusal
@@ -38,35 +37,12 @@ POLL_BYTES: Final = 300_000
 ANSWER: Final = "="
 """The prefix of a written answer in ``counts``. A leading underscore would hide the answer."""
 
-_IGNORED: Final = (
-    "([a-z\u03ac-\u03c9])[\u0300-\u0302\u0307\u0327]+|([ei])\u0308"
-    "|[¡¿\u064b-\u0652\u200b-\u200f\ufe0f]"
-)
-_ENDING: Final = "([a-z\xdf-\u2dff]{2}|[\u3040-\ud7ff])[ !,.?؟।…。]+$|([^ .])[.。]$"
-_DECIMAL: Final = r"^(?!-?[1-9]\d{0,2}(?:,\d{3}|\.000)$)(-?\d+)[.,](?=\d)(\d*?)0*$"
 _NUMBER: Final = r"(?!-?[1-9]\d{0,2},\d{3}$)-?\d{1,30}([.,]\d{1,30})?(e[-+]?\d{1,3})?"
-
-
-@lru_cache(maxsize=8192)  # every digest folds all answers
-def fold(answer: str) -> str:
-    """Return what the spellings of one answer share. ``pages/lib/polls.js`` has the same steps.
-
-    Ignored are case, width, the kind of apostrophe, invisible characters, Arabic vowel signs, the
-    accents that people leave out, and the punctuation of a sentence. Signs that carry meaning stay
-    (``C++``, ``-1``, ``n!``, ``x²``), as do letters of their own (``ñ``, ``ö``, ``й``).
-    ``9,81`` and ``9.810`` are ``9.81``, but ``1,500`` and ``1.000`` may be thousands.
-    """
-    text = re.sub("[\uff01-\uff9f]+", lambda wide: unicodedata.normalize("NFKD", wide[0]), answer)
-    text = re.sub("[\u2018\u2019\u00b4]", "'", text).lower().upper().lower()
-    text = re.sub(_IGNORED, r"\1\2", unicodedata.normalize("NFD", text))
-    text = re.sub(_ENDING, r"\1\2", text)
-    if number := re.match(_DECIMAL, text, re.ASCII):
-        text = f"{number[1]}.{number[2]}".removesuffix(".")
-    return unicodedata.normalize("NFC", text) or answer
 
 
 def spelling(poll: Any, answer: str) -> str:
     """Return what counts of a written answer. Phones choose the apostrophe, so it never does."""
+    fold = choose_fold(poll)
     return re.sub("[\u2018\u2019]", "'", answer) if poll.get("strict") else fold(answer)
 
 
@@ -97,6 +73,7 @@ def check_choice(poll: Any, choice: Choice) -> str | list[str]:
             if len(texts) > most:
                 raise Refusal("too_many_answers", f"You can give up to {most} answers.")
             checked = [check_text(text, chars) for text in texts]
+            fold = choose_fold(poll)
             return list({fold(text): text for text in checked}.values())
     raise Refusal("bad_choice", "That is not a possible answer to this question.")
 
@@ -138,7 +115,7 @@ def cast(poll: Any, device_id: str, choice: str | list[str]) -> None:
 
 def note_upvotes(poll: Any, device_id: str, texts: list[str]) -> None:
     """Note which questions of a new ballot somebody else has asked, for the table by student."""
-    upvoted = poll.setdefault("_upvoted", {})
+    upvoted, fold = poll.setdefault("_upvoted", {}), choose_fold(poll)
     before = upvoted.pop(device_id, [])
     was = {fold(text): at in before for at, text in enumerate(poll["_of"].get(device_id, ()))}
     public = poll[counted_in(poll)]
@@ -177,15 +154,6 @@ def adopt(poll: Any, ballots: dict[str, Any]) -> None:
     recount(poll)
 
 
-def refold(poll: Any) -> None:
-    """Convert verdicts of an earlier ``fold``. Where two disagree, the answer stays hidden."""
-    if "_hidden" in poll:
-        hidden = dict.fromkeys(map(fold, poll["_hidden"]))
-        approved = dict.fromkeys(map(fold, poll["_approved"]))
-        poll.update(_hidden=list(hidden), _approved=[key for key in approved if key not in hidden])
-        recount(poll)
-
-
 def size(choice: str | list[str]) -> int:
     """Return how many bytes a written ballot has."""
     return len("".join(choice).encode())
@@ -197,6 +165,7 @@ def judge(poll: Any, answer: str, *, show: bool) -> None:
     If just one device wrote a hidden answer, its later answers wait for approval. Otherwise it
     could send the same again with a letter added.
     """
+    fold = choose_fold(poll)
     key = fold(answer)
     approved, hidden = poll.setdefault("_approved", []), poll.setdefault("_hidden", [])
     for verdicts in (approved, hidden, [] if show else poll.get("answered", [])):
@@ -214,6 +183,7 @@ def judge(poll: Any, answer: str, *, show: bool) -> None:
 
 def mark_answered(poll: Any, answer: str, *, answered: bool) -> None:
     """Mark a student's question as answered, or as open again. Phones see the mark."""
+    fold = choose_fold(poll)
     key, marked = fold(answer), poll.setdefault("answered", [])
     if key in marked:
         marked.remove(key)
@@ -259,8 +229,8 @@ def weigh(poll: Any, device_id: str, choice: Any) -> Counter[str]:
 def is_public(poll: Any, device_id: str, answer: str) -> bool:
     """Return whether the class may see a device's written answer."""
     if poll.get("moderated") or device_id in poll.get("_held", ()):
-        return fold(answer) in poll.get("_approved", ())
-    return "_hidden" not in poll or fold(answer) not in poll["_hidden"]
+        return choose_fold(poll)(answer) in poll.get("_approved", ())
+    return "_hidden" not in poll or choose_fold(poll)(answer) not in poll["_hidden"]
 
 
 def add(counts: Any, change: Counter[str]) -> None:

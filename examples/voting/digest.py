@@ -1,8 +1,9 @@
 """What phones get of a large poll. Every vote to every phone would grow with the class squared.
 
 1. A small poll has all its votes in ``counts``, at once.
-2. A large one is counted in ``_all``, for presenters. ``counts`` is then a *digest*: all options,
-   or the top written answers. A phone asks for the others with :func:`page`.
+2. A large one is counted in ``_all``, which presenters and the archive also get as ``counts``.
+   For phones, ``counts`` is then a *digest*: all options, or the top written answers. A phone asks
+   for the others with :func:`page`.
 3. A job renews the digest, less often if it is long. Closing, showing and hiding renew it at once.
    ``_due`` is there while it is out of date.
 4. With written answers, ``digest`` tells phones how many there are, and when those that they have
@@ -15,7 +16,8 @@ from typing import Any, Final
 
 import ballots
 import msgspec
-from ballots import ANSWER, fold
+from ballots import ANSWER
+from folds import choose_fold
 from questions import WRITTEN
 
 TOP: Final = 30
@@ -60,9 +62,22 @@ def renew(poll: Any) -> None:
     poll["digest"].update(answers=len(ranked), edition=poll["digest"]["edition"] + 1)
 
 
+def add_alias(poll: Any) -> None:
+    """Let presenters find all counts of a large poll in ``counts``, as in a small one."""
+    if "_all" in poll:
+        poll["_ftweb_alias"] = ["counts", "_all"]
+
+
+def clear(poll: Any) -> bool:
+    """Empty a reopened poll's digest, which comes back with all answers. Return if it has one."""
+    if "digest" in poll:
+        poll.update(counts={}, _due=0)
+    return "digest" in poll
+
+
 def page(poll: Any, device_id: str, start: int, count: int) -> dict[str, Any]:
     """Return some of the public answers with their votes, and those that a device has given."""
-    ranked = _ranked(poll)
+    ranked, fold = _ranked(poll), choose_fold(poll)
     own = set(map(fold, ballots.listed(poll["_of"].get(device_id, []))))
     return {
         "answers": [list(row) for row in ranked[start : start + count]],
@@ -82,6 +97,7 @@ def _begin(poll: Any) -> None:
     if len(msgspec.json.encode(counts := poll["counts"].copy())) > COPIED_BYTES:
         return
     poll.update(_all=counts, _due=0)
+    add_alias(poll)
     if poll["kind"] in WRITTEN:
         poll["digest"] = {"answers": 0, "edition": 0, "withdrawn": 0}
     renew(poll)
@@ -92,4 +108,5 @@ def _ranked(poll: Any) -> list[tuple[str, int]]:
     votes, answered = ballots.count(poll), set(poll.get("answered", ()))
     arrived = (name.removeprefix(ANSWER) for name in poll[ballots.counted_in(poll)])
     rows = [(answer, votes[answer]) for answer in arrived if answer in votes]
+    fold = choose_fold(poll)
     return sorted(rows, key=lambda row: (fold(row[0]) in answered, -row[1]))

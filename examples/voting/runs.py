@@ -15,13 +15,13 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-import ballots
 import classes
 import digest
 import lessons
 import msgspec
 import scores
 import students
+import verdicts
 
 from ftweb import Refusal, Server
 
@@ -145,7 +145,9 @@ def resume(server: Server, lesson_id: str, name: str = "", tag: str | None = Non
     with server.change() as state:
         del state["_paused"][lesson_id]
         for poll in state["polls"].values():
-            ballots.refold(poll)  # an earlier version may have saved it
+            # An earlier version may have saved it.
+            verdicts.convert(poll)
+            digest.add_alias(poll)
             digest.renew(poll)
         if state["run"]["_date"] is not None:
             classes.note_activity(state, server.accepted_at())

@@ -40,10 +40,11 @@ START: Final = {
 }
 
 # "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=4)
+server = ftweb.init_server("classroom-vote", state=START, on_quorum_loss="continue", version=5)
 server.upgrade(2)(upgrades.to_lessons)
 server.upgrade(3)(upgrades.to_runs)
 server.upgrade(4)(upgrades.to_numbers)
+server.upgrade(5)(upgrades.to_aliases)
 
 
 @server.on("open_poll", presenter=True)

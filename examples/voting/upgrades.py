@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from typing import Any
 
+import digest
 import runs
-from ballots import adopt, refold
+import verdicts
+from ballots import adopt
 
 
 def to_lessons(state: dict[str, Any]) -> None:
@@ -41,7 +43,7 @@ def to_runs(state: dict[str, Any]) -> None:
     if "run" in state:
         return
     for poll in state["polls"].values():
-        refold(poll)
+        verdicts.convert(poll)
     state.update(_paused={}, _archive={}, _runs=len(state["lessons"]))
     for number, (lesson_id, lesson) in enumerate(state["lessons"].items(), 1):
         polls = {one: state["polls"][one] for one in lesson["_order"] if one in state["polls"]}
@@ -60,6 +62,15 @@ def to_runs(state: dict[str, Any]) -> None:
 
 
 def to_numbers(state: dict[str, Any]) -> None:
-    """The spellings of a number become one answer. Other runs follow when they are resumed."""
+    """``9,81`` and ``9.81`` become one answer. Other runs follow when they are resumed."""
     for poll in state["polls"].values():
-        refold(poll)
+        verdicts.convert(poll)
+
+
+def to_aliases(state: dict[str, Any]) -> None:
+    """Presenters get all ``counts`` of large polls, and ``3.10`` is no longer ``3.1``."""
+    waiting = [item["waiting"] for item in state["_archive"].values() if "waiting" in item]
+    for run in (state, *state["_paused"].values(), *waiting):
+        for poll in run["polls"].values():
+            verdicts.convert(poll)
+            digest.add_alias(poll)

@@ -13,7 +13,7 @@ VOTING = EXAMPLES / "voting"
 
 
 class School(ExitStack):
-    def __init__(self, script, state=None, version=4):
+    def __init__(self, script, state=None, version=5):
         super().__init__()
         self._script, self.files = script, {}
         self._start(state, version)

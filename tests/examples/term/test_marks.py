@@ -110,9 +110,17 @@ def test_an_upvoter_is_not_exported_as_the_author(school):
     assert cells == ["How? (upvoted), Why?", "Why? (upvoted), How?"]
 
 
-def test_the_spellings_of_a_number_are_one_answer(voting, tmp_path):
-    poll_id = create(voting, kind="text", options=[])
-    same = [["9,81", "9.81", "9.810"], ["10", "10,0", "10.00"], ["-0,500", "-0.5"]]
+@pytest.mark.parametrize(
+    "kind, groups",
+    [
+        ("short", "9,81 9.81 9.810 | 10 10,0 10.00 | -0,500 -0.5"),
+        ("text", "9,81 9.81 | 9.810 | 10 | 10,0 10.0 | -0,500 -0.500 | -0.5"),
+    ],
+)
+def test_which_spellings_of_a_number_are_one_answer(voting, tmp_path, kind, groups):
+    poll_id = create(voting, kind=kind, options=[], key=committed() if kind == "short" else None)
+    do(voting, "show_results", poll_id=poll_id)
+    same = [group.split() for group in groups.split("|")]
     same += [[one] for one in ("1", "1,000", "1.000", "1,500", "1.5", "100", "1.2.0", "1.2")]
     for text in (text for spellings in same for text in spellings):
         vote(voting, poll_id, text, text)

@@ -10,7 +10,7 @@ import { t } from "./words.js";
 export const LISTS = { ranking: rank, questions: ask };
 
 /** @param {Poll} poll @param {string} text A question from the class. */
-export const isAnswered = (poll, text) => !!poll.answered?.includes(fold(text));
+export const isAnswered = (poll, text) => !!poll.answered?.includes(fold(text, poll));
 
 /** Options are moved with buttons, which suit thumbs, keys and screen readers alike. @type {MakeInputs} */
 function rank(poll, cast) {
@@ -70,7 +70,7 @@ export function listAnswers(list, below, source) {
 }
 
 /** Students ask and upvote questions. New ones go to the end, so nothing moves under a finger. @type {MakeInputs} */
-function ask(_poll, cast, source) {
+function ask(asked, cast, source) {
   const field = textField(200, { "data-testid": "text-answer", "aria-label": t("questions"), required: true });
   const list = h("ol", { class: "answers" });
   const below = h("div", { class: "more" });
@@ -80,7 +80,7 @@ function ask(_poll, cast, source) {
   /** @type {string[]} */
   let supported = [];
   /** @param {string} key */
-  const others = (key) => supported.filter((text) => fold(text) !== key);
+  const others = (key) => supported.filter((text) => fold(text, asked) !== key);
 
   /** @param {string} key @param {string} text */
   function add(key, text) {
@@ -95,7 +95,7 @@ function ask(_poll, cast, source) {
     supported = listOf(choice);
     const own = listOf(poll.mine).map((label) => ({ label, votes: 1 }));
     const known = more.rows(poll, () => update(poll, choice));
-    const all = new Map([...own, ...known].map((row) => [fold(row.label), row]));
+    const all = new Map([...own, ...known].map((row) => [fold(row.label, poll), row]));
     for (const key of items.keys()) if (!all.has(key)) items.delete(key);
     for (const key of all.keys()) items.set(key, items.get(key));
     const shown = [...items].flatMap(([key, made], index) => {
@@ -111,7 +111,7 @@ function ask(_poll, cast, source) {
       return [item.element];
     });
     setChildren(list, shown);
-    more.offer(known.filter((row) => items.get(fold(row.label))).length);
+    more.offer(known.filter((row) => items.get(fold(row.label, poll))).length);
   }
 
   return {

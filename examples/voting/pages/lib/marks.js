@@ -10,7 +10,7 @@ export const isArranged = ({ kind }) => kind === "matching" || kind === "orderin
 export const isTyped = ({ kind }) => kind === "short" || kind === "number";
 
 /** @param {Poll} poll @param {string} text */
-const spelling = ({ strict }, text) => (strict ? text.replace(/[‘’]/g, "'") : fold(text));
+const spelling = (poll, text) => (poll.strict ? text.replace(/[‘’]/g, "'") : fold(text, poll));
 
 /** The key in words. @param {Poll} poll */
 export function rightAnswer(poll) {

@@ -18,7 +18,7 @@ const WITHDRAWN_MS = 3000;
  */
 
 /** @param {Poll | undefined} poll */
-const ownKeys = (poll) => listOf(poll?.mine).map(fold);
+const ownKeys = (poll) => listOf(poll?.mine).map((text) => fold(text, poll));
 
 /** @param {Poll} poll @returns {Counted[]} */
 const topOf = (poll) => Object.entries(poll.counts).map(([name, votes]) => [name.slice(1), votes]);
@@ -134,7 +134,8 @@ export class More {
   #learn(counted) {
     const own = ownKeys(this.#poll);
     for (const [label, votes] of counted) {
-      this.#known.set(fold(label), { label, others: votes - Number(own.includes(fold(label))) });
+      const key = fold(label, this.#poll);
+      this.#known.set(key, { label, others: votes - Number(own.includes(key)) });
     }
   }
 
@@ -142,7 +143,10 @@ export class More {
   #forget() {
     const poll = this.#poll;
     const own = poll?.kind === "questions" ? ownKeys(poll) : [];
-    const kept = new Set([...own, ...(poll ? topOf(poll) : []).map(([label]) => fold(label))]);
+    const kept = new Set([
+      ...own,
+      ...(poll ? topOf(poll) : []).map(([label]) => fold(label, poll)),
+    ]);
     for (const key of this.#known.keys()) if (!kept.has(key)) this.#known.delete(key);
   }
 
@@ -178,7 +182,7 @@ export class More {
   async #fetch() {
     const [poll, source] = [this.#poll, this.#source];
     if (!poll?.digest || !source) return undefined;
-    const top = new Set(topOf(poll).map(([label]) => fold(label)));
+    const top = new Set(topOf(poll).map(([label]) => fold(label, poll)));
     const wanted = this.limit > TOP ? this.limit : 0;
     const lacksOwn = poll.kind === "questions" && ownKeys(poll).some((key) => !top.has(key));
     if (!wanted && (!lacksOwn || top.size === poll.digest.answers)) return undefined;

@@ -12,20 +12,23 @@ export const listOf = (choice) => [choice ?? []].flat();
 /** @param {unknown} a @param {unknown} b */
 export const same = (a, b) => JSON.stringify(a) === JSON.stringify(b);
 
-/** What the spellings of one answer share, as in ballots.py. @param {string} text */
-export const fold = (text) => text.replace(/[\uff01-\uff9f]+/g, (text) => text.normalize("NFKD"))
+/** What the spellings of one answer share, as in folds.py. @param {string} text @param {Pick<Poll, "kind" | "keeps_commas">} [poll] */
+export const fold = (text, poll) => text.replace(/[\uff01-\uff9f]+/g, (text) => text.normalize("NFKD"))
   .replace(/[‘’´]/g, "'").toLowerCase().toUpperCase().toLowerCase().normalize("NFD")
   .replace(/([a-zά-ω])[\u0300-\u0302\u0307\u0327]+|([ei])\u0308|[¡¿\u064b-\u0652\u200b-\u200f\ufe0f]/g, "$1$2")
   .replace(/([a-zß-\u2dff]{2}|[\u3040-\ud7ff])[ !,.?؟।…。]+$|([^ .])[.。]$/g, "$1$2")
-  .replace(/^(?!-?[1-9]\d{0,2}(?:,\d{3}|\.000)$)(-?\d+)[.,](?=\d)(\d*?)0*$/, (_, a, b) => a + (b && `.${b}`)).normalize() || text;
+  .replace(/^(?!-?[1-9]\d{0,2}(?:,\d{3}|\.000)$)(-?\d+)[.,](\d+)$/, (number, whole, decimals) => {
+    if (poll?.kind === "short" || poll?.kind === "number") return `${whole}.${decimals}`.replace(/\.?0*$/, "");
+    return poll?.keeps_commas ? number : `${whole}.${decimals}`;
+  }).normalize() || text;
 
 /** Every option or answer with its votes, as ballots.py counts them. @param {Poll} poll @returns {Row[]} */
-export function rows({ kind, strict, options, counts, _all = counts, _counts = _all }) {
+export function rows({ kind, strict, keeps_commas = false, options, counts, _all = counts, _counts = _all }) {
   if (isWritten({ kind })) {
     const groups = new Map();
     const all = Object.entries(_counts).map(([name, votes]) => ({ id: name.slice(1), votes }));
     for (const { id, votes } of all.sort(byVotes)) {
-      const key = strict ? id : fold(id);
+      const key = strict ? id : fold(id, { kind, keeps_commas });
       const row = groups.get(key) ?? { id, mark: "", label: id, votes: 0 };
       row.votes += votes;
       groups.set(key, row);

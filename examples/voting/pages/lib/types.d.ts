@@ -45,7 +45,7 @@ interface Poll extends Question {
   /** Votes by option, or by "=" and a written answer. */
   counts: Record<string, number>;
   _counts?: Record<string, number>;
-  /** All the counts of a large poll. `counts` then lags, and has only the top written answers. */
+  /** All the counts of a large poll. On phones, `counts` then lags, and has only the top written answers. */
   _all?: Record<string, number>;
   /** How many written answers a large poll has. The others count its changes (digest.py). */
   digest?: { answers: number; edition: number; withdrawn: number };
@@ -53,6 +53,8 @@ interface Poll extends Question {
   /** The teacher can see who answered what. */
   named?: boolean;
   moderated?: boolean;
+  /** `3,1` and `3.1` are two answers, since the teacher judged them apart (verdicts.py). */
+  keeps_commas?: boolean;
   /** When the timer runs out, in seconds on the server's clock. */
   ends?: number;
   /** What its key says (scores.py). */

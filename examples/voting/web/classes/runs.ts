@@ -162,7 +162,11 @@ async function fetchFile(manifest: Manifest): Promise<string> {
 
 /** Archives the results so far, and goes on with an archived run. */
 export async function reopen(run: ArchivedRun): Promise<void> {
-  const parts = split(run);
+  // The server makes a large poll's `counts` again, so they need not take up room twice.
+  const polls = Object.entries(run.polls).map(
+    ([id, poll]) => [id, poll.digest ? { ...poll, counts: {} } : poll] as const,
+  );
+  const parts = split({ ...run, polls: Object.fromEntries(polls) });
   for (const [part, content] of parts.entries()) {
     // oxlint-disable-next-line no-await-in-loop -- each part builds on those before
     await send("reopen_part", { run_id: run.id, part, ...content });

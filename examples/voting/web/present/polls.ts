@@ -39,17 +39,12 @@ export function writtenIn(poll: Poll): Written[] {
   return all;
 }
 
-function readBallots({
-  _of = {},
-  _hidden,
-  counts,
-  _all = counts,
-  _counts = _all,
-}: Poll): Written[] {
+function readBallots(poll: Poll): Written[] {
+  const { _of = {}, _hidden, counts, _all = counts, _counts = _all } = poll;
   const texts = new Map(
     Object.values(_of)
       .flatMap(listOf)
-      .map((text) => [fold(text), text]),
+      .map((text) => [fold(text, poll), text]),
   );
   const hidden = new Set(_hidden);
   return Array.from(texts, ([folded, answer]) => ({
