@@ -65,6 +65,7 @@ CODES: Final[dict[str, str]] = {
     "handler_timeout": "The app's handler did not finish in time; nothing was changed.",
     "not_repeatable": "The handler's result differs between replicas; nothing was changed.",
     "bad_reply": "The handler returned or sent something that is not JSON or is too large.",
+    "set_aside": "After a split this request may have hit other rows, so it was set aside.",
     "bad_change": "The handler's change does not apply to the state.",
     "state_too_large": "The change would make the app's state larger than allowed.",
     "too_many_jobs": "The app has scheduled as many jobs as it may; nothing was changed.",

@@ -81,6 +81,30 @@ WRITES_CHARS: Final = 2 * DISK_CHANGE_BYTES
 PIECE_CHARS: Final = 64 * 1024
 """Longer writes take several log entries."""
 
+REPLAY_PIECE_CHARS: Final = 60 * 1024
+"""Writes travel to a bridge's journal and back in pieces of this size. A piece fits in a payload,
+and in one frame with its request."""
+
+FOOTPRINT_CHARS: Final = 32 * 1024
+"""The list of the rows that one request has changed, as JSON: some 300 rows. It shares a log entry
+with the request's result. After a split a larger request merges only if the other side wrote
+nothing."""
+
+FOOTPRINT_PAGES: Final = 256
+"""Changed pages of one table that are read for that list, while everybody waits."""
+
+WRITERS: Final = 4096
+"""Hosts whose writes a database remembers, for its logins: years of takeovers, in 120 kB."""
+
+TOKENS: Final = 10_000
+"""``Authorization`` tokens whose first use is remembered: 500 kB of a snapshot."""
+
+TOKENS_AT_ONCE: Final = 1000
+"""How many of them go into one log entry."""
+
+NEW_TOKENS_PER_ADDRESS: Final = 500
+"""How many of them one address can add in an hour, so that it cannot push out all others."""
+
 UNREAD_ROWS: Final = 250_000
 """Rows that are read ahead for a cursor whose request waits. A query may have no end."""
 

@@ -4,8 +4,8 @@ from board import DATABASE, UPLOADS, app
 
 import ftweb
 
-# "continue": phones that sleep or leave never stall the class, but a reply may be revised.
-server = ftweb.init_server("pinboard", on_quorum_loss="continue")
+# If the network splits, only the larger part goes on: two databases cannot always be merged.
+server = ftweb.init_server("pinboard", on_quorum_loss="wait")
 server.database(DATABASE)
 server.folder(UPLOADS)
 server.mount(app)

@@ -11,6 +11,7 @@ kind                  when
 ``setup``             the host's app has other timers, or another ``leave_after``, than the log
 ``bridges``           a bridge joins the history, or a missing one returns or is overdue
 ``archived``          a bridge has saved a value that the app has archived
+``tokens``            a bridge has seen new ``Authorization`` tokens in an app with a disk
 ``clock``             a restarted bridge has shown that the shared clock is far ahead
 ====================  ======================================================================
 
@@ -31,6 +32,7 @@ from ftweb.app.state import patch, payload
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import COMMAND_BYTES, ID_CHARS, JSON_DEPTH, MOVES, PIECE_CHARS, TIMERS
 from ftweb.protocol.frames import ArchiveFile, Count, Failure, FinalPosition, Id, Topics
+from ftweb.protocol.stamps import Stamp, TokenNotes
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Json
 
@@ -106,6 +108,7 @@ class Request(_Command, frozen=True, kw_only=True, tag="request"):
     regrouped: list[Regrouping] = []
     writes: str = ""
     """What it did to databases and files (:mod:`ftweb.app.disk.image`)."""
+    stamp: Stamp | None = None
     reply: Any = None
     error: Failure | None = None
     seed: Count | None = None
@@ -145,6 +148,7 @@ class Run(
     cancelled: list[Id] = []
     regrouped: list[Regrouping] = []
     writes: str = ""
+    stamp: Stamp | None = None
     error: Failure | None = None
     seed: Count | None = None
 
@@ -193,11 +197,17 @@ class Archived(_Command, frozen=True, kw_only=True, tag="archived"):
     saved: ArchiveFile
 
 
-type Command = Genesis | Open | Request | Runs | Piece | Setup | Bridges | SetClock | Archived
+class Tokens(_Command, frozen=True, kw_only=True, tag="tokens"):
+    seen: TokenNotes
+
+
+type Command = (
+    Genesis | Open | Request | Runs | Piece | Setup | Bridges | SetClock | Archived | Tokens
+)
 
 _KINDS: Final[dict[object, type[Command]]] = {
     cls.__struct_config__.tag: cls
-    for cls in (Genesis, Open, Request, Runs, Piece, Setup, Bridges, SetClock, Archived)
+    for cls in (Genesis, Open, Request, Runs, Piece, Setup, Bridges, SetClock, Archived, Tokens)
 }
 _TYPES: Final = frozenset(_KINDS.values())
 

@@ -19,7 +19,7 @@ from urllib.parse import urlsplit
 
 from ftweb.bridge import wording
 from ftweb.bridge.data.check import for_shell
-from ftweb.bridge.data.set_aside import FolderKeeper
+from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.errors import StorageError
 from ftweb.protocol import codec, frames
@@ -72,11 +72,13 @@ class Notices:
             frames.Notice(
                 id=self._id(folder.name),
                 kind=case.kind,
-                text=wording.of_case(case, self._laptop(self._relay.info.bridge)),
+                text=wording.of_case(
+                    case, self._laptop(self._relay.info.bridge), list_exports(folder)
+                ),
                 command=for_shell("ftweb", "open", folder),
             )
             for folder, case in reversed(self._keeper.cases.items())
-            if not case.dismissed
+            if case.is_news
         ]
 
     def _of_address(self) -> list[frames.Notice]:

@@ -25,6 +25,7 @@ from ftweb.bridge.http.page_servers import PageServers
 from ftweb.bridge.http.provisional import Provisional
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
+from ftweb.bridge.http.tokens import TokenFilter
 from ftweb.bridge.member import Member
 from ftweb.bridge.metrics import Metrics
 from ftweb.bridge.pages.assets import Assets
@@ -60,6 +61,7 @@ class Web:
         playground: Playground | None,
     ) -> None:
         self._relay = relay = member.relay
+        self._serves_http = config.serves_http
         self.catch_up = CatchUp(config, member)
         self._sockets = Sockets(
             registry=registry,
@@ -75,7 +77,8 @@ class Web:
         self._channels = Channels(
             registry=registry, gate=gate, verifier=verifier, relay=relay, journal=journal
         )
-        self._tab = Provisional(Forwarder(self._channels), member.replica, relay.life, journal)
+        self._tokens = TokenFilter(Forwarder(self._channels), member, config.data_dir)
+        self._tab = Provisional(self._tokens, member.replica, relay.life, journal)
         self._files = Files(
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica
         )
@@ -111,6 +114,8 @@ class Web:
             tasks.create_task(Mirror(self._files).run(self._relay), name="files")
             tasks.create_task(self._archivist.run(), name="archive")
             tasks.create_task(self._tab.run(), name="HTTP journal")
+            if self._serves_http:
+                tasks.create_task(self._tokens.run(), name="tokens")
 
     async def close(self) -> None:
         """Close every socket with 1001."""

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Sequence
+from pathlib import Path
 from typing import Final
 
 from ftweb.bridge.data.set_aside import CHANGED_DAYS, Case
@@ -14,12 +16,23 @@ CONFLICT: Final = (
 )
 
 
-def of_case(case: Case, laptop: str) -> str:
+def of_case(case: Case, laptop: str, exports: Sequence[Path] = ()) -> str:
+    """Describe what was set aside. ``exports`` are its SQLite files and the zip of its uploads."""
+    files = " and ".join(map(str, exports))
+    if case.kind == "database":
+        return (
+            f"The network was split, and both sides went on. {_count(case.left_out, 'change')} "
+            f"from the side of {laptop} could not be merged safely (sent {_days(case)}). People "
+            "who logged in there may have to log in or sign up again. That side's data is on "
+            f"that laptop, in {files}."
+        )
     if case.kind == "data":
         work = of_work(OwnWork(changes=case.left_out, after=case.first, last=case.last))
         fate = "They are not in the present results."
         if case.replayed:
             fate = "They were added to the present results as far as possible."
+        if exports:
+            fate += f" Its database and uploads are on that laptop, in {files}."
         return f"The data of {laptop} was set aside. It has {work}. {fate}"
     parts = []
     if case.left_out:

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
-import zipfile
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
@@ -21,6 +20,7 @@ from ftweb.bridge.base.private import writing_private
 from ftweb.bridge.data.check import data_lost, load_keys
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.edit import edit_disk
+from ftweb.bridge.data.export import write_zip
 from ftweb.bridge.data.label import keep_label, read_label
 from ftweb.bridge.data.migrate import migrated
 from ftweb.bridge.replica.inventory import printable
@@ -52,9 +52,7 @@ def export_database(file: Path, options: DataOptions, *, of: str | None, force: 
     try:
         with writing_private(file) as target:
             if name.endswith("/"):
-                with zipfile.ZipFile(target, "w") as archive:
-                    for inner in sorted(one for one in disk.files if one.startswith(name)):
-                        archive.writestr(inner, bytes(disk.read(inner)))
+                write_zip(disk, (one for one in disk.files if one.startswith(name)), target)
             else:
                 target.write(disk.read(name))
     except OSError as error:
@@ -79,7 +77,7 @@ def import_database(file: Path, options: DataOptions, *, of: str | None) -> None
         disk.put(name, data)
         return disk
 
-    app.edit(replace)
+    app.edit(replace, ends_logins=True)
 
 
 def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
@@ -152,7 +150,7 @@ class _StoppedApp:
         if is_in_use(self._data):
             raise StorageError(f"The app is running on {self._data}. Stop it first, with Ctrl-C.")
 
-    def edit(self, change: Callable[[Disk], Disk]) -> None:
+    def edit(self, change: Callable[[Disk], Disk], *, ends_logins: bool = False) -> None:
         load_keys(self._data)
         keep_label(self._data, label_of(self.folder, self._name))
         config = BridgeConfig.create(
@@ -162,7 +160,7 @@ class _StoppedApp:
             initial_state=self.facts.state,
             version=self.facts.version,
         )
-        changed, copy = edit_disk(config, change)
+        changed, copy = edit_disk(config, change, ends_logins=ends_logins)
         # Not on stdout, which belongs to the program.
         click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
         if copy is not None:

@@ -19,7 +19,7 @@ import msgspec
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
 from ftweb.bridge.data.label import read_label
-from ftweb.bridge.data.set_aside import Case, KeptRequest, read_case, read_requests
+from ftweb.bridge.data.set_aside import Case, KeptRequest, list_exports, read_case, read_requests
 from ftweb.bridge.data.throwaway import make_throwaway
 from ftweb.bridge.group.join import load_joined
 from ftweb.bridge.wording import moment, of_case
@@ -36,6 +36,7 @@ _FATES: Final = {
     "changed": "ran again, with a different answer",
     "late": "not in the results: it came too late",
     "incomplete": "not in the results: it could not run again",
+    "doubt": "not in the results: it might have changed the wrong rows",
 }
 
 
@@ -49,7 +50,7 @@ def open_saved(path: Path, *, app: Path | None, open_browser: bool, as_json: boo
         raise StorageError(f"There is no {path}. Is this the laptop that the notice names?")
     if path.suffix != ".zip" and path.is_file() and read_case(path.parent):
         path = path.parent
-    if (case := read_case(path)) is not None and case.kind == "requests":
+    if (case := read_case(path)) is not None and case.kind != "data":
         _print_requests(path, case, as_json=as_json)
         return
     treat_sigterm_as_ctrl_c()
@@ -124,7 +125,7 @@ def _labelled_app(folder: Path) -> Path | None:
 def _print_requests(folder: Path, case: Case, *, as_json: bool) -> None:
     requests = read_requests(folder)
     if not as_json:
-        click.echo(of_case(case, "this laptop"))
+        click.echo(of_case(case, "this laptop", list_exports(folder)))
     for kept in requests:
         click.echo(json.dumps(msgspec.to_builtins(kept)) if as_json else _in_words(kept))
     if (missing := case.left_out + case.changed - len(requests)) > 0:

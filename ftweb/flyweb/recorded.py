@@ -71,10 +71,7 @@ def _has_written(transaction: Transaction) -> bool:
 
 
 def has_effect(transaction: Transaction) -> bool:
-    if _has_written(transaction):
-        return True
-    changes = transaction.recorder.operations or transaction.regrouped
-    return bool(changes or transaction.outbox or transaction.jobs)
+    return _has_written(transaction) or transaction.has_other_effects
 
 
 def digest(data: bytes) -> str:

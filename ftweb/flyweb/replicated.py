@@ -11,6 +11,7 @@ An ASGI middleware around the app. Rules:
   its body differs, the answer is 422.
 - A request that is replayed after a merge runs like a handler from its start, to keep its order.
   It had an effect the first time. If it has none now, or is cut short, its reply differs.
+  With a database or a folder the host may set it aside instead (:mod:`ftweb.app.host.stamping`).
 """
 
 from __future__ import annotations
@@ -23,6 +24,9 @@ from typing import Any, Final
 
 from ftweb.app import Replied, Server, Source
 from ftweb.app.api.transaction import CURRENT
+from ftweb.app.host.provenance import HTTP_TOO_LARGE
+from ftweb.app.host.stamping import SET_ASIDE
+from ftweb.flyweb.cookies import add_companions, hide_foreign_cookies
 from ftweb.flyweb.exchange import (
     WITHHELD,
     App,
@@ -55,7 +59,7 @@ _log = logging.getLogger(__name__)
 CHANGING: Final = frozenset({"POST", "PUT", "PATCH", "DELETE"})
 """Methods whose requests may change something (RFC 9110, section 9.2.1)."""
 
-FAILURES: Final = {"too_large": 413, "state_too_large": 507}
+FAILURES: Final = {"too_large": 413, "state_too_large": 507, SET_ASIDE: 409}
 """Error code of the host → status; 500 for others."""
 
 REPLAY_SECONDS: Final = HANDLER_SECONDS / 2
@@ -81,6 +85,9 @@ class Replicated:
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] == "lifespan":
             self._lifespan_state = scope["state"]
+        elif self._server.has_disk:
+            scope = hide_foreign_cookies(scope, self._submitter.read_ancestry())
+            send = add_companions(send, self._submitter.read_ancestry)
         key = _key(scope)
         changing = self._server.replicates_http and scope.get("method") in CHANGING
         if self._server.has_disk and scope["type"] != "http":
@@ -156,6 +163,8 @@ class Replicated:
             return await route.hold()
         if request is None:
             return None  # a replay of a request that the log did not keep
+        if "body" not in request:
+            return HTTP_TOO_LARGE
         current = CURRENT.get()
         assert current is not None
         turn, keyed = current[1], source.client_id.startswith(KEYED_CLIENT)

@@ -19,18 +19,19 @@ import asyncio
 import dataclasses
 import logging
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from pathlib import Path
 from typing import Final
 
 from ftweb.app import Replied
 from ftweb.app.api import hashing
 from ftweb.app.api.folder import working_in
-from ftweb.app.api.transaction import ON_DEMAND, Transaction
+from ftweb.app.api.transaction import ON_DEMAND, Transaction, Visit
 from ftweb.app.disk.head import Head
 from ftweb.app.disk.workspace import USER
 from ftweb.app.host.provenance import HTTP_CONTINUED
 from ftweb.errors import FtwebError
+from ftweb.flyweb.cookies import LOGINS
 from ftweb.flyweb.exchange import (
     WITHHELD,
     App,
@@ -44,7 +45,7 @@ from ftweb.flyweb.recorded import Request, Response, has_effect
 from ftweb.flyweb.steps import Place, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter, Ticket
 from ftweb.flyweb.wire import Withheld
-from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES
+from ftweb.limits import HANDLER_SECONDS, HTTP_REPLY_BYTES, REPLAY_PIECE_CHARS
 from ftweb.raft.types import Json
 
 _log = logging.getLogger(__name__)
@@ -105,7 +106,9 @@ class Route:
         self._places: set[Place] = set()
         self._stepped = asyncio.Event()
         self._answered = asyncio.Event()
-        self._returned = self._over = self._turn_has_key = self._had_effect = False
+        self._returned = self._over = self._turn_has_key = False
+        self._first_effect = ""
+        """``CLIENT/SERIAL`` of its first turn that had an effect."""
 
     # --- for the middleware -------------------------------------------------------------------
 
@@ -168,15 +171,28 @@ class Route:
             attempts.is_last = True
             if attempts.has_password:  # a registration may well come without a cookie
                 turn.request = None
-        if self._had_effect:
+        logins = self._scope.get(LOGINS, ())
+        turn.visit = Visit(request=self._request, logins=logins, continues=self._first_effect)
+        if self._first_effect:
             turn.request = None
             return HTTP_CONTINUED
-        self._had_effect = has_effect(turn)
-        if self._had_effect and turn.request is None and self._submitter.is_provisional:
-            name = {"method": self._scope["method"], "path": self._scope["path"][:PATH_CHARS]}
-            part = Withheld(id=self._turn_id, request=self._request or name)
-            await self._client_send({"type": WITHHELD, "part": part})
+        if has_effect(turn):
+            self._first_effect = f"{self._turn_id.client_id}/{self._turn_id.serial}"
+            if turn.request is None and self._submitter.is_provisional:
+                await self._send_to_journal(turn)
         return reply
+
+    async def _send_to_journal(self, turn: Transaction) -> None:
+        """Give the bridge what a replay needs and the log lacks: the request, and its writes."""
+        name = {"method": self._scope["method"], "path": self._scope["path"][:PATH_CHARS]}
+        parts, writes = [self._request or name], ""
+        with suppress(FtwebError):  # the host refuses such writes in a moment
+            writes = "" if turn.has_other_effects else turn.writes()
+        for start in range(0, len(writes), REPLAY_PIECE_CHARS):
+            parts.append({"piece": writes[start : start + REPLAY_PIECE_CHARS]})
+        for part in parts:
+            withheld = Withheld(id=self._turn_id, request=part)
+            await self._client_send({"type": WITHHELD, "part": withheld})
 
     async def _until(self, condition: Callable[[], bool]) -> None:
         while not (self._over or condition()):

@@ -26,6 +26,7 @@ from ftweb.app.api.server import HTTP_CLIENT, HTTP_ROUTE
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.disk.head import Head
 from ftweb.app.host.provenance import HTTP_DEVICE
+from ftweb.app.machine.ancestry import Ancestry
 from ftweb.limits import HTTP_KEYS_PER_HOUR, ID_CHARS
 from ftweb.protocol.frames import Forward, RequestId, Source
 from ftweb.replica.replica import Replica
@@ -77,6 +78,10 @@ class Submitter:
     def is_provisional(self) -> bool:
         """Whether what this tab commits may have to be replayed."""
         return self._replica.machine.lineage.provisional
+
+    def read_ancestry(self) -> Ancestry:
+        """Return which writes the committed databases contain."""
+        return self._replica.machine.ancestry
 
     @property
     def disk(self) -> Head | None:

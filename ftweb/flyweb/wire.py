@@ -139,7 +139,8 @@ class Withheld(_PackedPayload, frozen=True):
 
     id: RequestId
     request: dict[str, Any]
-    """Only its method and path, if it is too large to be replayed."""
+    """Only its method and path, if it is too large to run again. Or ``{"piece": TEXT}``: the next
+    piece of what it wrote to databases and files."""
     repeat: bool = False
     """It was answered from the log, so the first request with its key has precedence."""
 

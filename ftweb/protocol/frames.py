@@ -60,6 +60,9 @@ from ftweb.epochs import Fork as Fork
 from ftweb.epochs import Summary as Summary
 from ftweb.epochs import Work as Work
 from ftweb.limits import ANSWERS_KEPT, ID_CHARS, LIVE_TOPICS, SIGNAL_CHARS, STANDBYS, VOTERS
+from ftweb.protocol.stamps import Footprint as Footprint
+from ftweb.protocol.stamps import RowChange as RowChange
+from ftweb.protocol.stamps import Stamp, TokenNotes
 from ftweb.protocol.types import DURATION_MOST as DURATION_MOST
 from ftweb.protocol.types import Count as Count
 from ftweb.protocol.types import Duration as Duration
@@ -151,9 +154,9 @@ class Notice(msgspec.Struct, frozen=True, kw_only=True):
 
     id: Id
     kind: str
-    """``data`` or ``requests``: they were set aside. ``conflict``: laptops have different results.
-    ``app``: a laptop has another version of the app. ``address``: phones are missing since the
-    address has changed."""
+    """``data``, ``database`` or ``requests``: they were set aside. ``conflict``: laptops have
+    different results. ``app``: a laptop has another version of the app. ``address``: phones are
+    missing since the address has changed."""
     text: str
     command: str = ""
     """Opens what was set aside. Such a notice can be dismissed, as can one of an ``address``."""
@@ -596,6 +599,10 @@ class EarlierReply(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     error: Failure | None = None
     at: Count = 0
     """When the request was first accepted, in milliseconds since 1970; 0 if that is unknown."""
+    stamp: Stamp | None = None
+    """What it did to the app's databases and folders there."""
+    writes: str = ""
+    """The bytes that it wrote, as in the log; or one piece of them, if they are long."""
 
 
 class Presence(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
@@ -621,7 +628,7 @@ class ArchiveFile(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True)
 
 class Forward(_Frame, frozen=True, tag="forward"):
     """A request on its way to the host. With ``serial`` 0 it opens a session, or is a relay's own
-    report: of ``presence``, or of what it has ``saved``."""
+    report: of ``presence``, of what it has ``saved``, or of the ``tokens`` that it has seen."""
 
     epoch: Count
     term: Count
@@ -640,6 +647,7 @@ class Forward(_Frame, frozen=True, tag="forward"):
     """The replayed request before this one, which the host must run first."""
     presence: Presence | None = None
     saved: ArchiveFile | None = None
+    tokens: TokenNotes | None = None
 
 
 class Forwards(_Frame, frozen=True, tag="forwards"):

@@ -10,5 +10,6 @@
     tab_epochs   lets tabs begin an epoch when no bridge is left
     recall       recovers requests that only tabs have
     replay       runs the requests of another epoch again
+    references   finds the new rows that such requests refer to
     backlog      holds the requests that await replay
 """

@@ -35,9 +35,9 @@ class Conflict:
     theirs: OwnWork
 
 
-type Reason = Literal["changed", "late", "incomplete"]
+type Reason = Literal["changed", "late", "incomplete", "doubt"]
 """Why requests are kept: their replay gave another answer; they came too late to be replayed; this
-bridge lacks something that their replay needs."""
+bridge lacks something that their replay needs; they might have hit other rows of a database."""
 
 
 class RequestKeeper(Protocol):
@@ -45,12 +45,21 @@ class RequestKeeper(Protocol):
         """Keep acknowledged requests with their first answers, and tell the presenter. After a
         crash the same requests may come again."""
 
+    def release_database(self) -> None:
+        """The replay is over. Delete what :meth:`Keeper.hold_database` has saved, unless a request
+        that wrote to it was kept."""
+        return
+
 
 class Keeper(RequestKeeper, Protocol):
     """Each method raises ``StorageError`` if it cannot save. Nothing is given up then."""
 
     def keep_copy(self) -> None:
         """Copy the saved replica, which is about to be replaced by one that gets all its work."""
+
+    def hold_database(self) -> None:
+        """Save the databases and folders of that replica, in case its replay leaves a write out."""
+        return
 
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
         """Keep the saved replica for good, and tell the presenter: it is about to be replaced by

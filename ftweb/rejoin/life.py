@@ -247,6 +247,8 @@ class EpochLife:
 
     def start(self) -> None:
         """Schedule the first review."""
+        if not self.replay.backlog:
+            self._keeper.release_database()  # the bridge may have stopped just before that
         self._enter(self.phase)
         self.review_soon()
 
@@ -614,6 +616,8 @@ class EpochLife:
                 self._keeper.set_aside(phase.aside, replayed=phase.replays)
             elif phase.copies:
                 self._keeper.keep_copy()
+                if self.replay.backlog and self._replica.machine.disk.prepared_for:
+                    self._keeper.hold_database()
             phase = replace(phase, copies=False)
             self._storage.arrive(self.replay.as_json())
         except StorageError as error:

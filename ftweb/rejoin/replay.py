@@ -10,6 +10,8 @@
    branches ran.
 6. A bridge that lacks an HTTP request (:mod:`ftweb.rejoin.withheld`) gives the other bridges time
    to replay it, which keeps the order.
+7. The host decides whether an HTTP request may touch a database (:mod:`ftweb.app.host.stamping`).
+   It is sent the bytes that the request wrote, too. Long ones go ahead of it, piece by piece.
 """
 
 from __future__ import annotations
@@ -23,7 +25,8 @@ from typing import Final
 import msgspec
 
 from ftweb.app import ChangedReply, Effect
-from ftweb.app.host.provenance import ProofVerifier, verified_sender
+from ftweb.app.host.provenance import HTTP_DEVICE, HTTP_TOO_LARGE, ProofVerifier, verified_sender
+from ftweb.app.host.stamping import SET_ASIDE, UPLOAD_CLIENT, digest_writes
 from ftweb.app.machine.lineage import Replayable
 from ftweb.app.machine.sessions import EXPIRED, CachedReply
 from ftweb.app.state import payload
@@ -41,6 +44,7 @@ from ftweb.rejoin import withheld
 from ftweb.rejoin.aside import Reason, RequestKeeper
 from ftweb.rejoin.backlog import Backlog
 from ftweb.rejoin.recall import RecallSource
+from ftweb.rejoin.references import prepare_footprints
 from ftweb.replica.replica import Replica
 from ftweb.replica.storage import SavedBacklog
 
@@ -101,7 +105,7 @@ class Replay:
     def add_own(self, items: Sequence[Replayable], *, shared_until: int) -> None:
         """Queue this bridge's journal, unsaved. Both branches have the work up to that time."""
         self._shared = {_key(item) for item in items if 0 < item.at <= shared_until}
-        self.backlog.add(items)
+        self.backlog.add(prepare_footprints(items))
 
     def reload(self) -> None:
         """Drop what was added to the backlog but never saved."""
@@ -187,14 +191,47 @@ class Replay:
                     self._await_others(item, now)
                 break
             key = _key(item)
-            before, at = self._sent.get(key, ("", 0.0))
-            if (before != host or now - at >= REPLAY_SECONDS) and (forward := self._frame(item)):
-                self._sent[key] = host, now
+            if len(pieces := withheld.list_pieces(item, self.http_journal)) > 1:
+                if chain:
+                    break  # whether the pieces fit shows only when the earlier requests have run
+                if (piece := self._next_piece(item, pieces)) is not None:
+                    due += [piece] if self._is_due(_key_of_piece(piece), host, now) else []
+                    break
+            if forward := self._is_due(key, host, now) and self._frame(item):
                 due.append(msgspec.structs.replace(forward, after=chain[-1] if chain else None))
             if self._result(item) is None:
                 self._run.add(key)
                 chain.append(item.id)
         return due
+
+    def _is_due(self, key: _Key, host: str, now: float) -> bool:
+        """Whether to send a frame, for the first time or again. Notes that it is sent."""
+        before, at = self._sent.get(key, ("", 0.0))
+        if is_due := before != host or now - at >= REPLAY_SECONDS:
+            self._sent[key] = host, now
+        return is_due
+
+    def _next_piece(self, item: Replayable, pieces: list[str]) -> frames.Forward | None:
+        """Return the first piece of long writes that the host lacks, if it can use them. Each is a
+        request of its own, whose result shows that it has arrived. The last goes with ``item``."""
+        assert item.stamp is not None
+        assert item.stamp.footprint is not None
+        machine, digest = self._replica.machine, item.stamp.footprint.digest
+        client_id, session = UPLOAD_CLIENT + digest, payload.SAFE_INTEGER  # foreign in any epoch
+        serials = range(1, len(pieces))
+        serial = next((n for n in serials if machine.settled(client_id, session, n) is None), None)
+        if serial is None or self._result(item) is not None:
+            return None
+        if serial == 1 and digest_writes(machine.disk, "".join(pieces)) != digest:
+            return None
+        return frames.Forward(
+            epoch=0,
+            term=0,
+            source=frames.Source(client_id=client_id, device_id=HTTP_DEVICE),
+            session=session,
+            serial=serial,
+            replay=frames.EarlierReply(writes=pieces[serial - 1]),
+        )
 
     def _await_others(self, item: Replayable, now: float) -> None:
         if self._awaited is None or self._awaited[0] != _key(item):
@@ -225,6 +262,7 @@ class Replay:
             self._run.discard(_key(item))
         if not self.backlog:
             self.start_over()
+            self._keeper.release_database()
 
     def _reason_to_keep(self, item: Replayable) -> Reason | None:
         """Why the presenter must hear of a request that is done."""
@@ -234,11 +272,23 @@ class Replay:
         reason: Reason | None
         if result is None:
             reason = "late" if self._is_late(item) else "incomplete"
+        elif self._is_set_aside(item, result):
+            reason = "doubt"
+        elif result.payload == HTTP_TOO_LARGE and withheld.is_withheld(item):
+            reason = "incomplete"
         elif result.error == EXPIRED:
             reason = None if key in self._shared else "late"
         else:
             reason = "changed" if key in self._run and key in self._released else None
         return None if reason and item.proof and self.has_forgery([item]) else reason
+
+    def _is_set_aside(self, item: Replayable, result: CachedReply) -> bool:
+        code = None if result.error is None else result.error.ftweb_code
+        if code == "serial_acknowledged" and withheld.is_withheld(item):
+            # The reply is gone, but the database knows what it contains.
+            write_id = item.stamp.id if item.stamp else None
+            return write_id is not None and not self._replica.machine.ancestry.has_merged(write_id)
+        return code == SET_ASIDE
 
     def _is_done(self, item: Replayable) -> bool:
         if self._is_settled(item) or self._is_late(item):
@@ -294,7 +344,13 @@ class Replay:
             payload=item.request,
             proof=item.proof,
             refuse=item.error,
-            replay=frames.EarlierReply(payload=item.reply, error=item.error, at=item.at),
+            replay=frames.EarlierReply(
+                payload=item.reply,
+                error=item.error,
+                at=item.at,
+                stamp=item.stamp,
+                writes="".join(withheld.list_pieces(queued, self.http_journal)[-1:]),
+            ),
         )
         try:
             payload.check(item.request)
@@ -305,6 +361,10 @@ class Replay:
 
 def _key(item: Replayable) -> _Key:
     return item.client_id, item.serial
+
+
+def _key_of_piece(piece: frames.Forward) -> _Key:
+    return piece.source.client_id, piece.serial
 
 
 def _as_json(items: Sequence[Replayable]) -> list[str]:

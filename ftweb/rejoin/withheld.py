@@ -4,7 +4,7 @@ only the bridge that answered has those (:mod:`ftweb.bridge.http.journal`)."""
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any
+from typing import Any, Final
 
 from msgspec.structs import replace
 
@@ -14,6 +14,9 @@ from ftweb.app.machine.lineage import Replayable
 
 type Journal = Mapping[tuple[str, int, int], dict[str, Any]]
 """Requests by client id, session and serial. Of some it has only the method and the path."""
+
+PIECES: Final = "pieces"
+"""The member of a request in the journal that lists the pieces of its writes."""
 
 
 def is_withheld(item: Replayable) -> bool:
@@ -32,9 +35,18 @@ def completed(item: Replayable, journal: Journal) -> Replayable | None:
     if not _is_blank(item):
         return item
     request = journal.get((item.client_id, item.session, item.serial), {})
-    if not (is_withheld(item) and "body" in request):
+    # Without its body it cannot run, but the host may still be able to repeat its writes.
+    if not (is_withheld(item) and ("body" in request or (request and item.stamp))):
         return None
-    return replace(item, request={**request, "withheld": True})
+    asked = {part: value for part, value in request.items() if part != PIECES}
+    return replace(item, request={**asked, "withheld": True})
+
+
+def list_pieces(item: Replayable, journal: Journal) -> list[str]:
+    """Return the pieces of a request's writes, if they are its whole effect and are here."""
+    if item.stamp is None or item.stamp.footprint is None or not item.stamp.footprint.digest:
+        return []
+    return list(journal.get((item.client_id, item.session, item.serial), {}).get(PIECES, ()))
 
 
 def without_credentials(item: Replayable, journal: Journal) -> Replayable:
@@ -45,7 +57,7 @@ def without_credentials(item: Replayable, journal: Journal) -> Replayable:
         request = item.request  # ftweb 0.1 logged everything
     else:
         return item
-    return replace(item, request=name_of(request) or None, reply=None, withheld=True)
+    return replace(item, request=name_of(request) or None, reply=None, withheld=True, stamp=None)
 
 
 def name_of(request: Mapping[str, Any]) -> dict[str, Any]:

@@ -16,7 +16,7 @@ from ftweb.app import Effect
 from ftweb.app.host.provenance import ProofVerifier
 from ftweb.app.machine.lineage import Replayable
 from ftweb.protocol import frames
-from ftweb.rejoin.aside import Reason
+from ftweb.rejoin.aside import Reason, RequestKeeper
 from ftweb.rejoin.recall import RecallSource, read_items
 from ftweb.rejoin.replay import Replay
 from ftweb.relay.requests import Requests
@@ -25,7 +25,7 @@ from ftweb.replica.replica import Replica
 ADVANCE_SECONDS: Final = 0.05
 
 
-class _Unsaved:
+class _Unsaved(RequestKeeper):
     """Takes the place of a bridge's disk."""
 
     def replays(self) -> list[str]:

@@ -17,6 +17,7 @@ from ftweb.bridge.files.store import FileStore
 from ftweb.bridge.finding.moved import Audience, MoveWatch
 from ftweb.bridge.group.join import Presenter, ask, join, keep_bridges, remember_nats
 from ftweb.bridge.http.journal import HttpJournal
+from ftweb.bridge.http.tokens import TokenFilter
 from ftweb.bridge.nats import embedded
 from ftweb.cli import adopt, commands, network, standalone
 from ftweb.cli.audit import note_app
@@ -102,6 +103,9 @@ def damage_and_restore(data_dir, census, monkeypatch):
 
 async def write_notes(data_dir, census, monkeypatch):
     add(HttpJournal(data_dir), 1)
+    tokens = TokenFilter(None, None, data_dir)
+    tokens._is_saved = False
+    tokens._save()
     MoveWatch(data_dir).look(Audience("http://127.0.0.1", devices=3, at=1))
     started = []
 

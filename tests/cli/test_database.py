@@ -9,8 +9,10 @@ from contextlib import closing
 
 import pytest
 
+from ftweb.app.machine.ancestry import FIRST_CONTENT
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.data.copies import dated_copies
+from ftweb.bridge.data.database import read_database
 from ftweb.cli.data_mistakes import data_mistakes
 
 APP = """
@@ -95,6 +97,25 @@ def test_an_import_keeps_a_copy_and_a_bad_one_changes_nothing(ftweb, app, tmp_pa
     assert exported(ftweb) == ["b"]
     ftweb("restore", said.partition("is kept in ")[2].rstrip(".\n"), "--force")
     assert exported(ftweb) == ["a"]
+
+
+def test_an_import_ends_all_logins_and_a_program_none(ftweb, app, tmp_path):
+    def read_ancestry():
+        with read_database(tmp_path / "saved") as saved:
+            return saved.machine.ancestry
+
+    where = "--app", app, "--data", tmp_path / "saved"
+    assert ftweb("database", "run", *where, "store.py", "new").returncode == 0
+    login = read_ancestry().latest
+    assert login != FIRST_CONTENT
+    assert read_ancestry().contains(FIRST_CONTENT)
+    assert ftweb("database", "import", make(tmp_path / "other.db", "other"), *where).returncode == 0
+    after = read_ancestry()
+    assert [after.contains(one) for one in (FIRST_CONTENT, login, after.latest)] == [
+        False,
+        False,
+        True,
+    ]
 
 
 def test_check_names_what_is_kept_and_none_of_it_travels_with_the_app(ftweb, app):

@@ -40,8 +40,13 @@ def test_with_typescript_only_the_pages_differ(ftweb: Any) -> None:
         assert (plain / name).read_bytes() == (typed / name).read_bytes()
 
 
-@pytest.mark.parametrize("template", built_in_apps())
-def test_every_template_goes_on_without_sleeping_phones_and_says_why(template: str) -> None:
+def test_a_new_site_with_a_database_waits_for_a_quorum(ftweb: Any) -> None:
+    assert ftweb("new", "site", "--template", "flask").returncode == 0
+    assert 'on_quorum_loss="wait"' in (ftweb.home / "site" / "app.py").read_text("utf-8")
+
+
+@pytest.mark.parametrize("template", sorted(built_in_apps().keys() - {"flask"}))
+def test_every_other_template_goes_on_without_sleeping_phones_and_says_why(template: str) -> None:
     code = "".join(path.read_text("utf-8") for path in built_in_apps()[template].glob("*.py"))
     assert 'on_quorum_loss="continue"' in code
     assert '# "continue": phones that sleep' in code

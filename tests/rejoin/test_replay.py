@@ -14,6 +14,7 @@ from ftweb.epochs import GAP
 from ftweb.errors import FrameError, StorageError
 from ftweb.limits import PAYLOAD_BYTES, SESSION_HOLES
 from ftweb.protocol import frames
+from ftweb.rejoin.aside import RequestKeeper
 from ftweb.rejoin.replay import OTHERS_SECONDS, Replay
 
 HOUR = 3_600_000
@@ -32,7 +33,7 @@ def posted(serial=1, request=None):
     return asked(serial, client_id="http-tab", proof="", request=request, withheld=not request)
 
 
-class Scene:
+class Scene(RequestKeeper):
     """A bridge's replica with its host. It is also the verifier and the keeper."""
 
     def __init__(self, storage, *, last_work=NOW, wall=NOW):

@@ -12,14 +12,16 @@ not part of the block.
 from __future__ import annotations
 
 import random
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass
 from functools import cached_property
 from typing import Any, Final
 
 from ftweb.app.commands import Job, Outgoing, Regrouping
 from ftweb.app.disk.head import Head
+from ftweb.app.disk.image import Changes
 from ftweb.app.machine import archive
 from ftweb.app.machine.agenda import Agenda, job_id, weight
 from ftweb.app.state import patch, payload
@@ -41,6 +43,16 @@ from ftweb.raft.types import Json
 
 SEEDS: Final = 2**53
 """The number of seeds: one for each result of ``random()``. All are safe integers in JSON."""
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Visit:
+    """What a route tells the host of its HTTP request, for its footprint
+    (:class:`ftweb.protocol.stamps.Footprint`)."""
+
+    request: Json = None
+    logins: Sequence[str] = ()
+    continues: str = ""
 
 
 class Transaction:
@@ -78,6 +90,8 @@ class Transaction:
         self.request = request
         self.disk: Head | None = None
         """The app's databases and files, while this transaction has them."""
+        self.visit = Visit()
+        self._writes: tuple[Changes, str] | None = None
         self.at = self.accepted = at
         self.seed: int | None = None
         self._chance = chance
@@ -93,6 +107,11 @@ class Transaction:
     def changing(self) -> bool:
         """Whether a ``change()`` block is open, or a SQL transaction that has written."""
         return self._open or (self.disk is not None and self.disk.is_writing)
+
+    @property
+    def has_other_effects(self) -> bool:
+        """Whether it has done anything but write to databases and files."""
+        return bool(self.recorder.operations or self.regrouped or self.outbox or self.jobs)
 
     @cached_property
     def generator(self) -> random.Random:
@@ -302,7 +321,9 @@ class Transaction:
         """
         if self.disk is None or not (changes := self.disk.finish()):
             return ""
-        return self.disk.disk.encode(changes)
+        if self._writes is None or self._writes[0] is not changes:
+            self._writes = changes, self.disk.disk.encode(changes)
+        return self._writes[1]
 
     def close(self) -> None:
         """Keep the changes, and block further access through this transaction."""

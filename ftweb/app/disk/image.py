@@ -8,6 +8,7 @@ that was made for other bytes.
 from __future__ import annotations
 
 import binascii
+import hashlib
 import zlib
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import batched
@@ -22,6 +23,9 @@ BLOCK: Final = 1024
 
 _GROUP: Final = 28
 """Blocks that are deflated together. Their old bytes must fit in deflate's window of 32 KiB."""
+
+_SEGMENT: Final = 64 * BLOCK
+"""A checksum is made from those of segments, so that a small write needs little hashing."""
 
 MAGIC: Final = b"SQLite format 3\0"
 HEADER_BYTES: Final = 100
@@ -83,16 +87,40 @@ class Disk:
         self.databases: list[str] = []
         self.prepared_for = ""
         self.size = self.revision = 0
+        self._checksums: dict[str, dict[int, bytes]] = {}
 
     def copy(self) -> Disk:
         other = Disk()
-        vars(other).update(vars(self), databases=list(self.databases))
+        vars(other).update(vars(self), databases=list(self.databases), _checksums={})
         other.files = {name: File(one.data[:], one.modified) for name, one in self.files.items()}
         return other
 
     def read(self, name: str) -> bytes | bytearray:
         """A file's content, not to be changed. Empty if there is no such file."""
         return self.files[name].data if name in self.files else b""
+
+    def checksum(self) -> bytes:
+        """Return a SHA-256 over the names and contents of all files."""
+        total = hashlib.sha256()
+        for name, file in sorted(self.files.items()):
+            total.update(f"{name}\0{len(file.data)}\0".encode())
+            known = self._checksums.setdefault(name, {})
+            for start in range(0, len(file.data), _SEGMENT):
+                if start not in known:
+                    known[start] = hashlib.sha256(file.data[start : start + _SEGMENT]).digest()
+                total.update(known[start])
+        return total.digest()
+
+    def _forget_checksums(self, name: str, change: Change) -> None:
+        """Drop those of the segments that a change will touch."""
+        if (known := self._checksums.pop(name, None)) and change.size is not None:
+            end = min(change.size, len(self.read(name)))
+            touched = {number * BLOCK // _SEGMENT * _SEGMENT for number in change.blocks}
+            self._checksums[name] = {
+                start: checksum
+                for start, checksum in known.items()
+                if start + _SEGMENT <= end and start not in touched
+            }
 
     def put(self, name: str, data: bytes | bytearray, modified: int = 0) -> None:
         """Replace a whole file, outside the log.
@@ -102,9 +130,11 @@ class Disk:
         """
         self.size = self._size_after({name: len(data)})
         self.files[name] = File(bytearray(data), modified)
+        self._checksums.pop(name, None)
 
     def remove(self, name: str) -> None:
         """Remove a file, outside the log."""
+        self._checksums.pop(name, None)
         self.size -= len(self.read(name))
         self.files.pop(name, None)
 
@@ -146,6 +176,7 @@ class Disk:
         """Make changes that have passed :meth:`encode` or come from :meth:`decode`."""
         self.revision += 1
         for name, change in changes.items():
+            self._forget_checksums(name, change)
             self.size += (change.size or 0) - len(self.read(name))
             if change.size is None:
                 self.files.pop(name, None)

@@ -14,12 +14,13 @@ from ftweb.app import commands
 from ftweb.app.api import hashing
 from ftweb.app.api.hooks import name_of
 from ftweb.app.api.messages import Source
-from ftweb.app.api.server import Server
+from ftweb.app.api.server import HTTP_CLIENT, Server
 from ftweb.app.api.transaction import Transaction
 from ftweb.app.commands import Job, Run
 from ftweb.app.disk.head import Head
 from ftweb.app.host import results
 from ftweb.app.host.calls import FOR_PRESENTERS, CallError, call
+from ftweb.app.host.stamping import Stamper
 from ftweb.app.machine import archive, door, trust
 from ftweb.app.machine.machine import Machine
 from ftweb.app.state import patch, payload
@@ -30,11 +31,12 @@ from ftweb.raft.types import Json
 
 
 class Executor:
-    """The arguments are those of :class:`ftweb.app.host.host.Host`.
+    """The arguments are those of :class:`ftweb.app.host.host.Host`, and the time ``at`` its start.
 
     Attributes:
         state: the head state.
         disk: the head of the databases and files, if the app has any.
+        stamper: stamps the writes to them.
         bytes: an upper bound on its size; measured again when it reaches the limit.
     """
 
@@ -48,6 +50,7 @@ class Executor:
         on_wait: Callable[[Forward], None] | None,
         seconds: float,
         state_bytes: int,
+        at: int,
     ) -> None:
         self.server = server
         self._machine = machine
@@ -59,6 +62,7 @@ class Executor:
         self.state: Json = payload.clone(machine.state)
         self.bytes = payload.size(self.state)
         self.disk: Head | None = None
+        self.stamper = Stamper(machine, at)
 
     def use(self, server: Server) -> None:
         """Run this version of the app.
@@ -109,6 +113,9 @@ class Executor:
         if self._is_built_in(forward):
             transaction.close()
             return results.answer(forward, at=at, request=transaction.request)
+        if (repeated := self._repeat_writes(forward, at)) is not None:
+            transaction.close()
+            return repeated
         handler = self.server.handler_for(forward.source.client_id, forward.payload)
         if handler is None:
             raise CallError("no_handler", results.nobody_answers(forward.payload))
@@ -133,7 +140,25 @@ class Executor:
             raise CallError("bad_reply", str(error)) from None
         early = self.server.ack == "leader" and forward.replay is None
         build = partial(results.answer, forward, at=at, request=transaction.request)
-        return self._keep(transaction, name, partial(build, reply=reply, early=early))
+        return self._keep(transaction, name, partial(build, reply=reply, early=early), forward)
+
+    def _repeat_writes(self, forward: Forward, at: int) -> commands.Request | None:
+        """Return the result of an HTTP request of another history, if its route need not run.
+
+        Raises:
+            CallError: it must not run either.
+        """
+        is_http = forward.source.client_id.startswith(HTTP_CLIENT)
+        if self.disk is None or forward.replay is None or not is_http:
+            return None
+        if self.stamper.store_piece(forward):
+            return results.answer(forward, at=at)
+        if (repeated := self.stamper.repeat_writes(forward, self.disk)) is None:
+            return None
+        writes, stamp = repeated
+        self.stamper.keep_stamp(stamp)
+        reply = forward.replay.payload
+        return results.answer(forward, at=at, reply=reply, writes=writes, stamp=stamp)
 
     def _is_built_in(self, forward: Forward) -> bool:
         """Whether a request bypasses the app.
@@ -184,19 +209,29 @@ class Executor:
             transaction.undo()
             await attempts.fetch()
 
-    def _keep[R](self, transaction: Transaction, name: str, build: Callable[..., R]) -> R:
+    def _keep[R](
+        self,
+        transaction: Transaction,
+        name: str,
+        build: Callable[..., R],
+        forward: Forward | None = None,
+    ) -> R:
         """Close a transaction, and return its result as ``build`` makes it from its parts.
+        ``forward`` is its request, unless it is a run.
 
         Raises:
-            CallError: the result, or the state, would be too large.
+            CallError: the result, or the state, would be too large; or a merge sets it aside.
         """
         try:
+            writes = transaction.writes()
+            stamp = self.stamper.make_stamp(transaction, forward)
             recorded = transaction.finish()
             result = build(
                 change=recorded.operations,
                 outbox=transaction.outbox,
                 regrouped=transaction.regrouped,
-                writes=transaction.writes(),
+                writes=writes,
+                stamp=stamp,
                 seed=transaction.seed,
                 **transaction.jobs,
             )
@@ -212,6 +247,7 @@ class Executor:
                     f"{self._state_bytes} are allowed. Nothing was changed.",
                 )
         self.bytes = bound
+        self.stamper.keep_stamp(stamp)
         transaction.close()
         self.state = transaction.recorder.root
         return result

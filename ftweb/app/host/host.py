@@ -112,6 +112,7 @@ class Host:
             on_wait=on_wait,
             seconds=seconds,
             state_bytes=state_bytes,
+            at=max(machine.clock, int(clock())),
         )
         self._postponed = Postponed(self._executor, on_hashed)
         self._sessions = machine.sessions.copy()
@@ -179,6 +180,8 @@ class Host:
                 return None
             if forward.saved is not None:
                 return self._archived(forward.saved)
+            if forward.tokens is not None:
+                return self._note_tokens(forward.tokens)
             if forward.serial == 0:
                 return self._open(forward.source.client_id)
             try:
@@ -275,6 +278,13 @@ class Host:
         if not self._executor.archive(saved):
             return None
         self._pending.append(command := commands.Archived(at=self.now(), saved=saved))
+        self._sessions.advance(command.at)
+        return command
+
+    def _note_tokens(self, seen: dict[str, str]) -> commands.Tokens | None:
+        if self.disk is None:
+            return None
+        self._pending.append(command := commands.Tokens(at=self.now(), seen=seen))
         self._sessions.advance(command.at)
         return command
 

@@ -26,6 +26,9 @@ HTTP_DEVICE: Final = "http"
 HTTP_CONTINUED: Final = "continued"
 """The logged reply of an HTTP request's later turns. The replay of its first one repeats them."""
 
+HTTP_TOO_LARGE: Final = "too large"
+"""The logged reply of a replayed HTTP request whose body no journal had room for."""
+
 
 class ProofVerifier(Protocol):
     """A :class:`ftweb.protocol.proof.Verifier`, or a substitute in tabs and the simulator."""

@@ -7,5 +7,6 @@
 - ``door``: who gets in
 - ``archive``: values on their way out of the state
 - ``lineage``: a history's ancestors, and its journal
+- ``ancestry``: the writes that the app's databases contain
 - ``effects``: what an applied entry releases
 """

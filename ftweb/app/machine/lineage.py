@@ -47,6 +47,7 @@ from ftweb.limits import (
     SETTLE_SECONDS,
 )
 from ftweb.protocol.frames import Count, Failure, FinalPosition, Id, RequestId
+from ftweb.protocol.stamps import Stamp
 from ftweb.protocol.types import OwnProof
 from ftweb.raft.types import Index, Json
 
@@ -71,6 +72,8 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     settles: bool = False
     """A tab has brought it from an epoch in which another bridge may have kept it for good. Tabs
     that never had a bridge may hand in requests of any age."""
+    stamp: Stamp | None = None
+    """What it did to the app's databases and folders."""
 
     @classmethod
     def of(cls, command: commands.Request) -> Replayable:
@@ -84,6 +87,7 @@ class Replayable(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
             error=command.error,
             at=command.accepted or command.at,
             archives=archive.is_used(command.change),
+            stamp=command.stamp,
             withheld=(
                 command.request is None
                 and not command.proof

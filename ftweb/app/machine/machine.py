@@ -22,6 +22,7 @@ from ftweb.app import commands
 from ftweb.app.disk.image import Disk
 from ftweb.app.machine import archive, trust
 from ftweb.app.machine.agenda import Agenda
+from ftweb.app.machine.ancestry import Ancestry
 from ftweb.app.machine.door import Door
 from ftweb.app.machine.effects import (
     Changed,
@@ -64,6 +65,7 @@ class Machine:
     Attributes:
         state: the app's committed state. Read-only.
         disk: its committed databases and files.
+        ancestry: the writes that they contain.
         written: the characters of all writes to them that this object has applied.
         guid, name, bundle: identify the app; empty before the first command.
         applied_index: the index of the last command applied.
@@ -78,6 +80,7 @@ class Machine:
     def __init__(self, *, sessions: Sessions | None = None, lineage: Lineage | None = None) -> None:
         self.state: Json = None
         self.disk = Disk()
+        self.ancestry = Ancestry()
         self.written = 0
         self._pieces = bytearray()
         self.guid = ""
@@ -150,6 +153,10 @@ class Machine:
                 effects = []
             case commands.Archived():
                 effects = self._archived(index, command)
+            case commands.Tokens():
+                self.sessions.advance(command.at)
+                self.ancestry.add_tokens(command.seen)
+                effects = []
         if self._pieces and type(command) is not commands.Piece:
             self._pieces.clear()
         if type(command) is not commands.Request:
@@ -259,11 +266,13 @@ class Machine:
             if isinstance(result, commands.Request):
                 nothing["reply"] = None
             return msgspec.structs.replace(
-                result, **nothing, regrouped=[], writes="", error=_MISFIT
+                result, **nothing, regrouped=[], writes="", stamp=None, error=_MISFIT
             )
         if changes is not None:
             self.disk.apply(changes)
             self.written += len(writes)
+        if result.stamp is not None:
+            self.ancestry.add_stamp(result.stamp)
         self._archives = self._archives or archive.is_used(result.change)
         return result
 
@@ -356,6 +365,7 @@ class Machine:
             door = Door.load(content.get("door", []))
             state: Json = content["state"]
             disk = Disk.load(content["disk"]) if "disk" in content else Disk()
+            ancestry = msgspec.convert(content.get("ancestry", {}), Ancestry)
             pieces = bytearray(content.get("pieces", ""), "ascii")
             index = int(content["applied_index"])
             if "work" not in content.get("lineage", ()):
@@ -372,7 +382,7 @@ class Machine:
         self.state, self.sessions, self.applied_index = state, sessions, index
         self.lineage, self.agenda, self.version = lineage, agenda, version
         self.helpers = {one.device_id: one for one in helpers}
-        self.door, self.disk, self._pieces = door, disk, pieces
+        self.door, self.disk, self.ancestry, self._pieces = door, disk, ancestry, pieces
         # ftweb 1.1 did not say whether the app archives, but 1.0 never wrote version 4.
         unfinished = content["version"] > 3 and archive.waiting(state)
         self._archives = bool(content.get("archives", unfinished))
@@ -405,6 +415,7 @@ class Machine:
             content["door"] = self.door.to_json()
         if self.disk.prepared_for:
             content |= {"disk": self.disk.to_json(), "pieces": self._pieces.decode()}
+            content["ancestry"] = msgspec.to_builtins(self.ancestry)
         if self.agenda or self.version > 1 or self.door.latest or self.disk.prepared_for:
             content |= {"agenda": self.agenda.to_json(), "app_version": self.version}
         return content

@@ -227,6 +227,14 @@ LAYOUT: Final = (
         expiry=Expiry.FINAL,
     ),
     Row(
+        names=("tokens.json",),
+        holds="when a web app first accepted each token, without the tokens themselves",
+        backup=InBackup.NO,  # the database has the same notes
+        restore=OnRestore.COPIED,  # so that tokens which are newer than the backup are refused
+        set_aside=False,
+        expiry=Expiry.NEVER,
+    ),
+    Row(
         names=("audit/",),
         holds="all that was ever sent, with `--audit`",
         backup=InBackup.NO,  # it has what the app has deleted

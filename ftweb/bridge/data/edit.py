@@ -5,12 +5,14 @@ The app must start on the result. That then begins a new epoch in one save, afte
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from pathlib import Path
 
 from ftweb.app import Machine
 from ftweb.app.api.upgrade import check_not_newer
 from ftweb.app.disk.image import Disk
+from ftweb.app.machine.ancestry import Ancestry, name_writer
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE, make_private
@@ -19,11 +21,17 @@ from ftweb.bridge.data.migrate import migrated
 from ftweb.bridge.data.upgrade import as_work, keep_copy
 from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.protocol.stamps import Stamp
 from ftweb.rejoin.genesis import replayed
 
 
-def edit_disk(config: BridgeConfig, change: Callable[[Disk], Disk]) -> tuple[bool, Path | None]:
+def edit_disk(
+    config: BridgeConfig, change: Callable[[Disk], Disk], *, ends_logins: bool = False
+) -> tuple[bool, Path | None]:
     """Save what ``change`` makes of a copy of the disk. No bridge can start meanwhile.
+
+    Args:
+        ends_logins: the result is another database, whose ids may name other users.
 
     Returns:
         Whether that differs, and the backup of what it has replaced.
@@ -49,6 +57,10 @@ def edit_disk(config: BridgeConfig, change: Callable[[Disk], Disk]) -> tuple[boo
 
         def replace(machine: Machine) -> None:
             machine.disk = disk
+            if ends_logins:
+                machine.ancestry = Ancestry(exact={}, tokens=machine.ancestry.tokens)
+            writer = name_writer(time.time_ns() // 1_000_000, machine.applied_index)
+            machine.ancestry.add_stamp(Stamp(id=f"{writer}.0"))
 
         records = RecordFiles(storage, identity, config.data_dir, replace)
         copy = keep_copy(storage, config) if old.guid else None

@@ -4,6 +4,8 @@ Each case has a folder there, which ``notice.json`` describes. That file is writ
 counts only once it is complete.
 
 - A history that was given up is a data directory of its own. It stays until a person deletes it.
+- An app's databases and folders are in ``export``, for other programs to open. They are saved
+  before each replay, and deleted after it unless a write was left out.
 - Requests are lines of ``requests.jsonl``. If all of them ran again, and only their answers
   changed, the folder is deleted CHANGED_DAYS after the presenter has dismissed the notice.
 """
@@ -24,21 +26,26 @@ from typing import Final, Literal
 import msgspec
 from msgspec.structs import replace
 
+from ftweb.app import Machine
 from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.layout import find_paths
 from ftweb.bridge.base.private import DATABASE_FILE, FILE, FOLDER, write_private
 from ftweb.bridge.data.copies import add_copy, dated_copies
+from ftweb.bridge.data.export import export_disk
 from ftweb.bridge.data.restore import copy_files
 from ftweb.bridge.replica.sqlite import SqliteStorage
+from ftweb.errors import StorageError
 from ftweb.limits import PENDING_CHARS
 from ftweb.rejoin.aside import Keeper, OwnWork, Reason
+from ftweb.rejoin.genesis import replayed as apply_log
 
 _log = logging.getLogger(__name__)
 
 SET_ASIDE: Final = "set-aside"
 NOTICE_FILE: Final = "notice.json"
 REQUESTS_FILE: Final = "requests.jsonl"
+EXPORT: Final = "export"
 
 CHANGED_DAYS: Final = 7
 
@@ -49,6 +56,7 @@ ROOM: Final[dict[Reason, int]] = {
     "changed": PENDING_CHARS,
     "late": 2 * PENDING_CHARS,
     "incomplete": 3 * PENDING_CHARS,
+    "doubt": 3 * PENDING_CHARS,
 }
 """A phone can invent requests. So once a case has this many bytes, further ones are only counted.
 Those that matter least stop first."""
@@ -57,7 +65,7 @@ Those that matter least stop first."""
 class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """What one folder holds. Times are milliseconds since 1970, and 0 if unknown."""
 
-    kind: Literal["data", "requests"]
+    kind: Literal["data", "database", "requests"]
     made: int
     first: int = 0
     last: int = 0
@@ -73,6 +81,13 @@ class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     size: int = 0
     """How many bytes of the requests' file count. A crash may have left more."""
     dismissed: int = 0
+    is_held: bool = False
+    """Database only: its replay is not over."""
+
+    @property
+    def is_news(self) -> bool:
+        """Whether the presenter has yet to read its notice."""
+        return not (self.dismissed or (self.kind == "database" and not self.left_out))
 
 
 class KeptRequest(msgspec.Struct, frozen=True):
@@ -105,6 +120,11 @@ def read_requests(folder: Path) -> list[KeptRequest]:
     return found
 
 
+def list_exports(folder: Path) -> list[Path]:
+    """The SQLite files of a case, and the zip of its uploads."""
+    return sorted((folder / EXPORT).glob("*"))
+
+
 def copy_all_but_database(data_dir: Path, target: Path) -> None:
     """Copy the keys, the app and the shared files. The copy is not the same bridge."""
     paths = find_paths(data_dir, lambda row: row.set_aside)
@@ -134,6 +154,25 @@ class FolderKeeper(Keeper):
             add_copy(self._data_dir, database=database, saves=self._storage.saves)
             _log.info("The data from before this merge is in %s.", dated_copies(self._data_dir)[0])
 
+    def hold_database(self) -> None:
+        with self._filling(None) as folder:
+            self._export_disk(folder)
+            self._note(folder, Case(kind="database", made=self._now(), is_held=True))
+
+    def release_database(self) -> None:
+        for folder, case in self.cases.items():
+            if case.is_held and case.left_out:
+                with suppress(StorageError), self._saving():  # it then takes further requests
+                    self._note(folder, replace(case, is_held=False))
+            elif case.is_held:
+                shutil.rmtree(folder, ignore_errors=True)
+                self.tidy()
+
+    def _export_disk(self, folder: Path) -> None:
+        saved = self._storage.load()
+        if saved is not None and (disk := apply_log(saved, Machine()).disk).files:
+            export_disk(disk, folder / EXPORT)
+
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
         case = Case(
             kind="data",
@@ -148,6 +187,7 @@ class FolderKeeper(Keeper):
             with (folder / DATABASE_FILE).open("r+b") as file:
                 os.fsync(file.fileno())  # the original is about to be replaced
             copy_all_but_database(self._data_dir, folder)
+            self._export_disk(folder)
             self._note(folder, case)
 
     def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
@@ -155,11 +195,24 @@ class FolderKeeper(Keeper):
             earlier = (one for folder in self.cases for one in read_requests(folder))
             self._kept = {_key(one.reason, one.request) for one in earlier}
         new = {key: one for one in requests if (key := _key(reason, one)) not in self._kept}
-        if not new:
-            return
-        present, before = self._present_case()
+        held = [(folder, case) for folder, case in self.cases.items() if case.is_held]
+        # Only HTTP requests are withheld. A page's message has run, whatever it answered.
+        writes = {key: one for key, one in new.items() if held and one.withheld}
+        if writes:
+            self._add_requests(*held[-1], reason, writes)
+        if others := {key: one for key, one in new.items() if key not in writes}:
+            self._add_requests(*self._present_case(), reason, others)
+
+    def _add_requests(
+        self,
+        present: Path | None,
+        before: Case,
+        reason: Reason,
+        requests: dict[tuple[object, ...], Replayable],
+    ) -> None:
+        assert self._kept is not None
         case, lines = before, {}
-        for key, request in new.items():
+        for key, request in requests.items():
             if case.size < ROOM[reason]:
                 lines[key] = msgspec.json.encode(KeptRequest(reason, request)) + b"\n"
                 case = _counting(case, reason, request.at, len(lines[key]))
@@ -232,12 +285,14 @@ def _key(reason: Reason, request: Replayable) -> tuple[object, ...]:
 
 
 def _counting(case: Case, reason: Reason, at: int, size: int) -> Case:
+    # A write that changes nothing the second time is missing from the database.
+    has_run = reason == "changed" and case.kind != "database"
     return replace(
         case,
         first=min(case.first or at, at or case.first),
         last=max(case.last, at),
-        changed=case.changed + (reason == "changed"),
-        left_out=case.left_out + (reason != "changed"),
+        changed=case.changed + has_run,
+        left_out=case.left_out + (not has_run),
         size=case.size + size,
     )
 

@@ -29,6 +29,7 @@ from ftweb.limits import REMNANT_CHANGES, SETTLE_SECONDS
 from ftweb.protocol import frames
 from ftweb.rejoin.aside import Keeper
 from ftweb.rejoin.genesis import replayed
+from ftweb.rejoin.references import prepare_footprints
 from ftweb.rejoin.tab_copy import TabCopy
 from ftweb.rejoin.verdict import Stake, own_work, stake
 from ftweb.replica.retained_log import requests_in
@@ -104,7 +105,8 @@ class CatchUp(Collection):
         work = own_work(TabCopy(own, replayed(own, Machine())).summary, copy.summary)
         if work.changes:
             keeper.set_aside(work, replayed=True)
-            replays += (msgspec.json.encode(one).decode() for one in requests_in(own.entries))
+            requests = prepare_footprints(list(requests_in(own.entries)))
+            replays += (msgspec.json.encode(one).decode() for one in requests)
         else:
             keeper.keep_copy()
         storage.replace(copy.saved, replays)

@@ -10,6 +10,7 @@ In dependency order::
     websocket_proxy  passes a WebSocket to another bridge, if the host is there
     websockets       passes a WebSocket to the hosting tab
     requests         passes an HTTP request to the hosting tab
+    tokens           refuses the tokens of a history that was given up
     provisional      marks responses that a merge may change
     front            decides what answers a request: the bridge, a page file or the app
     page_servers     servers that pages publish with ``/ftweb/flyweb.js``

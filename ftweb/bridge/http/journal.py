@@ -2,6 +2,7 @@
 
 - In a provisional epoch the host sends each to its own bridge, ahead of the response. It is on disk
   before the response is passed on.
+- With it come the bytes that it wrote to databases and files, in pieces.
 - A request leaves the journal only for the host that replays it (:mod:`ftweb.rejoin.withheld`).
 - A full journal or disk refuses no request. A merge then tells the presenter what it lacks.
 """
@@ -21,7 +22,7 @@ from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FILE
 from ftweb.errors import FrameError, LimitError
 from ftweb.flyweb.wire import Withheld
-from ftweb.rejoin.withheld import name_of
+from ftweb.rejoin.withheld import PIECES, name_of
 
 _log = logging.getLogger(__name__)
 
@@ -31,6 +32,9 @@ REQUESTS_BYTES: Final = 16 * 1024 * 1024
 """Some 15,000 forms from browsers. Beyond it only methods and paths are kept."""
 
 JOURNAL_BYTES: Final = 20 * 1024 * 1024
+
+WRITES_BYTES: Final = 48 * 1024 * 1024
+"""Room for the pieces, beside that: a full disk in base64, and half as much again."""
 
 type _Id = tuple[str, int, int]
 
@@ -42,7 +46,7 @@ class HttpJournal:
         self._path = data_dir / JOURNAL_FILE
         self.requests: dict[_Id, dict[str, Any]] = {}
         self._unsaved: list[bytes] = []
-        self._size = 0
+        self._size = self._writes_size = 0
         self._has_warned = False
         try:
             self._load()
@@ -66,9 +70,12 @@ class HttpJournal:
         except (TypeError, ValueError, LimitError):
             raise FrameError("A withheld request is not JSON, or too large.") from None
         key = sent.id.client_id, sent.id.session, sent.id.serial
+        if "piece" in sent.request:
+            self._add_piece(key, sent.request)
+            return
         if sent.repeat and key in self.requests:
             return
-        request = sent.request
+        request = {part: value for part, value in sent.request.items() if part != PIECES}
         if self._size >= REQUESTS_BYTES:
             self._warn("The journal is full.")
             request = name_of(request)
@@ -78,6 +85,20 @@ class HttpJournal:
         self._size += len(line)
         self.requests[key] = request
         self._unsaved.append(line)
+
+    def _add_piece(self, key: _Id, part: dict[str, Any]) -> None:
+        line = b"\n" + msgspec.json.encode((key, part))
+        if self._writes_size + len(line) > WRITES_BYTES:
+            self._warn("The journal has no room for more of what they wrote.")
+        elif self._keep_piece(key, part, len(line)):
+            self._unsaved.append(line)
+
+    def _keep_piece(self, key: _Id, part: dict[str, Any], size: int) -> bool:
+        if key not in self.requests or not isinstance(part["piece"], str):
+            return False
+        self.requests[key].setdefault(PIECES, []).append(part["piece"])
+        self._writes_size += size
+        return True
 
     def save(self) -> None:
         if not self._unsaved:
@@ -98,16 +119,19 @@ class HttpJournal:
         self._unsaved.clear()
         with suppress(OSError):
             self._path.unlink(missing_ok=True)
-            self._size, self._has_warned = 0, False
+            self._size, self._writes_size, self._has_warned = 0, 0, False
 
     def _load(self) -> None:
         with self._path.open("rb") as file:
-            saved = file.read(JOURNAL_BYTES)
-        self._size = len(saved)
+            saved = file.read(JOURNAL_BYTES + WRITES_BYTES)
         for line in saved.splitlines():
             with suppress(ValueError, RecursionError):
                 key, request = msgspec.json.decode(line, type=tuple[_Id, dict[str, Any]])
-                self.requests[key] = request
+                if "piece" in request:
+                    self._keep_piece(key, request, len(line) + 1)
+                else:
+                    self.requests[key] = request
+        self._size = len(saved) - self._writes_size
 
     def _warn(self, why: str) -> None:
         if not self._has_warned:

@@ -1,8 +1,9 @@
 """HTTP while a merge may come, or is under way.
 
 - The bridge alone decides whether a response has ``Ftweb-Provisional: true``.
-- A write waits for a replay, so that an older one does not replace it. It waits HTTP_HOST_SECONDS
-  at most, since a phone can keep a replay going.
+- A write waits for a replay, so that an older one does not replace it. So does a request whose
+  login may depend on one. Each waits HTTP_HOST_SECONDS at most, since a phone can keep a replay
+  going.
 - The journal lasts until the epoch is firm and nothing is left to replay.
 """
 
@@ -13,6 +14,7 @@ from typing import Final
 
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.http.journal import HttpJournal
+from ftweb.flyweb.cookies import COMPANION
 from ftweb.flyweb.exchange import Message
 from ftweb.flyweb.replicated import CHANGING
 from ftweb.limits import HTTP_HOST_SECONDS
@@ -33,7 +35,7 @@ class Provisional:
         self._tidy()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        if self._life.replaying and scope.get("method") in CHANGING:
+        if self._life.replaying and (scope.get("method") in CHANGING or _has_login(scope)):
             await self._wait_for_replay()
         epoch, was_firm = self._replica.epoch, self._is_firm
 
@@ -71,6 +73,10 @@ class Provisional:
         for _ in range(round(HTTP_HOST_SECONDS / REVIEW_SECONDS)):
             if self._life.replaying:
                 await asyncio.sleep(REVIEW_SECONDS)
+
+
+def _has_login(scope: Scope) -> bool:
+    return any(name == b"cookie" and COMPANION in value for name, value in scope["headers"])
 
 
 def _interferes(name: bytes, value: bytes) -> bool:

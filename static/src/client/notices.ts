@@ -14,6 +14,7 @@ interface Card {
 const TITLES: Readonly<Record<string, string>> = {
   conflict: "Choose which results to keep",
   data: "Results were set aside",
+  database: "Changes were set aside",
   requests: "Some answers need a look",
   address: "Phones have lost this laptop",
   app: "A laptop needs a restart",

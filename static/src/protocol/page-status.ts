@@ -27,7 +27,7 @@ export interface Choice {
 /** Something that a presenter must know or decide after devices have met again. */
 export interface Notice {
   readonly id: string;
-  /** `data`, `requests`, `conflict`, `app` or `address`. */
+  /** `data`, `database`, `requests`, `conflict`, `app` or `address`. */
   readonly kind: string;
   readonly text: string;
   /** Opens what was set aside. Without one, only a notice of an `address` can be dismissed. */

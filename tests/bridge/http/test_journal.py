@@ -70,7 +70,7 @@ def test_a_start_deletes_it_unless_it_is_needed(tmp_path, need):
     assert (tmp_path / JOURNAL_FILE).exists() is bool(need)
 
 
-async def test_a_write_waits_for_a_replay_and_a_read_does_not(tmp_path):
+async def test_a_write_or_a_login_waits_for_a_replay_and_a_read_does_not(tmp_path):
     passed = []
 
     async def app(scope, receive, send):
@@ -78,5 +78,7 @@ async def test_a_write_waits_for_a_replay_and_a_read_does_not(tmp_path):
         life.replaying = False
 
     front, life = bridge_with(HttpJournal(tmp_path), app, replaying=True)
-    await asyncio.gather(*(front({"method": one}, None, None) for one in ("PUT", "GET")))
-    assert passed == ["GET", "PUT"]
+    cookies = {"PUT": b"", "HEAD": b"id=7; ftweb-history.id=0.0", "GET": b"theme=dark"}
+    scopes = [{"method": one, "headers": [(b"cookie", text)]} for one, text in cookies.items()]
+    await asyncio.gather(*(front(scope, None, None) for scope in scopes))
+    assert passed == ["GET", "PUT", "HEAD"]

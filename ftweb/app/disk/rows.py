@@ -1,0 +1,222 @@
+"""Lists the rows and files that a request has changed, for its footprint
+(:mod:`ftweb.protocol.stamps`)."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+import zlib
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import zip_longest
+from typing import Final
+
+from ftweb.app.disk.btree import DatabaseFile, Real, Record, Value
+from ftweb.app.disk.image import BLOCK, Change, Changes, Disk
+from ftweb.app.disk.tables import Table, read_tables
+from ftweb.app.state import payload
+from ftweb.limits import FOOTPRINT_CHARS, FOOTPRINT_PAGES
+from ftweb.protocol.stamps import FILES, Key, RowChange
+
+_KEY_CHARS: Final = 64
+"""A longer text is not taken for the key of another row."""
+
+
+def list_row_changes(
+    disk: Disk, changes: Changes, mentioned: Collection[Key] = ()
+) -> list[RowChange] | None:
+    """Return what these changes do to the rows and files of a disk that does not have them yet.
+    None if that is too much to list, or cannot be told.
+
+    Args:
+        mentioned: the numbers in the request. Only with one of them may a row refer to its own
+            table without a declared foreign key.
+    """
+    rows: list[RowChange] = []
+    size = 0
+    try:
+        for name, change in changes.items():
+            if name in disk.databases:
+                found = _compare_database(name, disk.read(name), change, mentioned)
+            else:
+                found = _compare_file(name, disk, change)
+            for row in found:
+                rows.append(row)
+                if (size := size + payload.size(row)) > FOOTPRINT_CHARS:
+                    return None
+    except (ValueError, LookupError):
+        return None
+    return rows
+
+
+def make_key(value: object) -> Key:
+    """Return the form in which footprints have a key. ``7`` and ``"7"`` name the same row."""
+    if isinstance(value, str) and re.fullmatch("0|[1-9][0-9]{0,14}", value):
+        return int(value)
+    if isinstance(value, int) and abs(value) <= payload.SAFE_INTEGER:
+        return value
+    return hashlib.sha256(ascii(value).encode()).hexdigest()[:12]
+
+
+def _compare_file(name: str, disk: Disk, change: Change) -> Iterator[RowChange]:
+    if name.endswith("/"):
+        return
+    key, old = make_key(f"/{name}"), disk.read(name)
+    numbers = [make_key(digits) for digits in re.findall("[0-9]+", name)]  # as in "uploads/7.jpg"
+    if name not in disk.files:
+        yield RowChange(table=FILES, key=key, values=numbers)
+    elif change.size is None:
+        yield RowChange(table=FILES, key=key, kind="delete", before=[zlib.crc32(old) or 1])
+    else:
+        is_appended = change.size > len(old) > 0 and all(
+            block.startswith(old[number * BLOCK : (number + 1) * BLOCK])
+            for number, block in change.blocks.items()
+        )
+        yield RowChange(
+            table=FILES,
+            key=key,
+            kind="update",
+            before=[zlib.crc32(old) or 1],
+            changed=[0],
+            is_increment=is_appended,
+            values=numbers,
+        )
+
+
+def _compare_database(
+    name: str, data: bytes | bytearray, change: Change, mentioned: Collection[Key]
+) -> Iterator[RowChange]:
+    """Raises ``ValueError`` if the rows cannot be told."""
+    old, new = DatabaseFile(data), DatabaseFile(data, change)
+    written = {
+        start // new.page_size + 1
+        for number in change.blocks
+        for start in (number * BLOCK, (number + 1) * BLOCK - 1)
+    }
+    old_tables, new_tables = read_tables(old), read_tables(new)
+    tables = old_tables | new_tables
+    for table_name, (_, table) in tables.items():
+        old_pages, new_pages = (
+            file.list_tree_pages(known[table_name][0]) if table_name in known else set()
+            for file, known in ((old, old_tables), (new, new_tables))
+        )
+        unchanged = (old_pages & new_pages) - written
+        before, after = (
+            _read_pages(old, old_pages - unchanged),
+            _read_pages(new, new_pages - unchanged),
+        )
+        old_rows = _decode_rows(old, table, before - after)
+        new_rows = _decode_rows(new, table, after - before)
+        describer = _Describer(name, table_name, table, tables.keys(), mentioned)
+        for key in old_rows | new_rows:
+            if old_rows.get(key) != new_rows.get(key):  # VACUUM may change only the rowid
+                yield describer.describe_change(key, old_rows.get(key), new_rows.get(key))
+    _check_overflow_pages(old, new, written)
+
+
+def _read_pages(file: DatabaseFile, pages: set[int]) -> set[Record]:
+    if len(pages) > FOOTPRINT_PAGES:
+        raise ValueError("too many pages have changed")
+    return {record for page in pages for record in file.read_records(page)}
+
+
+def _decode_rows(file: DatabaseFile, table: Table, records: set[Record]) -> dict[Key, list[Value]]:
+    rows = {}
+    for rowid, encoded in sorted(records):
+        values = file.decode_columns(encoded)
+        parts = [values[column] for column in table.primary_key]
+        if table.rowid_column is not None:
+            values[table.rowid_column] = rowid
+        if not parts:
+            rows[make_key(encoded if rowid is None else rowid)] = values
+        else:
+            rows[make_key(parts[0] if len(parts) == 1 else parts)] = values
+    return rows
+
+
+def _check_overflow_pages(old: DatabaseFile, new: DatabaseFile, written: set[int]) -> None:
+    """Refuse a long value that was overwritten in place, since no changed page leads to its row."""
+    last = min(old.page_count, new.page_count)
+    unexplained = set()
+    for number in written - old.overflow_pages - new.overflow_pages:
+        if number <= last:
+            before, after = old.read_page(number), new.read_page(number)
+            if before != after and before[0] == after[0] == 0:  # a b-tree's page begins otherwise
+                unexplained.add(number)
+    if unexplained and unexplained - old.list_free_pages() - new.list_free_pages():
+        raise ValueError("an overflow page of an unknown row has changed")
+
+
+@dataclass(frozen=True, slots=True)
+class _Describer:
+    """Describes the changed rows of one table."""
+
+    database: str
+    name: str
+    table: Table
+    all_names: Collection[str]
+    mentioned: Collection[Key]
+
+    def describe_change(
+        self, key: Key, old: list[Value] | None, new: list[Value] | None
+    ) -> RowChange:
+        table = self._qualify(self.name)
+        if new is None:
+            return RowChange(table=table, key=key, kind="delete", before=self._identify(old or []))
+        pairs = list(zip_longest(old or [], new))
+        changed = [column for column, (one, other) in enumerate(pairs) if one != other]
+        links, values = self._find_references([(column, pairs[column][1]) for column in changed])
+        if old is None:
+            return RowChange(table=table, key=key, links=links, values=values)
+        return RowChange(
+            table=table,
+            key=key,
+            kind="update",
+            before=self._identify(old),
+            changed=changed,
+            is_increment=all(
+                isinstance(value, int | Real) for column in changed for value in pairs[column]
+            ),
+            links=links,
+            values=values,
+        )
+
+    def _identify(self, values: list[Value]) -> list[int]:
+        """Return the checksums that tell a row from a later one with the same id."""
+        table = self.table
+        if not table.reuses_keys:
+            return []
+        telling = table.unique or set(range(len(values))) - {table.rowid_column}
+        return [
+            (zlib.crc32(ascii(value).encode()) or 1) if column in telling else 0
+            for column, value in enumerate(values)
+        ]
+
+    def _find_references(
+        self, written: Sequence[tuple[int, Value]]
+    ) -> tuple[list[tuple[str, Key]], list[Key]]:
+        """Return a row's ``links`` and ``values``."""
+        links, values = [], []
+        for column, value in written:
+            is_short = isinstance(value, str | bytes) and 0 < len(value) <= _KEY_CHARS
+            if isinstance(value, Real) or not (is_short or isinstance(value, int)):
+                continue
+            key = make_key(value)
+            if target := self._find_target(column):
+                links.append((self._qualify(target), key))
+            elif column != self.table.rowid_column:
+                values.append(key)
+                if key in self.mentioned:
+                    links.append((self._qualify(self.name), key))
+        return links, values
+
+    def _find_target(self, column: int) -> str | None:
+        """Return the table that a column refers to, by its declaration or a name like user_id."""
+        if column in self.table.foreign_keys or column >= len(self.table.columns):
+            return self.table.foreign_keys.get(column)
+        stem, _, end = self.table.columns[column].lower().rpartition("_")
+        named = [name for name in (stem, f"{stem}s") if end == "id" and name in self.all_names]
+        return named[0] if len(named) == 1 else None
+
+    def _qualify(self, table: str) -> str:
+        return f"{self.database}:{table}"

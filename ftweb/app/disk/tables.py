@@ -1,0 +1,86 @@
+"""Describes a database's tables: what identifies a row, and which columns refer to other rows."""
+
+from __future__ import annotations
+
+import re
+import sqlite3
+from collections.abc import Mapping
+from contextlib import closing
+from dataclasses import dataclass, field
+from functools import lru_cache
+
+from ftweb.app.disk.btree import SCHEMA_PAGE, DatabaseFile
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class Table:
+    """Columns are numbered as they are stored in a record."""
+
+    columns: tuple[str, ...] = ()
+    primary_key: tuple[int, ...] = ()
+    """Empty if rows go by their rowid."""
+    rowid_column: int | None = None
+    """An ``INTEGER PRIMARY KEY``, which a record stores as NULL."""
+    reuses_keys: bool = True
+    """SQLite may give a deleted row's id to a new row."""
+    unique: frozenset[int] = frozenset()
+    foreign_keys: Mapping[int, str] = field(default_factory=dict)
+    """The table that each column is declared to refer to, in lower case."""
+
+
+def read_tables(file: DatabaseFile) -> dict[str, tuple[int, Table]]:
+    """Return the root page and description of each table that has the app's rows, by its name in
+    lower case. SQLite's own tables and the indexes of virtual tables are left out."""
+    if not file.page_count:
+        return {}
+    found = {}
+    for page in file.list_tree_pages(SCHEMA_PAGE):
+        for _, payload in file.read_records(page):
+            kind, name, _, root, sql = file.decode_columns(payload)
+            if kind == "table" and isinstance(root, int):
+                found[str(name).lower()] = root, str(sql)
+    internal = ("sqlite_", *(f"{name}_" for name, (root, _) in found.items() if not root))
+    shadow = re.compile(r".*_(data|idx|docsize|config|segdir|segments|stat|node|parent)|sqlite_.*")
+    return {
+        name: (root, describe_table(sql))
+        for name, (root, sql) in found.items()
+        if root and not (name.startswith(internal) and shadow.fullmatch(name))
+    }
+
+
+@lru_cache(512)
+def describe_table(sql: str) -> Table:
+    """Have SQLite read a ``CREATE TABLE`` statement."""
+    with closing(sqlite3.Connection(":memory:")) as db:
+        try:
+            db.execute(sql)
+        except sqlite3.Error:  # it needs a function or collation of the app's
+            return Table()
+        name, has_no_rowid = db.execute(
+            "SELECT name, wr FROM pragma_table_list WHERE name NOT GLOB 'sqlite_*'"
+        ).fetchone()
+        stored = db.execute(
+            "SELECT name, pk FROM pragma_table_xinfo(?) WHERE hidden != 2", (name,)
+        ).fetchall()
+        indexed = db.execute(
+            "SELECT origin, info.name FROM pragma_index_list(?) AS list,"
+            " pragma_index_info(list.name) AS info",
+            (name,),
+        ).fetchall()
+        targets = db.execute(
+            'SELECT "from", lower("table") FROM pragma_foreign_key_list(?)', (name,)
+        ).fetchall()
+    if has_no_rowid:
+        stored.sort(key=lambda column: (not column[1], column[1]))  # the key is stored first
+    columns = tuple(column for column, _ in stored)
+    key = tuple(number for number, (_, place) in enumerate(stored) if place)
+    # A primary key has an index, unless it is another name for the rowid.
+    is_natural = has_no_rowid or any(origin == "pk" for origin, _ in indexed)
+    return Table(
+        columns=columns,
+        primary_key=key if is_natural else (),
+        rowid_column=key[0] if key and not is_natural else None,
+        reuses_keys=not (is_natural or re.search(r"(?i)\bautoincrement\b", sql)),
+        unique=frozenset(columns.index(column) for _, column in indexed if column in columns),
+        foreign_keys={columns.index(column): to for column, to in targets if column in columns},
+    )

@@ -1,0 +1,162 @@
+"""Refuses the ``Authorization`` tokens of a history that was given up.
+
+A token may say "user 7" as a cookie does (:mod:`ftweb.flyweb.cookies`), but ftweb cannot see an app
+issue one. So the bridge notes the database's last write when the app first accepts a token. Once
+the database does not contain that write, the app gets the token's requests without it.
+
+The notes are replicated, so that every bridge has them. They are in a file too, which outlives a
+history that is given up. The surviving host is told of those that it lacks.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import logging
+from collections import Counter
+from itertools import islice
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from ftweb.app.machine.ancestry import Ancestry
+from ftweb.bridge.base.private import write_private
+from ftweb.bridge.base.security import App, Receive, Scope, Send
+from ftweb.bridge.http.refusals import refuse
+from ftweb.bridge.member import Member
+from ftweb.flyweb.cookies import find_token
+from ftweb.flyweb.exchange import Message
+from ftweb.limits import HTTP_HOST_SECONDS, NEW_TOKENS_PER_ADDRESS, TOKENS, TOKENS_AT_ONCE
+from ftweb.protocol import codec, frames
+from ftweb.protocol.stamps import TokenDigest, WriteId
+from ftweb.rejoin.life import REVIEW_SECONDS
+
+_log = logging.getLogger(__name__)
+
+TOKENS_FILE: Final = "tokens.json"
+
+SYNC_SECONDS: Final = 0.25
+
+_SYNCS_PER_HOUR: Final = round(3600 / SYNC_SECONDS)
+
+_BRIDGE: Final = frames.Source(client_id="bridge", device_id="bridge")
+
+
+class TokenFilter:
+    """ASGI middleware around the ``app`` that passes requests to the host."""
+
+    def __init__(self, app: App, member: Member, data_dir: Path) -> None:
+        self._app = app
+        self._member = member
+        self._path = data_dir / TOKENS_FILE
+        self._first_seen = self._load()
+        self._is_saved = True
+        self._unreported: set[str] = set()
+        self._new_by_address: Counter[str] = Counter()
+        self._synced_at: object = None
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        if (token := find_token(scope["headers"])) is None:
+            await self._app(scope, receive, send)
+            return
+        digest = hashlib.sha256(token).hexdigest()[:20]
+        write_id = self._ancestry.tokens.get(digest) or self._first_seen.get(digest)
+        if self._is_foreign(write_id) and not await self._catch_up():
+            await refuse(scope, receive, send, 503)
+            return
+        if self._is_foreign(write_id):
+            headers = [header for header in scope["headers"] if header[0] != b"authorization"]
+            await self._app({**scope, "headers": headers}, receive, send)
+            return
+
+        async def note_acceptance(message: Message) -> None:
+            if message["type"] == "websocket.accept" or message.get("status", 400) < 400:
+                self._note_token(digest, str((scope["client"] or ("", 0))[0]))
+            await send(message)
+
+        await self._app(scope, receive, send if write_id else note_acceptance)
+
+    @property
+    def _ancestry(self) -> Ancestry:
+        return self._member.replica.machine.ancestry
+
+    @property
+    def _is_current(self) -> bool:
+        return self._member.replica.node.is_current and not self._member.relay.life.replaying
+
+    def _is_foreign(self, write_id: str | None) -> bool:
+        return write_id is not None and not self._ancestry.contains(write_id)
+
+    async def _catch_up(self) -> bool:
+        """Wait as long as for a host, while a restart or a merge may yet bring a write."""
+        for _ in range(round(HTTP_HOST_SECONDS / REVIEW_SECONDS)):
+            if self._is_current:
+                break
+            await asyncio.sleep(REVIEW_SECONDS)
+        return self._is_current
+
+    def _note_token(self, digest: str, address: str) -> None:
+        has_disk = bool(self._member.replica.machine.disk.prepared_for)
+        has_room = self._new_by_address[address] < NEW_TOKENS_PER_ADDRESS
+        if has_disk and has_room and digest not in self._first_seen:
+            self._new_by_address[address] += 1
+            self._first_seen[digest] = self._ancestry.latest
+            self._unreported.add(digest)
+            self._is_saved = False
+
+    async def run(self) -> None:
+        """Keep the file and the replicated notes in step, until cancelled."""
+        try:
+            while True:
+                for _ in range(_SYNCS_PER_HOUR):
+                    self._sync()
+                    self._save()
+                    await asyncio.sleep(SYNC_SECONDS)
+                self._new_by_address.clear()
+        finally:
+            self._save()
+
+    def _sync(self) -> None:
+        replica, ancestry = self._member.replica, self._ancestry
+        if not (replica.machine.disk.prepared_for and self._is_current):
+            return
+        moment = replica.epoch, replica.machine.applied_index
+        if moment == self._synced_at and not self._unreported:
+            return
+        self._synced_at = moment
+        # A valid token that the replicas have dropped for its age is dropped here too.
+        lacking = {
+            digest: write_id
+            for digest, write_id in self._first_seen.items()
+            if digest not in ancestry.tokens
+            and (digest in self._unreported or not ancestry.contains(write_id))
+        }
+        lacking = dict(list(lacking.items())[-TOKENS // 2 :])
+        self._unreported = set(lacking)
+        if (notes := ancestry.tokens | lacking) != self._first_seen:
+            self._first_seen, self._is_saved = notes, False
+        if lacking and (host := self._member.relay.reach.host()) is not None:
+            status, tokens = replica.status, dict(islice(lacking.items(), TOKENS_AT_ONCE))
+            report = frames.Forward(
+                epoch=status.epoch, term=status.term, source=_BRIDGE, tokens=tokens
+            )
+            self._member.relay.reach.send(host, codec.encode(report))
+
+    def _load(self) -> dict[str, str]:
+        try:
+            return msgspec.json.decode(self._path.read_bytes(), type=dict[TokenDigest, WriteId])
+        except FileNotFoundError:
+            return {}
+        except (OSError, ValueError) as error:
+            _log.warning("%s cannot be read, and is made anew: %s", self._path, error)
+            return {}
+
+    def _save(self) -> None:
+        if self._is_saved:
+            return
+        self._is_saved = True
+        try:
+            write_private(self._path, msgspec.json.encode(self._first_seen))
+        except OSError as error:
+            _log.warning("%s cannot be written: %s.", self._path, error.strerror)

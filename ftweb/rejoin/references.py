@@ -1,0 +1,139 @@
+"""Prepares the footprints in a journal for a merge (:mod:`ftweb.app.host.stamping`).
+
+A host sees one replayed request at a time. Whether a new row may get another key depends on the
+requests after it, so the bridge works that out beforehand. A later request *refers* to the row if:
+
+- it updates or deletes the row, or writes the row's key into a column or a file's name;
+- it has a cookie or token that may be newer than the row, and writes elsewhere than to that row's
+  table. The row may be the account that it acts for.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Sequence
+
+from msgspec.structs import replace
+
+from ftweb.app.machine.lineage import Replayable
+from ftweb.protocol.stamps import FILES, Footprint, Key, RowChange
+
+type _RowId = tuple[str, Key]
+
+
+def prepare_footprints(journal: Sequence[Replayable]) -> list[Replayable]:
+    """Return a journal whose footprints say which new rows may get other keys."""
+    footprints = _fold_background_tasks(journal)
+    footprints = _mark_movable_rows(journal, footprints)
+    prepared = list(journal)
+    for place, footprint in _ignore_own_changes(footprints).items():
+        stamp = journal[place].stamp
+        assert stamp is not None
+        prepared[place] = replace(journal[place], stamp=replace(stamp, footprint=footprint))
+    return prepared
+
+
+def _fold_background_tasks(journal: Sequence[Replayable]) -> dict[int, Footprint]:
+    """Return the footprints by their places in the journal. A background task's rows count as its
+    request's, since it runs again as part of that."""
+    footprints: dict[int, Footprint] = {}
+    places: dict[str, int] = {}
+    parents: dict[str, str] = {}
+    for place, item in enumerate(journal):
+        if item.stamp is None or (own := item.stamp.footprint) is None:
+            continue
+        parent = parents.get(own.parent, own.parent)
+        if (first := places.get(own.continues)) is None:
+            places[f"{item.client_id}/{item.serial}"] = place
+            footprints[place] = replace(own, parent=parent)
+            continue
+        rows = _join_rows(footprints[first].rows, own.rows)
+        footprints[first] = replace(footprints[first], rows=rows, digest="")
+        if item.stamp.id is not None:
+            parents[item.stamp.id] = parent
+    return footprints
+
+
+def _join_rows(
+    first: list[RowChange] | None, later: list[RowChange] | None
+) -> list[RowChange] | None:
+    if first is None or later is None:
+        return None
+    rows = {(row.table, row.key): row for row in first}
+    for row in later:
+        if (known := rows.setdefault((row.table, row.key), row)) is not row:
+            links, values = known.links + row.links, known.values + row.values
+            rows[row.table, row.key] = replace(known, links=links, values=values)
+    return list(rows.values())
+
+
+class _LaterRequests:
+    """What the requests after some place in a journal may refer to."""
+
+    def __init__(self) -> None:
+        self._are_unknown = False
+        self._rows: set[_RowId] = set()
+        self._tables_by_value: defaultdict[Key, set[str]] = defaultdict(set)
+        self._newest_login: dict[str | None, int] = {}
+        """The place of the newest login among the requests that have written to just one table,
+        by that table. All others are under None."""
+
+    def add(self, rows: list[RowChange] | None, login: int) -> None:
+        self._are_unknown |= rows is None
+        for row in rows or ():
+            # A counter under a name is the same counter, whichever side has begun it.
+            if row.kind != "insert" and not (row.is_increment and isinstance(row.key, str)):
+                self._rows.add((row.table, row.key))
+            self._rows.update(row.links)
+            for value in row.values:
+                self._tables_by_value[value].add(row.table)
+        tables = {row.table for row in rows or ()} - {FILES}
+        only = tables.pop() if len(tables) == 1 else None
+        self._newest_login[only] = max(login, self._newest_login.get(only, -1))
+
+    def may_refer_to(self, row: RowChange, place: int) -> bool:
+        if self._are_unknown or (row.table, row.key) in self._rows:
+            return True
+        if self._tables_by_value.get(row.key, set()) - {row.table}:
+            return True
+        logins = (login for table, login in self._newest_login.items() if table != row.table)
+        return row.table != FILES and max(logins, default=-1) >= place
+
+
+def _mark_movable_rows(
+    journal: Sequence[Replayable], footprints: dict[int, Footprint]
+) -> dict[int, Footprint]:
+    stamps = ((place, item.stamp) for place, item in enumerate(journal) if item.stamp)
+    places = {write_id: place for place, stamp in stamps for write_id in stamp.ids}
+    later, marked = _LaterRequests(), {}
+    for place, footprint in reversed(footprints.items()):
+        rows = footprint.rows and [
+            replace(row, may_move=row.kind == "insert" and not later.may_refer_to(row, place))
+            for row in footprint.rows
+        ]
+        marked[place] = replace(footprint, rows=rows)
+        later.add(rows, max((places.get(login, -1) for login in footprint.logins), default=-1))
+    return dict(reversed(marked.items()))
+
+
+def _ignore_own_changes(footprints: dict[int, Footprint]) -> dict[int, Footprint]:
+    """Let columns match anything once this history has written them: a replay may write another
+    time or salt there, and the row is still the same."""
+    added: set[_RowId] = set()
+    written: defaultdict[_RowId, set[int]] = defaultdict(set)
+
+    def relax_rows(rows: Iterable[RowChange]) -> list[RowChange]:
+        relaxed = []
+        for row in rows:
+            name = row.table, row.key
+            before = [0 if at in written[name] else one for at, one in enumerate(row.before)]
+            relaxed.append(replace(row, before=[] if name in added else before))
+            written[name].update(row.changed)
+            if row.kind == "insert":
+                added.add(name)
+        return relaxed
+
+    return {
+        place: replace(footprint, rows=footprint.rows and relax_rows(footprint.rows))
+        for place, footprint in footprints.items()
+    }

@@ -1,0 +1,146 @@
+"""Accounts and rows through splits, choices and restores, with two real bridges."""
+
+import json
+import os
+import random
+import shlex
+import time
+
+import pytest
+from websockets.asyncio.client import connect
+
+from ftweb.bridge.http.tokens import TOKENS_FILE
+from tests.bridge.conftest import eventually
+from tests.bridge.laptops import teacher_at
+from tests.bridge.test_notices import run, told
+from tests.disk.laptops import Laptops
+from tests.disk.people import Person, Story
+from tests.disk.sides import select
+
+SERVES_HTTP = True
+
+SEEDS = range(int(os.environ.get("FTWEB_STORIES", "1")))
+
+
+@pytest.fixture
+async def laptops(config, monkeypatch):
+    made = Laptops(config, monkeypatch)
+    try:
+        await made.start()
+        yield made
+    finally:
+        await made.stop()
+
+
+async def sign_up_on_each_side(laptops):
+    """Returns a browser and a script for each side. Each writes two notes, and deletes one."""
+    people = []
+    for side, has_token in ((0, False), (0, True), (1, False), (1, True)):
+        name = f"user{len(people)}"
+        people.append(person := Person(name, laptops, side=side, has_token=has_token))
+        await person.enter("signup")
+        for number in (1, 2):
+            await person.write("POST", "/notes", f"{name}:{number}")
+        await person.write("DELETE", f"/notes/{min(await person.list_notes())}")
+    return people
+
+
+async def list_texts(person):
+    """What a person sees, which must be the same at both laptops."""
+    seen = []
+    for person.side in (0, 1):
+        notes = await person.list_notes()
+        seen.append(notes and list(notes.values()))
+    assert seen[0] == seen[1]
+    return seen[0]
+
+
+async def test_after_a_split_nobody_has_anothers_account(laptops, caplog):
+    await (early := Person("early", laptops, has_token=True)).enter("signup")
+    await early.write("POST", "/notes", "early:1")
+    await laptops.split()
+    people = await sign_up_on_each_side(laptops)
+    await laptops.merge()
+
+    seen = [await list_texts(person) for person in people]
+    kept, lost = (people[:2], people[2:]) if seen[0] else (people[2:], people[:2])
+    (file,) = laptops.list_told_files()
+    saved = [text for (text,) in select(file.read_bytes(), "SELECT text FROM note")]
+    assert saved == ["early:1", *(f"{person.name}:2" for person in lost)]
+    async with teacher_at(laptops.bridges[0]) as teacher:
+        (notice,) = await told(teacher, "database")
+    assert "8 changes" in notice.text
+    assert str(file) in notice.text
+    await eventually(lambda: str(file) in caplog.text)
+
+    for side in (0, 1):
+        await laptops.restart(side)
+    for person in kept:
+        assert await list_texts(person) == [f"{person.name}:2"]
+    for person in lost:
+        assert await list_texts(person) is None
+    assert await list_texts(early) == ["early:1"]
+    cookies = {"Cookie": "; ".join(f"{name}={text}" for name, text in lost[0].http.cookies.items())}
+    for bridge in laptops.bridges:
+        url = f"ws://127.0.0.1:{bridge.port}/greet"
+        async with connect(url, additional_headers=cookies, proxy=None) as socket:
+            assert json.loads(await socket.recv()) is None
+
+
+@pytest.mark.parametrize("side", [0, 1])
+async def test_if_one_side_wrote_everything_survives(laptops, side):
+    await laptops.split()
+    people = [Person(f"user{n}", laptops, side=side, has_token=bool(n)) for n in (0, 1)]
+    for person in people:
+        await person.enter("signup")
+        await person.write("POST", "/uploads/photo?mode=wb", random.Random(1).randbytes(500_000))
+        await person.write("POST", "/notes", f"{person.name}:1")
+    await laptops.merge()
+    for person in people:
+        assert await list_texts(person) == [f"{person.name}:1"]
+    assert laptops.list_told_files() == []
+
+
+async def test_logins_of_the_side_that_is_not_kept_end(laptops, monkeypatch):
+    await laptops.split()
+    people = await sign_up_on_each_side(laptops)
+    real = time.time
+    monkeypatch.setattr(time, "time", lambda: real() + 7200)  # too late for a merge
+    for side in (0, 1):
+        await laptops.restart(side)
+    for person in people:
+        await person.write("POST", "/notes", f"{person.name}:3")
+    laptops.is_split = False
+    async with teacher_at(laptops.bridges[0]) as teacher:
+        (conflict,) = await told(teacher, "conflict")
+        await run(*shlex.split(conflict.choices[0].command)[1:], "--yes")
+        (notice,) = await told(teacher, "data")
+    await laptops.settle()
+    seen = [await list_texts(person) for person in people]
+    assert seen == [["user0:2", "user0:3"], ["user1:2", "user1:3"], None, None]
+    (file,) = laptops.list_told_files()
+    assert select(file.read_bytes(), "SELECT name FROM user") == [("user2",), ("user3",)]
+    assert str(file) in notice.text
+
+
+async def test_logins_that_are_newer_than_a_restored_backup_end(laptops, tmp_path):
+    data_dir = laptops.bridges[0].config.data_dir
+    await laptops.split()
+    await (early := Person("early", laptops)).enter("signup")
+    await run("backup", tmp_path / "site.zip", "--data", data_dir)
+    late = [Person(f"late{n}", laptops, has_token=bool(n)) for n in (0, 1)]
+    for person in late:
+        await person.enter("signup")
+    await laptops.bridges[0].stop()
+    assert late[1].http.headers["authorization"][9:] not in (data_dir / TOKENS_FILE).read_text()
+    await run("restore", tmp_path / "site.zip", "--data", data_dir, "--force")
+    await laptops.restart(0)
+    for name in ("new0", "new1"):
+        await Person(name, laptops).enter("signup")
+    assert [await person.list_notes() for person in (early, *late)] == [{}, None, None]
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+async def test_a_story_with_real_bridges(laptops, seed):
+    """``FTWEB_STORIES=20`` tries that many seeds."""
+    await Story(laptops, seed, tokens=True).run(splits=2, steps=12)
