@@ -78,14 +78,14 @@ async def teach_class(browser: Browser, teacher: Page) -> None:
 
 async def read_results(teacher: Page) -> Results:
     """Return the class's list, and the tables of the archived lesson and of the term."""
-    await press(teacher, "view-students", "show-codes")
+    await press_by_key(teacher, "view-students", "show-codes")
     rows = teacher.get_by_test_id("student")
     await expect(rows.get_by_test_id("student-code")).to_have_count(len(LISTED) + 1)
     names = await rows.locator("b").all_inner_texts()
     codes = await rows.get_by_test_id("student-code").all_inner_texts()
-    await press(teacher, "archive")
+    await press_by_key(teacher, "archive")
     tables = {name: await save_csv(teacher, name) for name in ("archive-csv", "archive-students")}
-    await press(teacher, "view-term")
+    await press_by_key(teacher, "view-term")
     tables["term-csv"] = await save_csv(teacher, "term-csv")
     return {"codes": dict(zip(names, codes, strict=True)), "tables": tables}
 
@@ -108,6 +108,13 @@ async def press(page: Page, *test_ids: str) -> None:
         await page.get_by_test_id(test_id).click()
 
 
+async def press_by_key(page: Page, *test_ids: str) -> None:
+    """Press controls that may be covered, as by the notice that the laptop has a new address."""
+    for test_id in test_ids:
+        await expect(page.get_by_test_id(test_id)).to_be_visible()
+        await page.get_by_test_id(test_id).press("Space")
+
+
 async def enter(page: Page, test_id: str, text: str) -> None:
     await page.get_by_test_id(test_id).fill(text)
     await page.get_by_test_id(test_id).press("Enter")
@@ -115,7 +122,7 @@ async def enter(page: Page, test_id: str, text: str) -> None:
 
 async def save_csv(teacher: Page, test_id: str) -> list[dict[str, str]]:
     async with teacher.expect_download() as download:
-        await teacher.get_by_test_id(test_id).press("Enter")  # a click may count as double
+        await press_by_key(teacher, test_id)
     path = await (await download.value).path()
     text = await asyncio.to_thread(path.read_text, "utf-8-sig")
     return list(csv.DictReader(io.StringIO(text)))
