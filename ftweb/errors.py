@@ -64,6 +64,7 @@ CODES: Final[dict[str, str]] = {
     "handler_failed": "The app's handler raised; nothing was changed. Presenters are told more.",
     "handler_timeout": "The app's handler did not finish in time; nothing was changed.",
     "not_repeatable": "The handler's result differs between replicas; nothing was changed.",
+    "not_replicated": "The app changed a file that the next host would lack; it was not kept.",
     "bad_reply": "The handler returned or sent something that is not JSON or is too large.",
     "set_aside": "After a split this request may have hit other rows, so it was set aside.",
     "bad_change": "The handler's change does not apply to the state.",

@@ -1,4 +1,4 @@
-"""Where the tab's file system has been written to (``static/src/tab/writes.ts``)."""
+"""What has changed in the tab's file system (``static/src/tab/writes.ts``)."""
 
 from __future__ import annotations
 
@@ -9,9 +9,11 @@ from pathlib import Path
 
 import msgspec
 
+from ftweb.app.disk.writes import Write
+
 
 @cache
-def watch(folder: Path) -> Callable[[], list[tuple[str, int, int]]]:
+def watch(folder: Path) -> Callable[[], list[Write]]:
     """Begin to record. The result returns the writes since its last call."""
     take = import_module("ftweb_writes").watch(f"{folder}/")
-    return lambda: msgspec.json.decode(take())
+    return lambda: msgspec.json.decode(text) if (text := take()) else []

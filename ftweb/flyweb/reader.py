@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from ftweb.app import Server
 from ftweb.app.api.folder import working_in
 from ftweb.app.disk.workspace import USER
+from ftweb.errors import FtwebError
 from ftweb.flyweb.exchange import App, Message, Receive, Scope, Send
 from ftweb.flyweb.steps import Place, supervise
 from ftweb.flyweb.submitter import HostingEndedError, Submitter
@@ -26,6 +27,8 @@ class Reader:
         self._submitter = submitter
         self._starts = self._over = False
         self._places: set[Place] = set()
+        self._refusal = ""
+        """Why a write was undone. The next ``send`` raises it, lest it confirm the write."""
 
     async def run(self, app: App, scope: Scope, receive: Receive, send: Send) -> None:
         self._starts = scope["type"] == "lifespan"
@@ -34,6 +37,9 @@ class Reader:
         async def when_committed(message: Message) -> None:
             self._starts = False
             if scope["type"] == "websocket" and disk is not None:
+                refusal, self._refusal = disk.undo_unowned_writes() or self._refusal, ""
+                if refusal:
+                    raise FtwebError(refusal, code="not_replicated")
                 try:
                     await self._submitter.committed(disk, disk.disk.revision)
                 except HostingEndedError:
@@ -64,12 +70,17 @@ class Reader:
 
     @contextmanager
     def step(self) -> Iterator[None]:
-        disk = self._submitter.disk if self._starts else None
-        if disk is not None:
+        disk, starts = self._submitter.disk, self._starts
+        if disk is not None and starts:
             disk.enter(self)
+        elif disk is not None:
+            disk.undo_unowned_writes()  # those are somebody else's
         try:
             with working_in(self._directory):
                 yield
         finally:
-            if disk is not None:
+            if disk is not None and starts:
+                disk.workspace.accept_undeclared_files()
                 disk.leave()
+            elif disk is not None:
+                self._refusal = disk.undo_unowned_writes() or self._refusal

@@ -17,5 +17,6 @@ def test_rows_survive_faults_and_merges() -> None:
 
 def test_a_row_of_a_failed_request_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(Head, "undo", lambda head: setattr(head, "_changes", None))
+    monkeypatch.setattr(Head, "undo_unowned_writes", lambda head: "")  # it would undo the row too
     ((result, _),) = run_seeds([1], SQL_APP)
     assert result.violation.invariant == "the_rows_match_the_state"

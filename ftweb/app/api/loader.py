@@ -71,6 +71,10 @@ def load_app(
     if uses_disk(folder) or (in_tab and importlib.util.find_spec("sqlite3")):
         from ftweb.app.disk import setup  # late: it imports sqlite3
 
+        _use_own_packages(folder)
+        setup.manage_connections()
+        if uses_disk(folder):
+            watch_files()  # to see which files the import opens as logs
         workspace = (
             setup.in_place(folder) if in_tab else setup.in_copy(folder, saved, outlined=outlined)
         )
@@ -109,7 +113,6 @@ def declares_disk(text: str) -> bool:
 
 
 def _load_in(workspace: Workspace, folder: Path) -> Server:
-    _use_own_packages(folder)
     if (root := str(workspace.root)) != str(folder):
         _forget(folder)
         gone = {one for one in _added if not Path(one).exists()}

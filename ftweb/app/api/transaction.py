@@ -317,8 +317,10 @@ class Transaction:
         """What the handler has done to databases and files, for the log.
 
         Raises:
-            LimitError: it is too much.
+            FtwebError: it is too much, or cannot be replicated.
         """
+        if self.disk is not None:
+            self.disk.check_for_loss()
         if self.disk is None or not (changes := self.disk.finish()):
             return ""
         if self._writes is None or self._writes[0] is not changes:

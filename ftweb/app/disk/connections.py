@@ -5,6 +5,7 @@
 - A transaction that is left open ends with its request.
 - A cursor with unread rows holds a lock. So they are read into memory before anybody else runs.
 - A connection is read-only, unless its caller is the workspace's user.
+- In an app that declares no database or folder, it writes freely, and the app is warned.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from typing import Any, Final, Self
 from urllib.parse import unquote, urlsplit
 from weakref import WeakSet
 
+from ftweb.app.disk.undeclared import advise_database
 from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
 from ftweb.limits import UNREAD_ROWS
 
@@ -36,9 +38,10 @@ _OURS: Final = re.compile(
     re.IGNORECASE,
 )
 
-_UNDECLARED: Final = (
-    "The app uses the database {0}, which the next host would not have. Add this line to app.py: "
-    'server.database("{0}")'
+OUR_PRAGMAS: Final = "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF"
+
+TOO_MANY_UNREAD: Final = (
+    f"A cursor had over {UNREAD_ROWS} unread rows when its request waited or ended."
 )
 
 
@@ -81,7 +84,9 @@ def _mixed(theirs: Any, ours: type) -> Any:
     return ours if issubclass(ours, theirs) else type(theirs.__name__, (theirs, ours), {})
 
 
-def _without_our_pragmas(sql: Any) -> Any:
+def disarm_pragmas(sql: Any) -> Any:
+    """Turn pragmas that would change ftweb's settings into ones that report them."""
+
     def query(found: re.Match[str]) -> str:
         is_quoted = not sqlite3.complete_statement(f"{sql[: found.start()]};")
         return found[0] if is_quoted else found[1]
@@ -100,25 +105,26 @@ class Connection(sqlite3.Connection):
         self.__cursors: WeakSet[Cursor] = WeakSet()
         self.__blobs: WeakSet[sqlite3.Blob] = WeakSet()
         self.__read_only = False
-        self.__committed = 0
+        self.__committed = self.__changes_seen = 0
         with suppress(sqlite3.DatabaseError):  # the app's first statement gets the error
-            sqlite3.Cursor(self).executescript("PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF")
+            sqlite3.Cursor(self).executescript(OUR_PRAGMAS)
 
     def ftweb_use(self, cursor: Cursor | None) -> str:
         """Call this before each statement. Returns why it must not write, if so."""
         if (workspace := self.__workspace) is None:  # the app's __init__ is running
             return ""
-        name, why = self.__name, ""
-        for attached in self.__attached:
-            name = name if attached in workspace.databases else attached
-        if name not in workspace.databases and not workspace.importing:
-            why = _UNDECLARED.format(name)
-            if workspace.keeps_files:  # such an app's tabs are sent no database's rows
-                raise sqlite3.OperationalError(why)
-        elif closed := workspace.why_closed(name):
-            raise sqlite3.OperationalError(closed)
-        elif not workspace.may_write:
-            why = READ_ONLY % name
+        if not (workspace.importing or workspace.keeps_files):  # all its files are scratch
+            return ""
+        why = ""
+        for name in (*self.__attached, self.__name):
+            if workspace.importing or workspace.undeclared.is_temporary(name):
+                continue
+            if name not in workspace.databases:  # tabs are sent no such database's rows
+                raise sqlite3.OperationalError(advise_database(name))
+            if closed := workspace.why_closed(name):
+                raise sqlite3.OperationalError(closed)
+            if not workspace.may_write:
+                why = READ_ONLY % name
         if bool(why) != self.__read_only:
             self.__read_only = bool(why)
             sqlite3.Cursor(self).execute(f"PRAGMA query_only={self.__read_only}")
@@ -128,6 +134,15 @@ class Connection(sqlite3.Connection):
         if cursor is not None:
             self.__cursors.add(cursor)
         return why
+
+    def ftweb_warn_if_lost(self) -> None:
+        """Call this after each statement, to warn an app that declares nothing of lost rows."""
+        workspace = self.__workspace
+        if workspace is None or workspace.keeps_files:
+            return
+        if self.total_changes != self.__changes_seen and not workspace.importing:
+            workspace.warn_once(advise_database(self.__name))
+        self.__changes_seen = self.total_changes
 
     def ftweb_note_attached(self) -> None:
         listed = sqlite3.Cursor(self).execute("PRAGMA database_list")
@@ -193,12 +208,10 @@ class Cursor(sqlite3.Cursor):
         try:
             rows = sqlite3.Cursor.fetchmany(self, UNREAD_ROWS)
             if len(rows) == UNREAD_ROWS:
-                raise sqlite3.OperationalError(
-                    f"A cursor had over {UNREAD_ROWS} unread rows when its request waited or ended."
-                )
+                raise sqlite3.OperationalError(TOO_MANY_UNREAD)
             self.__ahead = iter(rows)
         except Exception as error:  # the app's converters may raise anything
-            self.__ahead = _failing(rows, error.with_traceback(None))
+            self.__ahead = raise_later(rows, error.with_traceback(None))
             with suppress(sqlite3.ProgrammingError):
                 sqlite3.Cursor.execute(self, "")
 
@@ -206,13 +219,14 @@ class Cursor(sqlite3.Cursor):
         connection: Any = self.connection
         why, self.__ahead = connection.ftweb_use(self), None
         try:
-            method(_without_our_pragmas(sql), *more)
+            method(disarm_pragmas(sql), *more)
         except sqlite3.OperationalError as error:
             if why and getattr(error, "sqlite_errorcode", 0) == sqlite3.SQLITE_READONLY:
                 raise sqlite3.OperationalError(why) from None
             raise
         if "tach" in sql.lower():  # ATTACH or DETACH
             connection.ftweb_note_attached()
+        connection.ftweb_warn_if_lost()
         return self
 
     def execute(self, sql: str, parameters: Any = (), /) -> Self:
@@ -238,6 +252,7 @@ class Cursor(sqlite3.Cursor):
         return super().fetchall() if self.__ahead is None else list(self.__ahead)
 
 
-def _failing(rows: list[Any], error: Exception) -> Iterator[Any]:
+def raise_later(rows: list[Any], error: Exception) -> Iterator[Any]:
+    """Yield the rows that a cursor has read ahead, then raise what stopped it."""
     yield from rows
     raise error

@@ -8,9 +8,13 @@ writes would overwrite newer rows. What a reader sends waits for the commit inst
 from __future__ import annotations
 
 import asyncio
+import logging
 
 from ftweb.app.disk.image import Changes, Disk
 from ftweb.app.disk.workspace import Workspace
+from ftweb.errors import FtwebError
+
+_log = logging.getLogger(__name__)
 
 
 class Head:
@@ -36,7 +40,16 @@ class Head:
         """Let the code write whose :data:`~ftweb.app.disk.workspace.USER` is this."""
         if self.is_open:
             self.workspace.end_transactions()  # of readers
+            self.undo_unowned_writes()
             self.workspace.user = user
+
+    def undo_unowned_writes(self) -> str:
+        """Undo and log what was written while nobody had the files. Returns the error, if any."""
+        if not self.is_open or self.workspace.user is not None:
+            return ""
+        if why := self.workspace.undo_unowned_writes():
+            _log.error("A write outside any request is not kept. %s", why)
+        return why
 
     def leave(self) -> None:
         """Undo what was not kept, and free the files."""
@@ -76,9 +89,19 @@ class Head:
     def finish(self) -> Changes:
         """The user is done. Return what it has changed."""
         if self._changes is None and self.is_open:
-            self.workspace.end_transactions()
-            self._changes = self.workspace.changes()
+            self._changes = self.workspace.finish()
         return self._changes or {}
+
+    def check_for_loss(self) -> None:
+        """The user is done. Make sure that :meth:`finish` has all its writes.
+
+        Raises:
+            FtwebError: ``not_replicated``, with the file and the remedy.
+        """
+        self.finish()
+        if self.is_open and (loss := self.workspace.describe_loss()):
+            _log.error("%s", loss)
+            raise FtwebError(loss, code="not_replicated")
 
     def keep(self) -> None:
         """Make the user's changes part of the head, and free the files."""

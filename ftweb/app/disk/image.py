@@ -31,6 +31,8 @@ MAGIC: Final = b"SQLite format 3\0"
 HEADER_BYTES: Final = 100
 COUNTERS: Final = (24, 40, 92)
 """Where a database's header counts changes. Connections keep their caches while these stay."""
+FORMAT_VERSIONS: Final = slice(18, 20)
+"""Where the header says whether the database has a write-ahead log: 2 if so, else 1."""
 
 _Size = Annotated[int, msgspec.Meta(ge=0, le=DISK_BYTES)]
 _Time = Annotated[int, msgspec.Meta(ge=0, le=2**42)]
@@ -241,7 +243,7 @@ def with_counters(start: bytes | bytearray, count: int = 1) -> bytes:
     if len(header) == HEADER_BYTES:
         for offset in COUNTERS:
             header[offset : offset + 4] = count.to_bytes(4)
-        header[18:20] = b"\1\1"  # no write-ahead log
+        header[FORMAT_VERSIONS] = b"\1\1"  # no write-ahead log
         header[96:100] = (3_039_000).to_bytes(4)  # the version of SQLite that wrote last
     return bytes(header) + start[HEADER_BYTES:]
 

@@ -6,25 +6,33 @@ directory is copied, and the user's own files never change.
 
 from __future__ import annotations
 
+import importlib.util
 import shutil
 import tempfile
 import weakref
 from contextlib import suppress
 from pathlib import Path
-from typing import Final
 
 from ftweb.app.disk import connections, schema
 from ftweb.app.disk.image import Disk
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
-from ftweb.app.disk.workspace import SIDE_FILES, Workspace, write_file
+from ftweb.app.disk.workspace import Workspace, write_file
+from ftweb.app.disk.writes import NOT_THE_APPS, SIDE_FILES
 from ftweb.errors import AppLoadError
 
-_NOT_COPIED: Final = ("__pycache__", "node_modules", "site-packages")
+
+def manage_connections() -> None:
+    """Take charge of new SQLite connections. The app's packages must be on the path."""
+    connections.install()
+    if importlib.util.find_spec("apsw"):
+        with suppress(ImportError):  # if the app needs it, its own import reports that
+            from ftweb.app.disk import apsw_connections
+
+            apsw_connections.install()
 
 
 def in_place(directory: Path) -> Workspace:
     """A tab's workspace."""
-    connections.install()
     _expand_outlines(directory)
     return Workspace(directory)
 
@@ -35,7 +43,6 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
     Raises:
         AppLoadError: the app cannot be copied.
     """
-    connections.install()
     top = tempfile.mkdtemp(prefix="ftweb-")
     workspace = Workspace(Path(top, directory.resolve().name))
     weakref.finalize(workspace, shutil.rmtree, top, ignore_errors=True)
@@ -46,7 +53,7 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
             if "identity.json" in files and "bridge-id" in files:
                 # A data directory. Even reading its database would release a bridge's lock on it.
                 files[:] = [name for name in files if not name.startswith("replica.")]
-            folders[:] = [one for one in folders if one[0] != "." and one not in _NOT_COPIED]
+            folders[:] = [one for one in folders if one[0] != "." and one not in NOT_THE_APPS]
             (target := workspace.root / folder.relative_to(directory)).mkdir()
             for path in (folder / name for name in files if name[0] != "."):
                 is_whole = is_listed(path.relative_to(directory).as_posix(), whole)
@@ -64,7 +71,7 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
 
 def _expand_outlines(root: Path) -> None:
     for folder, folders, files in root.walk():
-        folders[:] = [one for one in folders if one not in _NOT_COPIED]
+        folders[:] = [one for one in folders if one not in NOT_THE_APPS]
         for name in files:
             if name.endswith(schema.OUTLINE):
                 database = folder / name.removesuffix(schema.OUTLINE)

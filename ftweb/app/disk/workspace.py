@@ -2,8 +2,9 @@
 
 - During the import anything goes. Afterwards one *user* at a time may write: a handler, a job or a
   route. Others may read while there is no user.
-- An audit hook sees the paths that Python changes. SQLite writes from C, so a tab's file system
-  reports where (:attr:`Workspace.take_writes`). Elsewhere the whole database is compared.
+- The file system reports what has changed (:mod:`ftweb.app.disk.writes`), whichever library did it.
+  A change is either replicated, or it is a *loss*, and its request fails.
+- An audit hook sees the paths that Python is about to change, and refuses most losses at once.
 - A database is rewritten in place, since the app may have it open. It then gets counters that no
   connection has seen, or one would bring back an undone row from its cache.
 """
@@ -15,7 +16,7 @@ import os
 import shutil
 import sys
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import cache
 from pathlib import Path
@@ -24,6 +25,9 @@ from weakref import WeakValueDictionary
 
 from ftweb.app.disk import image
 from ftweb.app.disk.image import BLOCK, Change, Disk
+from ftweb.app.disk.undeclared import UndeclaredFiles, advise_folder
+from ftweb.app.disk.writes import SIDE_FILES as SIDE_FILES
+from ftweb.app.disk.writes import WHOLE_FILE, Scanner, Write, has_content, strip_side_suffix
 
 _log = logging.getLogger(__name__)
 
@@ -32,14 +36,30 @@ USER: Final[ContextVar[object]] = ContextVar("ftweb_disk_user", default=None)
 
 IMPORTING: Final[ContextVar[Workspace | None]] = ContextVar("ftweb_importing", default=None)
 
-SIDE_FILES: Final = ("-journal", "-wal", "-shm")
-
 READ_ONLY: Final = (
     "%s can be changed only by a running route, handler or job: not by a WebSocket, or by a task "
     "that was left behind. To act later, call server.after()."
 )
 
+_ONLY_SQL: Final = "%s is a database, which only SQL can change."
+
+_IN_THE_LOG: Final = (
+    "A library has left its writes to %s in a file beside it, which the next host would not have. "
+    "Open the database with sqlite3.connect() or apsw, or have the library run this line, and "
+    "commit before the request ends: PRAGMA journal_mode=MEMORY"
+)
+
+_ORPHANED: Final = (
+    "The app writes to %s through a handle from an earlier request, but the file was removed when "
+    "that request was undone or the host changed. Open the file in the request that writes to it."
+)
+
+_LOGGERS: Final = ("logging", "loguru")
+
+_TEMPFILE_EVENTS: Final = ("tempfile.mkstemp", "tempfile.mkdtemp")
+
 _PATHS: Final = {
+    **dict.fromkeys(_TEMPFILE_EVENTS, (0,)),
     **dict.fromkeys(("open", "os.mkdir", "os.remove", "os.rmdir"), (0,)),
     **dict.fromkeys(("os.truncate", "os.utime", "shutil.rmtree"), (0,)),
     "os.rename": (0, 1),
@@ -74,7 +94,8 @@ class Workspace:
         shown: the bytes that the files have, but for the user's changes. None without a host.
         uses: counts statements, and files that were opened.
         connections: those that have been used since the last user left.
-        take_writes: returns the path, start and end of each write since the last call.
+        take_writes: returns the file system's reports since the last call. None outside a tab.
+        undeclared: the other files in the directory.
     """
 
     def __init__(self, root: Path) -> None:
@@ -87,10 +108,16 @@ class Workspace:
         self.user: object = None
         self.uses = 0
         self.connections: WeakValueDictionary[int, Connection] = WeakValueDictionary()
-        self.take_writes: Callable[[], Iterable[tuple[str, int, int]]] | None = None
+        self.take_writes: Callable[[], Iterable[Write]] | None = None
+        self.undeclared = UndeclaredFiles(self.root)
+        self._scanner = Scanner(self.root)
         self._touched: set[str] = set()
         self._spans: dict[str, set[tuple[int, int]]] = {}
-        self._headers: dict[str, bytes] = {}
+        self._journaled: set[str] = set()
+        """Databases whose journal or write-ahead log was written to."""
+        self._removed: set[str] = set()
+        """Files in the folders that an undo has removed."""
+        self._loss = ""
         self._count = 1 << 24
         self._is_own = self._has_warned = False
         self.prefix = os.path.normcase(f"{self.root}{os.sep}")
@@ -168,21 +195,25 @@ class Workspace:
                 raise PermissionError(f"{name} would be a link, and only files can be kept.")
             if writes:
                 self._touched.add(name)
+        elif event in _TEMPFILE_EVENTS and self.keeps_files:
+            self.undeclared.temporary.add(name)
         elif writes and event != "os.mkdir" and "__pycache__" not in name:
-            self._refuse(name)
+            self._check_undeclared(name)
 
-    def _refuse(self, name: str) -> None:
+    def _check_undeclared(self, name: str) -> None:
         if name in self.databases:
-            raise PermissionError(f"{name} is a database, which only SQL can change.")
-        folder = name.rpartition("/")[0]
-        how = "Add" if folder else "Put it into a folder, and add"
-        text = (
-            f"The app changes the file {name}, and that would be lost with the host. {how} this "
-            f'line to app.py: server.folder("{folder or "files"}")'
-        )
-        if self.keeps_files:
-            raise PermissionError(text)
-        if not self._has_warned:  # apps for ftweb 1.1 may rely on scratch files
+            raise PermissionError(_ONLY_SQL % name)
+        if not self.keeps_files:
+            self.warn_once(advise_folder(name))
+            return
+        if self.shown is not None:
+            self._collect()  # a library may have just made the file
+        if not self.undeclared.may_change(name):
+            raise PermissionError(advise_folder(name))
+
+    def warn_once(self, text: str) -> None:
+        """Warn an app that declares nothing. Those for ftweb 1.1 may rely on scratch files."""
+        if not self._has_warned:
             self._has_warned = True
             _log.warning("%s", text)
 
@@ -196,31 +227,83 @@ class Workspace:
     # --- from the files to the bytes ----------------------------------------------------------
 
     def is_changed(self) -> bool:
-        """Whether the files may differ from :attr:`shown`."""
+        """Whether the files may differ from :attr:`shown`, or there is a loss."""
         self._collect()
-        return bool(self._spans or (self._touched and self.changes()))
+        return bool(self._spans or (self._touched and self._find_changes()) or self.describe_loss())
 
     def _collect(self) -> None:
-        if self.take_writes is None:
-            for name in self.databases:
-                if (header := self._header(name)) != self._headers.get(name):
-                    self._headers[name], self._spans[name] = header, {(0, sys.maxsize)}
-            return
-        for path, start, end in self.take_writes():
-            name = path.removeprefix(f"{self.root}/")
-            if name in self.databases:
-                self._spans.setdefault(name, set()).add((start - start % BLOCK, end + -end % BLOCK))
+        """Sort the file system's reports by the kind of file."""
+        if self.take_writes is not None:
+            writes = self.take_writes()
+        else:
+            writes = self._scanner.scan(self.databases, self.folders)
+        for kind, name, start, end in writes:
+            if kind == "orphan":  # otherwise the app has removed the file, and means it as scratch
+                if name in self._removed:
+                    self._loss = _ORPHANED % name
+            elif name in self.databases:
+                if kind == "write":
+                    span = start - start % BLOCK, end + -end % BLOCK
+                else:
+                    span, self._loss = WHOLE_FILE, _ONLY_SQL % name
+                self._spans.setdefault(name, set()).add(span)
+            elif (database := strip_side_suffix(name)) in self.databases:
+                if kind == "write" and not name.endswith("-shm"):
+                    self._journaled.add(database)
             elif self._is_in_folder(name):
                 self._touched.add(name)
+            else:
+                self.undeclared.record(kind, name)
 
-    def changes(self) -> dict[str, Change]:
-        """How the files differ from :attr:`shown`."""
-        assert self.shown is not None
+    def describe_loss(self) -> str:
+        """Name a write that cannot be replicated, and the remedy. Empty if there is none."""
+        if self._loss:
+            return self._loss
+        for name in self._journaled:
+            if self._has_pending_writes(name):
+                return _IN_THE_LOG % name
+        return self.undeclared.describe_loss()
+
+    def _has_pending_writes(self, database: str) -> bool:
+        """Whether its write-ahead log has content, or a transaction is using its journal."""
+        if has_content(self.root / f"{database}-wal"):
+            return True
+        journal = f"{database}-journal"
+        # With journal_mode=PERSIST the file stays, and a commit fills its header with zeros.
+        return has_content(self.root / journal) and any(self._header(journal)[:28])
+
+    def _settle(self, database: str) -> None:
+        """Deal with connections that ftweb has not made as with its own."""
+        from ftweb.app.disk import raw_connections  # late: it imports sqlite3
+
+        raw_connections.settle(self.root / database)
         self._collect()
+
+    def finish(self) -> dict[str, Change]:
+        """End all transactions, and return how the files differ from :attr:`shown`."""
+        self.end_transactions()
+        self._collect()
+        for name in sorted(filter(self._has_pending_writes, self._journaled)):
+            self._settle(name)
+        return self._find_changes()
+
+    def undo_unowned_writes(self) -> str:
+        """Undo what was written while there was no user. Returns the error for it, if any."""
+        self._collect()
+        names = [*self._spans, *filter(self._has_pending_writes, self._journaled)]
+        if self._touched - self.undeclared.logs:
+            names += (name for name in self._find_changes() if name not in self.undeclared.logs)
+        if why := READ_ONLY % names[0] if names else self.describe_loss():
+            self.revert()
+        return why
+
+    def _find_changes(self) -> dict[str, Change]:
+        assert self.shown is not None
         old, found = self.shown, {}
         with self._own_work():
             for name, spans in self._spans.items():
-                found[name] = self._compare(name, spans, old.read(name))
+                with suppress(FileNotFoundError):  # that is a loss
+                    found[name] = self._compare(name, spans, old.read(name))
             for name in self._names_at(self._touched):
                 data, modified = self._read(name)
                 blocks = image.changed_blocks(old.read(name), data or b"")
@@ -278,14 +361,24 @@ class Workspace:
         self._collect()
         self._spans.clear()
         self._touched.clear()
+        self._journaled.clear()
+        self._loss = ""
+        self.undeclared.forget_changes()
+
+    def accept_undeclared_files(self) -> None:
+        """Leave them as they are now: every host's start-up makes them again."""
+        self._collect()
+        self.undeclared.forget_changes()
 
     # --- from the bytes to the files ----------------------------------------------------------
 
     def show(self, disk: Disk) -> None:
         """Give the files this content."""
         self.end_transactions()
+        self.accept_undeclared_files()
         self.shown = disk
-        self._spans = {name: {(0, sys.maxsize)} for name in self.databases}
+        self._spans = {name: {WHOLE_FILE} for name in self.databases}
+        self._journaled = set(self.databases)
         self._touched = set(self.folders)
         self.revert()
 
@@ -293,9 +386,20 @@ class Workspace:
         """Undo all changes to the files."""
         self.end_transactions()
         self._collect()
-        if self.shown is None or not (self._spans or self._touched):
+        if self.shown is None:
+            return
+        if not (self._spans or self._touched or self._journaled or self.describe_loss()):
+            self.undeclared.forget_changes()
             return
         with self._own_work():
+            databases = {
+                *self._journaled,
+                *self._spans,
+                *self.undeclared.list_journaled_databases(),
+            }
+            for name in sorted(databases):
+                self._discard_side_files(name)
+            self.undeclared.empty_new_files()
             for name, spans in self._spans.items():
                 self._rewrite(name, spans, self.shown.read(name))
             names = self._names_at(self._touched)
@@ -303,11 +407,24 @@ class Workspace:
                 path = self.root / name
                 if name not in self.shown.files and self._read(name)[0] is not None:
                     (shutil.rmtree if name.endswith("/") else os.unlink)(path)
+                    self._removed.add(name)
             for name in names:
                 file = self.shown.files.get(name)
                 if file is not None and self._read(name) != (bytes(file.data), file.modified):
                     write_file(self.root, name, file)
         self.forget_changes()
+
+    def _discard_side_files(self, database: str) -> None:
+        """Leave nothing beside a database that SQLite would lay over its restored bytes."""
+        if self._has_pending_writes(database) or (self.root / f"{database}-wal").exists():
+            self._settle(database)
+        if self._has_pending_writes(database):  # they are from another copy of SQLite
+            for side in ("-wal", "-journal"):
+                with suppress(OSError):
+                    os.truncate(self.root / f"{database}{side}", 0)
+            # The log's index still lists the rows, so other connections must stay out of it.
+            with suppress(OSError), (self.root / database).open("r+b") as file:
+                file.write(image.with_counters(self._header(database), self._count))
 
     def _rewrite(self, name: str, spans: set[tuple[int, int]], data: bytes | bytearray) -> None:
         header = self._header(name)
@@ -322,6 +439,11 @@ class Workspace:
                 file.write(view[start:end])
             file.seek(0)
             file.write(image.with_counters(data[: image.HEADER_BYTES], self._count))
+            if header and (self.root / f"{name}-wal").exists():
+                file.seek(
+                    image.FORMAT_VERSIONS.start
+                )  # connections that use it lock all others out
+                file.write(header[image.FORMAT_VERSIONS])
 
     def _header(self, name: str) -> bytes:
         try:
@@ -332,11 +454,11 @@ class Workspace:
 
     @contextmanager
     def _own_work(self) -> Iterator[None]:
-        self._is_own = True
+        was_own, self._is_own = self._is_own, True
         try:
             yield
         finally:
-            self._is_own = False
+            self._is_own = was_own
 
 
 def _differs(change: Change, old: image.File | None) -> bool:
@@ -383,6 +505,8 @@ def _audit(event: str, arguments: tuple[Any, ...]) -> None:
         if (found := locate(arguments[place])) is None:
             continue
         workspace, name = found
+        if writes and str(sys._getframe(1).f_globals.get("__name__")).split(".")[0] in _LOGGERS:
+            workspace.undeclared.logs.add(name)
         # NamedTemporaryFile first names its folder.
         if not (event == "open" and writes and os.path.isdir(arguments[0])):  # noqa: PTH112
             workspace.note(event, name, writes=writes)

@@ -1,0 +1,160 @@
+"""Gives apsw's connections the rules of :mod:`ftweb.app.disk.connections`.
+
+FastHTML uses apsw, which has a SQLite of its own and asks for a write-ahead log. A connection's
+cursors do the work, since ``Connection.execute`` and ``Connection.pragma`` go through them.
+"""
+
+from __future__ import annotations
+
+import weakref
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from itertools import islice
+from typing import Any, Final, Self
+
+import apsw
+
+from ftweb.app.disk.connections import OUR_PRAGMAS, TOO_MANY_UNREAD, disarm_pragmas, raise_later
+from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
+from ftweb.limits import UNREAD_ROWS
+
+_REAL_CURSOR: Final[Any] = apsw.Cursor
+
+
+def install() -> None:
+    """Adopt each new connection to a file in an app's directory, before other hooks see it."""
+    if _adopt not in apsw.connection_hooks:
+        apsw.connection_hooks.insert(0, _adopt)
+
+
+def _adopt(connection: Any) -> None:
+    if connection.filename and (found := locate(connection.filename)) is not None:
+        workspace, name = found
+        if workspace.importing or workspace.keeps_files:
+            with suppress(apsw.Error):  # the app's first statement gets the error
+                _REAL_CURSOR(connection).execute(OUR_PRAGMAS).fetchall()
+            connection.cursor_factory = Guard(connection, workspace, name)
+
+
+class Guard:
+    """A connection's cursor factory, which stands for it in the workspace."""
+
+    def __init__(self, connection: Any, workspace: Workspace, name: str) -> None:
+        self._connection = weakref.ref(connection)  # or it would not close when it is dropped
+        self._workspace, self._name = workspace, name
+        self._cursors: weakref.WeakSet[Cursor] = weakref.WeakSet()
+        self._is_read_only = False
+
+    def __call__(self, connection: Any) -> Cursor:
+        cursor = Cursor(connection)
+        cursor.guard = self
+        return cursor
+
+    def begin_statement(self, cursor: Cursor) -> str:
+        """Return why the statement must not write, if so.
+
+        Raises:
+            apsw.BusyError: it may not even read.
+        """
+        workspace, why = self._workspace, ""
+        if workspace.keeps(self._name):  # other files are judged when the request ends
+            if closed := workspace.why_closed(self._name):
+                raise apsw.BusyError(closed)
+            why = "" if workspace.may_write else READ_ONLY % self._name
+        self._set_read_only(is_read_only=bool(why))
+        workspace.connections[id(self)] = self
+        self._cursors.add(cursor)
+        return why
+
+    def _set_read_only(self, *, is_read_only: bool) -> None:
+        if is_read_only != self._is_read_only:
+            self._is_read_only = is_read_only
+            self._execute(f"PRAGMA query_only={is_read_only}")
+
+    def _execute(self, sql: str) -> None:
+        if (connection := self._connection()) is not None:
+            with suppress(apsw.ConnectionClosedError):
+                _REAL_CURSOR(connection).execute(sql).fetchall()
+
+    @property
+    def in_transaction(self) -> bool:
+        connection = self._connection()
+        with suppress(apsw.ConnectionClosedError):
+            return connection is not None and bool(connection.in_transaction)
+        return False
+
+    def commit(self) -> None:
+        if self.in_transaction:
+            self._execute("COMMIT")
+
+    def ftweb_is_writing(self) -> bool:
+        connection: Any = self._connection()
+        return self.in_transaction and connection.txn_state() == apsw.SQLITE_TXN_WRITE
+
+    def ftweb_pause(self) -> None:
+        while self._cursors:
+            self._cursors.pop().read_ahead()
+
+    def ftweb_end(self) -> None:
+        self.ftweb_pause()
+        if self.in_transaction:
+            self._execute("ROLLBACK")
+        self._set_read_only(is_read_only=False)  # blobs and backups begin no statement
+        if self._name not in self._workspace.databases:
+            self._execute("PRAGMA shrink_memory")  # an undo gives only those new counters
+
+
+class Cursor(_REAL_CURSOR):  # type: ignore[misc]
+    """Reads its rows ahead when its request waits or ends, and so gives up its lock."""
+
+    guard: Guard
+    _ahead: Iterator[Any] | None = None
+    _description: Any = ()
+
+    def read_ahead(self) -> None:
+        rows: list[Any] = []
+        try:
+            with suppress(apsw.ExecutionCompleteError):
+                self._description = super().description
+            rows.extend(islice(self, UNREAD_ROWS))
+            if len(rows) == UNREAD_ROWS:
+                raise apsw.TooBigError(TOO_MANY_UNREAD)
+            self._ahead = iter(rows)
+        except Exception as error:  # the app's functions and tracers may raise anything
+            self._ahead = raise_later(rows, error.with_traceback(None))
+            with suppress(apsw.Error):
+                super().execute("")
+
+    def _run(self, method: Callable[..., Any], sql: str, *more: Any, **options: Any) -> Self:
+        why, self._ahead = self.guard.begin_statement(self), None
+        try:
+            method(disarm_pragmas(sql), *more, **options)
+        except apsw.ReadOnlyError:
+            if why:
+                raise apsw.ReadOnlyError(why) from None
+            raise
+        return self
+
+    def execute(self, statements: str, *more: Any, **options: Any) -> Self:
+        return self._run(super().execute, statements, *more, **options)
+
+    def executemany(self, statements: str, *more: Any, **options: Any) -> Self:
+        return self._run(super().executemany, statements, *more, **options)
+
+    def __next__(self) -> Any:
+        return super().__next__() if self._ahead is None else next(self._ahead)
+
+    def fetchone(self) -> Any:
+        return next(self, None)
+
+    @property
+    def description(self) -> Any:
+        return super().description if self._ahead is None else self._description
+
+    @property
+    def get(self) -> Any:
+        """The rows with the least structure, as apsw defines it."""
+        if self._ahead is None:
+            return super().get
+        rows = [row[0] if len(row) == 1 else row for row in self._ahead]
+        return rows if len(rows) > 1 else next(iter(rows), None)

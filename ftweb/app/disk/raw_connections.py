@@ -1,0 +1,55 @@
+"""Connections that bypass ``sqlite3.connect``, such as ``sqlite3.Connection(path)``.
+
+Nothing keeps a list of them. They show when they leave a journal or a write-ahead log beside a
+database, and only then are they searched for.
+"""
+
+from __future__ import annotations
+
+import gc
+import sqlite3
+from contextlib import suppress
+from pathlib import Path
+
+
+def settle(database: Path) -> None:
+    """Roll back all open transactions on a database, and move its log's commits into its file."""
+    # isinstance() would wake lazy proxies.
+    everything = [one for one in gc.get_objects() if issubclass(type(one), sqlite3.Connection)]
+    # Even a pragma can draw a connection into the log, so ftweb's own are asked last.
+    _settle([one for one in everything if not hasattr(one, "ftweb_end")], database)
+    if Path(f"{database}-wal").exists():
+        _settle([one for one in everything if hasattr(one, "ftweb_end")], database)
+
+
+def _settle(connections: list[sqlite3.Connection], database: Path) -> None:
+    found = [(one, schema) for one in connections for schema in _find_schemas(one, database)]
+    for connection, _ in found:
+        _execute(connection, "PRAGMA busy_timeout=0")  # no other thread could release a lock
+        if connection.in_transaction:
+            _execute(connection, "ROLLBACK")
+    for connection, schema in found:
+        pragma = 'PRAGMA "{}".'.format(schema.replace('"', '""'))
+        if _execute(connection, f"{pragma}journal_mode") == [("wal",)]:
+            _execute(connection, f"{pragma}wal_checkpoint(TRUNCATE)")
+            _execute(connection, f"{pragma}journal_mode=MEMORY")  # only the log's last user can
+            # With a log, SQLite trusts its cache without a look at the header's counters.
+            _execute(connection, "PRAGMA shrink_memory")
+    for connection, _ in found:
+        if connection.autocommit is False and not connection.in_transaction:
+            _execute(connection, "BEGIN")
+
+
+def _find_schemas(connection: sqlite3.Connection, database: Path) -> list[str]:
+    """Return the names under which a connection has a database open."""
+    rows = _execute(connection, "PRAGMA database_list")
+    return [schema for _, schema, path in rows if path and Path(path) == database]
+
+
+def _execute(connection: sqlite3.Connection, sql: str) -> list[tuple[str, ...]]:
+    """Run a statement if the connection can: it may be closed, locked, or another thread's."""
+    with suppress(sqlite3.Error):
+        rows = sqlite3.Cursor(connection).execute(sql)
+        # The app may have set text_factory=bytes.
+        return [tuple(one.decode() if type(one) is bytes else one for one in row) for row in rows]
+    return []

@@ -1,0 +1,89 @@
+"""Reports of what has changed in an app's directory, whichever library has changed it.
+
+A tab's file system makes them (``static/src/tab/writes.ts``). Elsewhere a :class:`Scanner` does.
+"""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Collection
+from contextlib import suppress
+from pathlib import Path
+from typing import Final, Literal
+
+from ftweb.app.disk.image import FORMAT_VERSIONS, HEADER_BYTES
+
+type Kind = Literal["create", "write", "remove", "orphan"]
+"""A rename is a removal and a creation. ``orphan`` is a write to an open file that was removed."""
+
+type Write = tuple[Kind, str, int, int]
+"""Its kind, the path from the app's directory, and the start and end of the bytes written."""
+
+WHOLE_FILE: Final = (0, sys.maxsize)
+
+SIDE_FILES: Final = ("-journal", "-wal", "-shm")
+"""SQLite adds these to a database's name, for the files that it keeps beside it."""
+
+NOT_THE_APPS: Final = ("__pycache__", "node_modules", "site-packages")
+"""Folders that tools fill."""
+
+_ASSETS: Final = (
+    *(".py", ".html", ".css", ".js", ".map", ".po", ".mo", ".md"),
+    *(".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".ico", ".woff", ".woff2", ".ttf"),
+)
+"""An app may have thousands of these, and keeps none open. So only their names are compared."""
+
+
+class Scanner:
+    """Finds changes by comparing a directory with what it was at the last scan."""
+
+    def __init__(self, root: Path) -> None:
+        self._root = root
+        self._versions: dict[str, object] = {}
+
+    def scan(self, databases: Collection[str], folders: Collection[str]) -> list[Write]:
+        """Return the changes since the last call, given the names that the app declares."""
+        old, new = self._versions, dict[str, object]()
+        declared, pending = tuple(folders), [""]
+        while pending:
+            prefix = pending.pop()
+            with suppress(OSError), os.scandir(f"{self._root}/{prefix}") as entries:
+                for entry in entries:
+                    new[name := prefix + entry.name] = None
+                    if entry.is_dir(follow_symlinks=False):
+                        if entry.name not in NOT_THE_APPS:
+                            pending.append(f"{name}/")
+                    elif not name.endswith(_ASSETS) or name.startswith(declared):
+                        with suppress(OSError):
+                            new[name] = _read_version(entry.path, is_database=name in databases)
+        self._versions = new
+        if old == new:
+            return []
+        writes: list[Write] = [("remove", name, 0, 0) for name in old if name not in new]
+        writes += [("create", name, 0, 0) for name in new if name not in old]
+        return writes + [("write", name, *WHOLE_FILE) for name in new if new[name] != old.get(name)]
+
+
+def _read_version(path: str, *, is_database: bool) -> object:
+    if not is_database:
+        status = os.stat(path)  # noqa: PTH116 (on Windows the listing's own is out of date)
+        return status.st_size, status.st_mtime_ns, status.st_ino
+    # A file's time may stay the same for milliseconds, but the header counts every commit.
+    with open(path, "rb", buffering=0) as file:  # noqa: PTH123 (it is quicker)
+        header = file.read(HEADER_BYTES)
+        # Commits through a write-ahead log are not counted.
+        has_log = 2 in header[FORMAT_VERSIONS] or os.path.exists(f"{path}-wal")  # noqa: PTH110
+        return (header, hash(file.read())) if has_log else header
+
+
+def has_content(path: Path) -> bool:
+    """Whether there is a file at this path, and it is not empty."""
+    with suppress(OSError):
+        return path.is_file() and path.stat().st_size > 0
+    return False
+
+
+def strip_side_suffix(name: str) -> str:
+    """Return the name of the database that a side file belongs to, or else the name itself."""
+    return name.rpartition("-")[0] if name.endswith(SIDE_FILES) else name

@@ -1,0 +1,139 @@
+"""A write is replicated or its request fails, whichever library makes it."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+from websockets.asyncio.client import connect
+
+from ftweb import RequestError
+from ftweb.testing import play
+from tests.bridge.conftest import eventually
+from tests.disk import write_cases as cases
+from tests.disk.conftest import Room
+from tests.disk.write_cases import NOTES, Run, insert, notes
+
+SERVES_HTTP = True
+
+WRITERS = Path(__file__).with_name("writers")
+
+
+@pytest.fixture
+def app_dir(tmp_path: Path) -> Path:
+    return shutil.copytree(WRITERS, tmp_path / "app")
+
+
+@pytest.fixture
+def run(room: Room) -> Run:
+    async def send(code: str) -> tuple[int, str]:
+        answer = await room.http.get(f"{room.bridge.origin}/", params={"code": code})
+        return answer.status_code, answer.text
+
+    return send
+
+
+@pytest.mark.parametrize("case", cases.LOST)
+async def test_a_write_that_would_be_lost_fails_its_request(run: Run, case: str) -> None:
+    await cases.check_lost(run, case)
+
+
+async def test_scratch_files_work(run: Run) -> None:
+    for case, code in cases.SCRATCH.items():
+        assert await run(code) == (200, ""), case
+
+
+async def test_a_shelf_is_refused_or_replicated(room: Room, run: Run) -> None:
+    status, text = await run("with shelve.open('shelf') as shelf: shelf['a'] = 1")
+    assert (status >= 400, "shelf" in text, "line to app.py" in text) == (True, True, True)
+    store = "with shelve.Shelf(__import__('dbm.dumb').dumb.open('files/shelf')) as shelf: "
+    assert await run(store + "shelf['a'] = 1") == (200, "")
+    await room.replace_host()
+    assert await run(store + "result = shelf['a']") == (200, "1")
+
+
+async def test_writes_that_python_does_not_announce_are_replicated(room: Room, run: Run) -> None:
+    expected = await cases.write_by_raw_connection(run)
+    assert await run(cases.WRITE_TO_FOLDER) == (200, "")
+    await room.replace_host()
+    assert await run(NOTES) == expected
+    assert await run(cases.READ_FOLDER) == cases.IN_FOLDER
+
+
+async def test_two_raw_connections_that_stay_in_wal_mode(room: Room, run: Run) -> None:
+    both = """
+raw.execute('PRAGMA journal_mode=WAL')
+db = connect_raw('notes.db', autocommit=True)
+"""
+    assert await run(both + insert("db", "kept") + NOTES) == notes("kept")
+    assert (await run(insert("db", "undone") + NOTES + "\nraise ValueError"))[0] == 409
+    third = "third = sqlite3.connect('notes.db', autocommit=True)\n"
+    assert await run(third + insert("third", "next") + NOTES) == notes("kept", "next")
+    await room.replace_host()
+    assert await run(NOTES) == notes("kept", "next")
+
+
+async def test_a_websocket_cannot_confirm_a_write(room: Room, run: Run) -> None:
+    async with connect(f"ws://127.0.0.1:{room.bridge.port}/", proxy=None) as socket:
+        for code, told in (
+            (insert("raw", "socket") + "raw.commit()", "notes.db can be changed only by"),
+            ("declared.write(b'socket')", "files/votes.txt can be changed only by"),
+            (cases.LOST["handle"][0], "The app changes the file votes.txt"),
+            (cases.SCRATCH["log"], "done"),
+        ):
+            await socket.send(code)
+            assert (await socket.recv()).startswith(told)
+    assert await run(NOTES) == notes()
+    assert await run("result = Path('files/votes.txt').read_text()") == (200, "")
+
+
+async def test_a_write_by_a_task_that_was_left_behind_is_undone_and_reported(
+    room: Room, run: Run, caplog: pytest.LogCaptureFixture
+) -> None:
+    task = f"""
+async def later():
+    await server.go.wait()
+    {insert("raw", "late")}    raw.commit(); server.go.clear()
+server.go = asyncio.Event(); task = asyncio.create_task(later())
+"""
+    page = await room.bridge.join()
+    assert not (await page.request({"type": "run", "code": task})).error
+    room.server.go.set()
+    await eventually(lambda: not room.server.go.is_set())
+    assert await run(insert("db", "next") + NOTES) == notes("next")
+    assert "notes.db can be changed only by" in caplog.text
+
+
+def test_an_authors_test_fails_where_a_tab_would() -> None:
+    with play(WRITERS) as room:
+        with pytest.raises(RequestError, match=r'server.database\("copy.db"\)') as raised:
+            room.join("ada").send({"type": "run", "code": cases.LOST["vacuum"][0]})
+        assert raised.value.code == "not_replicated"
+
+
+def test_an_app_that_declares_nothing_may_write_sqlite_files(tmp_path: Path) -> None:
+    (tmp_path / "app.py").write_text("""
+import sqlite3, ftweb
+server = ftweb.init_server("scratch")
+
+@server.on("count")
+def count():
+    with sqlite3.connect("scratch.db") as db:
+        db.execute("CREATE TABLE IF NOT EXISTS calls (x)")
+        db.execute("INSERT INTO calls VALUES (1)")
+        return db.execute("SELECT count(*) FROM calls").fetchone()[0]
+""")
+    code = """
+import sys
+from ftweb.app import load_app
+server = load_app(".", in_tab=True)
+print([sys.modules["ftweb_app"].count() for _ in range(2)])
+"""
+    done = subprocess.run(
+        [sys.executable, "-c", code], cwd=tmp_path, capture_output=True, text=True, check=False
+    )
+    assert done.stdout == "[1, 2]\n", done.stderr
+    assert done.stderr.count('server.database("scratch.db")') == 1
