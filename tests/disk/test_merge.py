@@ -10,10 +10,11 @@ from urllib.parse import quote
 import pytest
 
 from ftweb.app import load_app
+from ftweb.bridge.data.set_aside import read_cases
 from tests.bridge.conftest import eventually
 from tests.disk.conftest import add, rows
 from tests.flyweb import test_merge
-from tests.flyweb.test_merge import kept, post, room
+from tests.flyweb.test_merge import has_journal, kept, post, room
 
 SERVES_HTTP = True
 
@@ -38,3 +39,17 @@ async def test_rows_and_files_outlive_an_epoch_that_is_given_up(room: Any) -> No
     disk = room.host.replica.machine.disk
     assert (rows(disk), disk.read("uploads/a")) == ([["route"], ["handler"]], b"text")
     assert kept(room.bridge) == []
+
+
+async def test_long_writes_reach_a_host_that_has_written_nothing_as_they_were(room: Any) -> None:
+    tab = await room.part()
+    photo = [["noise", "uploads/photo", 1_000_000]]
+    for steps in (photo, ["INSERT INTO notes (text) VALUES (random())", "commit"]):
+        answer = await post(room.bridge, f"/steps?steps={quote(json.dumps(steps))}", {})
+        assert answer.status_code == 200
+    written = tab.replica.machine.disk.copy().files
+    await room.restart()
+    await room.meet(room.bridge)
+    await eventually(lambda: not has_journal(room.bridge))
+    assert room.host.replica.machine.copy().disk.files == written
+    assert read_cases(room.bridge.config.data_dir) == {}
