@@ -77,7 +77,9 @@ class Web:
         self._channels = Channels(
             registry=registry, gate=gate, verifier=verifier, relay=relay, journal=journal
         )
-        self._tokens = TokenFilter(Forwarder(self._channels), member, config.data_dir)
+        self._tokens = TokenFilter(
+            Forwarder(self._channels), member.replica, relay, config.data_dir
+        )
         self._tab = Provisional(self._tokens, member.replica, relay.life, journal)
         self._files = Files(
             config.data_dir / "files", gate=gate, hosts=hosts, replica=member.replica

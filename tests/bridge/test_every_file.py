@@ -103,7 +103,7 @@ def damage_and_restore(data_dir, census, monkeypatch):
 
 async def write_notes(data_dir, census, monkeypatch):
     add(HttpJournal(data_dir), 1)
-    tokens = TokenFilter(None, None, data_dir)
+    tokens = TokenFilter(None, None, None, data_dir)
     tokens._is_saved = False
     tokens._save()
     MoveWatch(data_dir).look(Audience("http://127.0.0.1", devices=3, at=1))

@@ -11,10 +11,11 @@ from dataclasses import dataclass
 from itertools import zip_longest
 from typing import Final
 
+import msgspec
+
 from ftweb.app.disk.btree import DatabaseFile, Real, Record, Value
 from ftweb.app.disk.image import BLOCK, Change, Changes, Disk
 from ftweb.app.disk.tables import Table, read_tables
-from ftweb.app.state import payload
 from ftweb.limits import FOOTPRINT_CHARS, FOOTPRINT_PAGES
 from ftweb.protocol.stamps import FILES, Key, RowChange
 
@@ -42,7 +43,7 @@ def list_row_changes(
                 found = _compare_file(name, disk, change)
             for row in found:
                 rows.append(row)
-                if (size := size + payload.size(row)) > FOOTPRINT_CHARS:
+                if (size := size + len(msgspec.json.encode(row))) > FOOTPRINT_CHARS:
                     return None
     except (ValueError, LookupError):
         return None
@@ -53,7 +54,7 @@ def make_key(value: object) -> Key:
     """Return the form in which footprints have a key. ``7`` and ``"7"`` name the same row."""
     if isinstance(value, str) and re.fullmatch("0|[1-9][0-9]{0,14}", value):
         return int(value)
-    if isinstance(value, int) and abs(value) <= payload.SAFE_INTEGER:
+    if isinstance(value, int) and abs(value) < 10**15:
         return value
     return hashlib.sha256(ascii(value).encode()).hexdigest()[:12]
 

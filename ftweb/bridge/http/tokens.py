@@ -24,13 +24,14 @@ from ftweb.app.machine.ancestry import Ancestry
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
-from ftweb.bridge.member import Member
 from ftweb.flyweb.cookies import find_token
 from ftweb.flyweb.exchange import Message
 from ftweb.limits import HTTP_HOST_SECONDS, NEW_TOKENS_PER_ADDRESS, TOKENS, TOKENS_AT_ONCE
 from ftweb.protocol import codec, frames
 from ftweb.protocol.stamps import TokenDigest, WriteId
 from ftweb.rejoin.life import REVIEW_SECONDS
+from ftweb.relay.bridge_relay import BridgeRelay
+from ftweb.replica.replica import Replica
 
 _log = logging.getLogger(__name__)
 
@@ -46,9 +47,10 @@ _BRIDGE: Final = frames.Source(client_id="bridge", device_id="bridge")
 class TokenFilter:
     """ASGI middleware around the ``app`` that passes requests to the host."""
 
-    def __init__(self, app: App, member: Member, data_dir: Path) -> None:
+    def __init__(self, app: App, replica: Replica, relay: BridgeRelay, data_dir: Path) -> None:
         self._app = app
-        self._member = member
+        self._replica = replica
+        self._relay = relay
         self._path = data_dir / TOKENS_FILE
         self._first_seen = self._load()
         self._is_saved = True
@@ -79,11 +81,11 @@ class TokenFilter:
 
     @property
     def _ancestry(self) -> Ancestry:
-        return self._member.replica.machine.ancestry
+        return self._replica.machine.ancestry
 
     @property
     def _is_current(self) -> bool:
-        return self._member.replica.node.is_current and not self._member.relay.life.replaying
+        return self._replica.node.is_current and not self._relay.life.replaying
 
     def _is_foreign(self, write_id: str | None) -> bool:
         return write_id is not None and not self._ancestry.contains(write_id)
@@ -97,7 +99,7 @@ class TokenFilter:
         return self._is_current
 
     def _note_token(self, digest: str, address: str) -> None:
-        has_disk = bool(self._member.replica.machine.disk.prepared_for)
+        has_disk = bool(self._replica.machine.disk.prepared_for)
         has_room = self._new_by_address[address] < NEW_TOKENS_PER_ADDRESS
         if has_disk and has_room and digest not in self._first_seen:
             self._new_by_address[address] += 1
@@ -118,7 +120,7 @@ class TokenFilter:
             self._save()
 
     def _sync(self) -> None:
-        replica, ancestry = self._member.replica, self._ancestry
+        replica, ancestry = self._replica, self._ancestry
         if not (replica.machine.disk.prepared_for and self._is_current):
             return
         moment = replica.epoch, replica.machine.applied_index
@@ -136,12 +138,12 @@ class TokenFilter:
         self._unreported = set(lacking)
         if (notes := ancestry.tokens | lacking) != self._first_seen:
             self._first_seen, self._is_saved = notes, False
-        if lacking and (host := self._member.relay.reach.host()) is not None:
+        if lacking and (host := self._relay.reach.host()) is not None:
             status, tokens = replica.status, dict(islice(lacking.items(), TOKENS_AT_ONCE))
             report = frames.Forward(
                 epoch=status.epoch, term=status.term, source=_BRIDGE, tokens=tokens
             )
-            self._member.relay.reach.send(host, codec.encode(report))
+            self._relay.reach.send(host, codec.encode(report))
 
     def _load(self) -> dict[str, str]:
         try:
