@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import shutil
+import sqlite3
 import subprocess
 import sys
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -137,3 +139,25 @@ print([sys.modules["ftweb_app"].count() for _ in range(2)])
     )
     assert done.stdout == "[1, 2]\n", done.stderr
     assert done.stderr.count('server.database("scratch.db")') == 1
+
+
+@pytest.mark.parametrize("mode", ["DELETE", "WAL"])
+def test_a_listed_database_can_be_read_but_not_changed(app_dir: Path, mode: str) -> None:
+    for name in ("words.db", "unlisted.db"):
+        with closing(sqlite3.connect(app_dir / name, autocommit=True)) as db:
+            db.executescript(f"PRAGMA journal_mode={mode}; CREATE TABLE w AS SELECT 'word'")
+    (app_dir / "part-of-app.txt").write_text("words.db\n")
+    ask = "result = sqlite3.connect('{}').execute({!r}).fetchall()".format
+    attach = """db.execute("ATTACH 'words.db' AS words")
+db.execute("INSERT INTO notes SELECT * FROM w")"""
+    with play(app_dir) as room:
+        visitor = room.visit()
+
+        def run(code: str) -> str:
+            return visitor.get("/", params={"code": code}).text
+
+        assert run(ask("words.db", "SELECT * FROM w")) == "[('word',)]"
+        assert 'server.database("words.db")' in run(ask("words.db", "DELETE FROM w"))
+        assert "list it in part-of-app.txt" in run(ask("unlisted.db", "SELECT * FROM w"))
+        assert run(attach) == ""
+        assert room.sql("SELECT text FROM notes") == [("word",)]

@@ -21,6 +21,7 @@ from typing import Any, Final, Self
 from urllib.parse import unquote, urlsplit
 from weakref import WeakSet
 
+from ftweb.app.disk.path_list import PART_OF_APP, is_listed
 from ftweb.app.disk.undeclared import advise_database
 from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
 from ftweb.limits import UNREAD_ROWS
@@ -43,6 +44,8 @@ OUR_PRAGMAS: Final = "PRAGMA journal_mode=MEMORY; PRAGMA synchronous=OFF"
 TOO_MANY_UNREAD: Final = (
     f"A cursor had over {UNREAD_ROWS} unread rows when its request waited or ended."
 )
+
+_OR_LIST_IT: Final = f"\nIf the app only reads it, list it in {PART_OF_APP} instead."
 
 
 def install() -> None:
@@ -119,8 +122,12 @@ class Connection(sqlite3.Connection):
         for name in (*self.__attached, self.__name):
             if workspace.importing or workspace.undeclared.is_temporary(name):
                 continue
-            if name not in workspace.databases:  # tabs are sent no such database's rows
-                raise sqlite3.OperationalError(advise_database(name))
+            if name not in workspace.databases:
+                if not is_listed(name, workspace.whole_files):  # tabs are sent none of its rows
+                    raise sqlite3.OperationalError(f"{advise_database(name)}{_OR_LIST_IT}")
+                # A write to an attached one is judged when the request ends.
+                why = advise_database(name) if name == self.__name else why
+                continue
             if closed := workspace.why_closed(name):
                 raise sqlite3.OperationalError(closed)
             if not workspace.may_write:

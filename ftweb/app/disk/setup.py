@@ -34,7 +34,9 @@ def manage_connections() -> None:
 def in_place(directory: Path) -> Workspace:
     """A tab's workspace."""
     _expand_outlines(directory)
-    return Workspace(directory)
+    workspace = Workspace(directory)
+    _allow_reading(workspace, _read_part_of_app(directory))
+    return workspace
 
 
 def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace:
@@ -47,8 +49,7 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
     workspace = Workspace(Path(top, directory.resolve().name))
     weakref.finalize(workspace, shutil.rmtree, top, ignore_errors=True)
     try:
-        listing = directory / PART_OF_APP
-        whole = parse_paths(listing.read_bytes()) if listing.is_file() else []
+        whole = _read_part_of_app(directory)
         for folder, folders, files in directory.walk():
             if "identity.json" in files and "bridge-id" in files:
                 # A data directory. Even reading its database would release a bridge's lock on it.
@@ -62,11 +63,29 @@ def in_copy(directory: Path, saved: Disk | None, *, outlined: bool) -> Workspace
                 elif path.is_file() and not (outlined and path.name.endswith(SIDE_FILES)):
                     shutil.copyfile(path, target / path.name)
         _expand_outlines(workspace.root)  # the app may have come from a tab
+        _allow_reading(workspace, whole)
         if saved is not None:
             _lay(saved, workspace)
     except OSError as error:
         raise AppLoadError(f"The app cannot be copied to {top}: {error}.") from None
     return workspace
+
+
+def _read_part_of_app(directory: Path) -> list[str]:
+    listing = directory / PART_OF_APP
+    return parse_paths(listing.read_bytes()) if listing.is_file() else []
+
+
+def _allow_reading(workspace: Workspace, listed: list[str]) -> None:
+    """Let the app read the databases that it lists. Merely opening one that has a write-ahead log
+    would write beside it, so each is switched to a journal."""
+    workspace.whole_files = listed
+    for top in (workspace.root / name for name in listed):
+        for path in filter(schema.is_database, [top, *top.rglob("*")]):
+            if path.resolve().is_relative_to(workspace.root) and not Path(f"{path}-wal").exists():
+                with path.open("r+b") as file:
+                    file.seek(18)
+                    file.write(b"\1\1")
 
 
 def _expand_outlines(root: Path) -> None:

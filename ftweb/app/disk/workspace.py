@@ -89,6 +89,7 @@ class Workspace:
 
     Attributes:
         databases, folders: the declared names. A folder's ends in ``/``.
+        whole_files: the paths in ``part-of-app.txt``, whose content every tab has.
         importing: the app's import, or its start-up on the laptop, is running.
         laid: the saved files of the folders, as the import has found them.
         shown: the bytes that the files have, but for the user's changes. None without a host.
@@ -103,6 +104,7 @@ class Workspace:
         self.databases: list[str] = []
         self.folders: list[str] = []
         self.importing = True
+        self.whole_files: list[str] = []
         self.shown: Disk | None = None
         self.laid = Disk()
         self.user: object = None
