@@ -59,6 +59,23 @@ async def test_a_typed_class_stays_until_a_class_starts(hall):  # noqa: F811
     await expect(get("today-class")).to_have_value("10a")
 
 
+async def test_the_chosen_lesson_stays_when_the_class_before_is_ended(hall):  # noqa: F811
+    other = (await hall.do("create_lesson", title="Waves"))["lesson_id"]
+    await hall.do("start_run", lesson_id="l0", name="9b")
+    await hall.ask("rating", "How was it?")
+    page = await hall.open(presenter=True)
+    get = page.get_by_test_id
+    await get("today-class").fill("9c")
+    await get("today-lesson").select_option(other)
+    await get("end-class").filter(visible=True).click()
+    await get("confirm-delete").click()
+    await is_in(page, "results")
+    await get("to-start").click()
+    await expect(get("run-name")).to_have_value("")
+    await expect(get("today-class")).to_have_value("9c")
+    await expect(get("today-lesson")).to_have_value(other)
+
+
 async def is_in(page, place):
     await expect(page).to_have_url(re.compile(f"place={place}"))
     await expect(page.get_by_test_id(f"to-{place}")).to_have_attribute("aria-current", "page")

@@ -8,7 +8,7 @@ import { sendList } from "../classes/lists";
 import { caption, load, reopen } from "../classes/runs";
 import type { Listed } from "../classes/runs";
 import { leavePaced } from "../paced/running";
-import { chosenLesson } from "../place";
+import { chosenLesson, place } from "../place";
 import { showResults } from "../results/view";
 import { newTag, send, state } from "../server";
 import { dialog } from "../ui/dialog";
@@ -17,7 +17,16 @@ import { ClassField } from "./class-field";
 import { CodeField, isVouchedFor, suggestCode } from "./code";
 import { isShuttingOut, oweCode, oweList } from "./owed";
 import type { CodeChoice } from "./owed";
-import { begun, lastName, NAME_LENGTH, runId, runLesson, runName, typedName } from "./run";
+import {
+  begun,
+  lastName,
+  NAME_LENGTH,
+  plannedLesson,
+  runId,
+  runLesson,
+  runName,
+  typedName,
+} from "./run";
 
 interface Answer {
   name: string;
@@ -38,7 +47,7 @@ async function ask(title: string, fields: VNode, yes: string): Promise<Answer | 
 async function begin(lesson_id: string, code: CodeChoice, name?: string): Promise<void> {
   const [after, tag] = [runId.value, newTag()];
   await send("start_run", { lesson_id, name: name ?? "", tag });
-  if (name !== undefined) typedName.value = undefined;
+  if (name !== undefined) typedName.value = plannedLesson.value = undefined;
   const changed = oweCode(code, after);
   if (name !== undefined) oweList(`r${tag}`, name);
   await changed;
@@ -74,8 +83,10 @@ export async function startClass(
 /** Asks, and then archives the class in progress. The join code stays. */
 export async function endClass(): Promise<void> {
   if (!(await dialog(t("endSure"), t("endClass")))) return;
+  const planned = place.value === "start" ? chosenLesson.value : undefined;
   chosenLesson.value = undefined;
   showResults("lesson");
+  plannedLesson.value = planned;
   await begin(runLesson.value, "same");
 }
 

@@ -31,6 +31,9 @@ export const lastName = computed(
  */
 export const typedName = signal<string | undefined>(undefined);
 
+/** The lesson that she chose under Start before she ended a class, whose results she now sees. */
+export const plannedLesson = signal<string | undefined>(undefined);
+
 /** Resolves once another run is in progress. The state may lag behind a reply. */
 export async function runAfter(id: string): Promise<void> {
   let stop: (() => void) | undefined;

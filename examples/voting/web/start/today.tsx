@@ -8,14 +8,24 @@ import { classKey } from "../classes/names";
 import { FlagNote } from "../edit/flag-note";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
-import { goTo, viewedId } from "../place";
+import { chosenLesson, goTo, place, viewedId } from "../place";
 import { state } from "../server";
 import { Button, useAttempt } from "../ui/controls";
 import { warn } from "../ui/notice";
 import { ClassField } from "./class-field";
 import { lookAt, startClass } from "./handover";
 import { isAdmitted } from "./owed";
-import { begun, lastName, over, runAfter, runId, runLesson, runName, typedName } from "./run";
+import {
+  begun,
+  lastName,
+  over,
+  plannedLesson,
+  runAfter,
+  runId,
+  runLesson,
+  runName,
+  typedName,
+} from "./run";
 
 const lessons = computed(() => state.value.lessons);
 const underWay = computed(() => (begun.value ? !over.value : runName.value !== "" || isAdmitted()));
@@ -25,6 +35,11 @@ export function Today(): VNode {
     // A class has been started or reopened, perhaps on another page.
     if (runName.peek() || begun.peek()) typedName.value = undefined;
   }, [runId.value]);
+  useLayoutEffect(() => {
+    if (place.value !== "start" || plannedLesson.value === undefined) return;
+    chosenLesson.value = plannedLesson.value;
+    plannedLesson.value = undefined;
+  }, [place.value]);
   const { busy, attempt } = useAttempt();
   const proposed = underWay.value ? runName.value : lastName.value;
   const name = typedName.value ?? proposed;
