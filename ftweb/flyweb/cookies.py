@@ -11,6 +11,7 @@ A cookie without a companion passes: a script has set it, or an earlier release 
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Callable
 from typing import Final
 
@@ -33,12 +34,13 @@ _MOST_LOGINS: Final = 32
 _PASSWORD_SCHEMES: Final = (b"basic", b"digest", b"negotiate", b"ntlm")
 
 
-def find_token(headers: Headers) -> bytes | None:
-    """Return the ``Authorization`` value, unless it is a password: that names its user anywhere."""
+def digest_token(headers: Headers) -> str | None:
+    """Return the digest of the ``Authorization`` value. None if there is none, or if it is a
+    password, which names its user in any history."""
     for name, value in headers:
         scheme, _, credentials = value.strip().partition(b" ")
         if name == b"authorization" and scheme and scheme.lower() not in _PASSWORD_SCHEMES:
-            return credentials.strip() or scheme
+            return hashlib.sha256(credentials.strip() or scheme).hexdigest()[:20]
     return None
 
 
@@ -51,7 +53,8 @@ def hide_foreign_cookies(scope: Scope, ancestry: Ancestry) -> Scope:
         for cookie in value.split(b";")
     ]
     hidden: set[bytes] = set()
-    logins = [ancestry.latest] if find_token(scope["headers"]) else []
+    token = digest_token(scope["headers"])
+    logins = [] if token is None else [ancestry.tokens.get(token, ancestry.latest)]
     for name, cookie in cookies:
         if name.startswith(COMPANION):
             hidden.add(name)

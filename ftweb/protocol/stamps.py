@@ -46,6 +46,10 @@ class RowChange(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
     """The tables and keys that its new values refer to."""
     values: list[Key] = []
     """Its other new values. Each may be the key of a row in any other table."""
+    targets: list[tuple[str, int, int]] = []
+    """The table, id and checksum of the rows that it may point at, if their ids can be reused."""
+    may_be_account: bool = False
+    """It is new, and somebody may log in as it by its name."""
     may_move: bool = False
     """No later request refers to this new row, so a replay may give it another key."""
 

@@ -4,8 +4,9 @@ A host sees one replayed request at a time. Whether a new row may get another ke
 requests after it, so the bridge works that out beforehand. A later request *refers* to the row if:
 
 - it updates or deletes the row, or writes the row's key into a column or a file's name;
-- it has a cookie or token that may be newer than the row, and writes elsewhere than to that row's
-  table. The row may be the account that it acts for.
+- it may act for that row, as its account, and writes elsewhere than to the row's table. That is so
+  if its cookie or token dates from right after the row, or from any later time if the table looks
+  like one of accounts.
 """
 
 from __future__ import annotations
@@ -63,7 +64,9 @@ def _join_rows(
     for row in later:
         if (known := rows.setdefault((row.table, row.key), row)) is not row:
             links, values = known.links + row.links, known.values + row.values
-            rows[row.table, row.key] = replace(known, links=links, values=values)
+            rows[row.table, row.key] = replace(
+                known, links=links, values=values, targets=known.targets + row.targets
+            )
     return list(rows.values())
 
 
@@ -74,11 +77,12 @@ class _LaterRequests:
         self._are_unknown = False
         self._rows: set[_RowId] = set()
         self._tables_by_value: defaultdict[Key, set[str]] = defaultdict(set)
+        self._logins: defaultdict[str | None, set[int]] = defaultdict(set)
+        """The places of the logins of requests that have written to just one table, by that table.
+        Those of all other requests are under None."""
         self._newest_login: dict[str | None, int] = {}
-        """The place of the newest login among the requests that have written to just one table,
-        by that table. All others are under None."""
 
-    def add(self, rows: list[RowChange] | None, login: int) -> None:
+    def add(self, rows: list[RowChange] | None, logins: list[int]) -> None:
         self._are_unknown |= rows is None
         for row in rows or ():
             # A counter under a name is the same counter, whichever side has begun it.
@@ -89,15 +93,19 @@ class _LaterRequests:
                 self._tables_by_value[value].add(row.table)
         tables = {row.table for row in rows or ()} - {FILES}
         only = tables.pop() if len(tables) == 1 else None
-        self._newest_login[only] = max(login, self._newest_login.get(only, -1))
+        self._logins[only].update(logins)
+        self._newest_login[only] = max([*logins, self._newest_login.get(only, -1)])
 
     def may_refer_to(self, row: RowChange, place: int) -> bool:
         if self._are_unknown or (row.table, row.key) in self._rows:
             return True
         if self._tables_by_value.get(row.key, set()) - {row.table}:
             return True
-        logins = (login for table, login in self._newest_login.items() if table != row.table)
-        return row.table != FILES and max(logins, default=-1) >= place
+        return row.table != FILES and any(
+            self._newest_login[table] >= place if row.may_be_account else place in logins
+            for table, logins in self._logins.items()
+            if table != row.table
+        )
 
 
 def _mark_movable_rows(
@@ -112,7 +120,7 @@ def _mark_movable_rows(
             for row in footprint.rows
         ]
         marked[place] = replace(footprint, rows=rows)
-        later.add(rows, max((places.get(login, -1) for login in footprint.logins), default=-1))
+        later.add(rows, [places[login] for login in footprint.logins if login in places])
     return dict(reversed(marked.items()))
 
 
@@ -127,7 +135,8 @@ def _ignore_own_changes(footprints: dict[int, Footprint]) -> dict[int, Footprint
         for row in rows:
             name = row.table, row.key
             before = [0 if at in written[name] else one for at, one in enumerate(row.before)]
-            relaxed.append(replace(row, before=[] if name in added else before))
+            targets = [one for one in row.targets if one[:2] not in added and not written[one[:2]]]
+            relaxed.append(replace(row, before=[] if name in added else before, targets=targets))
             written[name].update(row.changed)
             if row.kind == "insert":
                 added.add(name)

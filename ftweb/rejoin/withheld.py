@@ -57,7 +57,8 @@ def without_credentials(item: Replayable, journal: Journal) -> Replayable:
         request = item.request  # ftweb 0.1 logged everything
     else:
         return item
-    return replace(item, request=name_of(request) or None, reply=None, withheld=True, stamp=None)
+    stamp = item.stamp and replace(item.stamp, footprint=None)
+    return replace(item, request=name_of(request) or None, reply=None, withheld=True, stamp=stamp)
 
 
 def name_of(request: Mapping[str, Any]) -> dict[str, Any]:

@@ -109,11 +109,14 @@ class Side:
         await self.routes._alone.idle()
         return response
 
-    async def give_way(self, other):
+    async def give_way(self, other, *, is_interrupted=False):
         """Replay this side's journal at the other, as a bridge does."""
         lost, keeper = self.machine, FolderKeeper(self, self.data_dir)
         keeper.hold_database()
         self.machine = other.machine
+        if is_interrupted:  # it restarts, and joins once more
+            keeper = FolderKeeper(self, self.data_dir)
+            keeper.hold_database()
         replay = other.replay = Replay(self, self, None, keeper)
         replay.http_journal = self.journal.requests
         replay.add_own(lost.lineage.journal, shared_until=0)

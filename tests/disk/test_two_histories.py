@@ -15,7 +15,7 @@ STORIES = int(os.environ.get("FTWEB_STORIES", "40"))
 TABLES = """
     CREATE TABLE guest (text);
     CREATE TABLE post (id INTEGER PRIMARY KEY, text, likes DEFAULT 0);
-    CREATE TABLE reply (id INTEGER PRIMARY KEY, subject, text);
+    CREATE TABLE reply (id INTEGER PRIMARY KEY, subject, post_id, text);
     CREATE TABLE thread (id INTEGER PRIMARY KEY, above REFERENCES thread, text);
     CREATE TABLE task (id INTEGER PRIMARY KEY AUTOINCREMENT, text, done);
     CREATE TABLE hits (page TEXT PRIMARY KEY, count) WITHOUT ROWID;
@@ -23,6 +23,7 @@ TABLES = """
     CREATE VIRTUAL TABLE search USING fts5(text);
     INSERT INTO post (text) VALUES ('old'), ('older');
     INSERT INTO task (text) VALUES ('wash');
+    INSERT INTO user (name) VALUES ('jo');
 """
 
 
@@ -116,6 +117,12 @@ MERGED = {
         "SELECT count(*) FROM search WHERE search MATCH 'a OR b'",
         3,
     ),
+    "a reply to a post that was liked": (
+        [LIKE],
+        ["INSERT INTO reply (post_id) VALUES (2)"],
+        "SELECT likes FROM post JOIN reply ON post_id = post.id",
+        1,
+    ),
     "replies to an old post beside a new one": (
         [add("post", "a")],
         [add("post", "b"), "INSERT INTO reply (subject, text) VALUES (1, 'c')"],
@@ -154,6 +161,11 @@ SET_ASIDE = {
     "a deletion of an id that was reused": (REUSE, ["DELETE FROM post WHERE id = 2"]),
     "a change of an id that was reused": (REUSE, ["UPDATE post SET text = 'b' WHERE id = 2"]),
     "a count for an id that was reused": (REUSE, [LIKE]),
+    "a reply to an id that was reused": (REUSE, ["INSERT INTO reply (post_id) VALUES (2)"]),
+    "a note of a user whose id was reused": (
+        ["DELETE FROM user", "INSERT INTO user (name) VALUES ('kim')"],
+        ["INSERT INTO note (owner, text) VALUES (1, 'of jo')"],
+    ),
     "a statement that finds further rows": ([add("post", "a")], ["DELETE FROM post"]),
     "a name that both have taken": (
         ["REPLACE INTO login VALUES ('ada', 'a')"],
@@ -178,7 +190,7 @@ async def test_from_the_first_doubt_on_the_rest_is_set_aside(sides, here, there)
     own, lost = (sides[side].machine.disk.read("site.db")[:] for side in (0, 1))
     await sides.merge()
     assert sides[0].select("SELECT text FROM task") == [("wash",), ("before",)]
-    for table in ("guest", "post", "reply", "thread", "login"):
+    for table in ("guest", "post", "reply", "thread", "login", "note"):
         assert sides[0].select(f"SELECT * FROM {table}") == select(own, f"SELECT * FROM {table}")
     (file,) = sides.list_told_files()
     assert (file.name, file.read_bytes()) == ("site.db", lost)
@@ -202,7 +214,7 @@ async def upload(sides, side, name, content, mode="wb"):
 
 
 async def test_if_one_side_wrote_all_its_bytes_and_logins_survive(sides):
-    await run_sql(sides, 0, TABLES)
+    await run_sql(sides, 0, TABLES, "DELETE FROM user")
     await sides.split()
     ada = Person("ada", sides, side=1)
     await ada.enter("signup")
@@ -275,6 +287,30 @@ async def test_notes_of_earlier_users_merge_although_their_cookies_are_set_anew(
     for person in people:
         await person.enter("login")
         assert len(await person.list_notes()) == 3
+
+
+async def test_a_later_account_or_a_random_name_does_not_hold_a_new_row_back(sides):
+    await run_sql(sides, 0, TABLES)
+    await sides.split()
+    await run_sql(sides, 0, add("guest", "a"), add("post", "a"))
+    await run_sql(sides, 1, add("post", "b"))
+    await upload(sides, 1, "3a71ba4f.jpg", b"b")
+    await (ada := Person("ada", sides, side=1)).enter("signup")
+    await ada.write("POST", "/notes", "ada:1")
+    await sides.merge()
+    assert sides[0].select("SELECT count(*) FROM post, note") == [(4,)]
+    assert sides.list_told_files() == []
+
+
+async def test_the_file_has_the_rows_although_another_merge_came_before_the_replay(sides):
+    await sides.split()
+    for side, name in enumerate(("ada", "ben")):
+        await (person := Person(name, sides, side=side)).enter("signup")
+        await person.write("POST", "/notes", f"{name}:1")
+    await sides[1].give_way(sides[0], is_interrupted=True)
+    (file,) = sides.list_told_files()
+    assert select(file.read_bytes(), "SELECT text FROM note") == [("ben:1",)]
+    assert len(read_cases(sides.all[1].data_dir)) == 1
 
 
 async def test_a_login_on_a_side_that_wrote_nothing_survives(sides):

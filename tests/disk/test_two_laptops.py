@@ -9,7 +9,9 @@ import time
 import pytest
 from websockets.asyncio.client import connect
 
+from ftweb.bridge.data.set_aside import read_cases
 from ftweb.bridge.http.tokens import TOKENS_FILE
+from ftweb.rejoin.replay import Replay
 from tests.bridge.conftest import eventually
 from tests.bridge.laptops import teacher_at
 from tests.bridge.test_notices import run, told
@@ -85,6 +87,38 @@ async def test_after_a_split_nobody_has_anothers_account(laptops, caplog):
         url = f"ws://127.0.0.1:{bridge.port}/greet"
         async with connect(url, additional_headers=cookies, proxy=None) as socket:
             assert json.loads(await socket.recv()) is None
+
+
+async def test_a_restart_in_the_middle_of_a_merge_loses_nothing(laptops, monkeypatch):
+    await laptops.split()
+    people = await sign_up_on_each_side(laptops)
+    with monkeypatch.context() as patch:
+        patch.setattr(Replay, "advance", lambda *_: [])
+        laptops.is_split = False
+        (loser,) = await eventually(
+            lambda: [one for one in laptops.bridges if read_cases(one.config.data_dir)]
+        )
+        side = laptops.bridges.index(loser)
+        await loser.stop()
+    laptops.is_split = True
+    await laptops.restart(side)
+    await Person("other", laptops, side=1 - side).enter("signup")
+    laptops.is_split = False
+    await laptops.settle()
+    (file,) = laptops.list_told_files()
+    saved = [text for (text,) in select(file.read_bytes(), "SELECT text FROM note")]
+    assert saved == [f"{person.name}:2" for person in people[2 * side :][:2]]
+
+
+async def test_a_token_that_has_visited_the_other_side_ends_with_its_own(laptops):
+    await laptops.split()
+    people = await sign_up_on_each_side(laptops)
+    for person in people[1::2]:
+        person.side = 1 - person.side
+        await person.http.get("/notes")
+    await laptops.merge()
+    await laptops.restart(0)
+    assert [await list_texts(person) for person in people[1::2]] == [None, None]
 
 
 @pytest.mark.parametrize("side", [0, 1])

@@ -24,6 +24,8 @@ _TABLE_INTERIOR: Final = 5
 _TABLE_LEAF: Final = 13
 _INTERIOR: Final = (_INDEX_INTERIOR, _TABLE_INTERIOR)
 
+_MOST_LEVELS: Final = 32
+
 _INTEGER_BYTES: Final = {1: 1, 2: 2, 3: 3, 4: 4, 5: 6, 6: 8}
 _REAL: Final = 7
 _CONSTANTS: Final = {0: None, 8: 0, 9: 1}
@@ -106,9 +108,21 @@ class DatabaseFile:
             length, place = _read_varint(page, cell + 4 * (kind == _INDEX_INTERIOR))
             rowid = None
             if kind == _TABLE_LEAF:
-                unsigned, place = _read_varint(page, place)
-                rowid = unsigned - (unsigned >> 63 << 64)
+                rowid, place = _read_rowid(page, place)
             yield rowid, self._read_payload(page, place, length, has_rowid=rowid is not None)
+
+    def find_record(self, root: int, rowid: int) -> bytes | None:
+        """Return the encoded columns of one row of a table that has rowids."""
+        number = root
+        for _ in range(_MOST_LEVELS):
+            kind, page, start = self._read_node(number)
+            if kind != _TABLE_INTERIOR:
+                return dict(self.read_records(number)).get(rowid)
+            # Each cell has a child, and the last rowid below it.
+            cells = _locate_cells(page, start)
+            place = next((at for at in cells if _read_rowid(page, at + 4)[0] >= rowid), start + 8)
+            number = int.from_bytes(page[place : place + 4])
+        raise ValueError("a b-tree has a cycle")
 
     def _read_payload(self, page: bytes, place: int, length: int, *, has_rowid: bool) -> bytes:
         usable = self._usable_size
@@ -153,6 +167,11 @@ def _locate_cells(page: bytes, start: int) -> list[int]:
     first = start + (12 if page[start] in _INTERIOR else 8)
     count = int.from_bytes(page[start + 3 : start + 5])
     return [page[place] << 8 | page[place + 1] for place in range(first, first + 2 * count, 2)]
+
+
+def _read_rowid(page: bytes, place: int) -> tuple[int, int]:
+    unsigned, place = _read_varint(page, place)
+    return unsigned - (unsigned >> 63 << 64), place
 
 
 def _read_varint(data: bytes, place: int) -> tuple[int, int]:

@@ -12,15 +12,21 @@ from itertools import zip_longest
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from ftweb.app.disk.btree import DatabaseFile, Real, Record, Value
 from ftweb.app.disk.image import BLOCK, Change, Changes, Disk
-from ftweb.app.disk.tables import Table, read_tables
+from ftweb.app.disk.tables import Table, find_target, may_hold_accounts, read_tables
 from ftweb.limits import FOOTPRINT_CHARS, FOOTPRINT_PAGES
 from ftweb.protocol.stamps import FILES, Key, RowChange
 
 _KEY_CHARS: Final = 64
 """A longer text is not taken for the key of another row."""
+
+_NUMBER_IN_NAME: Final = re.compile(r"(?i)(?<![a-z0-9])[a-z]*([0-9]+)(?![a-z0-9])")
+"""As in ``7.jpg`` or ``note7.jpg``, but not within a random name such as ``9a71ba4f.jpg``."""
+
+type _Tables = dict[str, tuple[int, Table]]
 
 
 def list_row_changes(
@@ -50,6 +56,41 @@ def list_row_changes(
     return rows
 
 
+def has_same_targets(disk: Disk, rows: list[RowChange]) -> bool:
+    """Whether the rows that these point at are on a disk, and have not given their ids away."""
+    databases: dict[str, tuple[DatabaseFile, _Tables]] = {}
+    try:
+        for table, key, checksum in {target for row in rows for target in row.targets}:
+            database, _, name = table.partition(":")
+            if database not in databases:
+                file = DatabaseFile(disk.read(database))
+                databases[database] = file, read_tables(file)
+            if _checksum_target(*databases[database], name, key) != checksum:
+                return False
+    except (ValueError, LookupError):
+        return False
+    return True
+
+
+def _checksum_target(file: DatabaseFile, tables: _Tables, name: str, rowid: int) -> int:
+    """Return a checksum that tells a row from a later one with its id. 0 if there is no such row,
+    or its id is never reused."""
+    root, table = tables.get(name, (0, None))
+    if table is None or not table.reuses_keys or not (record := file.find_record(root, rowid)):
+        return 0
+    telling = [
+        value
+        for column, value in enumerate(file.decode_columns(record))
+        # Without a unique column, all count but numbers that may be counters.
+        if column in table.unique
+        or not (
+            table.unique
+            or (isinstance(value, int | Real) and not find_target(table, column, tables))
+        )
+    ]
+    return zlib.crc32(ascii(telling).encode()) or 1
+
+
 def make_key(value: object) -> Key:
     """Return the form in which footprints have a key. ``7`` and ``"7"`` name the same row."""
     if isinstance(value, str) and re.fullmatch("0|[1-9][0-9]{0,14}", value):
@@ -63,7 +104,7 @@ def _compare_file(name: str, disk: Disk, change: Change) -> Iterator[RowChange]:
     if name.endswith("/"):
         return
     key, old = make_key(f"/{name}"), disk.read(name)
-    numbers = [make_key(digits) for digits in re.findall("[0-9]+", name)]  # as in "uploads/7.jpg"
+    numbers = [make_key(digits) for digits in _NUMBER_IN_NAME.findall(name)]
     if name not in disk.files:
         yield RowChange(table=FILES, key=key, values=numbers)
     elif change.size is None:
@@ -95,8 +136,7 @@ def _compare_database(
         for start in (number * BLOCK, (number + 1) * BLOCK - 1)
     }
     old_tables, new_tables = read_tables(old), read_tables(new)
-    tables = old_tables | new_tables
-    for table_name, (_, table) in tables.items():
+    for table_name, (_, table) in (old_tables | new_tables).items():
         old_pages, new_pages = (
             file.list_tree_pages(known[table_name][0]) if table_name in known else set()
             for file, known in ((old, old_tables), (new, new_tables))
@@ -108,7 +148,7 @@ def _compare_database(
         )
         old_rows = _decode_rows(old, table, before - after)
         new_rows = _decode_rows(new, table, after - before)
-        describer = _Describer(name, table_name, table, tables.keys(), mentioned)
+        describer = _Describer(name, table_name, table, old, old_tables, mentioned)
         for key in old_rows | new_rows:
             if old_rows.get(key) != new_rows.get(key):  # VACUUM may change only the rowid
                 yield describer.describe_change(key, old_rows.get(key), new_rows.get(key))
@@ -155,7 +195,8 @@ class _Describer:
     database: str
     name: str
     table: Table
-    all_names: Collection[str]
+    old_file: DatabaseFile
+    old_tables: _Tables
     mentioned: Collection[Key]
 
     def describe_change(
@@ -167,19 +208,23 @@ class _Describer:
         pairs = list(zip_longest(old or [], new))
         changed = [column for column, (one, other) in enumerate(pairs) if one != other]
         links, values = self._find_references([(column, pairs[column][1]) for column in changed])
-        if old is None:
-            return RowChange(table=table, key=key, links=links, values=values)
-        return RowChange(
+        row = RowChange(
             table=table,
             key=key,
+            links=links,
+            values=values,
+            targets=self._find_targets(links, values),
+        )
+        if old is None:
+            return replace(row, may_be_account=may_hold_accounts(self.name, self.table))
+        return replace(
+            row,
             kind="update",
             before=self._identify(old),
             changed=changed,
             is_increment=all(
                 isinstance(value, int | Real) for column in changed for value in pairs[column]
             ),
-            links=links,
-            values=values,
         )
 
     def _identify(self, values: list[Value]) -> list[int]:
@@ -203,7 +248,7 @@ class _Describer:
             if isinstance(value, Real) or not (is_short or isinstance(value, int)):
                 continue
             key = make_key(value)
-            if target := self._find_target(column):
+            if target := find_target(self.table, column, self.old_tables):
                 links.append((self._qualify(target), key))
             elif column != self.table.rowid_column:
                 values.append(key)
@@ -211,13 +256,23 @@ class _Describer:
                     links.append((self._qualify(self.name), key))
         return links, values
 
-    def _find_target(self, column: int) -> str | None:
-        """Return the table that a column refers to, by its declaration or a name like user_id."""
-        if column in self.table.foreign_keys or column >= len(self.table.columns):
-            return self.table.foreign_keys.get(column)
-        stem, _, end = self.table.columns[column].lower().rpartition("_")
-        named = [name for name in (stem, f"{stem}s") if end == "id" and name in self.all_names]
-        return named[0] if len(named) == 1 else None
+    def _find_targets(
+        self, links: list[tuple[str, Key]], values: list[Key]
+    ) -> list[tuple[str, int, int]]:
+        """Return a row's ``targets``. A number that is no link may still be a user's id."""
+        accounts = [
+            name
+            for name, (_, table) in self.old_tables.items()
+            if name != self.name and may_hold_accounts(name, table)
+        ]
+        rows = [(table.partition(":")[2], key) for table, key in links]
+        rows += [(name, value) for name in accounts for value in values]
+        return [
+            (self._qualify(name), key, checksum)
+            for name, key in dict.fromkeys(rows)
+            if isinstance(key, int)
+            and (checksum := _checksum_target(self.old_file, self.old_tables, name, key))
+        ]
 
     def _qualify(self, table: str) -> str:
         return f"{self.database}:{table}"

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import re
 import sqlite3
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from contextlib import closing
 from dataclasses import dataclass, field
 from functools import lru_cache
+from typing import Final
 
 from ftweb.app.disk.btree import SCHEMA_PAGE, DatabaseFile
 
@@ -26,6 +27,27 @@ class Table:
     unique: frozenset[int] = frozenset()
     foreign_keys: Mapping[int, str] = field(default_factory=dict)
     """The table that each column is declared to refer to, in lower case."""
+
+
+_ACCOUNT: Final = re.compile(
+    r"(?i)user(?!_?id)|account(?!_?id)|member(?!_?id)|login|pass|pw|hash|mail|token"
+)
+
+
+def may_hold_accounts(name: str, table: Table) -> bool:
+    """Whether a table's rows can be looked up by a name, or its names suggest logins."""
+    return bool(
+        table.unique or table.primary_key or _ACCOUNT.search(" ".join((name, *table.columns)))
+    )
+
+
+def find_target(table: Table, column: int, names: Collection[str]) -> str | None:
+    """Return the table that a column refers to, by its declaration or a name like ``user_id``."""
+    if column in table.foreign_keys or column >= len(table.columns):
+        return table.foreign_keys.get(column)
+    stem, _, end = table.columns[column].lower().rpartition("_")
+    named = [name for name in (stem, f"{stem}s") if end == "id" and name in names]
+    return named[0] if len(named) == 1 else None
 
 
 def read_tables(file: DatabaseFile) -> dict[str, tuple[int, Table]]:

@@ -150,6 +150,8 @@ class Stamper:
         rows = _list_rows(head, visit.request or forward.payload) if needs_rows else None
         if earlier is not None and first is not None:
             match = compare_runs(first.rows, rows)
+            if rows and first.rows and not _has_same_targets(head, first.rows):
+                match = Match.DOUBT
             if match is not Match.DOUBT and self.ancestry.has_merged(first.parent):
                 stamp = self._inherit_ids(stamp, earlier, is_same=match is Match.SAME)
             elif is_http:
@@ -227,6 +229,12 @@ def _list_rows(head: Head, request: Any) -> list[RowChange] | None:
     from ftweb.app.disk.rows import list_row_changes  # late, since most tabs have no sqlite3
 
     return list_row_changes(head.disk, changes, _find_numbers(request))
+
+
+def _has_same_targets(head: Head, rows: list[RowChange]) -> bool:
+    from ftweb.app.disk.rows import has_same_targets  # late, as above
+
+    return has_same_targets(head.disk, rows)
 
 
 def _find_numbers(request: Any) -> set[int]:

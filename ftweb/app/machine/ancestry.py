@@ -65,9 +65,17 @@ class Ancestry(msgspec.Struct, kw_only=True):
         for write_id in stamp.ids:
             _advance(self.moved if write_id in stamp.moved else self.exact, write_id)
 
+    def lacks_note(self, token: str, seen: str) -> bool:
+        """Whether :meth:`add_tokens` would take this note."""
+        known = self.tokens.get(token)
+        return known is None or (self.contains(known) and not self.contains(seen))
+
     def add_tokens(self, tokens: Mapping[str, str]) -> None:
-        """Note when tokens were first seen. An earlier note stands."""
-        self.tokens |= {token: seen for token, seen in tokens.items() if token not in self.tokens}
+        """Note when tokens were first seen. If both sides of a split have seen one, nobody knows
+        which has issued it, so the note of the side that was given up counts."""
+        for token, seen in tokens.items():
+            if self.lacks_note(token, seen):
+                self.tokens[token] = seen
         for token in list(self.tokens)[:-TOKENS]:
             del self.tokens[token]
 

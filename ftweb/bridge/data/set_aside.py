@@ -27,6 +27,7 @@ import msgspec
 from msgspec.structs import replace
 
 from ftweb.app import Machine
+from ftweb.app.machine.ancestry import Ancestry
 from ftweb.app.machine.lineage import Replayable
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.layout import find_paths
@@ -46,6 +47,7 @@ SET_ASIDE: Final = "set-aside"
 NOTICE_FILE: Final = "notice.json"
 REQUESTS_FILE: Final = "requests.jsonl"
 EXPORT: Final = "export"
+ANCESTRY_FILE: Final = "ancestry.json"
 
 CHANGED_DAYS: Final = 7
 
@@ -170,8 +172,19 @@ class FolderKeeper(Keeper):
 
     def _export_disk(self, folder: Path) -> None:
         saved = self._storage.load()
-        if saved is not None and (disk := apply_log(saved, Machine()).disk).files:
-            export_disk(disk, folder / EXPORT)
+        if saved is not None and (machine := apply_log(saved, Machine())).disk.files:
+            export_disk(machine.disk, folder / EXPORT)
+            ancestry = replace(machine.ancestry, tokens={})
+            write_private(folder / ANCESTRY_FILE, msgspec.json.encode(ancestry))
+
+    def _find_held_database(self, request: Replayable) -> Path | None:
+        """Return the folder of the first held database that has a request's write. A restart or a
+        further merge may come before a replay is over, and hold one that lacks it."""
+        # Only HTTP requests are withheld. A page's message has run, whatever it answered.
+        held = [folder for folder, case in self.cases.items() if case.is_held and request.withheld]
+        held.sort(key=lambda folder: self.cases[folder].made)
+        write_id = request.stamp.id if request.stamp else None
+        return next((one for one in held if not write_id or _has_write(one, write_id)), None)
 
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
         case = Case(
@@ -195,13 +208,11 @@ class FolderKeeper(Keeper):
             earlier = (one for folder in self.cases for one in read_requests(folder))
             self._kept = {_key(one.reason, one.request) for one in earlier}
         new = {key: one for one in requests if (key := _key(reason, one)) not in self._kept}
-        held = [(folder, case) for folder, case in self.cases.items() if case.is_held]
-        # Only HTTP requests are withheld. A page's message has run, whatever it answered.
-        writes = {key: one for key, one in new.items() if held and one.withheld}
-        if writes:
-            self._add_requests(*held[-1], reason, writes)
-        if others := {key: one for key, one in new.items() if key not in writes}:
-            self._add_requests(*self._present_case(), reason, others)
+        folders = {key: self._find_held_database(one) for key, one in new.items()}
+        for folder in dict.fromkeys(folders.values()):
+            present, case = (folder, self.cases[folder]) if folder else self._present_case()
+            own = {key: one for key, one in new.items() if folders[key] == folder}
+            self._add_requests(present, case, reason, own)
 
     def _add_requests(
         self,
@@ -277,6 +288,14 @@ class FolderKeeper(Keeper):
             yield
         except OSError as error:
             raise unusable(self._data_dir, error) from error
+
+
+def _has_write(folder: Path, write_id: str) -> bool:
+    try:
+        ancestry = msgspec.json.decode((folder / ANCESTRY_FILE).read_bytes(), type=Ancestry)
+    except (OSError, ValueError):
+        return True  # so that the database is not deleted
+    return ancestry.has_merged(write_id)
 
 
 def _key(reason: Reason, request: Replayable) -> tuple[object, ...]:

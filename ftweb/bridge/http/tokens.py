@@ -11,7 +11,6 @@ history that is given up. The surviving host is told of those that it lacks.
 from __future__ import annotations
 
 import asyncio
-import hashlib
 import logging
 from collections import Counter
 from itertools import islice
@@ -24,7 +23,7 @@ from ftweb.app.machine.ancestry import Ancestry
 from ftweb.bridge.base.private import write_private
 from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
-from ftweb.flyweb.cookies import find_token
+from ftweb.flyweb.cookies import digest_token
 from ftweb.flyweb.exchange import Message
 from ftweb.limits import HTTP_HOST_SECONDS, NEW_TOKENS_PER_ADDRESS, TOKENS, TOKENS_AT_ONCE
 from ftweb.protocol import codec, frames
@@ -59,15 +58,13 @@ class TokenFilter:
         self._synced_at: object = None
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        if (token := find_token(scope["headers"])) is None:
+        if (digest := digest_token(scope["headers"])) is None:
             await self._app(scope, receive, send)
             return
-        digest = hashlib.sha256(token).hexdigest()[:20]
-        write_id = self._ancestry.tokens.get(digest) or self._first_seen.get(digest)
-        if self._is_foreign(write_id) and not await self._catch_up():
+        if self._is_foreign(digest) and not await self._catch_up():
             await refuse(scope, receive, send, 503)
             return
-        if self._is_foreign(write_id):
+        if self._is_foreign(digest):
             headers = [header for header in scope["headers"] if header[0] != b"authorization"]
             await self._app({**scope, "headers": headers}, receive, send)
             return
@@ -77,7 +74,7 @@ class TokenFilter:
                 self._note_token(digest, str((scope["client"] or ("", 0))[0]))
             await send(message)
 
-        await self._app(scope, receive, send if write_id else note_acceptance)
+        await self._app(scope, receive, send if self._list_notes(digest) else note_acceptance)
 
     @property
     def _ancestry(self) -> Ancestry:
@@ -87,8 +84,13 @@ class TokenFilter:
     def _is_current(self) -> bool:
         return self._replica.node.is_current and not self._relay.life.replaying
 
-    def _is_foreign(self, write_id: str | None) -> bool:
-        return write_id is not None and not self._ancestry.contains(write_id)
+    def _list_notes(self, digest: str) -> list[str]:
+        return [
+            notes[digest] for notes in (self._ancestry.tokens, self._first_seen) if digest in notes
+        ]
+
+    def _is_foreign(self, digest: str) -> bool:
+        return not all(map(self._ancestry.contains, self._list_notes(digest)))
 
     async def _catch_up(self) -> bool:
         """Wait as long as for a host, while a restart or a merge may yet bring a write."""
@@ -131,7 +133,7 @@ class TokenFilter:
         lacking = {
             digest: write_id
             for digest, write_id in self._first_seen.items()
-            if digest not in ancestry.tokens
+            if ancestry.lacks_note(digest, write_id)
             and (digest in self._unreported or not ancestry.contains(write_id))
         }
         lacking = dict(list(lacking.items())[-TOKENS // 2 :])
