@@ -16,7 +16,7 @@ from ftweb.bridge.base.selection.walk import list_folder
 from ftweb.bridge.replica.inventory import printable
 
 _MAX_NOTES: Final = 20
-"""More would push the address to join off the screen."""
+"""On files that stay. More would push the address to join off the screen."""
 
 _OUTLINED: Final = "a SQLite database; phones get only its empty tables"
 
@@ -35,28 +35,35 @@ class StayingFile(TypedDict):
 
 
 def describe_data_files(bundle: Bundle, databases: Collection[str] = ()) -> list[str]:
-    """Return a note for each file that looks like data, but none for the declared ``databases``."""
+    """Return notes on the files that look like data, but none for the declared ``databases``.
+
+    What is sent comes first, and is never cut short. Then come pages whose links may now fail.
+    """
     selection = bundle.selection
-    notes = [
-        f"{one.name} looks like {one.description}, but phones get it, since {one.source} may read "
-        f"it. If the app needs it, list it in {PART_OF_APP}. If not, move it out of the folder."
+    sent = [
+        f"{one.name} looks like {one.description}, but phones get it, since {one.source} "
+        f"{'names' if one.is_exact else 'may read'} it. If the app needs it, list it in "
+        f"{PART_OF_APP}. If not, move it out of the folder."
         for one in selection.admitted
-        if not one.is_certain
+        if not one.is_expected
     ]
-    for one in selection.withheld:
+    staying = []
+    for one in sorted(
+        selection.withheld, key=lambda one: (not one.name.startswith(PAGES), not one.may_be_listed)
+    ):
         remedy = f" If the app needs it, list it in {PART_OF_APP}." if one.may_be_listed else ""
-        notes.append(f"{one.name} is {one.description}, so it stays on this laptop.{remedy}")
-    notes += [f"{name} is {_OUTLINED}." for name in selection.outlined if name not in databases]
-    if len(notes) > _MAX_NOTES:
-        notes[_MAX_NOTES:] = [f"And {len(notes) - _MAX_NOTES} more. See `ftweb check --files`."]
-    return [printable(note) for note in notes]
+        staying.append(f"{one.name} is {one.description}, so it stays on this laptop.{remedy}")
+    staying += [f"{name} is {_OUTLINED}." for name in selection.outlined if name not in databases]
+    if (more := len(staying) - _MAX_NOTES) > 0:
+        staying[_MAX_NOTES:] = [f"And {more} more that stay. See `ftweb check --files`."]
+    return [printable(note) for note in sent + staying]
 
 
 def list_sent_files(bundle: Bundle) -> list[SentFile]:
     """Return every file that a phone can get, with the bundle or as a page."""
     remarks = {
         one.name: f"looks like {one.description}; "
-        + ("named in" if one.is_certain else "may be read by")
+        + ("named in" if one.is_exact else "may be read by")
         + f" {one.source}"
         for one in bundle.selection.admitted
     }

@@ -21,6 +21,7 @@ import pytest
 
 from ftweb.bridge.base.bundle import Bundle, make_bundle, read_bundle
 from ftweb.bridge.playground import server_part
+from ftweb.cli.sent_files import describe_data_files
 from ftweb.errors import AppLoadError
 
 ROOT = Path(__file__).parents[3]
@@ -30,6 +31,8 @@ type Files = Mapping[str, str | bytes]
 
 SCHEMA = "CREATE TABLE users (name);\nINSERT INTO users VALUES ('ada');\n"
 ROWS = json.dumps([{"model": "auth.user", "pk": 1, "fields": {"username": "ada"}}], indent=2)
+TOKEN = "Xr3vQ0c1d2e3f4a5b6c7-A"
+LINK = f"http://localhost:8765/presenter.html#presenter={TOKEN}"
 WITH_DISK = "server = ftweb.init_server('a')\nserver.database('own.db')\n"
 
 
@@ -59,6 +62,11 @@ def make_database() -> tuple[bytes, str]:
     with closing(sqlite3.connect(":memory:")) as db:
         db.executescript(SCHEMA)
         return db.serialize(), "\n".join(db.iterdump())
+
+
+def mark_encrypted(archive: bytes) -> bytes:
+    flags = archive.index(b"PK\1\2") + 8
+    return archive[:flags] + b"\1" + archive[flags + 1 :]
 
 
 DATABASE, DUMP = make_database()
@@ -107,7 +115,24 @@ ACCIDENTS = {
     "dumpdata as XML": '<?xml version="1.0"?>\n<django-objects version="1.0"><object model="a.b">',
     "results of 0.1": "\ufeffPoll,Question,Kind,Status,Option,Answer,Votes,Percent,Voters\r\n",
     "marks saved by a spreadsheet": "Name;Points;Capital?\r\nAda;3;Paris\r\n",
-    "terminal's output": "Run\n  ftweb bridge 'http://a:1/#presenter=Xr3vQ0c1d2e3f4a5b6c7d8'\n",
+    "terminal's output": f"Run\n  ftweb bridge 'http://a:1/#presenter={TOKEN}'\n",
+    "presenter's line": f"  Presenter    {LINK}&join=abc\n",
+    "replaced token": f"{LINK}.{TOKEN}",
+    "link late in a log": "GET /\n" * 20_000 + LINK,
+    "link in a shortcut": f"[InternetShortcut]\r\nURL={LINK}\r\n".encode("utf-16"),
+    "link appended by PowerShell": b"log\n" + LINK.encode("utf-16-le"),
+    "link in a link": f"https://a/?url=http%3A%2F%2Fb%2F%23presenter%3D{TOKEN}",
+    "batch file": f"ftweb.exe bridge 192.0.2.7:8765 ^\r\n  --token {TOKEN}\r\n",
+    "token in a variable": f'TOKEN="{TOKEN}"\nftweb bridge a:1 --token "$TOKEN"',
+    "output of --json": "Starting\n" + json.dumps({"presenter_token": TOKEN}),
+    "environment": f"$env:FTWEB_TOKEN = '{TOKEN}'",
+    "SQL Server": "USE [a]\r\nGO\r\nINSERT [dbo].[u] ([id]) VALUES (1)\r\nGO".encode("utf-16"),
+    "dumpdata after printed lines": f"Loading settings\r\n[INFO] ready\r\n{ROWS}",
+    "dump after a printed line": f"Connecting to board.db\n{DUMP}",
+    "zstd": b"\x28\xb5\x2f\xfd" + bytes(20),
+    "7z": b"7z\xbc\xaf\x27\x1c" + bytes(20),
+    "rar": b"Rar!\x1a\x07\x01\x00" + bytes(20),
+    "zip with a password": mark_encrypted(zipped({"a": "text"})),
     "private key": f"-----BEGIN {'PRIVATE'} KEY-----\n{'A' * 64}\n",
 }
 
@@ -206,6 +231,11 @@ def test_what_is_left_in_or_taken_from_a_data_directory_stays(tmp_path: Path) ->
         "CREATE TABLE users (name);",
         "# Notes\n\n## Usage\n- [x] done\nRun it, and INSERT INTO t VALUES (1).\n",
         '{"model": "large", "fields": {}}',
+        "ftweb bridge 'http://a:1/#presenter=TOKEN' --token YOUR_TOKEN_FROM_THE_TERMINAL",
+        "connect({presenterToken: tokenFromTheAddressBar})",
+        f"http://a:1/#join={TOKEN}",
+        f"A fixture:\n```json\n{ROWS}\n```\n",
+        f"// Sample\nconst rows =\n{ROWS};",
         "Name,Capital\nFrance,Paris\n",
         zipped({"words/": "", "words/en.txt": "one"}),
         gzip.compress(b"words"),
@@ -242,6 +272,14 @@ def test_other_files_are_sent_whatever_they_are_called(
         ("import store", "seed.sql", SCHEMA),
         ("json.load(open('config.json'))", "atlas.db", DATABASE),
         ("", "pages/map.db", DATABASE),
+        ("open('settings.ini')", "atlas.db", DATABASE),
+        ("send_file('words.db', download_name='words.db')", "words.db", DATABASE),
+        ("url_for('static', filename='words.db')", "static/words.db", DATABASE),
+        ("name = 'a'\ndef f(name): send_from_directory(HERE / 'dl', name)", "dl/1.db", DATABASE),
+        ("flask.send_from_directory(directory='dl', path=name)", "dl/1.db", DATABASE),
+        ("redirect('/dl/week%202.db')", "pages/dl/week 2.db", DATABASE),
+        ("PAGE = '<a href=/static/a.db>Get it</a>'", "static/a.db", DATABASE),
+        ("open('words.zst', 'rb')", "words.zst", ACCIDENTS["zstd"]),
     ],
 )
 def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
@@ -250,6 +288,7 @@ def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
     others = {
         "store.py": "SEED = 'seed.sql'",
         "config.json": '{"database": "atlas.db"}',
+        "settings.ini": "[app]\ndatabase = atlas.db\n",
         "pages/main.js": "fetch('./map.db')",
     }
     write_app(tmp_path, {"app.py": code, name: content, "old/all.dump": DUMP, **others})
@@ -264,12 +303,74 @@ def test_what_an_app_reads_is_sent_and_a_dump_elsewhere_is_not(
         {"app.py": "OUT = HERE / 'dump.sql'\nopen(OUT, 'w')"},
         {"app.py": "(HERE / 'sql').glob('*.sql'); open('sql/' + name); f'd{n}'; HERE / name"},
         {"backup.py": "run('dump.sql')", "scripts/load.py": "open('dump.sql')"},
+        {"app.py": "send_file(buffer, download_name='dump.sql')"},
+        {"app.py": "FileResponse(path, filename=f'{day}.sql')"},
+        {"pages/a.html": '<a href="/export" download="dump.sql"><a download=dump.sql>'},
+        {"pages/a.html": '<p class="a">Run sqlite3 x .dump > dump.sql</p><p class="b">'},
+        {"pages/a.js": 'a.download = "dump.sql"; a.setAttribute("download", `${day}.sql`)'},
+        {"pages/a.js": 'f("a"); return dump.sql; pick("*.sql"); fetch(`/rows/${id}`)'},
         {"README.md": "dump.sql", "compose.yml": "- ./dump.sql:/init"},
     ],
 )
-def test_a_mere_mention_does_not_send_a_dump(tmp_path: Path, files: Files) -> None:
-    write_app(tmp_path, {"dump.sql": DUMP, **files})
-    assert "dump.sql" not in list_members(make_bundle(tmp_path))
+@pytest.mark.parametrize("name", ["dump.sql", "pages/dump.sql"])
+def test_a_mere_mention_does_not_send_a_dump(tmp_path: Path, files: Files, name: str) -> None:
+    write_app(tmp_path, {name: DUMP, **files})
+    assert name not in list_members(make_bundle(tmp_path))
+
+
+@pytest.mark.parametrize(
+    "markup, name",
+    [
+        ('<a href="dl/week%202.zip">', "dl/week 2.zip"),
+        ('<a href="dl/week 2.zip" download="week 2.zip">', "dl/week 2.zip"),
+        ("<a href='/dl/%C3%9Cbung%201.db?v=2#top'>", "dl/Übung 1.db"),
+        ("<a href=dl/&Uuml;bung.db download>", "dl/U\u0308bung.db"),
+        ('<a href="dl/Ada\'s (1).db">', "dl/Ada's (1).db"),
+        ("<a href=\"{% static 'dl/a.db' %}\">", "dl/a.db"),
+        ('<a href="dl/w{{ n }}.db">', "dl/w1.db"),
+        ("fetch(`dl/w${n}.db`)", "dl/w1.db"),
+        ("fetch('/dl/w' + (n + 1) + '.db')", "dl/w1.db"),
+        ('fetch("dl/" + name)', "dl/w1.db"),
+    ],
+)
+def test_a_linked_download_is_served(tmp_path: Path, markup: str, name: str) -> None:
+    files = {"pages/index.html": markup, f"pages/{name}": DATABASE, "pages/all.db": DATABASE}
+    bundle = make_bundle(write_app(tmp_path, {**files, "dl/w2.db": DATABASE}))
+    assert list_members(bundle) == {f"pages/{name}"}
+    assert name in bundle.pages
+
+
+@pytest.mark.parametrize(
+    "files, noted",
+    [
+        ({"app.py": "open('a.sql')", "a.sql": DUMP}, ["a.sql"]),
+        ({"app.py": "open('a.sql')", "a.sql": f"-- MySQL dump\n{SCHEMA}"}, ["a.sql"]),
+        ({"app.py": "open('a.sql')", "a.sql": SCHEMA * 1000}, ["a.sql"]),
+        ({"app.py": "open(f'{name}.sql')", "a.sql": SCHEMA}, ["a.sql"]),
+        ({"app.py": "connect('a.db')", "a.db": DATABASE}, ["a.db"]),
+        ({"pages/a.js": "saveAs(blob, 'a.sql')", "pages/a.sql": SCHEMA}, ["pages/a.sql"]),
+        ({"app.py": f"LINK = '{LINK}'"}, ["app.py"]),
+        ({"ask.py": f"connect(presenter_token='{TOKEN}')"}, ["ask.py"]),
+        ({"pages/index.html": f"<a href='{LINK}'>"}, ["pages/index.html"]),
+        ({"app.py": "open('a.sql')", "a.sql": f"-- Seeds\n{SCHEMA}"}, []),
+        ({"app.py": "open('a.sql')", "a.sql": DUMP, "part-of-app.txt": "a.sql"}, []),
+    ],
+)
+def test_data_that_is_sent_gets_a_note(tmp_path: Path, files: Files, noted: list[str]) -> None:
+    bundle = make_bundle(write_app(tmp_path, files))
+    notes = describe_data_files(bundle)
+    assert set(files) <= set(bundle.selection.sent)
+    assert [note.split()[0] for note in notes] == noted
+    assert all("phones get it" in note for note in notes)
+
+
+def test_notes_begin_with_what_is_sent_and_with_missing_pages(tmp_path: Path) -> None:
+    sent = [f"words/{number:02}.db" for number in range(25)]
+    files = dict.fromkeys([*sent, "pages/week.db", *(f"a{n}" for n in range(30))], DATABASE)
+    write_app(tmp_path, {"app.py": "glob('words/*')", "pages/term": BACKUP, **files})
+    notes = describe_data_files(make_bundle(tmp_path))
+    assert [note.split()[0] for note in notes[:27]] == [*sent, "pages/week.db", "pages/term"]
+    assert notes[-1].startswith("And 12 more")
 
 
 def test_a_copy_with_the_same_name_is_not_what_the_app_reads(tmp_path: Path) -> None:

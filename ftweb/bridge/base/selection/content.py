@@ -36,12 +36,14 @@ REQUESTS: Final = Kind("a list of requests that ftweb has set aside", is_ftwebs=
 DATABASE: Final = Kind("a SQLite database")
 JOURNAL: Final = Kind("a SQLite journal")
 SQL_DUMP: Final = Kind("an SQL dump with rows")
+SEEDED_SCHEMA: Final = Kind("an SQL schema with rows")
 DJANGO_DUMP: Final = Kind("a dump of Django's rows")
 FOLDER_EXPORT: Final = Kind("an export of uploads")
 RESULTS: Final = Kind("an export of results")
 LESSON: Final = Kind("an export of a lesson")
-PRESENTER_LINK: Final = Kind("a text with the presenter's link")
+PRESENTER_TOKEN: Final = Kind("a file with the presenter token")
 PRIVATE_KEY: Final = Kind("a private key")
+OPAQUE_ARCHIVE: Final = Kind("an archive that ftweb cannot look into")
 
 BACKUP_MARKER: Final = "ftweb-backup.json"
 
@@ -59,7 +61,7 @@ _UNREADABLE: Final = (
     EOFError,
     NotImplementedError,
     OSError,
-    RuntimeError,  # an encrypted member
+    RuntimeError,
     ValueError,
     lzma.LZMAError,
     tarfile.TarError,
@@ -72,6 +74,10 @@ _SIGNATURES: Final = {
     b"\x37\x7f\x06\x83": JOURNAL,
     b"\xd9\xd5\x05\xf9\x20\xa1\x63\xd7": JOURNAL,
     b"PGDMP": SQL_DUMP,
+    b"\x28\xb5\x2f\xfd": OPAQUE_ARCHIVE,  # Zstandard
+    b"\x04\x22\x4d\x18": OPAQUE_ARCHIVE,  # LZ4
+    b"7z\xbc\xaf\x27\x1c": OPAQUE_ARCHIVE,
+    b"Rar!\x1a\x07": OPAQUE_ARCHIVE,
 }
 
 _APPLICATION_ID: Final = slice(68, 72)
@@ -91,24 +97,36 @@ def _heading(*cells: str) -> str:
 
 _DJANGO_MODEL: Final = r'"model"\s*:\s*"\w+\.\w+"'
 
+_PRINTED: Final = r"\A(?:(?![<`]).*+(?<![\[{(=,])(?<![\[{(=,]\r)\n){0,20}?"
+"""Lines that a program printed before its dump. Markup and code that quote a dump do not fit."""
+
+_DJANGO_ROW: Final = rf"(?:\A\s+|{_PRINTED})(?:\[\s*)?\{{\s*"
+
 _TEXTS: Final = tuple(
     (kind, re.compile(pattern))
     for kind, pattern in (
         (KEYS, r'\A\s*\{(?=[^{]*"guid"\s*:)[^{]*"presenter_token"\s*:\s*"[\w.-]{16,}"'),
         (REQUESTS, r'\A\{"reason":"(?:changed|late|incomplete)","request":'),
-        (DJANGO_DUMP, rf'\A[\s\[]*\{{\s*(?:"pk"\s*:[^,]*,\s*)?{_DJANGO_MODEL}[^{{]*"fields"\s*:'),
-        (DJANGO_DUMP, rf'\A[\s\[]*\{{\s*"fields"\s*:\s*\{{[\s\S]*?\}},\s*{_DJANGO_MODEL}'),
-        (DJANGO_DUMP, r"\A- model: \w+\.\w+\r?\n(?:  pk: .*\n)?  fields:"),
-        (DJANGO_DUMP, r"\A<\?xml[^>]*>\s*<django-objects[^>]*>\s*<object\b"),
+        (DJANGO_DUMP, rf'{_DJANGO_ROW}(?:"pk"\s*:[^,]*,\s*)?{_DJANGO_MODEL}[^{{]*"fields"\s*:'),
+        (DJANGO_DUMP, rf'{_DJANGO_ROW}"fields"\s*:\s*\{{[\s\S]*?\}},\s*{_DJANGO_MODEL}'),
+        (DJANGO_DUMP, rf"{_PRINTED}- model: \w+\.\w+\r?\n(?:  pk: .*\n)?  fields:"),
+        (DJANGO_DUMP, rf"{_PRINTED}<\?xml[^>]*>\s*<django-objects[^>]*>\s*<object\b"),
         (RESULTS, _heading("Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes")),
         (RESULTS, _heading("Name", "Points")),
         (RESULTS, _heading("Name", "Attended", "Lessons")),
         (LESSON, _heading("Question (Markdown)", "Kind")),
         (LESSON, r"\A// ftweb title: "),
-        (PRESENTER_LINK, r"ftweb bridge \S*http\S+#presenter=[\w.-]{22}"),
         (PRIVATE_KEY, r"(?m)^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n[\w+/]{40}"),
     )
 )
+
+_TOKEN: Final = rb"""(?:[\s"'\\=:]|%3[Dd]){1,12}[\w-]{21}[AQgw](?![\w-])"""
+"""A separator and 16 bytes in base64, whose last digit has only two bits. Placeholders and the
+names of variables hardly ever fit."""
+
+_LABELLED_TOKEN: Final = re.compile(rb"(?i:presenter(?:[ _-]?token)?|ftweb_\w*token)" + _TOKEN)
+_ANY_TOKEN: Final = re.compile(rb"(?i:token)" + _TOKEN)
+_BRIDGE_COMMAND: Final = re.compile(rb"ftweb\S{0,5} +bridge\b")
 
 _SQL_COMMENT: Final = re.compile(r"\s+|;|(?:--|#|\\|mysqldump: ).*|(?s:/\*.*?\*/)")
 """What tools write before the first statement, with psql's commands and mysqldump's warnings."""
@@ -119,9 +137,17 @@ _SQL_STATEMENT: Final = re.compile(
 )
 
 _SQL_ROW: Final = re.compile(
-    r"(?i)\b(?:INSERT|REPLACE)\s+(?:\w+\s+){0,2}INTO\b[^;]{1,4000}?\bVALUES\s*\("
-    r"|\bFROM stdin;\r?\n(?!\\\.)"
+    r"(?i)\b(?:INSERT|REPLACE\s+INTO)\s[^;]{1,4000}?\bVALUES\s*\(|\bFROM stdin;\r?\n(?!\\\.)"
 )
+
+_DUMP_HEADER: Final = re.compile(
+    rf"{_PRINTED}(?:PRAGMA foreign_keys=OFF;|BEGIN TRANSACTION;|/\*M?!\d|-- .*\b[Dd]ump\b)"
+)
+
+_SCHEMA_START: Final = re.compile(r"(?i)CREATE|DROP|PRAGMA foreign_keys\s*=\s*ON")
+
+_MAX_SEEDED_SCHEMA: Final = 16 * 1024
+"""In characters. Hardly anybody writes more rows by hand."""
 
 _LESSON_LINE: Final = re.compile(
     r"\r?$|##? |>|- |  ->|  >|!\[|\[picture \d|<!--|(?:answer|distractor|explanation|kind|marking"
@@ -147,7 +173,7 @@ def recognise(file: IO[bytes], depth: int = 0) -> Kind | None:
     if depth < _MAX_DEPTH and (packed := _recognise_packed(head, file, depth + 1)):
         return packed
     file.seek(len(head))
-    return _recognise_text(head, file)
+    return _recognise_plain(head, file)
 
 
 def _recognise_packed(head: bytes, file: IO[bytes], depth: int) -> Kind | None:
@@ -178,8 +204,11 @@ def _recognise_zip(archive: zipfile.ZipFile, depth: int) -> Kind | None:
 def _recognise_zip_members(archive: zipfile.ZipFile, depth: int) -> Iterator[Kind | None]:
     for member in archive.infolist():
         yield _MEMBER_NAMES.get(member.filename.rpartition("/")[2])
-        with suppress(*_UNREADABLE), archive.open(member) as inner:
-            yield recognise(inner, depth)
+        try:
+            with archive.open(member) as inner:
+                yield recognise(inner, depth)
+        except _UNREADABLE:  # such as one with a password
+            yield OPAQUE_ARCHIVE
 
 
 def _recognise_tar_members(file: IO[bytes], depth: int) -> Iterator[Kind | None]:
@@ -214,27 +243,41 @@ def _is_folder_export(members: list[zipfile.ZipInfo]) -> bool:
     )
 
 
-def _recognise_text(head: bytes, rest: IO[bytes]) -> Kind | None:
+def _recognise_plain(head: bytes, rest: IO[bytes]) -> Kind | None:
     # Windows PowerShell writes UTF-16 where a command's output is redirected.
     is_wide = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     encoding = "utf-16" if is_wide else "utf-8-sig"
     text = head.decode(encoding, "replace")
     if "\0" in text[:512]:
-        return None
-    if _begins_like_sql(text):  # the rows may follow a long schema
-        whole = (head + rest.read(BUNDLE_BYTES)).decode(encoding, "replace")
-        if _SQL_ROW.search(whole):
-            return SQL_DUMP
+        return PRESENTER_TOKEN if _has_presenter_token(head) else None
+    whole = head + rest.read(BUNDLE_BYTES)  # rows may follow a long schema, and a token a long log
+    start = _skip_sql_comments(text)
+    is_dump = _DUMP_HEADER.match(text) is not None
+    is_sql = is_dump or _SQL_STATEMENT.match(text, start) is not None
+    if is_sql and _SQL_ROW.search(whole.decode(encoding, "replace")):
+        is_schema = len(text) <= _MAX_SEEDED_SCHEMA and _SCHEMA_START.match(text, start)
+        return SEEDED_SCHEMA if is_schema and not is_dump else SQL_DUMP
     if _is_markdown_lesson(text):
         return LESSON
-    return next((kind for kind, pattern in _TEXTS if pattern.search(text)), None)
+    found = next((kind for kind, pattern in _TEXTS if pattern.search(text)), None)
+    return found or (PRESENTER_TOKEN if _has_presenter_token(whole) else None)
 
 
-def _begins_like_sql(text: str) -> bool:
+def _has_presenter_token(content: bytes) -> bool:
+    """Return whether a link, a command or a setting has the token, in ASCII or in UTF-16."""
+    narrow = content.replace(b"\0", b"")
+    return bool(
+        _LABELLED_TOKEN.search(narrow)
+        or (_BRIDGE_COMMAND.search(narrow) and _ANY_TOKEN.search(narrow))
+    )
+
+
+def _skip_sql_comments(text: str) -> int:
+    """Return where the first statement would begin."""
     position = 0
     while comment := _SQL_COMMENT.match(text, position):
         position = comment.end()
-    return _SQL_STATEMENT.match(text, position) is not None
+    return position
 
 
 def _is_markdown_lesson(text: str) -> bool:

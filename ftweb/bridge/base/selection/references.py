@@ -5,22 +5,26 @@ opens them, perhaps only in a handler. So paths are read from the source:
 
 - Python's path expressions become patterns, with ``*`` for what is known only at run time.
   ``(HERE / "sql").glob("*.sql")`` gives ``*/sql/*.sql``.
-- Pages, scripts and the settings files that Python names count where they spell a file's name.
-- Comments, paths that are written to, code for ``__main__`` and modules that nothing refers to do
-  not count. That is where a script names the backup that it makes.
+- Pages, scripts and the settings files that Python names give patterns too (:mod:`.links`).
+- Comments, paths that are written to, the names of downloads, code for ``__main__`` and modules
+  that nothing refers to do not count. That is where an app names the backup that it makes.
 """
 
 from __future__ import annotations
 
 import ast
 import re
+import unicodedata
 import warnings
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import cached_property
 from itertools import islice, product
 from typing import Final
+from urllib.parse import unquote
+
+from ftweb.bridge.base.selection.links import find_links, find_settings
 
 _WEB_SUFFIXES: Final = (".htm", ".html", ".js", ".mjs")
 _SETTINGS_SUFFIXES: Final = (".cfg", ".conf", ".ini", ".json", ".toml", ".txt", ".yaml", ".yml")
@@ -30,7 +34,9 @@ _FIXTURE_SUFFIXES: Final = tuple(
     for packing in ("", ".bz2", ".gz", ".xz", ".zip")
 )
 
-_JOINING: Final = frozenset({"Path", "PurePath", "join", "joinpath", "glob", "rglob", "iglob"})
+_JOINING: Final = frozenset(
+    {"Path", "PurePath", "glob", "iglob", "join", "joinpath", "rglob", "safe_join"}
+)
 _OPENING: Final = frozenset({"ZipFile", "connect", "open", "open_resource", "with_name"})
 _LISTING: Final = frozenset({"iterdir", "listdir", "scandir", "walk"})
 _UNCHANGING: Final = frozenset({"abspath", "absolute", "fspath", "realpath", "resolve", "str"})
@@ -73,10 +79,14 @@ class References:
         """Return the best reference to a file. Python's paths must name the folder ``through``."""
         if source := self._find_in_python(name, through) or self._find_in_texts(name):
             return Reference(source, is_exact=True)
-        parts = tuple(name.lower().split("/"))
+        if not (parts := _split_path(name)):
+            return None
         for module in self._modules:
             if any(_fits_wildcard(pattern, parts) for pattern in module.list_patterns(through)):
                 return Reference(module.name, is_exact=False)
+        for source, links in self._links.items():
+            if any(_fits_link(link, parts, _split_path(source)) for link in links):
+                return Reference(source, is_exact=False)
         return None
 
     def imports(self, package: str) -> bool:
@@ -92,14 +102,11 @@ class References:
         return None
 
     def _find_in_texts(self, name: str) -> str | None:
-        base = name.rpartition("/")[2]
-        if "." not in base:
+        base = _split_path(name)[-1:]
+        if "." not in name.rpartition("/")[2]:
             return None  # it could be any word
-        spelt = re.compile(rf"(?<![\w./-])(?:[\w./-]*/)?{re.escape(base)}(?![\w.-])")
-        for source in self._texts:
-            text = self._read(source).decode(errors="replace")
-            paths = spelt.findall(text) if base in text else []
-            if any(self._is_meant(name, _split_path(path), source) for path in paths):
+        for source, links in self._links.items():
+            if any(link[-1:] == base and self._is_meant(name, link, source) for link in links):
                 return source
         return None
 
@@ -110,14 +117,15 @@ class References:
         return all(_rank(one, pattern, source) <= rank for one in namesakes)
 
     @cached_property
-    def _texts(self) -> list[str]:
-        """The pages and scripts, and the settings files that Python names."""
-        return [
-            name
-            for name in self._sources
-            if name.endswith(_WEB_SUFFIXES)
-            or (name.endswith(_SETTINGS_SUFFIXES) and self._find_in_python(name))
-        ]
+    def _links(self) -> dict[str, set[Parts]]:
+        """The paths in pages and scripts, and in the settings files that Python names."""
+        found = {module.name: find_links(module.markup) for module in self._modules}
+        for name in self._sources:
+            if name.endswith(_WEB_SUFFIXES):
+                found[name] = find_links(self._read(name).decode(errors="replace"))
+            elif name.endswith(_SETTINGS_SUFFIXES) and self._find_in_python(name):
+                found[name] = find_settings(self._read(name).decode(errors="replace"))
+        return {name: _split_paths(links) for name, links in found.items()}
 
     @cached_property
     def _modules(self) -> list[_Module]:
@@ -152,18 +160,29 @@ def _fits_wildcard(pattern: Parts, parts: Parts) -> bool:
     return re.search(r"\.\w+$", pattern[-1]) is not None
 
 
+def _fits_link(link: Parts, parts: Parts, source: Parts) -> bool:
+    """Return whether a file fits a link with a wildcard, and lies where a browser may load it."""
+    if not _fits_wildcard(link, parts):
+        return False
+    if all("*" in folder for folder in link[:-1]):
+        return parts[:-1] == source[:-1]
+    return parts[0] in ("pages", source[0]) or "static" in parts
+
+
 class _Module:
     """What one Python file refers to.
 
     Attributes:
         imports: the top-level packages that it imports, or names in a dotted string.
         words: the words of its strings, any of which may name a module, as in Django's settings.
+        markup: its strings that hold a link in HTML.
     """
 
     def __init__(self, name: str, source: bytes) -> None:
         self.name = name
         self.imports: set[str] = set()
         self.words: set[str] = set()
+        self.markup = ""
         self._values: dict[str, list[ast.expr]] = {}
         try:
             with warnings.catch_warnings(action="ignore"):
@@ -183,6 +202,10 @@ class _Module:
                 self.words.update(re.findall(r"[\w-]+", text))
                 if dotted := re.fullmatch(r"(\w+)\.(?:urls|views|apps\.\w+)", text):
                     self.imports.add(dotted[1])
+            case ast.Constant(value=str(text)) if "href=" in text:
+                self.markup += f"{text}\n"
+            case ast.arg(arg=variable):  # it may hide a variable of the same name
+                self._values.setdefault(variable, []).append(ast.Constant(None))
             case ast.Assign(targets=[ast.Name(id=variable)], value=value):
                 self._values.setdefault(variable, []).append(value)
             case ast.AnnAssign(target=ast.Name(id=variable), value=ast.expr() as value):
@@ -215,7 +238,8 @@ class _Module:
                     )
                 inner.update(_split_path_expression(node))
         addresses = {text for text in read if text.startswith("/") and "*" in text}
-        return {parts for text in read - written - addresses if (parts := _split_path(text))}
+        paths = read - written - addresses
+        return _split_paths([*paths, *map(unquote, paths)])
 
     def _find_fixtures(self, call: ast.Call) -> Iterator[str]:
         """Django's ``loaddata`` takes a fixture's name without its extensions."""
@@ -246,12 +270,17 @@ class _Module:
 
 
 def _walk_live_code(tree: ast.AST) -> Iterator[ast.AST]:
-    """Yield the nodes, parents first, without docstrings and what runs only as a script."""
+    """Yield the nodes, parents first, without docstrings, download names and script-only code."""
     waiting = [tree]
     while waiting:
         match node := waiting.pop():
             case ast.Expr(value=ast.Constant()):
                 pass
+            case ast.keyword(arg="download_name" | "attachment_filename"):
+                pass
+            case ast.Call() if _name_of(node) == "FileResponse":
+                yield node
+                waiting += [*node.args, *(one for one in node.keywords if one.arg != "filename")]
             case ast.If(test=ast.Compare(left=ast.Name(id="__name__"), ops=[ast.Eq()])):
                 waiting += node.orelse
             case _:
@@ -274,6 +303,10 @@ def _split_path_expression(node: ast.expr) -> list[ast.expr]:
             return [template]
         case ast.Call(func=ast.Attribute(attr="with_suffix", value=path), args=[suffix]):
             return [path, suffix]
+        case ast.Call() if _name_of(node) == "send_from_directory":
+            named = {one.arg: one.value for one in node.keywords}
+            keys = ("directory", "path", "filename")
+            return [*node.args, *(named[key] for key in keys if key in named)]
         case ast.Call() if _name_of(node) in _JOINING | _LISTING | _UNCHANGING:
             owner = [node.func.value] if isinstance(node.func, ast.Attribute) else []
             return [*owner, *node.args]
@@ -314,9 +347,13 @@ def _name_of(call: ast.Call) -> str:
     return ""
 
 
+def _split_paths(texts: Iterable[str]) -> set[Parts]:
+    return {parts for text in texts if (parts := _split_path(text))}
+
+
 def _split_path(text: str) -> Parts:
     """Split a path, or an address such as ``file:words.db?mode=ro``, into lower-case parts."""
-    path = text.lower().partition("?")[0]
+    path = unicodedata.normalize("NFC", text).lower().partition("?")[0]
     if quoted := re.match(r"\s*attach\b[^'\"]*['\"]([^'\"]+)", path):
         path = quoted[1]
     return tuple(part for part in re.split(r"[/\\:]", path) if part not in ("", ".", ".."))

@@ -7,7 +7,7 @@ The first rule that applies to a file decides:
 3. An app that keeps a database or a folder sends only the outlines of its SQLite files outside
    ``pages/``.
 4. Other data (:mod:`.content`) is sent only if the app refers to it (:mod:`.references`). So is a
-   stranger's file in a data directory.
+   stranger's file in a data directory. Modules and front pages need no reference.
 5. Everything else is sent.
 
 The rules see only names and contents, so a second laptop can apply them to the bundle of an earlier
@@ -26,7 +26,14 @@ from ftweb.app.disk.path_list import PART_OF_APP, is_listed, parse_paths
 from ftweb.app.disk.schema import OUTLINE
 from ftweb.app.disk.workspace import SIDE_FILES
 from ftweb.bridge.base.layout import find_row, is_half_written
-from ftweb.bridge.base.selection.content import BACKUP_MARKER, DATABASE, Kind, recognise
+from ftweb.bridge.base.selection.content import (
+    BACKUP_MARKER,
+    DATABASE,
+    PRESENTER_TOKEN,
+    SEEDED_SCHEMA,
+    Kind,
+    recognise,
+)
 from ftweb.bridge.base.selection.pages import PAGES
 from ftweb.bridge.base.selection.references import References
 
@@ -69,7 +76,10 @@ class Admitted:
     description: str
     source: str
     """The file that says so."""
-    is_certain: bool
+    is_exact: bool
+    """That file spells its name."""
+    is_expected: bool = False
+    """Nobody needs to be told: it is listed, or a schema with seeds that Python names."""
 
 
 @dataclass(slots=True)
@@ -153,14 +163,21 @@ def _find_data_entry(name: str, directories: Collection[str]) -> str | None:
 
 
 def _recognise_file(name: str, directories: list[str], open_file: Opener) -> Kind | None:
-    if name == APP_FILE or name.endswith(OUTLINE):
+    if name.endswith(OUTLINE):
         return None
     with open_file(name) as file:
         kind = recognise(file)
     if name.endswith(".py"):  # source may quote anything, and is needed without being named
-        return kind if kind and kind.is_ftwebs else None
+        is_misnamed = kind is not None and kind.is_ftwebs and name != APP_FILE
+        return kind if is_misnamed or kind is PRESENTER_TOKEN else None
     around = [one for one in directories if one not in ("", PAGES) and name.startswith(one)]
     return kind or (Kind(f"a file in {DATA_DIRECTORY}") if around else None)
+
+
+def _is_code_with_token(name: str, kind: Kind | None) -> bool:
+    """Return whether the token is in a file that is loaded without being named."""
+    is_front_page = name in (f"{PAGES}index.html", f"{PAGES}presenter.html")
+    return kind is PRESENTER_TOKEN and (is_front_page or name.endswith(".py"))
 
 
 class _Judge:
@@ -172,7 +189,10 @@ class _Judge:
                 return file.read()
 
         self._kinds = kinds
-        self._references = References(kinds, read, [name for name in kinds if kinds[name]])
+        data = [
+            name for name, kind in kinds.items() if kind and not _is_code_with_token(name, kind)
+        ]
+        self._references = References(kinds, read, data)
         self._listed = parse_paths(read(PART_OF_APP)) if PART_OF_APP in kinds else []
         source = read(APP_FILE) if APP_FILE in kinds else b""
         self._has_disk = declares_disk(source.decode(errors="replace"))
@@ -193,11 +213,19 @@ class _Judge:
             selection.withheld.append(Withheld(name, kind.description))
         elif is_listed(name, self._listed):
             selection.sent.append(name)
-            selection.admitted.append(Admitted(name, kind.description, PART_OF_APP, True))
+            selection.admitted.append(
+                Admitted(name, kind.description, PART_OF_APP, is_exact=True, is_expected=True)
+            )
+        elif _is_code_with_token(name, kind):
+            selection.sent.append(name)
+            selection.admitted.append(Admitted(name, kind.description, "the app", is_exact=False))
         elif may_be_own and not name.startswith(PAGES):
             selection.outlined.append(name)
         elif use := self._references.find(name, through="pages" if may_be_own else ""):
             selection.sent.append(name)
-            selection.admitted.append(Admitted(name, kind.description, use.source, use.is_exact))
+            is_schema = kind is SEEDED_SCHEMA and use.is_exact and use.source.endswith(".py")
+            selection.admitted.append(
+                Admitted(name, kind.description, use.source, use.is_exact, is_expected=is_schema)
+            )
         else:
             selection.withheld.append(Withheld(name, kind.description, may_be_listed=True))
