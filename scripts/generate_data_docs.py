@@ -17,6 +17,13 @@ HEAD = """\
 |---|---|---|---|---|---|
 """
 
+BACKUP = {
+    InBackup.NO: "no",
+    InBackup.COPIED: "yes",
+    InBackup.REBUILT: "yes",
+    InBackup.DESCRIBED: "as part of `ftweb-backup.json`",
+}
+
 RESTORE = {
     OnRestore.MOVED: "moved",
     OnRestore.COPIED: "stays, and is copied",
@@ -29,7 +36,7 @@ def render_row(row: Row) -> str:
     cells = (
         ", ".join(f"`{name}`" for name in row.names),
         row.holds,
-        "no" if row.backup is InBackup.NO else "yes",
+        BACKUP[row.backup],
         RESTORE[row.restore],
         "yes" if row.set_aside else "no",
         row.expiry.value,

@@ -42,6 +42,8 @@ class InBackup(Enum):
     COPIED = auto()
     REBUILT = auto()
     """It has the content, but checks it and leaves out what is no longer needed."""
+    DESCRIBED = auto()
+    """It is no file there, but a part of the backup's description."""
 
 
 class OnRestore(Enum):
@@ -187,7 +189,7 @@ LAYOUT: Final = (
     Row(
         names=("ftweb-app.json",),
         holds="which app this is",
-        backup=InBackup.REBUILT,  # as part of the backup's description
+        backup=InBackup.DESCRIBED,
         restore=OnRestore.MOVED,
         set_aside=True,
         expiry=Expiry.NEVER,
