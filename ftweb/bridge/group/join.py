@@ -18,7 +18,7 @@ import json
 import logging
 import secrets
 import urllib.request
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final, Literal
 from urllib.parse import parse_qs, urlsplit
@@ -155,7 +155,13 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
         guid=welcome.guid, join_token=welcome.join_token, presenter_token=presenter.token
     )
     kept = load_identity(data_dir) if (data_dir / IDENTITY_FILE).exists() else identity
-    if replace(kept, join_token=identity.join_token) != identity:  # the join code may be new
+    if kept.guid == identity.guid and kept.presenter_token != identity.presenter_token:
+        raise StorageError(
+            f"{data_dir} has another presenter token for {welcome.name!r}. The token may have been"
+            " replaced with --new-presenter-token. If so, delete that directory and join again.",
+            code="storage_untrusted",
+        )
+    if kept.guid != identity.guid:
         raise StorageError(
             f"{data_dir} belongs to another server, not to {welcome.name!r}. Give another"
             " directory with --data.",
