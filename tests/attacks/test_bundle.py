@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import httpx
 import pytest
 
-from ftweb.bridge.base.config import load_identity
+from ftweb.bridge.base.config import keep_identity, load_identity
 from ftweb.bridge.group.join import Presenter, ask, join
+from ftweb.errors import StorageError
 from ftweb.protocol import frames
 from tests.bridge.conftest import Bridge
 from tests.bridge.test_door import (
@@ -38,6 +41,12 @@ async def test_the_bundle_needs_the_join_token(bridge: Bridge) -> None:
     assert allowed.headers["cache-control"].startswith("private,")
     cached = await download(bridge, None, if_none_match=allowed.headers["etag"])
     assert cached.status_code == 403
+
+
+async def test_a_proxys_password_leaves_room_for_the_token(bridge: Bridge) -> None:
+    for token, status in ((bridge.config.identity.join_token, 200), ("wrong", 403)):
+        answer = await download(bridge, None, authorization="Basic dTpw", ftweb_token=token)
+        assert answer.status_code == status
 
 
 async def test_a_new_code_shuts_out_the_old_token_but_no_standby(bridge: Bridge) -> None:
@@ -77,12 +86,22 @@ async def test_a_second_laptop_gets_the_bundle_through_a_locked_door(bridge: Bri
     assert load_identity(data_dir) == bridge.config.identity
 
 
+async def test_a_second_laptop_is_told_that_the_token_was_replaced(bridge: Bridge) -> None:
+    identity, data_dir = bridge.config.identity, bridge.config.data_dir.with_name("second")
+    keep_identity(data_dir, old := replace(identity, presenter_token="x" * 22))
+    first = Presenter(origin=bridge.origin, token=identity.presenter_token)
+    with pytest.raises(StorageError, match=r"may have been replaced.*delete"):
+        await join(first, await ask(first), data_dir)
+    assert load_identity(data_dir) == old
+
+
 async def test_only_the_servers_own_pages_may_send_a_token(bridge: Bridge) -> None:
     async with httpx.AsyncClient(trust_env=False) as client:
         own, foreign = [
             await client.options(f"{bridge.origin}/ftweb/bundle/0.zip", headers={"origin": origin})
             for origin in (f"http://localhost:{bridge.port}", "http://example.org")
         ]
-    assert (own.status_code, own.headers["access-control-allow-headers"]) == (204, "authorization")
+    assert own.status_code == 204
+    assert own.headers["access-control-allow-headers"] == "authorization, ftweb-token"
     assert own.headers["access-control-allow-origin"] == f"http://localhost:{bridge.port}"
     assert foreign.status_code == 403

@@ -40,8 +40,8 @@ def program(name):
     raise MissingError(f"This test needs {name} (Debian and Ubuntu: scripts/system_tools proxies).")
 
 
-def start_proxy(name, host, laptop, folder):
-    """Start it with the documented configuration."""
+def start_proxy(name, host, laptop, folder, *, settings=""):
+    """Start it with the documented configuration. nginx takes further ``settings``."""
     cert, key = make_certificate(folder, host.address)
     text = re.search(rf"```{name}\n(.*?)```", (ROOT / "docs/proxy.md").read_text(), re.DOTALL)[1]
     for documented, ours in {
@@ -53,6 +53,7 @@ def start_proxy(name, host, laptop, folder):
         text = text.replace(documented, str(ours))
     config = folder / "config"
     if name == "nginx":
+        text = text.replace("server {", f"server {{ {settings}")
         kinds = ("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
         paths = "".join(f"{kind}_temp_path {folder}/{kind};" for kind in kinds)
         config.write_text(
@@ -133,6 +134,40 @@ async def test_a_class_that_reaches_only_the_proxy(name, tmp_path):
             await asyncio.to_thread(lan.host("in-room").run, *script, ballot)
             await made.phone_tabs[0].until("Object.values(connection.state.ballots).includes('B')")
             assert "share" not in made.bridge.log.read_text()
+
+
+class ClassroomWithPassword(Classroom):
+    async def open(self, device):
+        """A phone logs in first. Its browser then remembers the password."""
+        if device is not self.laptop:
+            origin = self.bridge.info["urls"][0].replace("://", "://ada:secret@")
+            await (await device.open(f"{origin}healthz")).close()
+        return await super().open(device)
+
+
+@pytest.mark.release(part="proxies")
+async def test_a_class_behind_a_proxy_that_asks_for_a_password(tmp_path):
+    (tmp_path / "users").write_text("ada:{PLAIN}secret\n")
+    text = (ROOT / "docs/proxy.md").read_text()
+    settings = re.findall(r"```nginx\n(.*?)```", text, re.DOTALL)[1]
+    settings = settings.replace("/etc/nginx/vote.htpasswd", str(tmp_path / "users"))
+    with Lan() as lan:
+        laptop, proxy = lan.host("laptop"), lan.host("proxy")
+        public = f"https://{proxy.address}"
+        for phone in ("phone1", "phone2"):
+            lan.host(phone).shun(laptop)
+        options = ("--public-url", public, "--trusted-proxy", proxy.address, "--no-mdns")
+        async with contextlib.AsyncExitStack() as stack:
+            running = start_proxy("nginx", proxy, laptop, tmp_path, settings=settings)
+            stack.callback(stack.enter_context(running).kill)
+            await until(lambda: asyncio.to_thread(lambda: curl(laptop, public) == ["401"]))
+            playwright = await stack.enter_async_context(async_playwright())
+            made = ClassroomWithPassword(
+                lan, playwright, APPS / "ledger", phones=2, options=options
+            )
+            await stack.enter_async_context(made)
+            await made.settled(channels=False)
+            await votes_and_shares_through_a_takeover(made)
 
 
 async def test_a_class_with_a_certificate(tmp_path):

@@ -5,7 +5,8 @@ The request has ``Authorization: Bearer`` with the join token or a ticket, as fo
 instead, made for the nonce :data:`PROOF_NONCE`, which opens nothing else.
 
 The secret is in a header, so that no log of addresses has it, and so that a browser's cached copy
-outlasts a class's tickets.
+outlasts a class's tickets. Pages use ``Ftweb-Token``, because a browser would drop the password of
+a proxy with Basic authentication from a request that has its own ``Authorization``.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ PROOF_NONCE: Final = "bundle"
 """No challenge can equal it, so such a proof is useless on a socket."""
 
 _PREFLIGHT: Final = {
-    "access-control-allow-headers": "authorization",
+    "access-control-allow-headers": "authorization, ftweb-token",
     "access-control-max-age": "7200",
 }
 
@@ -51,7 +52,8 @@ def guard_bundle(app: App, gate: Gate, verifier: Verifier) -> App:
 def _admit(headers: Headers, gate: Gate, verifier: Verifier) -> None:
     """Raise FrameError unless the request may have the bundle."""
     scheme, _, credentials = headers.get("authorization", "").partition(" ")
-    shown = credentials.split()[:2] if scheme.lower() == "bearer" else []
+    bearer = credentials if scheme.lower() == "bearer" else ""
+    shown = headers.get("ftweb-token", bearer).split()[:2]
     try:
         gate.admit_bearer(shown)
     except FrameError:

@@ -29,7 +29,7 @@ async function download(url: string, options?: RequestInit): Promise<ArrayBuffer
  * @param credential - see ftweb/bridge/pages/bundle_access.py.
  */
 export function prefetch(first: string, credential = ""): (url: string) => Promise<ArrayBuffer> {
-  const options = { headers: { authorization: `Bearer ${credential}` } };
+  const options = { headers: { "ftweb-token": credential } };
   const started = new Map([[first, download(first, options)]]);
   started.get(first)?.catch(() => {}); // the caller gets the error later
   return (url) => {
