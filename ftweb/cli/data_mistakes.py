@@ -15,6 +15,11 @@ from typing import Final
 _WRITING_MODE: Final = re.compile(r"[bt]?([wax][bt+]*|r[bt]?\+[bt]?)")
 _SCRATCH: Final = re.compile(r"te?mp(?!l)|/dev/|devnull", re.IGNORECASE)
 _LOST: Final = "is lost with the host. Add this line to app.py"
+_IN_PAGES: Final = (
+    "A file written here is lost with the host, and pages/ cannot be kept. Put it into another "
+    'folder, and add this line to app.py: server.folder("files")'
+)
+_NO_SHELVE: Final = "shelve.open() needs dbm, and tabs have none. Use sqlite3 or the state."
 
 
 def data_mistakes(
@@ -28,13 +33,22 @@ def data_mistakes(
         return []  # if the app imports this file, that reports it
     found: dict[str, int] = {}
     kept = {PurePosixPath(name).name for name in databases}
-    for line, path in _databases(tree):
+    for line, path, start in _databases(tree):
+        if start.removeprefix("./").startswith(tuple(folders)):
+            continue
         if (PurePosixPath(path).name not in kept) if path else not kept:
             found.setdefault(f"This database {_LOST}: server.database({_shown(path)})", line)
     for line, path in _files(tree, uploads=b"request.files" in source):
         folder = path.removeprefix("./").rpartition("/")[0]
         if (not f"{folder}/".startswith(tuple(folders))) if path else not folders:
-            found.setdefault(f"A file written here {_LOST}: server.folder({_shown(folder)})", line)
+            text = f"A file written here {_LOST}: server.folder({_shown(folder)})"
+            found.setdefault(_IN_PAGES if path.startswith(("pages/", "./pages/")) else text, line)
+    for node in ast.walk(tree):
+        match node:
+            case ast.Attribute(ast.Name("shelve"), "open" | "DbfilenameShelf"):
+                found.setdefault(_NO_SHELVE, node.lineno)
+            case ast.ImportFrom("shelve", names) if any(one.name == "open" for one in names):
+                found.setdefault(_NO_SHELVE, node.lineno)
     return sorted((line, text) for text, line in found.items())
 
 
@@ -42,17 +56,19 @@ def _shown(path: str) -> str:
     return f'"{path}"' if path else "PATH"
 
 
-def _databases(tree: ast.AST) -> Iterator[tuple[int, str]]:
+def _databases(tree: ast.AST) -> Iterator[tuple[int, str, str]]:
+    """Yield each one's line, its path unless that is computed, and how the path begins."""
     for node in ast.walk(tree):
         match node:
             case ast.Call(func=ast.Attribute(ast.Name("sqlite3"), "connect"), args=[path, *_]):
                 if not re.search("memory|mode=ro|^''$", ast.unparse(path)):
                     whole = isinstance(path, ast.Constant)
-                    yield node.lineno, _start(path) if whole else ""
+                    yield node.lineno, _start(path) if whole else "", _start(path)
             case ast.Constant("django.db.backends.sqlite3"):
-                yield node.lineno, ""
+                yield node.lineno, "", ""
             case ast.Constant(str(text)) if text.startswith("sqlite:///") and "memory" not in text:
-                yield node.lineno, text.removeprefix("sqlite:///").partition("?")[0]
+                name = text.removeprefix("sqlite:///").partition("?")[0]
+                yield node.lineno, name, name
 
 
 def _files(tree: ast.AST, *, uploads: bool) -> Iterator[tuple[int, str]]:

@@ -19,6 +19,7 @@ from __future__ import annotations
 import asyncio
 import base64
 import logging
+import re
 from contextlib import ExitStack
 from typing import Any, Final
 
@@ -189,7 +190,7 @@ async def _respond(route: Route, replied: Replied, request: Request | None, send
     response = route.response
     if (failure := replied.error) is not None:
         status, message = FAILURES.get(failure.ftweb_code, 500), failure.message
-        message = message.removeprefix("Handler Service._handle: ")
+        message = re.sub(r"^Handler (Service|Routes)\._handle: ", "", message)
         if failure.ftweb_code == "handler_timeout":
             status, message = 504, TOO_SLOW % route.name
         _log.error("%s failed: %s", route.name, message)

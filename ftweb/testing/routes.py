@@ -55,10 +55,13 @@ class Routes:
         self._server = server
         self._alone = _Alone(host, machine, apply, watch)
         self._lifespan = Lifespan()
-        replicated = Replicated(server, self._alone.submitter)
-        server.http_handler = lambda request, source, _: replicated.route(request, source)
+        self._replicated = replicated = Replicated(server, self._alone.submitter)
+        server.http_handler = self._handle
         hasher = server.hasher
         self._app: App = replicated if hasher is None else partial(repeating, replicated, hasher)
+
+    def _handle(self, request: Any, source: Any, _: object) -> Any:
+        return self._replicated.route(request, source)
 
     async def answer(self, request: httpx.Request) -> httpx.Response:
         """Run a request to its end, with its background tasks."""

@@ -70,6 +70,11 @@ class _Loop(asyncio.SelectorEventLoop):
         return super().time() + self.ahead
 
 
+async def _cancel(tasks: set[asyncio.Task[Any]]) -> None:
+    for task in tasks:
+        task.cancel()
+
+
 class Tab:
     """Has its own thread, since Playwright may be running an event loop in the test's.
 
@@ -82,8 +87,9 @@ class Tab:
 
     def __init__(self, app: Path | str | Server) -> None:
         self.failures: list[RequestError] = []
-        self._app = app
-        self._folder = None if isinstance(app, Server) else Path(app).absolute()
+        # The working directory changes while the app runs.
+        self._app = app if isinstance(app, Server) else Path(app).absolute()
+        self._folder = self._app if isinstance(self._app, Path) else None
         self._lacks = lacking(self._folder) if self._folder else None
         self._hasher = frameworks.hasher_for(self._folder) if self._folder else None
         self._web = False
@@ -117,8 +123,9 @@ class Tab:
         Args:
             outlined: False gives its databases their first content, as on the laptop.
         """
-        for task in self._tasks.copy():
-            self._loop.call_soon_threadsafe(task.cancel)
+        if self._tasks and not self._stuck:
+            # Their last steps change the working directory, so they must not overlap the import.
+            self.run(_cancel(self._tasks.copy()), time.time())
         # `from time import sleep` may have been run before, in a module that is not imported again.
         spaces = (getattr(module, "__dict__", {}) for module in list(sys.modules.values()))
         self._sleepers = [space for space in spaces if space.get("sleep") is _REAL_SLEEP]
@@ -133,7 +140,7 @@ class Tab:
             with self._stand_ins():
                 server = load_app(self._app, outlined=outlined)
         except AppLoadError as error:
-            if isinstance(error.__cause__, ModuleNotFoundError) and is_unfetched(Path(self._app)):
+            if isinstance(error.__cause__, ModuleNotFoundError) and is_unfetched(self._app):
                 hint = "Run `ftweb check` on the app once, to fetch what requirements.txt lists."
                 raise AppLoadError(f"{error.message}. {hint}") from error.__cause__
             raise

@@ -13,6 +13,7 @@ import pytest
 from websockets.asyncio.client import connect
 
 from ftweb import RequestError
+from ftweb.cli.data_mistakes import data_mistakes
 from ftweb.testing import play
 from tests.bridge.conftest import eventually
 from tests.disk import write_cases as cases
@@ -63,6 +64,28 @@ async def test_writes_that_python_does_not_announce_are_replicated(room: Room, r
     await room.replace_host()
     assert await run(NOTES) == expected
     assert await run(cases.READ_FOLDER) == cases.IN_FOLDER
+
+
+@pytest.mark.parametrize("case", cases.OPEN_IN_FOLDER)
+async def test_a_sqlite_file_in_a_folder_is_replicated(room: Room, run: Run, case: str) -> None:
+    await cases.write_to_sqlite_file_in_folder(run, case)
+    await room.replace_host()
+    await cases.check_sqlite_file_in_folder(run, case)
+
+
+async def test_handles_outlive_the_undoing_of_their_files(room: Room, run: Run) -> None:
+    await cases.write_through_handles_of_an_undone_request(run)
+    await room.replace_host()
+    assert await run(cases.READ_HANDLES_FILES) == cases.IN_HANDLES_FILES
+
+
+@pytest.mark.parametrize("folder", ["pages", ".cache", "code"])
+def test_the_advice_names_a_folder_that_can_be_declared(app_dir: Path, folder: str) -> None:
+    (app_dir / "code").mkdir()
+    (app_dir / "code" / "views.py").touch()
+    with play(app_dir) as room:
+        text = room.visit().get("/", params={"code": f"open('{folder}/x.html', 'w')"}).text
+    assert text.endswith('server.folder("files")'), text
 
 
 async def test_two_raw_connections_that_stay_in_wal_mode(room: Room, run: Run) -> None:
@@ -116,6 +139,39 @@ def test_an_authors_test_fails_where_a_tab_would() -> None:
         assert raised.value.code == "not_replicated"
 
 
+def test_an_author_gets_the_error_that_a_visitor_would() -> None:
+    with play(WRITERS) as room:
+        answer = room.visit().get("/", params={"code": cases.LOST["vacuum"][0]})
+    assert answer.text.startswith("not_replicated: The app uses the database copy.db")
+
+
+def test_a_relative_path_is_resolved_once(app_dir: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.chdir(app_dir.parent)
+    with play(app_dir.name) as room:
+        monkeypatch.chdir(app_dir)
+        room.change_host()
+        assert room.visit().get("/", params={"code": "result = 1"}).text == "1"
+
+
+def test_the_old_hosts_tasks_end_before_the_next_import() -> None:
+    task = """
+import sys, time
+async def linger():
+    try:
+        await asyncio.Event().wait()
+    finally:
+        until = time.monotonic() + 0.2
+        while time.monotonic() < until: pass
+        server.overlapped = sys.modules['ftweb_app'].__dict__.get('server') is not server
+task = asyncio.create_task(linger())
+"""
+    with play(WRITERS) as room:
+        room.join("ada").send({"type": "run", "code": task})
+        old_server = sys.modules["ftweb_app"].server
+        room.change_host()
+    assert not old_server.overlapped
+
+
 def test_an_app_that_declares_nothing_may_write_sqlite_files(tmp_path: Path) -> None:
     (tmp_path / "app.py").write_text("""
 import sqlite3, ftweb
@@ -161,3 +217,18 @@ db.execute("INSERT INTO notes SELECT * FROM w")"""
         assert "list it in part-of-app.txt" in run(ask("unlisted.db", "SELECT * FROM w"))
         assert run(attach) == ""
         assert room.sql("SELECT text FROM notes") == [("word",)]
+
+
+@pytest.mark.parametrize(
+    "line, warning",
+    [
+        ("shelve.open('files/shelf')", "needs dbm"),
+        ("from shelve import open", "needs dbm"),
+        ("open('pages/x.html', 'w')", 'server.folder("files")'),
+        ("sqlite3.connect('files/x.db')", None),
+        ("sqlite3.connect(f'files/{name}.db')", None),
+    ],
+)
+def test_check_agrees_with_a_tab(line: str, warning: str | None) -> None:
+    found = data_mistakes(f"def route():\n    {line}".encode(), [], ["files/"])
+    assert [warning in text for _, text in found] == ([True] if warning else [])

@@ -92,6 +92,25 @@ with play(app) as room:
     assert not (app / "data").exists()
 
 
+def test_the_fasthtml_example_in_the_docs_stores_its_columns(tmp_path):
+    app = shutil.copytree(
+        APPS / "fasthtml", tmp_path / "app", ignore=shutil.ignore_patterns("tabs")
+    )
+    blocks = (ROOT / "docs" / "database.md").read_text().split("```")
+    [example] = [block.removeprefix("python") for block in blocks if "fast_app(" in block]
+    route = "@route('/add')\ndef add(): return todos.insert(Todo(task='write')).task\n"
+    (app / "app.py").write_text(example + route)
+    code = """
+from ftweb.testing import play
+
+with play("app") as room:
+    assert room.visit().get("/add").text == "write"
+    room.change_host()
+    assert room.sql("SELECT id, task FROM items") == [(1, "write")]
+"""
+    subprocess.run([sys.executable, "-c", code], check=True, cwd=tmp_path)
+
+
 @pytest.mark.release(part="http")
 async def test_the_file_system_judges_every_write():
     async with website(ROOT / "tests" / "disk" / "writers") as site:
@@ -106,15 +125,17 @@ async def test_the_file_system_judges_every_write():
             assert await run(code) == (200, ""), case
         by_socket = cases.insert("raw", "socket") + "raw.commit()"
         assert "not by a WebSocket" in await site.page.evaluate(ASK_SOCKET, ["/", by_socket])
-        opened = "late = open('files/late.txt', 'ab', buffering=0)\nraise ValueError"
-        assert (await run(opened))[0] == 409
-        status, text = await run("late.write(b'to a file that was undone')")
-        assert (status, "files/late.txt" in text) == (500, True)
+        await cases.write_through_handles_of_an_undone_request(run)
+        for case in cases.OPEN_IN_FOLDER:
+            await cases.write_to_sqlite_file_in_folder(run, case)
         expected = await cases.write_by_raw_connection(run)
         assert await run(cases.WRITE_TO_FOLDER) == (200, "")
         await site.kill_host()
         assert await run(cases.NOTES) == expected
         assert await run(cases.READ_FOLDER) == cases.IN_FOLDER
+        assert await run(cases.READ_HANDLES_FILES) == cases.IN_HANDLES_FILES
+        for case in cases.OPEN_IN_FOLDER:
+            await cases.check_sqlite_file_in_folder(run, case)
 
 
 OPTIONAL_CACHE = """

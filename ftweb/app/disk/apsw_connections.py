@@ -15,6 +15,7 @@ from typing import Any, Final, Self
 import apsw
 
 from ftweb.app.disk.connections import OUR_PRAGMAS, TOO_MANY_UNREAD, disarm_pragmas, raise_later
+from ftweb.app.disk.raw_connections import DROP_CACHES
 from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
 from ftweb.limits import UNREAD_ROWS
 
@@ -100,8 +101,17 @@ class Guard:
         if self.in_transaction:
             self._execute("ROLLBACK")
         self._set_read_only(is_read_only=False)  # blobs and backups begin no statement
-        if self._name not in self._workspace.databases:
-            self._execute("PRAGMA shrink_memory")  # an undo gives only those new counters
+        # An undo gives only the declared databases new counters.
+        if self._name not in self._workspace.databases or self._has_attached():
+            for statement in DROP_CACHES:
+                with suppress(apsw.Error):
+                    self._execute(statement)
+
+    def _has_attached(self) -> bool:
+        connection = self._connection()
+        with suppress(apsw.ConnectionClosedError):
+            return connection is not None and bool(set(connection.db_names()) - {"main", "temp"})
+        return False
 
 
 class Cursor(_REAL_CURSOR):  # type: ignore[misc]

@@ -22,6 +22,7 @@ from urllib.parse import unquote, urlsplit
 from weakref import WeakSet
 
 from ftweb.app.disk.path_list import PART_OF_APP, is_listed
+from ftweb.app.disk.raw_connections import DROP_CACHES
 from ftweb.app.disk.undeclared import advise_database
 from ftweb.app.disk.workspace import READ_ONLY, Workspace, locate
 from ftweb.limits import UNREAD_ROWS
@@ -122,7 +123,7 @@ class Connection(sqlite3.Connection):
         for name in (*self.__attached, self.__name):
             if workspace.importing or workspace.undeclared.is_temporary(name):
                 continue
-            if name not in workspace.databases:
+            if not workspace.keeps(name):
                 if not is_listed(name, workspace.whole_files):  # tabs are sent none of its rows
                     raise sqlite3.OperationalError(f"{advise_database(name)}{_OR_LIST_IT}")
                 # A write to an attached one is judged when the request ends.
@@ -132,6 +133,8 @@ class Connection(sqlite3.Connection):
                 raise sqlite3.OperationalError(closed)
             if not workspace.may_write:
                 why = READ_ONLY % name
+            elif name not in workspace.databases:
+                workspace.prepare_to_create(name)  # SQLite refuses to write a file that has moved
         if bool(why) != self.__read_only:
             self.__read_only = bool(why)
             sqlite3.Cursor(self).execute(f"PRAGMA query_only={self.__read_only}")
@@ -170,6 +173,13 @@ class Connection(sqlite3.Connection):
             sqlite3.Cursor(self).execute("ROLLBACK")
             if self.autocommit is False:
                 sqlite3.Cursor(self).execute("BEGIN")
+        if (workspace := self.__workspace) is not None and any(
+            workspace.keeps(name) and name not in workspace.databases
+            for name in (*self.__attached, self.__name)
+        ):
+            for statement in DROP_CACHES:  # an undo gives a folder's files no new counters
+                with suppress(sqlite3.DatabaseError):
+                    sqlite3.Cursor(self).execute(statement)
         self.__committed = self.total_changes
 
     def cursor(self, factory: Any = sqlite3.Cursor) -> Any:

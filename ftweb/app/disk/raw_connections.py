@@ -10,16 +10,57 @@ import gc
 import sqlite3
 from contextlib import suppress
 from pathlib import Path
+from typing import Final
+
+DROP_CACHES: Final = ("PRAGMA writable_schema=RESET", "PRAGMA shrink_memory")
+"""Make a connection read its schemas and its pages again, whatever the header's counters say."""
 
 
 def settle(database: Path) -> None:
-    """Roll back all open transactions on a database, and move its log's commits into its file."""
-    # isinstance() would wake lazy proxies.
-    everything = [one for one in gc.get_objects() if issubclass(type(one), sqlite3.Connection)]
+    """Roll back all open transactions on a database, and move its log's commits into its file.
+
+    Its connections also drop their caches, since the file may be restored next.
+    """
+    everything = _list_connections()
     # Even a pragma can draw a connection into the log, so ftweb's own are asked last.
     _settle([one for one in everything if not hasattr(one, "ftweb_end")], database)
     if Path(f"{database}-wal").exists():
         _settle([one for one in everything if hasattr(one, "ftweb_end")], database)
+
+
+def prepare_for_removal(databases: list[Path]) -> None:
+    """Let connections go on without these paths, or else close them.
+
+    SQLite cannot make a journal beside a file that has moved. And no connection can leave a
+    write-ahead log while another has it open.
+    """
+    connections = _list_connections()
+    found = [
+        (connection, schema)
+        for database in databases
+        for connection in connections
+        for schema in _find_schemas(connection, database)
+    ]
+    stuck = [
+        connection
+        for connection, schema in found
+        if _execute(connection, f"{_begin_pragma(schema)}journal_mode=MEMORY") != [("memory",)]
+        and _execute(connection, f"{_begin_pragma(schema)}journal_mode") == [("wal",)]
+    ]
+    for connection in stuck:
+        connection.close()
+    for connection, _ in found:
+        for statement in DROP_CACHES:
+            _execute(connection, statement)
+
+
+def _begin_pragma(schema: str) -> str:
+    return 'PRAGMA "{}".'.format(schema.replace('"', '""'))
+
+
+def _list_connections() -> list[sqlite3.Connection]:
+    # isinstance() would wake lazy proxies.
+    return [one for one in gc.get_objects() if issubclass(type(one), sqlite3.Connection)]
 
 
 def _settle(connections: list[sqlite3.Connection], database: Path) -> None:
@@ -29,13 +70,13 @@ def _settle(connections: list[sqlite3.Connection], database: Path) -> None:
         if connection.in_transaction:
             _execute(connection, "ROLLBACK")
     for connection, schema in found:
-        pragma = 'PRAGMA "{}".'.format(schema.replace('"', '""'))
+        pragma = _begin_pragma(schema)
         if _execute(connection, f"{pragma}journal_mode") == [("wal",)]:
             _execute(connection, f"{pragma}wal_checkpoint(TRUNCATE)")
             _execute(connection, f"{pragma}journal_mode=MEMORY")  # only the log's last user can
-            # With a log, SQLite trusts its cache without a look at the header's counters.
-            _execute(connection, "PRAGMA shrink_memory")
     for connection, _ in found:
+        for statement in DROP_CACHES:
+            _execute(connection, statement)
         if connection.autocommit is False and not connection.in_transaction:
             _execute(connection, "BEGIN")
 

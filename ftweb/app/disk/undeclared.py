@@ -6,29 +6,55 @@ Logs are the exception: apps have always written them there, and no reply vouche
 
 from __future__ import annotations
 
-import os
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 
-from ftweb.app.disk.image import MAGIC
-from ftweb.app.disk.writes import SIDE_FILES, Kind, has_content, strip_side_suffix
+from ftweb.app.disk import image
+from ftweb.app.disk.writes import (
+    ASSETS,
+    NOT_THE_APPS,
+    SIDE_FILES,
+    Kind,
+    has_content,
+    is_bytecode,
+    is_sqlite_file,
+    strip_side_suffix,
+)
+
+
+def why_not_declarable(name: str) -> str:
+    """Say why no database or folder can have this name. Empty if one can."""
+    if not image.is_name(name) or ":" in name:
+        return "it must be a path inside the app's directory"
+    if "/." in f"/{name}":
+        return "hidden files are not part of the app"
+    if name.partition("/")[0].lower() == "pages":
+        return "the laptop serves pages/ as it is, to everybody"
+    return ""
 
 
 def advise_database(name: str) -> str:
     """Say how to keep a database."""
-    return (
-        f"The app uses the database {name}, which the next host would not have. Add this line to "
-        f'app.py: server.database("{name}")'
-    )
+    problem = f"The app uses the database {name}, which the next host would not have."
+    if why := why_not_declarable(name):
+        return (
+            f"{problem} It cannot be kept there: {why}. Move it, and add a line like this to "
+            'app.py: server.database("data.db")'
+        )
+    return f'{problem} Add this line to app.py: server.database("{name}")'
 
 
-def advise_folder(name: str) -> str:
+def advise_folder(root: Path, name: str) -> str:
     """Say how to keep a file."""
-    folder = name.rpartition("/")[0]
-    how = "Add" if folder else "Put it into a folder, and add"
+    folder, how = name.rpartition("/")[0], "Add"
+    if not folder:
+        folder, how = "files", "Put it into a folder, and add"
+    elif why_not_declarable(folder) or any((root / folder).rglob("*.py")):
+        folder, how = "files", f"{folder}/ cannot be kept, so put it into another folder, and add"
     return (
         f"The app changes the file {name}, and that would be lost with the host. {how} this "
-        f'line to app.py: server.folder("{folder or "files"}")'
+        f'line to app.py: server.folder("{folder}")'
     )
 
 
@@ -38,19 +64,24 @@ class UndeclaredFiles:
     Attributes:
         logs: the files that a logging library has opened.
         temporary: the files and folders that :mod:`tempfile` has named.
+        opened_at_start: the files that the import or the start-up has opened for writing.
     """
 
     def __init__(self, root: Path) -> None:
         self.logs: set[str] = set()
         self.temporary: set[str] = set()
+        self.opened_at_start: set[str] = set()
         self._root = root
+        self._originals: dict[str, bytes] = {}
+        """The content of the files that can change without the audit hook's consent."""
+        self._has_searched = False
         self._changed: set[str] = set()
         self._new: set[str] = set()
         """Those that did not exist before the request, or that earlier ones have left empty."""
 
     def record(self, kind: Kind, name: str) -> None:
         """Note a change that the file system has reported."""
-        if name in self.logs or "__pycache__" in name or name.endswith("-shm"):
+        if name in self.logs or is_bytecode(name) or name.endswith("-shm"):
             return
         if kind == "remove":
             self.temporary.discard(name)
@@ -73,27 +104,59 @@ class UndeclaredFiles:
         for name in sorted(self._changed):
             if name not in self._new or has_content(self._root / name):
                 database = strip_side_suffix(name)
-                is_database = database != name or self._is_database(name)
-                return advise_database(database) if is_database else advise_folder(name)
+                if database != name or is_sqlite_file(self._root / name):
+                    return advise_database(database)
+                return advise_folder(self._root, name)
         return ""
 
-    def _is_database(self, name: str) -> bool:
-        with suppress(OSError), (self._root / name).open("rb") as file:
-            return file.read(len(MAGIC)) == MAGIC
-        return False
+    def list_changed_databases(self) -> list[str]:
+        """The SQLite files that the request has changed, or has begun to."""
+        return sorted(
+            strip_side_suffix(name)
+            for name in self._changed
+            if name.endswith(SIDE_FILES) or is_sqlite_file(self._root / name)
+        )
 
-    def list_journaled_databases(self) -> list[str]:
-        """The databases for which the request has made a journal or a write-ahead log."""
-        names = self._changed & self._new
-        return sorted({strip_side_suffix(name) for name in names if name.endswith(SIDE_FILES)})
+    def list_new_files(self) -> list[str]:
+        """The files that an undo must remove, or a retry would find its work done.
 
-    def empty_new_files(self) -> None:
-        """Undo what can be undone. The files stay, since a library may still have one open, and
-        its later writes must not go unseen."""
-        for name in self._changed & self._new:
-            if has_content(self._root / name):
+        An empty temporary file stays, since its request may only be waiting.
+        """
+        return [
+            name
+            for name in sorted(self._changed & self._new)
+            if name not in self._originals
+            and (self._root / name).is_file()
+            and (has_content(self._root / name) or not self.is_temporary(name))
+        ]
+
+    def restore_changed_files(self) -> None:
+        """Give the files that existed before the request their content back."""
+        for name in self._changed & self._originals.keys():
+            with suppress(OSError):
+                (self._root / name).write_bytes(self._originals[name])
+
+    def accept_files(self, is_declared: Callable[[str], bool]) -> None:
+        """Take the files as they are now for the state that an undo returns to."""
+        names = self._changed | (self.opened_at_start - self._originals.keys())
+        if not self._has_searched:
+            self._has_searched = True
+            names.update(self._find_sqlite_files(is_declared))
+        for name in names - self.logs:
+            self._originals.pop(name, None)
+            path = self._root / name
+            if not is_declared(name) and (name in self.opened_at_start or is_sqlite_file(path)):
                 with suppress(OSError):
-                    os.truncate(self._root / name, 0)
+                    self._originals[name] = path.read_bytes()
+        self.forget_changes()
+
+    def _find_sqlite_files(self, is_declared: Callable[[str], bool]) -> Iterator[str]:
+        for folder, folders, files in self._root.walk():
+            folders[:] = [one for one in folders if one not in NOT_THE_APPS]
+            for path in (folder / file for file in files if not file.endswith(ASSETS)):
+                name = path.relative_to(self._root).as_posix()
+                if not is_declared(name) and is_sqlite_file(path):
+                    yield name
 
     def forget_changes(self) -> None:
         """Accept the files as they are."""

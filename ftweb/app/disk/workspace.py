@@ -7,6 +7,8 @@
 - An audit hook sees the paths that Python is about to change, and refuses most losses at once.
 - A database is rewritten in place, since the app may have it open. It then gets counters that no
   connection has seen, or one would bring back an undone row from its cache.
+- A SQLite file in a folder is replicated byte for byte, without the files that SQLite keeps beside
+  it. Its counters cannot change, so its connections are made to drop their caches instead.
 """
 
 from __future__ import annotations
@@ -25,9 +27,20 @@ from weakref import WeakValueDictionary
 
 from ftweb.app.disk import image
 from ftweb.app.disk.image import BLOCK, Change, Disk
-from ftweb.app.disk.undeclared import UndeclaredFiles, advise_folder
+from ftweb.app.disk.parking import ParkedFiles
+from ftweb.app.disk.undeclared import UndeclaredFiles, advise_folder, why_not_declarable
 from ftweb.app.disk.writes import SIDE_FILES as SIDE_FILES
-from ftweb.app.disk.writes import WHOLE_FILE, Scanner, Write, has_content, strip_side_suffix
+from ftweb.app.disk.writes import (
+    WHOLE_FILE,
+    Kind,
+    Scanner,
+    Write,
+    has_content,
+    is_bytecode,
+    is_sqlite_file,
+    may_be_sqlite_file,
+    strip_side_suffix,
+)
 
 _log = logging.getLogger(__name__)
 
@@ -50,8 +63,9 @@ _IN_THE_LOG: Final = (
 )
 
 _ORPHANED: Final = (
-    "The app writes to %s through a handle from an earlier request, but the file was removed when "
-    "that request was undone or the host changed. Open the file in the request that writes to it."
+    "The app writes to %s through a handle from an earlier request, but the file was replaced "
+    "after a request was undone or the host changed. Open the file in the request that writes "
+    "to it."
 )
 
 _LOGGERS: Final = ("logging", "loguru")
@@ -117,8 +131,11 @@ class Workspace:
         self._spans: dict[str, set[tuple[int, int]]] = {}
         self._journaled: set[str] = set()
         """Databases whose journal or write-ahead log was written to."""
-        self._removed: set[str] = set()
-        """Files in the folders that an undo has removed."""
+        self._parked = ParkedFiles(self.root)
+        self._replaced: set[str] = set()
+        """Files that an undo has removed, or made again after the app removed them."""
+        self._announced: set[str] = set()
+        """The paths in the folders that Python has said it would change."""
         self._loss = ""
         self._count = 1 << 24
         self._is_own = self._has_warned = False
@@ -134,14 +151,8 @@ class Workspace:
         text = os.fsdecode(path)
         whole = (self.root / text).resolve()
         name = whole.relative_to(self.root).as_posix() if self.root in whole.parents else ""
-        why = ""
-        if not image.is_name(name) or ":" in name:
-            why = "it must be a path inside the app's directory"
-        elif "/." in f"/{name}":
-            why = "hidden files are not part of the app"
-        elif name.partition("/")[0].lower() == "pages":
-            why = "the laptop serves pages/ as it is, to everybody"
-        elif whole.exists() and whole.is_dir() != folder:
+        why = why_not_declarable(name)
+        if not why and whole.exists() and whole.is_dir() != folder:
             why = "it is a file" if folder else "it is a folder"
         if why:
             raise ValueError(
@@ -165,6 +176,19 @@ class Workspace:
             name == database + side for database in self.databases for side in ("", *SIDE_FILES)
         )
 
+    def _is_beside_sqlite_file(self, name: str) -> bool:
+        """Whether a path is that of the journal, the log or the log's index of a SQLite file."""
+        return name.endswith(SIDE_FILES) and may_be_sqlite_file(self.root / strip_side_suffix(name))
+
+    def _is_stored_by_app(self, name: str) -> bool:
+        """Whether the app itself has put this file into a folder, whatever its name suggests."""
+        return self._is_in_folder(name) and (
+            self.shown is None or name in self.shown.files or name in self._announced
+        )
+
+    def _is_sqlites_own(self, name: str) -> bool:
+        return self._is_beside_sqlite_file(name) and not self._is_stored_by_app(name)
+
     @property
     def may_write(self) -> bool:
         return self.importing or (self.user is not None and USER.get() is self.user)
@@ -186,8 +210,13 @@ class Workspace:
         Raises:
             PermissionError: it may not.
         """
-        if self.importing or self._is_own:
+        if self._is_own:
             return
+        if self.importing:
+            if writes and event == "open" and not is_bytecode(name):
+                self.undeclared.opened_at_start.add(name)
+            return
+        self._bring_back_written()
         if self._is_in_folder(name):
             if why := self.why_closed(name):
                 raise PermissionError(why)
@@ -197,21 +226,34 @@ class Workspace:
                 raise PermissionError(f"{name} would be a link, and only files can be kept.")
             if writes:
                 self._touched.add(name)
+                self._announced.add(name)
         elif event in _TEMPFILE_EVENTS and self.keeps_files:
             self.undeclared.temporary.add(name)
-        elif writes and event != "os.mkdir" and "__pycache__" not in name:
+        elif writes and event != "os.mkdir" and not is_bytecode(name):
             self._check_undeclared(name)
 
     def _check_undeclared(self, name: str) -> None:
         if name in self.databases:
             raise PermissionError(_ONLY_SQL % name)
         if not self.keeps_files:
-            self.warn_once(advise_folder(name))
+            self.warn_once(advise_folder(self.root, name))
             return
         if self.shown is not None:
             self._collect()  # a library may have just made the file
         if not self.undeclared.may_change(name):
-            raise PermissionError(advise_folder(name))
+            raise PermissionError(advise_folder(self.root, name))
+
+    def prepare_to_create(self, name: str) -> None:
+        """The app is about to open a file, and to make it if it is missing. Handles from an undone
+        request must then share that file."""
+        if self.may_write and not self._is_own:
+            with self._own_work():
+                self._parked.bring_back(name)
+
+    def _bring_back_written(self) -> None:
+        with self._own_work():
+            for name in self._parked.bring_back_written():
+                self._loss = _ORPHANED % name
 
     def warn_once(self, text: str) -> None:
         """Warn an app that declares nothing. Those for ftweb 1.1 may rely on scratch files."""
@@ -235,13 +277,18 @@ class Workspace:
 
     def _collect(self) -> None:
         """Sort the file system's reports by the kind of file."""
-        if self.take_writes is not None:
-            writes = self.take_writes()
-        else:
-            writes = self._scanner.scan(self.databases, self.folders)
+        self._bring_back_written()
+        with self._own_work():
+            if self.take_writes is not None:
+                self._sort_writes(self.take_writes())
+            else:
+                watched = [*self.folders, *self.undeclared.opened_at_start]
+                self._sort_writes(self._scanner.scan(self.databases, watched))
+
+    def _sort_writes(self, writes: Iterable[Write]) -> None:
         for kind, name, start, end in writes:
             if kind == "orphan":  # otherwise the app has removed the file, and means it as scratch
-                if name in self._removed:
+                if name in self._replaced:
                     self._loss = _ORPHANED % name
             elif name in self.databases:
                 if kind == "write":
@@ -253,18 +300,27 @@ class Workspace:
                 if kind == "write" and not name.endswith("-shm"):
                     self._journaled.add(database)
             elif self._is_in_folder(name):
-                self._touched.add(name)
+                self._record_in_folder(kind, name)
             else:
                 self.undeclared.record(kind, name)
+
+    def _record_in_folder(self, kind: Kind, name: str) -> None:
+        if not self._is_sqlites_own(name):
+            self._touched.add(name)
+        if kind == "write" and not name.endswith("-shm") and self._is_beside_sqlite_file(name):
+            self._journaled.add(database := strip_side_suffix(name))
+            self._touched.add(database)
 
     def describe_loss(self) -> str:
         """Name a write that cannot be replicated, and the remedy. Empty if there is none."""
         if self._loss:
             return self._loss
-        for name in self._journaled:
-            if self._has_pending_writes(name):
-                return _IN_THE_LOG % name
-        return self.undeclared.describe_loss()
+        with self._own_work():
+            for name in self._journaled:
+                is_whole = any(self._is_stored_by_app(name + side) for side in ("-wal", "-journal"))
+                if not is_whole and self._has_pending_writes(name):
+                    return _IN_THE_LOG % name
+            return self.undeclared.describe_loss()
 
     def _has_pending_writes(self, database: str) -> bool:
         """Whether its write-ahead log has content, or a transaction is using its journal."""
@@ -272,13 +328,15 @@ class Workspace:
             return True
         journal = f"{database}-journal"
         # With journal_mode=PERSIST the file stays, and a commit fills its header with zeros.
-        return has_content(self.root / journal) and any(self._header(journal)[:28])
+        with self._own_work():
+            return has_content(self.root / journal) and any(self._header(journal)[:28])
 
     def _settle(self, database: str) -> None:
         """Deal with connections that ftweb has not made as with its own."""
         from ftweb.app.disk import raw_connections  # late: it imports sqlite3
 
-        raw_connections.settle(self.root / database)
+        with self._own_work():
+            raw_connections.settle(self.root / database)
         self._collect()
 
     def finish(self) -> dict[str, Change]:
@@ -335,7 +393,9 @@ class Workspace:
             for folder, _, files in (self.root / top).walk():
                 inside = folder.relative_to(self.root).as_posix()
                 names.update(f"{inside}/{file}" for file in ("", *files))
-        return sorted(filter(self._is_in_folder, names))
+        return sorted(
+            one for one in names if self._is_in_folder(one) and not self._is_sqlites_own(one)
+        )
 
     def _read(self, name: str) -> tuple[bytes | None, int]:
         path = self.root / name
@@ -353,7 +413,12 @@ class Workspace:
         disk = Disk()
         with self._own_work():
             for name in self._names_at(self.folders):
+                if name.endswith("-wal") and self._is_beside_sqlite_file(name):
+                    self._settle(strip_side_suffix(name))
+            for name in self._names_at(self.folders):
                 data, modified = self._read(name)
+                if (not data or name.endswith("-shm")) and self._is_beside_sqlite_file(name):
+                    continue  # it holds no rows
                 if data is not None:
                     disk.put(name, data, modified)
         return disk
@@ -364,13 +429,15 @@ class Workspace:
         self._spans.clear()
         self._touched.clear()
         self._journaled.clear()
+        self._announced.clear()
         self._loss = ""
         self.undeclared.forget_changes()
 
     def accept_undeclared_files(self) -> None:
         """Leave them as they are now: every host's start-up makes them again."""
         self._collect()
-        self.undeclared.forget_changes()
+        with self._own_work():
+            self.undeclared.accept_files(self.keeps)
 
     # --- from the bytes to the files ----------------------------------------------------------
 
@@ -390,31 +457,68 @@ class Workspace:
         self._collect()
         if self.shown is None:
             return
-        if not (self._spans or self._touched or self._journaled or self.describe_loss()):
+        is_changed = self._spans or self._touched or self._journaled
+        if not (is_changed or self.describe_loss() or self.undeclared.list_new_files()):
             self.undeclared.forget_changes()
             return
         with self._own_work():
-            databases = {
-                *self._journaled,
-                *self._spans,
-                *self.undeclared.list_journaled_databases(),
-            }
-            for name in sorted(databases):
+            for name in sorted({*self._journaled, *self._spans}):
                 self._discard_side_files(name)
-            self.undeclared.empty_new_files()
+            for name in self.undeclared.list_changed_databases():
+                self._settle(name)
+                self._discard_side_files(name)
+            self._remove_new_files(self.undeclared.list_new_files())
+            self.undeclared.restore_changed_files()
             for name, spans in self._spans.items():
                 self._rewrite(name, spans, self.shown.read(name))
-            names = self._names_at(self._touched)
-            for name in names:
-                path = self.root / name
-                if name not in self.shown.files and self._read(name)[0] is not None:
-                    (shutil.rmtree if name.endswith("/") else os.unlink)(path)
-                    self._removed.add(name)
-            for name in names:
-                file = self.shown.files.get(name)
-                if file is not None and self._read(name) != (bytes(file.data), file.modified):
-                    write_file(self.root, name, file)
+            self._restore_folders(self.shown)
         self.forget_changes()
+
+    def _restore_folders(self, shown: Disk) -> None:
+        def is_intact(name: str) -> bool:
+            data, modified = self._read(name)
+            file = shown.files.get(name)
+            return (
+                data is None
+                if file is None
+                else (data, modified) == (bytes(file.data), file.modified)
+            )
+
+        for name in self._names_at(self._touched):
+            has_log = has_content(self.root / f"{name}-wal")
+            if is_sqlite_file(self.root / name) and (has_log or not is_intact(name)):
+                self._settle(name)
+                self._discard_side_files(name)
+        names = [name for name in self._names_at(self._touched) if not is_intact(name)]
+        new = [name for name in names if name not in shown.files]
+        self._remove_new_files([name for name in new if not name.endswith("/")])
+        for name in new:
+            if name.endswith("/"):
+                shutil.rmtree(self.root / name, ignore_errors=True)
+        for name in names:
+            if name in shown.files:
+                self._restore_file(name, shown.files[name])
+
+    def _remove_new_files(self, names: list[str]) -> None:
+        from ftweb.app.disk import raw_connections  # late: it imports sqlite3
+
+        paths = [self.root / name for name in names]
+        if databases := list(filter(may_be_sqlite_file, paths)):
+            raw_connections.prepare_for_removal(databases)
+        sides = [name + side for name in names for side in SIDE_FILES]
+        self._replaced.update(names)
+        self._parked.remove([*names, *filter(self._is_sqlites_own, sides)])
+
+    def _restore_file(self, name: str, file: image.File) -> None:
+        self._parked.bring_back(name)
+        path = self.root / name
+        if not path.exists():
+            self._replaced.add(name)
+        elif self._is_sqlites_own(f"{name}-wal") and os.path.exists(f"{path}-wal") and file.data:  # noqa: PTH110 (it never raises)
+            data = bytearray(file.data)  # connections that use the log lock all others out
+            data[image.FORMAT_VERSIONS] = self._header(name)[image.FORMAT_VERSIONS] or b"\1\1"
+            file = image.File(data, file.modified)
+        write_file(self.root, name, file)
 
     def _discard_side_files(self, database: str) -> None:
         """Leave nothing beside a database that SQLite would lay over its restored bytes."""
@@ -498,6 +602,8 @@ def watch_files() -> None:
 
 
 def _audit(event: str, arguments: tuple[Any, ...]) -> None:
+    if event == "sqlite3.connect" and (found := locate(arguments[0])) is not None:
+        found[0].prepare_to_create(found[1])
     if event not in _PATHS or not _all:
         return
     if event in ("os.remove", "os.rmdir") and arguments[1] != -1:
@@ -512,3 +618,5 @@ def _audit(event: str, arguments: tuple[Any, ...]) -> None:
         # NamedTemporaryFile first names its folder.
         if not (event == "open" and writes and os.path.isdir(arguments[0])):  # noqa: PTH112
             workspace.note(event, name, writes=writes)
+        if event == "open" and arguments[2] & (os.O_CREAT | os.O_EXCL) == os.O_CREAT:
+            workspace.prepare_to_create(name)

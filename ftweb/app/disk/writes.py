@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Final, Literal
 
-from ftweb.app.disk.image import FORMAT_VERSIONS, HEADER_BYTES
+from ftweb.app.disk.image import FORMAT_VERSIONS, HEADER_BYTES, MAGIC
 
 type Kind = Literal["create", "write", "remove", "orphan"]
 """A rename is a removal and a creation. ``orphan`` is a write to an open file that was removed."""
@@ -28,7 +28,7 @@ SIDE_FILES: Final = ("-journal", "-wal", "-shm")
 NOT_THE_APPS: Final = ("__pycache__", "node_modules", "site-packages")
 """Folders that tools fill."""
 
-_ASSETS: Final = (
+ASSETS: Final = (
     *(".py", ".html", ".css", ".js", ".map", ".po", ".mo", ".md"),
     *(".png", ".jpg", ".jpeg", ".gif", ".svg", ".webp", ".ico", ".woff", ".woff2", ".ttf"),
 )
@@ -42,10 +42,15 @@ class Scanner:
         self._root = root
         self._versions: dict[str, object] = {}
 
-    def scan(self, databases: Collection[str], folders: Collection[str]) -> list[Write]:
-        """Return the changes since the last call, given the names that the app declares."""
+    def scan(self, databases: Collection[str], watched: Collection[str]) -> list[Write]:
+        """Return the changes since the last call.
+
+        Args:
+            databases: the declared ones.
+            watched: how the names begin whose content may change, even if they look like assets.
+        """
         old, new = self._versions, dict[str, object]()
-        declared, pending = tuple(folders), [""]
+        prefixes, pending = tuple(watched), [""]
         while pending:
             prefix = pending.pop()
             with suppress(OSError), os.scandir(f"{self._root}/{prefix}") as entries:
@@ -54,9 +59,13 @@ class Scanner:
                     if entry.is_dir(follow_symlinks=False):
                         if entry.name not in NOT_THE_APPS:
                             pending.append(f"{name}/")
-                    elif not name.endswith(_ASSETS) or name.startswith(declared):
+                    elif not name.endswith(ASSETS) or name.startswith(prefixes):
                         with suppress(OSError):
-                            new[name] = _read_version(entry.path, is_database=name in databases)
+                            new[name] = (
+                                _read_database_version(entry.path)
+                                if name in databases
+                                else self._read_version(name)
+                            )
         self._versions = new
         if old == new:
             return []
@@ -64,11 +73,16 @@ class Scanner:
         writes += [("create", name, 0, 0) for name in new if name not in old]
         return writes + [("write", name, *WHOLE_FILE) for name in new if new[name] != old.get(name)]
 
-
-def _read_version(path: str, *, is_database: bool) -> object:
-    if not is_database:
+    def _read_version(self, name: str) -> object:
+        path = f"{self._root}/{name}"
         status = os.stat(path)  # noqa: PTH116 (on Windows the listing's own is out of date)
-        return status.st_size, status.st_mtime_ns, status.st_ino
+        version = status.st_size, status.st_mtime_ns, status.st_ino
+        if version != self._versions.get(name) and is_sqlite_file(Path(path)):
+            return version, _read_database_version(path)
+        return version
+
+
+def _read_database_version(path: str) -> object:
     # A file's time may stay the same for milliseconds, but the header counts every commit.
     with open(path, "rb", buffering=0) as file:  # noqa: PTH123 (it is quicker)
         header = file.read(HEADER_BYTES)
@@ -82,6 +96,25 @@ def has_content(path: Path) -> bool:
     with suppress(OSError):
         return path.is_file() and path.stat().st_size > 0
     return False
+
+
+def is_sqlite_file(path: Path) -> bool:
+    """Whether there is a file at this path that begins as SQLite's do."""
+    with suppress(OSError), path.open("rb", buffering=0) as file:
+        return file.read(len(MAGIC)) == MAGIC
+    return False
+
+
+def may_be_sqlite_file(path: Path) -> bool:
+    """Whether there is a SQLite file at this path, or an empty one, as before its first commit."""
+    with suppress(OSError):
+        return path.is_file() and (path.stat().st_size == 0 or is_sqlite_file(path))
+    return False
+
+
+def is_bytecode(name: str) -> bool:
+    """Whether a path is one of Python's caches, or inside one."""
+    return "__pycache__" in name.split("/")
 
 
 def strip_side_suffix(name: str) -> str:

@@ -1,0 +1,107 @@
+"""Removes the files that an undone request has made, without cutting off handles to them.
+
+The app may keep such a file open: a log handler, say, or a connection. If it were unlinked, later
+writes would vanish. So it is emptied and *parked* outside the app's directory, and it returns to
+its path when the app uses it again.
+"""
+
+from __future__ import annotations
+
+import os
+import shutil
+import tempfile
+import weakref
+from collections.abc import Collection
+from contextlib import suppress
+from functools import cached_property
+from itertools import count
+from pathlib import Path
+
+from ftweb.app.disk.writes import has_content, strip_side_suffix
+
+
+class ParkedFiles:
+    """The parked files of one directory, by their names in it."""
+
+    def __init__(self, root: Path) -> None:
+        self._root = root
+        self._parked: list[tuple[str, Path]] = []
+        self._numbers = count()
+
+    @cached_property
+    def _folder(self) -> Path:
+        folder = tempfile.mkdtemp(prefix="ftweb-parked-")
+        weakref.finalize(self, shutil.rmtree, folder, ignore_errors=True)
+        return Path(folder)
+
+    def remove(self, names: Collection[str]) -> None:
+        """Remove files, and park those that are open."""
+        if not names:
+            return
+        open_files = _list_open_files()
+        for name, place in list(self._parked):
+            os.truncate(place, 0)
+            if _identify(place) not in open_files:
+                self._parked.remove((name, place))
+                place.unlink()
+        for name in names:
+            path = self._root / name
+            with suppress(OSError):  # it may be gone, and Windows leaves an open file empty
+                # SQLite maps a log's index into memory, and would crash if it shrank.
+                if path.is_symlink() or name.endswith("-shm"):
+                    path.unlink()
+                    continue
+                with suppress(PermissionError):
+                    os.truncate(path, 0)
+                if _identify(path) in open_files:
+                    place = path.rename(self._folder / str(next(self._numbers)))
+                    self._parked.append((name, place))
+                else:
+                    path.unlink()
+
+    def bring_back(self, name: str) -> None:
+        """Return a file to its path, if it is parked and the path is free."""
+        for parked_name, place in list(self._parked):
+            if parked_name == name:
+                self._move_back(name, place)
+
+    def bring_back_written(self) -> list[str]:
+        """Return the files that were written to. The result names those whose path is taken."""
+        taken = []
+        for name, place in list(self._parked):
+            if not has_content(place):
+                continue
+            if self._move_back(name, place):
+                self.bring_back(strip_side_suffix(name))
+            else:
+                os.truncate(place, 0)
+                taken.append(name)
+        return taken
+
+    def _move_back(self, name: str, place: Path) -> bool:
+        path = self._root / name
+        with suppress(OSError):
+            if not path.exists():
+                path.parent.mkdir(parents=True, exist_ok=True)
+                place.rename(path)
+                self._parked.remove((name, place))
+                return True
+        return False
+
+
+def _identify(file: Path | int) -> tuple[int, int]:
+    status = os.stat(file)  # noqa: PTH116 (it may be a descriptor)
+    return status.st_dev, status.st_ino
+
+
+def _list_open_files() -> set[tuple[int, int]]:
+    """Identify the files that this process has open, whichever library has opened them."""
+    descriptors: list[Path] = []
+    for listing in ("/proc/self/fd", "/dev/fd"):
+        with suppress(OSError):  # in a tab the first can be listed, although is_dir() denies it
+            descriptors = descriptors or list(Path(listing).iterdir())
+    found = set()
+    for descriptor in descriptors:
+        with suppress(OSError):
+            found.add(_identify(int(descriptor.name)))
+    return found
