@@ -111,6 +111,38 @@ with play("app") as room:
     subprocess.run([sys.executable, "-c", code], check=True, cwd=tmp_path)
 
 
+def test_apsw_keeps_the_rows_of_files_in_a_folder(tmp_path):
+    app = shutil.copytree(
+        APPS / "fasthtml", tmp_path / "app", ignore=shutil.ignore_patterns("tabs")
+    )
+    shutil.copy(ROOT / "tests" / "disk" / "writers" / "app.py", app)
+    code = """
+from ftweb.testing import play
+
+opened = "a, b = (apsw.Connection('files/main.db') for _ in 'ab'); a.pragma('journal_mode', 'wal')"
+attached = "a, b = (apsw.Connection('notes.db') for _ in 'ab')"
+attached += "; [one.execute('ATTACH ? AS h', ('files/h.db',)) for one in (a, b)]"
+with play("app") as room:
+    def run(code):
+        return room.visit().get("/", params={"code": "import apsw\\n" + code}).text
+
+    for opening, schema in ((opened, "main"), (attached, "h")):
+        create = f"a.execute('CREATE TABLE IF NOT EXISTS {schema}.t (v)')"
+        for step in (
+            f"{opening}\\n{create}; raise ValueError",
+            f"{create}; a.execute('INSERT INTO t VALUES (1)')",
+            "a.execute('INSERT INTO t VALUES (2)'); raise ValueError",
+            "b.execute('INSERT INTO t VALUES (3)')",
+            "a.execute('INSERT INTO t VALUES (4)')",
+        ):
+            assert run(step) == "", step
+        room.change_host()
+        read = f"result = apsw.Connection('files/{schema}.db').execute('SELECT v FROM t').get"
+        assert run(read) == "[1, 3, 4]"
+"""
+    subprocess.run([sys.executable, "-c", code], check=True, cwd=tmp_path)
+
+
 @pytest.mark.release(part="http")
 async def test_the_file_system_judges_every_write():
     async with website(ROOT / "tests" / "disk" / "writers") as site:

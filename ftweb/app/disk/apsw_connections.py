@@ -62,6 +62,8 @@ class Guard:
             if closed := workspace.why_closed(self._name):
                 raise apsw.BusyError(closed)
             why = "" if workspace.may_write else READ_ONLY % self._name
+        for name in self._list_attached():
+            workspace.prepare_to_create(name)  # SQLite makes no journal for a file that has moved
         self._set_read_only(is_read_only=bool(why))
         workspace.connections[id(self)] = self
         self._cursors.add(cursor)
@@ -102,16 +104,18 @@ class Guard:
             self._execute("ROLLBACK")
         self._set_read_only(is_read_only=False)  # blobs and backups begin no statement
         # An undo gives only the declared databases new counters.
-        if self._name not in self._workspace.databases or self._has_attached():
+        if self._name not in self._workspace.databases or self._list_attached():
             for statement in DROP_CACHES:
                 with suppress(apsw.Error):
                     self._execute(statement)
 
-    def _has_attached(self) -> bool:
-        connection = self._connection()
-        with suppress(apsw.ConnectionClosedError):
-            return connection is not None and bool(set(connection.db_names()) - {"main", "temp"})
-        return False
+    def _list_attached(self) -> list[str]:
+        """Return the names of the attached files that are in the app's directory."""
+        paths = []
+        if (connection := self._connection()) is not None:
+            with suppress(apsw.ConnectionClosedError):
+                paths = [connection.db_filename(schema) for schema in connection.db_names()[1:]]
+        return [found[1] for path in paths if path and (found := locate(path))]
 
 
 class Cursor(_REAL_CURSOR):  # type: ignore[misc]
