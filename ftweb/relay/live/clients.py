@@ -84,8 +84,10 @@ class LiveClients:
         self._audience: dict[Channel, dict[_Client, None]] = {}
         self._rate = LIVE_FRAMES_PER_SECOND if links else LIVE_TAB_FRAMES_PER_SECOND
         self._turns = Turns(loop, rate=self._rate, audience=lambda to: self._audience.get(to, ()))
-        self.bridges = links and LiveBridges(
-            links=links, table=self._table, turns=self._turns, loop=loop
+        self.bridges = (
+            None
+            if links is None
+            else LiveBridges(links=links, table=self._table, turns=self._turns, loop=loop)
         )
         self._doubt_alarm = Alarm(loop, self._check_doubts)
         self._behind = False
