@@ -6,6 +6,7 @@ It keeps the presenter token, which opens what is sealed.
 
 from __future__ import annotations
 
+import tempfile
 from dataclasses import replace
 from pathlib import Path
 
@@ -33,8 +34,9 @@ def make_throwaway(source: Path, folder: Path) -> str:
     if not source.is_dir():
         with open_backup(source) as backup:
             label = backup.about.label
-        restore(source, folder / "unpacked", label=label)
-        source = folder / "unpacked"
+        with tempfile.TemporaryDirectory(prefix="ftweb-") as unpacked:
+            restore(source, Path(unpacked), label=label)
+            return make_throwaway(Path(unpacked), folder)
     with read_database(source) as database:
         saved, machine = database.saved, database.machine
     if database.loss:

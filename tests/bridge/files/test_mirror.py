@@ -33,7 +33,7 @@ async def remote(bridge: Bridge) -> AsyncIterator[Remote]:
 
 def mirroring(config: BridgeConfig, state: Any = STATE) -> tuple[Files, Mirror]:
     files = Files(
-        config.data_dir / "mirrored",
+        config.data_dir.with_name("mirrored"),
         gate=Gate(config.identity),
         hosts=AllowedHosts(port=80),
         replica=replica_with(state),
