@@ -68,6 +68,8 @@ class BridgeRelay(Relay, LinkListener):
         verifier: ProofVerifier,
         on_news: Callable[[News], None],
     ) -> None:
+        self.owes_tokens: Callable[[], bool] = lambda: False
+        """Whether the host has yet to hear of tokens from a history that this bridge gave up."""
         self.links = Links(bridge=info.bridge, start=info.start, loop=loop, listener=self)
         super().__init__(
             info=info,
@@ -287,8 +289,11 @@ class BridgeRelay(Relay, LinkListener):
         self._registry.share_sessions(bridges=self.links.routes.size)
         self.announce(News.BRIDGES | News.STATUS)
 
+    def _is_replaying(self) -> bool:
+        return self.life.replaying or self.owes_tokens()
+
     def _send_directory(self) -> None:
-        own = self._directory.own(replaying=self.life.replaying)
+        own = self._directory.own(replaying=self._is_replaying())
         self._replica.receive(self._directory.send(own, self.departures.wanted(self.others())))
 
     def _describe_status(self) -> frames.Status:
@@ -378,7 +383,7 @@ class BridgeRelay(Relay, LinkListener):
 
     def describe(self) -> frames.LinkState:
         devices = sorted(device[:DEVICE_CHARS] for device in self._registry.devices)
-        own = self._directory.own(replaying=self.life.replaying)
+        own = self._directory.own(replaying=self._is_replaying())
         return frames.LinkState(
             bridge=self.info.bridge,
             start=self.info.start,

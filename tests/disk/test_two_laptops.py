@@ -1,5 +1,6 @@
 """Accounts and rows through splits, choices and restores, with two real bridges."""
 
+import asyncio
 import json
 import os
 import random
@@ -10,7 +11,7 @@ import pytest
 from websockets.asyncio.client import connect
 
 from ftweb.bridge.data.set_aside import read_cases
-from ftweb.bridge.http.tokens import TOKENS_FILE
+from ftweb.bridge.http.tokens import TOKENS_FILE, TokenFilter
 from ftweb.rejoin.replay import Replay
 from tests.bridge.conftest import eventually
 from tests.bridge.laptops import teacher_at
@@ -108,6 +109,27 @@ async def test_a_restart_in_the_middle_of_a_merge_loses_nothing(laptops, monkeyp
     (file,) = laptops.list_told_files()
     saved = [text for (text,) in select(file.read_bytes(), "SELECT text FROM note")]
     assert saved == [f"{person.name}:2" for person in people[2 * side :][:2]]
+
+
+async def test_no_token_slips_through_while_its_note_is_on_the_way(laptops, monkeypatch):
+    await laptops.split()
+    people = await sign_up_on_each_side(laptops)
+    await asyncio.gather(*(wait_for_token_notes(bridge, 1) for bridge in laptops.bridges))
+    with monkeypatch.context() as patch:
+        patch.setattr(TokenFilter, "_sync", lambda _: None)
+        patch.setattr("ftweb.bridge.http.tokens.HTTP_HOST_SECONDS", 0.2)
+        await laptops.merge()
+        (file,) = laptops.list_told_files()
+        side = file.is_relative_to(laptops.bridges[1].config.data_dir)
+        lost = people[2 * side + 1]
+        lost.side = 1 - side
+        assert (await lost.http.get("/notes")).status_code == 503
+    assert await list_texts(lost) is None
+
+
+async def wait_for_token_notes(bridge, count):
+    path = bridge.config.data_dir / TOKENS_FILE
+    await eventually(lambda: path.exists() and len(json.loads(path.read_text())) >= count)
 
 
 async def test_a_token_that_has_visited_the_other_side_ends_with_its_own(laptops):

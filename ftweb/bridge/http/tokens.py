@@ -5,7 +5,8 @@ issue one. So the bridge notes the database's last write when the app first acce
 the database does not contain that write, the app gets the token's requests without it.
 
 The notes are replicated, so that every bridge has them. They are in a file too, which outlives a
-history that is given up. The surviving host is told of those that it lacks.
+history that is given up. The surviving host is told of those that it lacks. Until then the bridge
+counts as replaying, and the others hold back requests that have a token.
 """
 
 from __future__ import annotations
@@ -53,15 +54,19 @@ class TokenFilter:
         self._path = data_dir / TOKENS_FILE
         self._first_seen = self._load()
         self._is_saved = True
+        self._is_awaited = False
+        """Other bridges may have been told that this one owes notes."""
         self._unreported: set[str] = set()
         self._new_by_address: Counter[str] = Counter()
         self._synced_at: object = None
+        self._merged_by: tuple[int, int] | None = None
+        """The epoch and the end of the log when the other bridges had last finished replaying."""
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if (digest := digest_token(scope["headers"])) is None:
             await self._app(scope, receive, send)
             return
-        if self._is_foreign(digest) and not await self._catch_up():
+        if self._may_change(digest) and not await self._await_merge(digest):
             await refuse(scope, receive, send, 503)
             return
         if self._is_foreign(digest):
@@ -92,13 +97,39 @@ class TokenFilter:
     def _is_foreign(self, digest: str) -> bool:
         return not all(map(self._ancestry.contains, self._list_notes(digest)))
 
-    async def _catch_up(self) -> bool:
-        """Wait as long as for a host, while a restart or a merge may yet bring a write."""
+    def _may_change(self, digest: str) -> bool:
+        """Whether a restart or a merge may yet bring a token's write, or another note on it."""
+        if self._is_foreign(digest):
+            return not self._is_current
+        if not self._replica.machine.disk.prepared_for:
+            return False
+        if any(node.replaying for other in self._relay.others() for node in other.nodes):
+            self._merged_by = None
+            return True
+        if self._merged_by is None:  # the other bridge's notes are in the log by now
+            self._merged_by = self._replica.epoch, self._replica.node.last_index
+        epoch, index = self._merged_by
+        node = self._replica.node
+        return epoch == self._replica.epoch and node.applied_index < min(index, node.last_index)
+
+    async def _await_merge(self, digest: str) -> bool:
+        """Wait as long as for a host. Returns whether the request can go on: a long merge does
+        not hold up the tokens that this history has accepted before."""
         for _ in range(round(HTTP_HOST_SECONDS / REVIEW_SECONDS)):
-            if self._is_current:
-                break
             await asyncio.sleep(REVIEW_SECONDS)
-        return self._is_current
+            if not self._may_change(digest):
+                return True
+        return bool(self._list_notes(digest)) and not self._is_foreign(digest)
+
+    def _owes_notes(self) -> bool:
+        ancestry = self._ancestry
+        owes = any(
+            not ancestry.contains(write_id) and ancestry.lacks_note(digest, write_id)
+            for digest, write_id in self._first_seen.items()
+            if ancestry.tokens.get(digest) != write_id
+        )
+        self._is_awaited |= owes
+        return owes
 
     def _note_token(self, digest: str, address: str) -> None:
         has_disk = bool(self._replica.machine.disk.prepared_for)
@@ -111,11 +142,15 @@ class TokenFilter:
 
     async def run(self) -> None:
         """Keep the file and the replicated notes in step, until cancelled."""
+        self._relay.owes_tokens = self._owes_notes
         try:
             while True:
                 for _ in range(_SYNCS_PER_HOUR):
                     self._sync()
                     self._save()
+                    if self._is_awaited and not self._owes_notes():
+                        self._is_awaited = False
+                        self._relay.announce_history()
                     await asyncio.sleep(SYNC_SECONDS)
                 self._new_by_address.clear()
         finally:
