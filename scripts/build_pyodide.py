@@ -51,10 +51,16 @@ compiler, so the build renames binary wheels."""
 
 NOT_FOR_TABS = (
     "ftweb/__main__.py",
+    "ftweb/app/api/upgrade.py",
     "ftweb/bridge/",
     "ftweb/cli/",
     "ftweb/client/",
+    "ftweb/flyweb/prepare.py",
     "ftweb/mdns/",
+    *(f"ftweb/protocol/{name}.py" for name in ("keys", "proof", "tokens", "whereabouts")),
+    *(f"ftweb/rejoin/{name}.py" for name in ("life", "resignation", "verdict")),
+    *(f"ftweb/relay/{name}.py" for name in ("balance", "bridge_relay", "disputes", "early")),
+    *(f"ftweb/relay/{name}.py" for name in ("host_watch", "invitations", "proof_filter")),
     "ftweb/simulation/",
     "ftweb/testing/",
 )
@@ -68,6 +74,16 @@ MORE_STDLIB = (
 
 SQLITE = ("sqlite3/__init__", "sqlite3/dbapi2", "sqlite3/dump")
 """SQLite itself is in Pyodide's binary."""
+
+WITH_SQLITE = tuple(
+    f"ftweb/app/disk/{name}"
+    for name in (
+        *("apsw_connections", "btree", "connections", "raw_connections"),
+        *("rows", "schema", "setup", "tables"),
+    )
+)
+"""ftweb's modules that only an app with ``sqlite3`` needs. They are in that wheel, to spare others
+the download."""
 
 NO_PROCESSES = """
 class SemLock:
@@ -110,7 +126,7 @@ def fetch_wheels() -> list[Path]:
 
 
 def own_wheel(folder: Path) -> Path:
-    """Build the project's wheel for tabs, without ``NOT_FOR_TABS``."""
+    """Build the project's wheel for tabs, without ``NOT_FOR_TABS`` and ``WITH_SQLITE``."""
     command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d", str(folder)]
     environment = {**os.environ, "FTWEB_BUILD": "runtime"}
     subprocess.run(command, check=True, cwd=ROOT, env=environment, capture_output=True)
@@ -118,7 +134,7 @@ def own_wheel(folder: Path) -> Path:
     slim = wheel.with_suffix(".slim")
     with zipfile.ZipFile(wheel) as source, zipfile.ZipFile(slim, "w") as target:
         for name in source.namelist():
-            if for_tabs(name):
+            if for_tabs(name) and name.removesuffix(".py") not in WITH_SQLITE:
                 target.writestr(name, source.read(name))
     return slim.rename(wheel)
 
@@ -233,7 +249,8 @@ def _sources() -> list[Path]:
     (STAGE / "own").mkdir(parents=True)
     sources = []
     more = stdlib_wheel(STAGE / "own", "more", MORE_STDLIB, _multiprocessing=NO_PROCESSES)
-    sqlite = stdlib_wheel(STAGE / "own", "sqlite", SQLITE)
+    own = {name: (ROOT / f"{name}.py").read_text("utf-8") for name in WITH_SQLITE}
+    sqlite = stdlib_wheel(STAGE / "own", "sqlite", SQLITE, **own)
     for wheel in (own_wheel(STAGE / "own"), more, sqlite, *fetch_wheels()):
         source = STAGE / _final_name(wheel, info)
         shutil.copyfile(wheel, source)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import graphlib
+import runpy
 from pathlib import Path
 
 import grimp
@@ -17,6 +18,19 @@ def test_no_modules_import_one_another_in_a_circle() -> None:
     graph = grimp.build_graph(*PRODUCT, cache_dir=None)
     imports = {name: graph.find_modules_directly_imported_by(name) for name in graph.modules}
     graphlib.TopologicalSorter(imports).prepare()  # raises CycleError, which names the circle
+
+
+def test_tabs_get_every_module_that_they_import() -> None:
+    graph = grimp.build_graph(*PRODUCT, cache_dir=None)
+    wanted = {name for name in graph.modules if name.startswith("pyodide_app")}
+    wanted |= {"ftweb.files", "ftweb.flyweb", "ftweb.frames"}  # apps import these
+    paths = {
+        imported.replace(".", "/") + ".py"
+        for name in wanted
+        for imported in graph.find_upstream_modules(name)
+    }
+    single_files = runpy.run_path(str(ROOT / "scripts" / "build_pyodide.py"))["NOT_FOR_TABS"]
+    assert paths.isdisjoint(single_files)
 
 
 def test_functions_stay_short() -> None:

@@ -68,7 +68,8 @@ def load_app(
     if not path.is_file():
         what = f"no {APP_FILE} in it" if folder.is_dir() else "no such directory"
         raise AppLoadError(f"There is no app at {folder}: {what}.", code="app_missing")
-    if uses_disk(folder) or (in_tab and importlib.util.find_spec("sqlite3")):
+    # A tab gets that module together with sqlite3, if its app needs them.
+    if uses_disk(folder) or (in_tab and importlib.util.find_spec("ftweb.app.disk.setup")):
         from ftweb.app.disk import setup  # late: it imports sqlite3
 
         _use_own_packages(folder)
