@@ -207,6 +207,19 @@ async def test_a_write_that_finds_nothing_is_told_and_the_rest_is_merged(sides):
     assert count_left_out(sides) == 1
 
 
+async def test_a_repeat_of_a_request_in_doubt_is_refused(sides):
+    await run_sql(sides, 0, TABLES)
+    await sides.split()
+    await run_sql(sides, 0, add("post", "a"))
+    request = {"content": "DELETE FROM post", "headers": {"Idempotency-Key": "once"}}
+    async with sides.make_client(lambda: 1) as http:
+        assert (await http.post("/sql", **request)).status_code == 200
+        await sides.merge()
+        repeat = await http.post("/sql", **request)
+    assert (repeat.status_code, repeat.text.partition(":")[0]) == (409, "set_aside")
+    assert sides[0].select("SELECT count(*) FROM post") == [(3,)]
+
+
 async def upload(sides, side, name, content, mode="wb"):
     async with sides.make_client(lambda: side) as http:
         answer = await http.post(f"/uploads/{name}", content=content, params={"mode": mode})
