@@ -1,1 +1,1 @@
-export { decode, unicodeOf } from "../questions/encoding";
+export { decode, unicodeOf } from "../questions/files/encoding";

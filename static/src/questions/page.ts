@@ -18,7 +18,7 @@ import {
   type Report,
   type Sheets,
 } from "./model";
-import { slidesNote } from "./slides";
+import { slidesNote } from "./files/slides";
 
 /** Defined by the build, as in client/page.ts. */
 declare const FTWEB_BUILD: string;

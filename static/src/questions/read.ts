@@ -1,15 +1,15 @@
 /** Recognises each file by its content, and has the right reader and the check turn it into a report. */
 
-import { reportOf } from "./account";
-import { mixIfTelling } from "./banks";
-import { inOrder, joinItems, lessonsOf, type Part } from "./cartridge";
-import type { FindPicture } from "./check";
-import { isFilled, OWN_HEADER } from "./columns";
-import { evenSeparator, headerSeparator, readCsv } from "./csv";
-import { readDocx } from "./docx";
-import { decode } from "./encoding";
-import { isGift, readGift } from "./gift";
-import { readMarkdown } from "./markdown";
+import { reportOf } from "./report/account";
+import { mixIfTelling } from "./banks/banks";
+import { inOrder, joinItems, lessonsOf, type Part } from "./banks/cartridge";
+import type { FindPicture } from "./report/check";
+import { isFilled, OWN_HEADER } from "./tables/columns";
+import { evenSeparator, headerSeparator, readCsv } from "./tables/csv";
+import { readDocx } from "./text/docx";
+import { decode } from "./files/encoding";
+import { isGift, readGift } from "./banks/gift";
+import { readMarkdown } from "./text/markdown";
 import {
   type InputFile,
   LIMITS,
@@ -21,15 +21,15 @@ import {
   Refused,
   type Report,
 } from "./model";
-import { readMoodle } from "./moodle";
-import { pictureFinder, pictureType } from "./pictures";
-import { readQti } from "./qti";
-import { hasKeys, readRuled, RULE } from "./ruled";
-import { slidesNote } from "./slides";
-import { readSheet } from "./table";
-import { readSheets } from "./xlsx";
-import { all, children, parse } from "./xml";
-import { type Allowance, allowance, unzip } from "./zip";
+import { readMoodle } from "./banks/moodle";
+import { pictureFinder, pictureType } from "./files/pictures";
+import { readQti } from "./banks/qti";
+import { hasKeys, readRuled, RULE } from "./text/ruled";
+import { slidesNote } from "./files/slides";
+import { readSheet } from "./tables/table";
+import { readSheets } from "./tables/xlsx";
+import { all, children, parse } from "./files/xml";
+import { type Allowance, allowance, unzip } from "./files/zip";
 
 /** Files that are known by their first bytes, and the format to save them in if there is one. */
 const SIGNATURES: [RegExp, string, string?][] = [

@@ -3,7 +3,7 @@
 import { readCells } from "./cells";
 import type { Job } from "./job";
 import { readFiles } from "./read";
-import { WRITERS } from "./write";
+import { WRITERS } from "./export/write";
 
 self.onmessage = ({ data }: MessageEvent<Job>) => {
   if ("files" in data) self.postMessage(readFiles(data.files, data.picked));

@@ -1,0 +1,351 @@
+/**
+ * Finds out which options are right, and takes every mark out of their text.
+ *
+ * A tick or an answer line is certain. Bold type or a star is a guess, which counts only if there is
+ * nothing certain. What contradicts itself or is unknown makes no option right. Guesses and doubts
+ * are flagged.
+ */
+
+import { type Found, letterOf, LIMITS, type Note, note } from "../model";
+import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./words";
+
+/** An option as it was typed. */
+export interface Typed {
+  text: string;
+  label?: string | undefined;
+  /** What was in the box before the text. */
+  box?: string | undefined;
+  /** What sets it off: a word processor's styles, or its bullet. */
+  styles?: string[] | undefined;
+}
+
+export interface Answer {
+  value: string;
+  line: number;
+  /** Whether "2" is the second option or the option that says 2, where both exist. */
+  prefer?: "place" | "text" | undefined;
+}
+
+const TICKS = "✓✔✅☑☒🗸🗹√\uF0FC\uF0FE";
+const TICKED = new RegExp(`^(?:[xхχ×✕✗✘ｘ*+•●${TICKS}]+|${RIGHT})$`, "iu");
+const BOX = new RegExp(
+  `^\\\\?[[［【]\\s*\\\\?([^\\s\\]\\\\]{0,2}|${RIGHT})\\s*\\\\?[\\]］】](?!\\()\\s*`,
+  "iu",
+);
+const SIGN = new RegExp(`^(?:([${TICKS}●◉])|[☐□○◯⬜❌✗✘]|\\(\\s*\\))\\uFE0F?\\s*`, "u");
+
+/** Splits a box such as `[x]`, `( )` or ☑ from the start of a text. */
+export function takeBox(text: string, round: boolean): { box?: string; text: string } {
+  const square = BOX.exec(text);
+  const rest = text.slice(square?.[0].length);
+  const inside = square?.[1]?.replace("\uFE0F", "") ?? "";
+  // "[1]" and "[a] or [b]" are text, and so is "[]" alone.
+  const known = inside === "" || TICKED.test(inside) || /^([ov]|ok|[^\p{L}\p{N}]+)$/iu.test(inside);
+  if (square && known && (rest !== "" || /^\[[ xX]\]/.test(text)))
+    return { box: inside, text: rest };
+  const sign = SIGN.exec(text);
+  if (sign && sign[0] !== text && !text.startsWith("√"))
+    return { box: sign[1] ? "x" : "", text: text.slice(sign[0].length) };
+  const ring = round ? /^\(\s*[xX*•]\s*\)\s+/.exec(text) : null;
+  return ring ? { box: "x", text: text.slice(ring[0].length) } : { text };
+}
+
+const said = (words: string) =>
+  `(?:the )?(?:(?:${ANSWER}) )?(?:${words})(?: (?:${ANSWER}|${OPTION}|one))?`;
+/** "(correct)", "<- right", "// correct: because …". After a dash, "right" may be a direction. */
+const comment = (words: string) =>
+  `[*_]{0,2}[([]\\s*(?:${said(words)})(?:[!.]?|[:,!] [^)\\]]*)\\s*[)\\]][*_]{0,2}|(?:<[-=–—]+|[←⬅👈]\\uFE0F?|\\s//|\\s#|\\s[-–—=]+>?(?! ?right$))\\s*[*_]{0,2}(?:${said(words)})(?:[:!.].*|[*_]{0,2})`;
+const ENDS_RIGHT = new RegExp(
+  `(?:(?:\\s\\\\?\\[\\s*[xх*${TICKS}]\\s*\\\\?\\]|[([]?[✓✔✅☑☒🗸🗹\uF0FC]\\uFE0F?[)\\]]?|:(?:white_check_mark|heavy_check_mark|ballot_box_with_check):)(?:\\s*\\(?${said(RIGHT)}\\)?)?|${comment(RIGHT)}|\\s<[-=]+|\\s[←⬅👈]\\uFE0F?)\\.?$`,
+  "iu",
+);
+const ENDS_WRONG = new RegExp(
+  `(?:\\s\\[\\s+\\]|[❌✗✘]\\uFE0F?|\\s:x:|\\s❌\\s.*|${comment(WRONG)})$`,
+  "iu",
+);
+const STARTS_RIGHT = new RegExp(`^(?:\\(${said(RIGHT)}\\)|(?:correct|richtig):)\\s+`, "iu");
+
+/** Ways to set an option off. The first group is the option's own text. */
+const EMPHASES = [
+  /^\*{2,3}([^*](?:(?!\*\*).)*?)\*{2,3}\.?$/s,
+  /^__(?![a-z]+__$)([^_].*)__$/s,
+  /^<(?:b|strong|u|mark|ins|span[^>]*|font[^>]*)>(.+)<\/\w+>$/is,
+  /^==(.+)==$/s,
+  /^[*_]([^*_]+)[*_]$/,
+  /^\\?\*\s*([^*]+)$/,
+  /^([^*]*[^*\s\\])\s*(?:(?:\\?\*){1,3}|\(\\?\*\))$/,
+  /^(?:\(x\)|->|=>|→|👉)\s+(.+)$/isu,
+  /^(.*\S\S)\s+\(x\)$/is,
+  // These words also have other meanings: "hand (right)", "brine (solution)".
+  new RegExp(
+    `^(.*\\S)\\s+(?:[([{](?:right|true|${ANSWER})[)\\]}]|(?:<[-=]+|[-–—←])\\s*(?:${ANSWER})|\\{x\\}|[⭐★👍])$`,
+    "isu",
+  ),
+  // A mark with its reason behind it.
+  /^([^`]*?\S)\s+(?:\[x\]|[✓✔✅]|\(correct\))[^\w\s]*\s.+$/isu,
+  /^\*\*([^*]+)\*\*\s+[-–—(].+$/s,
+];
+
+/** @returns the options' texts without marks, and which are right. Notes go to `question`. */
+export function settle(question: Found, typed: Typed[], answer?: Answer): Found["options"] {
+  const { line, notes } = question;
+  const options = judged(typed) ?? typed.map(certain);
+  const boxed = typed.some(({ box }) => box === "");
+  let unclear = typed.some(({ box }) => box && !TICKED.test(box));
+  options.forEach((option, at) => {
+    const odd =
+      boxed && typed[at]?.box === undefined && /^[[(]\S{1,8}[\])]\s+(.+)/s.exec(option.text);
+    if (odd) [option.text, unclear] = [odd[1] ?? "", true];
+  });
+  if (answer) {
+    const unmarked = typed.map((one, at) => ({ ...one, text: options[at]?.text ?? "" }));
+    const named = resolve(answer, unmarked, notes);
+    const ticked = options.some(({ right }) => right);
+    // Beside ticks, "The correct answer is …" is mostly an explanation.
+    if (!named && ticked)
+      notes.push(note(answer.value.length < 3 ? "badKey" : "feedback", answer.line, answer.value));
+    else if (!named || (ticked && options.some(({ right }, at) => right !== named.includes(at))))
+      unclear = true;
+    else options.forEach((option, at) => (option.right = named.includes(at)));
+  }
+  const sure = options.some(({ right }) => right);
+  const guesses = setOff(typed, options, sure);
+  if (!sure && guesses.length > 0 && !unclear) {
+    unclear = new Set(guesses.map(String)).size > 1;
+    for (const at of guesses[0] ?? []) Object.assign(options[at] ?? {}, { right: true });
+    if (!unclear) notes.push(note("guessedMark", line));
+  } else if (guesses.length > 0 && !unclear) notes.push(note("unmarked", line));
+  if (unclear) notes.push(note("unclearMark", answer?.line ?? line));
+  return options.map(({ text, right }) => ({ text, right: right && !unclear }));
+}
+
+/** Each option may say what it is, as in "Dog (true)", or all wrong ones may be struck out. */
+function judged(typed: Typed[]): Found["options"] | undefined {
+  if (typed.length < 2 || typed.some(({ box }) => box)) return undefined;
+  const verdicts = typed.map(({ text }) => /^(.*\S)\s+[([](?:(true)|false)[)\]]$/is.exec(text));
+  if (verdicts.every(Boolean))
+    return verdicts.map((one) => ({ text: one?.[1] ?? "", right: one?.[2] !== undefined }));
+  const struck = typed.map(({ text }) => /^~~(.+)~~$/s.exec(text)?.[1]);
+  if (struck.filter((one) => one === undefined).length !== 1) return undefined;
+  return typed.map(({ text }, at) => ({
+    text: struck[at] ?? text,
+    right: struck[at] === undefined,
+  }));
+}
+
+function certain({ text, box }: Typed): Found["options"][number] {
+  const ticked = box !== undefined && TICKED.test(box);
+  // Marks are short. Looking at the end alone keeps long options quick.
+  const end = text.slice(-200);
+  const [right, wrong] = [ENDS_RIGHT.exec(end), ENDS_WRONG.exec(end)];
+  const own = text.slice(0, text.length - ((right ?? wrong)?.[0].length ?? 0)).trim();
+  if (own === "" || /\(right\)$/i.test(text)) return { text, right: ticked };
+  // The mark may have stood within bold type.
+  const cut = own !== text && text.endsWith("**") && own.split("**").length === 2;
+  return {
+    text: own.replace(STARTS_RIGHT, "") + (cut ? "**" : ""),
+    right: ticked || right !== null || STARTS_RIGHT.test(own),
+  };
+}
+
+/**
+ * Removes emphasis that some options have and others lack, and returns their places for each kind of
+ * it. If the right options are known, only emphasis on exactly those is a mark.
+ */
+function setOff(typed: Typed[], options: Found["options"], sure: boolean): number[][] {
+  const places = (test: (at: number) => boolean) => options.map((_, at) => at).filter(test);
+  const rights = String(places((at) => options[at]?.right === true));
+  const marks = (some: number[]) =>
+    some.length > 0 && some.length < options.length && (!sure || String(some) === rights);
+  const guesses: number[][] = [];
+  // Beside a key, "Malcolm X" and "C+" are no marks.
+  for (const pattern of sure
+    ? EMPHASES
+    : [...EMPHASES, /^(.*\S)\s+[X+√]$/s, /^[+^=] ?(\p{L}.*)$/su]) {
+    const some = places((at) => pattern.test(options[at]?.text ?? ""));
+    if (!marks(some)) continue;
+    const bare = options.map(({ text }) => text.replace(pattern, "$1"));
+    // "int*" beside "int" is no mark.
+    if (new Set(bare).size < new Set(options.map(({ text }) => text)).size) continue;
+    options.forEach((option, at) => (option.text = bare[at] ?? ""));
+    guesses.push(some);
+  }
+  if (sure) return guesses;
+  for (const style of new Set(typed.flatMap(({ styles }) => styles ?? []))) {
+    const some = places((at) => typed[at]?.styles?.includes(style) === true);
+    if (marks(some)) guesses.push(some);
+  }
+  return guesses;
+}
+
+const bare = (text: string): string =>
+  text
+    .normalize("NFKC")
+    .replace(/[*`"“”„«»\uFDD0-\uFDEF]/g, "")
+    .replace(/\s+/g, " ")
+    .trim()
+    .replace(/(.)\.$/, "$1");
+
+const AND = "and|und|sowie|et|y|и|và|dan|oraz|as well as";
+const LIST = new RegExp(`\\s*(?:[,;|&/+،、，]|\\s(?:${AND})\\s)\\s*(?:(?:${AND})\\s)?`, "i");
+/** What stands around the letters in "Both A and C are correct". */
+const AROUND = new RegExp(
+  `^(?:(?:both|only|${OPTION}) )+| (?:(?:is|are|ist|sind|est|sont|es|son|both|all) )*(?:${said(RIGHT)}|only)$`,
+  "giu",
+);
+const NAMED = new RegExp(
+  `^(?:${OPTION}|${ANSWER}|la |letra )[\\s_]*(?=\\S{1,2}$|\\p{L}[.):])`,
+  "iu",
+);
+
+/** The places of the options whose text an answer repeats. */
+export function byText(value: string, options: Typed[]): number[] | undefined {
+  const place = (wanted: string): number => {
+    const same = (fold: (text: string) => string) =>
+      options.flatMap(({ text }, at) => (fold(text) === fold(wanted) ? [at] : []));
+    const loose = same((text) => bare(text).toLowerCase());
+    const truth = [TRUE, FALSE].find((one) => one.test(wanted));
+    const agreeing =
+      truth && options.length === 2 ? options.findIndex(({ text }) => truth.test(bare(text))) : -1;
+    return (
+      same((text) => text.trim())[0] ??
+      same(bare)[0] ??
+      (loose.length === 1 ? loose[0] : undefined) ??
+      agreeing
+    );
+  };
+  return [[value], value.split(/\s*[;|\n]\s*/), value.split(LIST)]
+    .map((parts) => parts.map(place))
+    .find((some) => !some.includes(-1));
+}
+
+/** The places of the options that an answer names by letter or number, as in "B" or "1, 3". */
+export function byPlace(value: string, options: Typed[]): number[] | undefined {
+  const text = bare(value)
+    .replace(NAMED, "")
+    .replace(/\.0+$|。$/, "")
+    .replace(/^\[([^[]*)\]$/, "$1");
+  const parts = /^[A-H]{2,6}$/.test(text)
+    ? Array.from(text)
+    : text.split(LIST).flatMap((part) => part.split(/[\s.]+/));
+  const labels = options.map(({ label }) => label?.toUpperCase());
+  const some = parts
+    .map((part) => part.replace(/^\(|[):]$/g, "").toUpperCase())
+    .filter(Boolean)
+    .map((name) => {
+      if (labels.includes(name)) return labels.indexOf(name);
+      return options.findIndex(
+        (_, at) =>
+          name === String(at + 1) || (name === letterOf(at) && !/\p{L}/u.test(labels[at] ?? "")),
+      );
+    });
+  return some.length > 0 && !some.includes(-1) ? some : undefined;
+}
+
+/** The places of the options that an answer names, in whatever way. A doubt goes to `notes`. */
+export function resolve(
+  { value, prefer, line }: Answer,
+  options: Typed[],
+  notes: Note[] = [],
+): number[] | undefined {
+  // The usual case, quickly.
+  const own = /^[a-h]$/i.test(value)
+    ? options.findIndex(({ label }) => label?.toUpperCase() === value.toUpperCase())
+    : -1;
+  if (own >= 0) return [own];
+  const [text, place] = [byText(value, options), byPlace(value, options)];
+  if (text && place && String(text) !== String(place)) {
+    const labelled = options.some(
+      ({ label }) => label?.toUpperCase() === bare(value).toUpperCase(),
+    );
+    if (prefer === "place" || (labelled && /\p{L}/u.test(value))) return place;
+    const lettered = options.every(({ label }) => /\p{L}/u.test(label ?? ""));
+    return prefer === "text" || lettered || /\p{L}\p{L}/u.test(value) ? text : undefined;
+  }
+  if (text ?? place) return text ?? place;
+  const short = withoutTexts(value, options);
+  const whole = byList(value, options);
+  if (whole) return whole;
+  // An unknown word between letters may also mean "or", "to" or "not".
+  const list = LETTERS.exec(short)?.[0];
+  const some = list ? placesIn(list, options) : byStart(value, options);
+  if (!some?.length) return undefined;
+  if (list || placesIn(short, options).some((at) => !some.includes(at)))
+    notes.push(note("twoReadings", line, value));
+  return some;
+}
+
+/** The places of the options that an answer lists, if it says nothing else. */
+export function byList(value: string, options: Typed[]): number[] | undefined {
+  const short = withoutTexts(value, options).replace(AROUND, "");
+  return byPlace(short, options) ?? byText(short, options);
+}
+
+/** "A) Cat and C) Dog" becomes "A and C". */
+function withoutTexts(value: string, options: Typed[]): string {
+  return options.slice(0, LIMITS.options).reduce((rest, { text, label }, at) => {
+    if (text.length > 1_000 || !rest.toLowerCase().includes(bare(text).toLowerCase())) return rest;
+    const own = bare(text).replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+    const repeated = `(^|[ ,;])\\(?(${label ?? letterOf(at)})[-–—.): ]+(?:${own}|\\(${own}\\))(?=$|[.,;]? |[,;])`;
+    return rest.replace(new RegExp(repeated, "i"), "$1$2");
+  }, bare(value));
+}
+
+/** In a longer sentence, these letters are words. */
+const ARTICLES =
+  /(?:(?:[-–—.:)] |\()A|[^,] [aeав]) (?!(?:is|and|too|also)\b)(?=\p{L}{2})|\p{L}['’]\p{L}|\b(?:e\.g|i\.e)\./gu;
+const LETTERS = /^[A-H](?:(?:, ?[A-H])+,?)?(?: ?[\p{Ll}\p{Lo}]{1,6} ?|, ?)[A-H]\b/u;
+
+/** The options that a sentence seems to name: by letter or number, or by their text within a list. */
+function placesIn(sentence: string, options: Typed[]): number[] {
+  const long = sentence.split(" ").length > 7;
+  const words: string[] =
+    (long ? sentence.replace(ARTICLES, " ~") : sentence).match(
+      /[\p{Lu}\p{Ll}\p{M}\d]+|(?!و)\p{sc=Arabic}+/gu,
+    ) ?? [];
+  const names = words.filter((word) =>
+    (/^\(?\d/.test(sentence) ? /^\d\d?$/ : /^(\p{L}|[A-H]+)$/u).test(word),
+  );
+  const items = sentence
+    .toLowerCase()
+    .split(long ? LIST : /[,;()]|\s(?=\S+\)$)/)
+    .slice(1);
+  return [...new Set(names)]
+    .flatMap((name) => byPlace(name, options) ?? [])
+    .concat(
+      options.flatMap(({ text }, at) =>
+        items.some((item) => `${item.trim()} `.startsWith(`${bare(text).toLowerCase()} `))
+          ? [at]
+          : [],
+      ),
+    );
+}
+
+function byStart(value: string, options: Typed[]): number[] | undefined {
+  // "B) Dog", or "B. Dogs bark because …", unless the text is that of another option.
+  const [, label = "", rest = ""] =
+    /^\(?(\p{L}|\d\d?)(?:[.):,]\s|\)|\s[-–—(])\s*(.+?)\)?$/su.exec(
+      bare(value).replace(NAMED, ""),
+    ) ?? [];
+  const [first, second] = [byPlace(label, options), byText(rest, options)];
+  if (first) return second && String(second) !== String(first) ? undefined : first;
+  return byText(value.split(/\s[-–—(]|[.,] /)[0] ?? "", options);
+}
+
+const ANSWER_LINE = new RegExp(
+  `^(?:(?:the |la |die )?(?:(?:${RIGHT}|model|sample|expected|suggested) )?(?:${ANSWER})(?:\\(s\\))?(?: key| (?:${RIGHT}))?|(?:${RIGHT}) (?:${OPTION})|(?!right)(?:${RIGHT})|key|R(?=:=))(?:\\s*(?::=|: ?-(?=\\s|[A-H]\\b)|[:：=】]|[-–—]+>?\\s|→)|\\s(?:is|are|ist|est|es)\\b:?|\\.?(?:\\s|(?=[([]))(?=[([]?[A-H](?:, ?[A-H])*[)\\]]?\\.?$)|$)\\s*(.*)$`,
+  "isu",
+);
+
+/** What a line such as "**Answer:** B" gives as the answer. It is empty if the next line has it. */
+export function answerIn(line: string): string | undefined {
+  const text = line
+    .replace(/<\/?(?:b|strong|p|summary|details|em|i)>|\*\*|[\uFDD0\uFDD1]|\uFE0F/g, "")
+    .replace(/^[\s>]*([*_])(\p{L}[^*_:]*:(?![*_]).*)\1\.?$/u, "$2")
+    .replace(/^[\s#>*_([【✓✔✅👉➡→]+/u, "");
+  const value = ANSWER_LINE.exec(text.replace(/^([\p{L} ]+)(:?)[*_]+/u, "$1$2").trim())?.[1];
+  return (/^\s*[([]/.test(line) ? value?.replace(/[)\]]$/, "") : value)?.replace(
+    /\s*[✓✔✅]\uFE0F?$/u,
+    "",
+  );
+}

@@ -1,0 +1,176 @@
+/** What the question banks of Moodle, Canvas and others share: answers with weights, and feedback. */
+
+import type { Rich } from "../markup/inline";
+import { type Found, last, note } from "../model";
+import { numberKey } from "../answers/numbers";
+
+export const BLANK = "_____";
+
+export interface Weighted {
+  text: string;
+  weight: number;
+  pictures?: Rich["pictures"];
+}
+
+/** The last part of a path such as `$course$/top/Pets`, in which `//` is a slash. */
+export function categoryName(path: string): string {
+  return (last(path.trim().match(/(?:[^/]|\/\/)+/g) ?? []) ?? "")
+    .replaceAll("//", "/")
+    .replace(/^(top|\$\w+\$)$/, "");
+}
+
+/** The answers that earn the most. */
+export function bestOf<T extends { weight: number }>(question: Found, answers: T[]): T[] {
+  const best = answers.reduce((most, { weight }) => Math.max(most, weight), 0);
+  const earning = answers.filter(({ weight }) => weight > 0);
+  if (earning.some(({ weight }) => weight < best))
+    question.notes.push(note("partialCredit", question.line));
+  return earning.filter(({ weight }) => weight === best);
+}
+
+function refusePictures(question: Found, options: Partial<Rich>[]): void {
+  if (options.some(({ pictures }) => pictures?.length))
+    question.notes.push(note("pictureOptions", question.line));
+}
+
+/** With one answer to choose, only the best is right. With several, all that earn something are. */
+export function setChoices(question: Found, answers: Weighted[], single: boolean): void {
+  refusePictures(question, answers);
+  const rights = new Set(
+    single ? bestOf(question, answers) : answers.filter(({ weight }) => weight > 0),
+  );
+  question.options = answers.map((one) => ({ text: one.text, right: rights.has(one) }));
+  if (rights.size === 0 && !question.exact) question.notes.push(note("noAnswer", question.line));
+}
+
+function shortenBlank(question: Found): void {
+  if (!question.exact) question.question = question.question.replace(/_{4,}/, "___");
+}
+
+export function setSpellings(question: Found, spellings: string[], strict = false): void {
+  shortenBlank(question);
+  const accepted = [...new Set(spellings.map((one) => one.trim()).filter(Boolean))];
+  if (accepted.length === 0) question.notes.push(note("noAnswer", question.line));
+  else Object.assign(question, { kind: "short", accepted }, strict && { strict });
+}
+
+/** In Moodle a star stands for any text, unless it has a backslash. */
+export function setPatterns(question: Found, answers: Weighted[], strict = false): void {
+  const patterns = bestOf(question, answers).map(({ text }) => text);
+  const wild = patterns.find((one) => /(^|[^\\])\*/.test(one));
+  if (wild) question.notes.push(note("wildcard", question.line, wild));
+  const spellings = patterns.map((one) =>
+    one.replace(/\\\*|\*/g, (star) => (star === "*" ? " " : "*")),
+  );
+  setSpellings(question, spellings, strict);
+}
+
+const NUMBER = /^[-+]?(?:\d+(?:[.,]\d*)?|[.,]\d+)(?:e[-+]?\d+)?$/i;
+
+/** Programs write these, so a point is a decimal one. NaN for "1,000", which has two readings. */
+function numberOf(given: string): number {
+  const text = given.trim().replace("−", "-");
+  return NUMBER.test(text) && !/^-?[1-9]\d{0,2},\d{3}$/.test(text)
+    ? Number(text.replace(",", "."))
+    : NaN;
+}
+
+const keyOf = (value: number, tolerance: number): string | undefined =>
+  Number.isFinite(value + tolerance) ? numberKey(value, tolerance) : undefined;
+
+/** A number's key. The tolerance may be a percentage. */
+export function near(value: string, tolerance = ""): string | undefined {
+  const [middle, margin] = [numberOf(value), numberOf(tolerance.replace("%", "").trim() || "0")];
+  return keyOf(middle, tolerance.includes("%") ? (middle * margin) / 100 : margin);
+}
+
+export function between(from: string, to: string): string | undefined {
+  const [low, high] = [numberOf(from), numberOf(to)];
+  return keyOf((low + high) / 2, (high - low) / 2);
+}
+
+/** A key is undefined if it could not be read. */
+export function setKeys(question: Found, keys: (string | undefined)[]): void {
+  shortenBlank(question);
+  const accepted = [...new Set(keys.filter((one) => one !== undefined))];
+  Object.assign(question, { kind: "number" }, accepted.length > 0 && { accepted });
+  if (accepted.length === 0) question.notes.push(note("noAnswer", question.line));
+  else if (keys.includes(undefined)) question.notes.push(note("unclearMark", question.line));
+}
+
+/** Moodle writes `3.14:0.01` or `1..5`. */
+export function setRanges(question: Found, answers: Weighted[]): void {
+  const keys = bestOf(question, answers).map(({ text }) => {
+    const [first = "", second = "", third] = text.split(/\.\.|:/);
+    if (third !== undefined) return undefined;
+    return text.includes("..") ? between(first, second) : near(first, second);
+  });
+  setKeys(question, keys);
+}
+
+export type Pair = [Partial<Rich>, Partial<Rich>];
+
+/** A pair without its left side is a distractor. Moodle and Canvas give credit for each pair. */
+export function setPairs(question: Found, pairs: Pair[]): void {
+  refusePictures(question, pairs.flat());
+  question.kind = "matching";
+  question.options = pairs.map(([{ text = "" }, { text: match }]) => ({
+    text,
+    right: false,
+    match,
+  }));
+  question.marking ??= "partial";
+}
+
+export function setOrder(question: Found, items: Partial<Rich>[], partial = false): void {
+  refusePictures(question, items);
+  question.kind = "ordering";
+  question.options = items.map(({ text = "" }) => ({ text, right: false }));
+  if (partial) question.marking ??= "partial";
+}
+
+/** Feedback on the right answer is an explanation if it says more than "Well done!". */
+const PRAISE_CHARS = 30;
+
+export function setFeedback(
+  question: Found,
+  general: Rich[],
+  onRight: Rich[],
+  others: Rich[],
+): void {
+  const kept = general.some(({ text }) => text)
+    ? general
+    : onRight.filter(({ text }) => text.length > PRAISE_CHARS);
+  const texts = new Set(question.kind === "slide" ? [] : kept.flatMap(({ text }) => text || []));
+  if (texts.size > 0) question.explanation = [...texts].join("\n");
+  const lost = ({ text, pictures }: Rich) => pictures.length > 0 || (text && !texts.has(text));
+  if ([...general, ...onRight, ...others].some(lost))
+    question.notes.push(note("feedback", question.line));
+}
+
+/** "None of the above", "Both A and B", or a letter of its own. */
+const REFERS = [
+  /^\(?b[.)] /i,
+  /\b(above|below|previous|preceding|(all|none|both|neither) of (these|them)|oben|obige|genannte|vorherige|anterior|ci-dess|précédent|precedent|acima|bovenstaand|powyższ|di atas)|выше|перечисленн|以上|上述|上記|سبق|أعلاه|السابق/i,
+  /(^|[\s(])[A-Ea-e]\)?( ?[,&+和] ?| (and|n?or|und|oder|et|ou|[yeoи]) | و ?)\(?[B-Fb-f]([\s).,]|$)/,
+  /\b(options?|answers?|choices?|antwort(en)?|réponses?|opci[oó]n(es)?|both) \(?[a-e1-5]\b/i,
+];
+
+export function allowShuffling(question: Found): void {
+  const { kind = "single", options } = question;
+  const refers = options.some(({ text }) => REFERS.some((one) => one.test(text)));
+  if (/^(single|multiple|ranking)$/.test(kind) && options.length > 1 && !refers)
+    question.shuffled = true;
+}
+
+/** Who relies on shuffling often writes the right answer in one place, which the projector shows. */
+export function mixIfTelling(questions: Found[]): void {
+  const shuffled = questions.filter((one) => one.shuffled && !one.exact);
+  const counts = new Map<number, number>();
+  for (const { options } of shuffled) {
+    const place = options.findIndex(({ right }) => right);
+    if (place >= 0) counts.set(place, (counts.get(place) ?? 0) + 1);
+  }
+  if ([...counts.values()].some((count) => count > 2 && count > shuffled.length * 0.6))
+    for (const question of shuffled) question.shuffle = true;
+}

@@ -1,0 +1,128 @@
+/** QTI packages and course cartridges: which of their files make which lessons. */
+
+import { allowShuffling } from "./banks";
+import type { FindPicture } from "../report/check";
+import { decode } from "../files/encoding";
+import { type InputFile, last, note, type Reading } from "../model";
+import { pictureType } from "../files/pictures";
+import { all, parse } from "../files/xml";
+
+/** What becomes one report. A file that was refused has no format, and a note that says why. */
+export interface Part {
+  file: string;
+  reading: Reading;
+  findPicture: FindPicture;
+}
+
+/** As a QTI test or manifest lists them, or else by name. */
+export function inOrder(files: InputFile[]): InputFile[] {
+  const lists = files.filter(({ bytes }) =>
+    /<(\w+:|qti-)?(assessment-?test|manifest)\b/i.test(decode(bytes.subarray(0, 1_000)).text),
+  );
+  const named = lists.map(({ bytes }) => parse(decode(bytes).text));
+  const listed = ["assessmentitemref", "resource"].flatMap((kind) =>
+    named.flatMap((root) => all(root, kind)),
+  );
+  const places = new Map<string | undefined, number>();
+  for (const { attributes } of listed) {
+    const path = attributes["href"]?.replace(/^(\.+\/)+/, "");
+    if (!places.has(path)) places.set(path, places.size);
+  }
+  const byName = new Intl.Collator("en", { numeric: true });
+  const place = ({ name }: InputFile) =>
+    places.get(name) ?? places.get(name.replace(/^[^/]*\//, "")) ?? listed.length;
+  return [...files].sort((a, b) => place(a) - place(b) || byName.compare(a.name, b.name));
+}
+
+/** QTI 2 has a file for each question. Together they are one lesson, whose lines count the items. */
+export function joinItems(name: string, parts: Part[]): Part[] {
+  const items = new Set(
+    parts.filter(({ reading }) => reading.format === "QTI" && reading.title === ""),
+  );
+  if (items.size === 0) return parts;
+  const whole: Reading = { format: "QTI", title: "", found: [], notes: [], source: [], frame: [] };
+  for (const { file, reading, findPicture } of items) {
+    const lines = new Map(
+      reading.source.map(({ line, text }) => [
+        line,
+        whole.source.push({ line: whole.source.length + 1, text, file }),
+      ]),
+    );
+    for (const one of reading.notes) whole.notes.push({ ...one, file });
+    for (const question of reading.found) {
+      const line = lines.get(question.line) ?? 0;
+      for (const one of question.notes) one.line = line;
+      for (const one of question.pictures) one.source = findPicture(one.source) ?? one.source;
+      whole.found.push({ ...question, line, used: [line] });
+    }
+  }
+  return [
+    { file: name, reading: whole, findPicture: embedded },
+    ...parts.filter((one) => !items.has(one)),
+  ];
+}
+
+const embedded: FindPicture = (source) => (source.startsWith("data:image/") ? source : undefined);
+
+const OWN_COPY = /(?:^|\/)non_cc_assessments\/([^/]*)\.xml\.qti$/;
+const quizOf = (path: string) => (OWN_COPY.exec(path) ?? /(?:^|\/)([^/]*)\/[^/]*$/.exec(path))?.[1];
+
+/**
+ * Canvas packs each quiz twice. The standard's copy lacks the kinds that the standard does not know,
+ * and is needed only if it has a question that Canvas's own files lack.
+ */
+function copiesAmong(parts: Part[]): Set<string> {
+  const own = parts.filter(({ file }) => OWN_COPY.test(file));
+  const quizzes = new Set(own.map(({ file }) => quizOf(file)));
+  const texts = new Set(
+    own.flatMap(({ reading }) => reading.found.map(({ question }) => question)),
+  );
+  const copies = parts.filter(
+    ({ file, reading }) =>
+      reading.format === "QTI" &&
+      !OWN_COPY.test(file) &&
+      quizzes.has(quizOf(file)) &&
+      reading.found.every(({ question }) => texts.has(question)),
+  );
+  return new Set(copies.map(({ file }) => file));
+}
+
+/** Canvas says it for the whole quiz, in another file. */
+function applyShuffling(files: InputFile[], parts: Part[]): void {
+  const settings = files.filter(
+    ({ name, bytes }) =>
+      name.endsWith("assessment_meta.xml") && decode(bytes).text.includes("<shuffle_answers>true"),
+  );
+  const quizzes = new Set(settings.map(({ name }) => quizOf(name)));
+  for (const { file, reading } of parts)
+    if (quizzes.has(quizOf(file)))
+      for (const one of reading.found) if (one.options[0]?.text !== "True") allowShuffling(one);
+}
+
+/** The parts with questions or faults. The first lists the package's other files. */
+export function lessonsOf(name: string, files: InputFile[], parts: Part[]): Part[] {
+  const copies = copiesAmong(parts);
+  const kept = parts.filter(
+    ({ file, reading: { found, notes } }) =>
+      !copies.has(file) &&
+      (found.length > 0 ||
+        notes.some(({ code }) => !/^(otherFile|saveAs|encoding|noHeader|ignored)$/.test(code))),
+  );
+  applyShuffling(files, kept);
+  const lessons = joinItems(name, kept);
+  const read = new Set(kept.map(({ file }) => file));
+  const rest = files.map((one) => one.name).filter((one) => !read.has(one) && !pictureType(one));
+  const empty: Reading = { format: "QTI", title: "", found: [], notes: [], source: [], frame: [] };
+  const { source, frame, notes } =
+    lessons.find((one) => one.reading.found.length > 0)?.reading ?? empty;
+  if (source === empty.source) lessons.push({ file: name, reading: empty, findPicture: embedded });
+  for (const file of rest) {
+    const line = (last(source)?.line ?? 0) + 1;
+    source.push({ line, text: file, file });
+    frame.push(line);
+  }
+  // A course's pages and documents may have questions too. Its other XML files only describe it.
+  const unread = rest.filter((one) => !/\.(xml|dat|qti|xsd|dtd|css)$|course_settings\//i.test(one));
+  if (unread[0]) notes.push(note("part", 0, unread.length, unread[0]));
+  return lessons;
+}

@@ -1,0 +1,31 @@
+/** Moodle's gaps within a text, such as `{1:SHORTANSWER:=Paris~%50%Lutetia#Long ago}`. */
+
+import { allowShuffling, setChoices, setPatterns, setRanges } from "./banks";
+import { fromHtml } from "../markup/inline";
+import { type Found, note } from "../model";
+import { parse, textOf } from "../files/xml";
+
+export const GAPS = /\{\d*:([A-Z_]+):((?:\\[^]|\{(?!\d*:[A-Z])|[^\\{}])*)\}/g;
+
+/** Gives `question` the answers of the one gap in `text`. */
+export function readCloze(question: Found, text: string): void {
+  const [gap, another] = text.matchAll(GAPS);
+  const [, type = "", inside = ""] = another ? [] : (gap ?? []);
+  const answers = (inside.match(/(?:\\[^]|[^\\~])+/g) ?? []).map((part) => {
+    const [, sign, percent, own = "", feedback] =
+      /^\s*(?:(=)|%(-?[\d.,]+)%)?((?:\\[^]|&#|[^\\#])*)#?(.*)/s.exec(part) ?? [];
+    const html = own.replace(/\\([}#~/"])/g, "$1");
+    const weight = sign ? 100 : Number.parseFloat(percent ?? "0");
+    return { html, text: textOf(parse(html.replaceAll("<", "&lt;"), "html")), weight, feedback };
+  });
+  if (/^(SHORTANSWER|SA|MW)/.test(type)) setPatterns(question, answers, type.endsWith("C"));
+  else if (/^(NUMERICAL|NM)$/.test(type)) setRanges(question, answers);
+  else if (/^(MULTI|MC|MR)/.test(type)) {
+    question.kind = /^(MULTIRESPONSE|MR)/.test(type) ? "multiple" : "single";
+    for (const one of answers) Object.assign(one, fromHtml(parse(one.html, "html")));
+    setChoices(question, answers, question.kind === "single");
+    if (type.endsWith("S")) allowShuffling(question);
+  } else question.notes.push(note("otherKind", question.line, "cloze"));
+  if (answers.some(({ feedback }) => feedback?.trim()))
+    question.notes.push(note("feedback", question.line));
+}

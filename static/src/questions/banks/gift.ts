@@ -1,0 +1,288 @@
+/**
+ * Moodle's GIFT. It is read as leniently as Moodle reads it: gift-pegjs refuses a question with a bare
+ * colon or equals sign, and drops the indentation of code.
+ */
+
+import {
+  BLANK,
+  categoryName,
+  setFeedback,
+  setChoices,
+  setOrder,
+  setPairs,
+  setPatterns,
+  setRanges,
+} from "./banks";
+import { GAPS, readCloze } from "./cloze";
+import { fromOwnHtml } from "../markup/html";
+import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/inline";
+import { type Found, found, KINDS, LIMITS, note, type Reading, Refused } from "../model";
+import { truthOptions } from "../answers/words";
+import { parse, textOf } from "../files/xml";
+
+/** While a question is taken apart, an escaped character is a noncharacter. */
+const SPECIAL = "\\:#={}~n";
+const hide = (text: string): string =>
+  text.replace(/\\([\\:#={}~n])/g, (_, one: string) =>
+    String.fromCharCode(0xfde0 + SPECIAL.indexOf(one)),
+  );
+const reveal = (text: string): string =>
+  text.replace(/[\uFDE0-\uFDE7]/g, (one) =>
+    SPECIAL.replace("n", "\n").charAt(one.charCodeAt(0) - 0xfde0),
+  );
+
+const ANSWERS = /\{\s*(?:(?:[=~#]|>\s*\d|\d*:[A-Z_]+:)[^{}]*|(?:T|F|TRUE|FALSE)\s*(?:#[^{}]*)?)\}/i;
+
+/** Braces also occur in code and formulas, so GIFT must be more common than lists of options. */
+export function isGift(text: string): boolean {
+  if (/^\/\/ ftweb:|^\$CATEGORY:/m.test(text)) return true;
+  const outside = hide(text).replace(/^```[^]*?^```|`[^`\n]*`/gm, "");
+  const questions = outside.split(
+    new RegExp(
+      `${ANSWERS.source}|^::.*::|^\\[(?:html|markdown|moodle|plain)\\]|[?.] ?\\{\\s*\\}$|\\{\\s*\\n\\s*[=~]`,
+      "im",
+    ),
+  );
+  const options = questions.join("\n").match(/^[ \t]*(?:\*?[a-d][.)]|[-*] \[.\]|#+) /gim) ?? [];
+  return questions.length - 1 > options.length / 2;
+}
+
+interface Block {
+  line: number;
+  used: number[];
+  text: string;
+  /** The comment that giftout.ts writes. */
+  settings: string | undefined;
+}
+
+export function readGift(source: string): Reading {
+  const reading: Reading = {
+    format: "GIFT",
+    title: "",
+    found: [],
+    notes: [],
+    source: [],
+    frame: [],
+  };
+  const lines = source.split("\n", LIMITS.parts + 1);
+  if (lines.length > LIMITS.parts) throw new Refused("tooManyParts", LIMITS.parts);
+  const blocks: Block[] = [];
+  let [open, settings]: [Block | undefined, string | undefined] = [undefined, undefined];
+  // `braced` is the block from its last opening brace on, while that is not closed.
+  let [braced, answers, answered] = ["", false, false];
+  lines.forEach((raw, index) => {
+    const [line, text] = [index + 1, hide(raw).trim()];
+    if (text === "") {
+      if (!braced) open = undefined;
+      return;
+    }
+    reading.source.push({ line, text: raw.replace(/base64,[^\s")]+/g, "base64,…") });
+    if (/^(\/\/|\$CATEGORY:)/.test(text)) {
+      reading.frame.push(line);
+      if (text.startsWith("// ftweb title:")) reading.title = reveal(text.slice(15).trim());
+      else if (text.startsWith("// ftweb:")) settings = text;
+      else if (text.startsWith("$")) reading.title ||= categoryName(reveal(text.slice(10)));
+      return;
+    }
+    // People forget the blank line between questions, and the closing brace.
+    const another =
+      text.startsWith("::") ||
+      (text.includes("{") && (answered || (ANSWERS.test(text) && (braced !== "" || answers))));
+    if (!open || another) {
+      blocks.push((open = { line, used: [], text: "", settings }));
+      [settings, braced, answers, answered] = [undefined, "", false, false];
+    }
+    open.text += `${hide(raw)}\n`;
+    open.used.push(line);
+    // Names, feedback and keys are not repeated word for word in a question.
+    if (/^(::|[#={}]|~#|(TRUE|FALSE)\b)|\{/.test(text)) reading.frame.push(line);
+    const [opening, closing] = [text.lastIndexOf("{"), text.lastIndexOf("}")];
+    answers ||= closing >= 0 && ANSWERS.test(braced + text);
+    if (opening > closing) braced = text.slice(opening);
+    else braced = closing < 0 && braced ? braced + text : "";
+    answered ||= answers && text.endsWith("}");
+  });
+  reading.found = blocks.map(readQuestion);
+  return reading;
+}
+
+const FORMAT = /^(?:\[(html|moodle|plain|markdown)\])?(.*)$/s;
+
+function richOf(given: string, usual: string, exact: boolean): Rich & { format: string } {
+  const [, format = usual, rest = ""] = FORMAT.exec(given.trim()) ?? [];
+  if (exact && format === "html") return { ...fromOwnHtml(reveal(rest)), format };
+  // ftweb 1.1 wrote its own small Markdown.
+  if (exact) return { text: reveal(rest), pictures: [], format };
+  if (format === "markdown") return { ...fromMarkdown(reveal(rest)), format };
+  const html =
+    format === "html" || (format === "moodle" && /<\/\w+>|<(br|img)\b|&#?\w+;/i.test(reveal(rest)));
+  if (html)
+    return {
+      ...fromHtml(
+        parse(reveal(format === "html" ? rest : rest.replace(/\n|\uFDE7/g, "<br>")), "html"),
+      ),
+      format,
+    };
+  return { text: fromPlain(reveal(rest.replace(/\n[ \t]*/g, "\n"))), pictures: [], format };
+}
+
+function readQuestion({ line, used, text, settings }: Block): Found {
+  const exact = settings !== undefined;
+  const [, name = "", whole = ""] = /^(?:::(.*?)::)?(.*)$/s.exec(text.trim()) ?? [];
+  const unit = settings?.includes("kind=number") && /<p class."unit">\(([^<]*)\)<\/p>/.exec(whole);
+  const body = unit ? whole.replace(unit[0], "") : whole;
+  // Braces of a formula may come before those of the answers.
+  const opening = ANSWERS.exec(body) ?? /\{\s*(?:[=~#]|\})|\{[^{}]*[=~]|\s\{[^{}]*\}$/.exec(body);
+  const start = opening ? body.indexOf("{", opening.index) : -1;
+  const end = start < 0 ? -1 : body.indexOf("}", start);
+  const [before, after] =
+    start < 0 ? [body, ""] : [body.slice(0, start), body.slice(end + 1).replace(/^";\s*$/, "")];
+  const gap = after.replace(/<\/\w+>/g, "").trim() ? BLANK : "";
+  const stem = richOf(before + gap + after, "moodle", exact);
+  const question = found(line, {
+    used,
+    question: stem.text || reveal(name).trim(),
+    pictures: stem.pictures,
+    exact,
+    kind: KINDS.find((kind) => settings?.split(" ").includes(`kind=${kind}`)),
+  });
+  const answers = body.slice(start + 1, end);
+  const broken =
+    start < 0
+      ? /[{}]|^[ \t]*[=~]/m.test(body)
+      : end < 0 || answers.includes("{") || /\{\s*[=~#]|^[^{]*\}/.test(after);
+  if (body.search(GAPS) >= 0) readCloze(question, reveal(body));
+  else if (ANSWERS.test(after)) question.notes.push(note("otherKind", line, "cloze"));
+  else if (start < 0) question.kind = "slide";
+  else if (!broken) readAnswers(question, answers, stem.format);
+  if (broken) question.notes.push(note("unreadable", line, reveal(before)));
+  if (unit) question.unit = textOf(parse(reveal(unit[1] ?? ""), "html"));
+  if (settings !== undefined) applySettings(question, settings);
+  return question;
+}
+
+/** What may stand before the items of an ordering. */
+const ORDERING =
+  /^>\s*\d+(?:[ \t]+(?:ALL|EXACT|RANDOM|(?:ALL_|REL|CONTIG|HORI|VERT|ABS|LONGEST)\w*|[HV01]|SHOW|HIDE|TRUE|FALSE|YES|NO|none|123|abc|ABCD|iii|IIII)(?=\s))*/;
+
+function readAnswers(question: Found, given: string, format: string): void {
+  const rich = (some: string) => richOf(some, format, question.exact === true);
+  const cut = given.lastIndexOf("####");
+  const text = (cut < 0 ? given : given.slice(0, cut)).trim();
+  const truth = /^(T|F|TRUE|FALSE)\s*(#|$)/i.exec(text)?.[1];
+  const ordering = ORDERING.exec(text)?.[0];
+  const choice = text.includes("~") || /^(single|multiple)$/.test(question.kind ?? "");
+  let answers: Pick<Answer, "feedback" | "weight">[] = [];
+  if (truth) {
+    question.options = truthOptions(truth);
+    // The feedback on the wrong answer comes first.
+    answers = text
+      .split("#")
+      .slice(1)
+      .map((feedback, weight) => ({ feedback, weight }));
+  } else if (ordering) {
+    const items = text.slice(ordering.length).trim().split("\n");
+    setOrder(
+      question,
+      items.map((one) => rich(one)),
+      !ordering.includes("ALL_OR_NOTHING"),
+    );
+  } else if (!choice && /^=.*->/s.test(text)) {
+    const pairs = split(question, text).map((pair): [Rich, Rich] => {
+      const [left = "", ...right] = pair.slice(1).split("->");
+      return [
+        rich(left),
+        rich(`[${question.exact ? "html" : "moodle"}]${right.join("->").trim()}`),
+      ];
+    });
+    setPairs(question, pairs);
+  } else if (text !== "") {
+    const numeric = text.startsWith("#");
+    const listed = split(question, text.replace(/^#\s*/, "")).map((part) =>
+      answerOf(part, numeric || !choice),
+    );
+    if (numeric || !choice) readTyped(question, listed, numeric);
+    else {
+      for (const one of listed) Object.assign(one, rich(one.text));
+      setChoices(
+        question,
+        listed,
+        listed.some(({ weight }) => weight >= 100),
+      );
+      // Moodle takes either of them, but most who write this want both.
+      if (!question.exact && listed.filter(({ weight }) => weight >= 100).length > 1)
+        question.notes.push(note("guessedKind", question.line));
+    }
+    answers = listed;
+  } else question.kind ??= "text";
+  const best = answers.reduce((most, { weight }) => Math.max(most, weight), 1);
+  const feedback = (right: boolean) =>
+    answers.filter(({ weight }) => (weight === best) === right).map((one) => rich(one.feedback));
+  setFeedback(
+    question,
+    cut < 0 ? [] : [rich(given.slice(cut + 4))],
+    feedback(true),
+    feedback(false),
+  );
+}
+
+/** Each answer with its sign. As in Moodle, "~=" marks a right one. */
+function split(question: Found, given: string): string[] {
+  const text = given.replace(/(^|\s)~[ \t]*=(?=[ \t]*[^\s=~#])/g, "$1=");
+  // If each answer has its own line, an equals sign within a line is text.
+  const lined = text.split(/\n[ \t\u00A0]*(?=[=~])/);
+  const crowded = lined.some((line) => /\s~\S|^[^#]*\s=[^\s=]/.test(line));
+  if (lined.length > 1 && !crowded) return lined;
+  const parts = text.split(/(?=[=~])/).filter((part) => part.trim() !== "~");
+  // In one line, "~x=1 =x=2" or a "=" in feedback cannot be told from a further answer.
+  if (parts.filter((part) => part.startsWith("=")).length > 1) {
+    if (/[^\s=~]=/.test(text) && text.includes("~"))
+      question.notes.push(note("unreadable", question.line, question.question));
+    else if (
+      /=\s*\p{L}[^\s\p{L}=]* ?=(?!\p{L} *(=|$))|\d=\d/u.test(text) ||
+      (text.includes("\n") && text.includes("~"))
+    )
+      question.notes.push(note("twoReadings", question.line, reveal(text)));
+  }
+  return parts;
+}
+
+interface Answer {
+  text: string;
+  weight: number;
+  feedback: string;
+}
+
+/** A typed answer needs no sign. */
+function answerOf(part: string, typed: boolean): Answer {
+  const [, sign, percent, text = "", feedback = ""] =
+    /^([=~]?)\s*(?:%(-?[\d.,]+)%)?([^#]*)#?(.*)/s.exec(part) ?? [];
+  const right = sign === "=" || (typed && !sign);
+  return { text, feedback, weight: percent ? Number.parseFloat(percent) : Number(right) * 100 };
+}
+
+function readTyped(question: Found, answers: Answer[], numeric: boolean): void {
+  for (const one of answers) {
+    one.text = reveal(FORMAT.exec(one.text.trim())?.[2] ?? "");
+    if (question.exact) one.text = one.text.replaceAll("-*>", "->");
+  }
+  if (!numeric) setPatterns(question, answers);
+  else if (
+    question.exact &&
+    answers.every(({ text, weight }) => weight === 100 && !text.includes(".."))
+  )
+    question.accepted = answers.map(({ text }) => text.replace(":", "±"));
+  else setRanges(question, answers);
+}
+
+function applySettings(question: Found, settings: string): void {
+  const seconds = /time=(\d+)/.exec(settings)?.[1];
+  if (seconds) question.seconds = Number(seconds);
+  question.marking = settings.match(/weight=\S*|partial|strict|shuffled/g)?.join(" ");
+  const picture =
+    settings.includes("picture") && /\n!\[(.*)\]\((data:[^\s)]+)\)$/.exec(question.question);
+  if (picture) {
+    question.question = question.question.slice(0, picture.index);
+    question.pictures = [{ alt: picture[1] ?? "", source: picture[2] ?? "" }];
+  }
+}

@@ -1,0 +1,23 @@
+/** Where an export means something else in Moodle. ftweb itself reads each back unchanged. */
+
+import type { Format } from "../job";
+import { type Draft, type Note, note } from "../model";
+
+/** A note's `line` is the place of its draft, from 1. */
+export function exportNotes(format: Format, drafts: Draft[]): Note[] {
+  if (format !== "gift") return [];
+  return drafts.flatMap((draft, at) => {
+    const rights = draft.options.filter(({ right }) => right).length;
+    // Moodle's grades go from a tenth straight to a twentieth.
+    if (draft.kind === "multiple" && rights > 10 && rights < 20)
+      return [note("moodleGrade", at + 1, rights)];
+    const differs =
+      draft.strict === true ||
+      /^(rating|ranking)$/.test(draft.kind) ||
+      (/^(single|multiple)$/.test(draft.kind) && rights === 0) ||
+      (draft.kind === "number" && !draft.accepted?.length) ||
+      draft.accepted?.some((one) => one.includes("->")) ||
+      draft.options.some(({ match = "" }) => match.length > 255 || /\n|\$.+\$/.test(match));
+    return differs ? [note("moodleDiffers", at + 1)] : [];
+  });
+}

@@ -1,0 +1,60 @@
+/** Finds the pictures that questions name, among the files that came with them. */
+
+import type { FindPicture } from "../report/check";
+import type { InputFile } from "../model";
+import { resolvePath } from "./zip";
+
+const TYPES: Record<string, string> = {
+  png: "png",
+  jpg: "jpeg",
+  jpeg: "jpeg",
+  jfif: "jpeg",
+  gif: "gif",
+  webp: "webp",
+  avif: "avif",
+  bmp: "bmp",
+  svg: "svg+xml",
+};
+
+export function pictureType(name: string): string | undefined {
+  return new Map(Object.entries(TYPES)).get(name.replace(/^.*\./s, "").toLowerCase());
+}
+
+/** Letter case and the way an accent is stored differ between systems. */
+const key = (path: string): string => path.normalize("NFC").toLowerCase();
+const fileName = (path: string): string => path.replace(/^.*[/\\]/s, "");
+
+function unescaped(address: string): string {
+  try {
+    return decodeURIComponent(address);
+  } catch {
+    return address;
+  }
+}
+
+function dataUrl({ name, bytes }: InputFile): string {
+  let binary = "";
+  for (let at = 0; at < bytes.length; at += 8192)
+    binary += String.fromCharCode(...bytes.subarray(at, at + 8192));
+  return `data:image/${pictureType(name)};base64,${btoa(binary)}`;
+}
+
+/** Looks by path, starting from the file that asks, and then by name alone if only one has it. */
+export function pictureFinder(files: InputFile[]): (from: string) => FindPicture {
+  const byPath = new Map<string, InputFile>();
+  const byName = new Map<string, InputFile | undefined>();
+  for (const file of files.filter(({ name }) => pictureType(name))) {
+    const name = key(fileName(file.name));
+    byPath.set(key(file.name), file);
+    byName.set(name, byName.has(name) ? undefined : file);
+  }
+  const urls = new Map<InputFile, string>();
+  return (from) => (source) => {
+    if (source.startsWith("data:")) return source.startsWith("data:image/") ? source : undefined;
+    const file = [source, unescaped(source.replace(/[?#].*/s, ""))]
+      .map((path) => byPath.get(key(resolvePath(from, path))) ?? byName.get(key(fileName(path))))
+      .find(Boolean);
+    if (file && !urls.has(file)) urls.set(file, dataUrl(file));
+    return file && urls.get(file);
+  };
+}

@@ -1,0 +1,96 @@
+/** Reads XML and HTML into one kind of tree. Entities that a file defines are never expanded. */
+
+import { Parser } from "htmlparser2";
+
+import { decode } from "./encoding";
+import { type InputFile, last, LIMITS, Refused } from "../model";
+import { resolvePath } from "./zip";
+
+/** Names are in lower case, without prefix and hyphens. That makes QTI 3 read like QTI 2. */
+export interface Tag {
+  name: string;
+  attributes: Record<string, string | undefined>;
+  children: (Tag | string)[];
+  line: number;
+  /** The file ended inside it. */
+  cutOff?: true;
+}
+
+const plainName = (name: string): string => name.toLowerCase().replace(/^.*:|^qti-|-/g, "");
+
+export function parse(text: string, language: "xml" | "html" = "xml"): Tag {
+  const root: Tag = { name: "", attributes: {}, children: [], line: 1 };
+  const open = [root];
+  let [line, lineEnd, tags, ended] = [1, text.indexOf("\n"), 0, false];
+  const parser: Parser = new Parser(
+    {
+      onopentag(name, given) {
+        for (; lineEnd >= 0 && lineEnd < parser.startIndex; line++) {
+          lineEnd = text.indexOf("\n", lineEnd + 1);
+        }
+        const tag: Tag = { name: plainName(name), attributes: {}, children: [], line };
+        for (const key in given) tag.attributes[plainName(key)] = given[key];
+        last(open)?.children.push(tag);
+        if (open.push(tag) > LIMITS.xmlDepth) throw new Refused("tooDeep", LIMITS.xmlDepth);
+        if (++tags > LIMITS.parts) throw new Refused("tooManyParts", LIMITS.parts);
+      },
+      ontext(part) {
+        const siblings = last(open)?.children ?? [];
+        const before = last(siblings);
+        if (typeof before === "string") siblings[siblings.length - 1] = before + part;
+        else siblings.push(part);
+      },
+      onclosetag() {
+        const tag = open.length > 1 ? open.pop() : undefined;
+        if (tag && ended) tag.cutOff = true;
+      },
+    },
+    { xmlMode: language === "xml", recognizeSelfClosing: true },
+  );
+  parser.write(text);
+  ended = true;
+  parser.end();
+  return root;
+}
+
+export function children(tag: Tag | undefined, name?: string): Tag[] {
+  return (tag?.children ?? []).filter(
+    (one): one is Tag => typeof one !== "string" && (name === undefined || one.name === name),
+  );
+}
+
+export const child = (tag: Tag | undefined, name: string): Tag | undefined =>
+  children(tag, name)[0];
+
+/** The outermost descendants with this name. */
+export function all(tag: Tag | undefined, name: string | RegExp, into: Tag[] = []): Tag[] {
+  for (const one of tag?.children ?? []) {
+    if (typeof one === "string") continue;
+    if (typeof name === "string" ? one.name === name : name.test(one.name)) into.push(one);
+    else all(one, name, into);
+  }
+  return into;
+}
+
+export function textOf(tag: Tag | string | undefined): string {
+  return typeof tag === "string" ? tag : (tag?.children.map(textOf).join("") ?? "");
+}
+
+/** A part of an Office file. */
+export function partOf(files: InputFile[], path: string): Tag | undefined {
+  const file = files.find(({ name }) => name.toLowerCase() === path.toLowerCase());
+  const part = file && parse(decode(file.bytes).text);
+  if (children(part)[0]?.cutOff) throw new Refused("damaged");
+  return part;
+}
+
+/** The paths that a part of an Office file refers to, by id. */
+export function relations(files: InputFile[], path: string): Map<string | undefined, string> {
+  const listed = all(partOf(files, path.replace(/[^/]*$/, "_rels/$&.rels")), "relationship");
+  return new Map(
+    listed.map(({ attributes }) => [
+      attributes["id"],
+      resolvePath(path, attributes["target"] ?? ""),
+    ]),
+  );
+}

@@ -1,0 +1,50 @@
+/** Opens zip files, which Word documents and spreadsheets are too. */
+
+import { unzipSync } from "fflate";
+
+import { type InputFile, LIMITS, MEGABYTE, Refused } from "../model";
+
+/** What one import may still unpack. Archives inside archives draw on the same amount. */
+export interface Allowance {
+  bytes: number;
+  entries: number;
+}
+
+export function allowance(): Allowance {
+  return { bytes: LIMITS.unpackedMegabytes * MEGABYTE, entries: LIMITS.zipEntries };
+}
+
+/** Not a folder, and not what a system has hidden in one. */
+const isOwn = ({ name }: { name: string }) => !/(^|\/)(__MACOSX\/|\.(?!rels))|\/$/.test(name);
+
+/** Sizes are checked before anything is unpacked, and fflate writes no more than they say. */
+export function unzip(bytes: Uint8Array, left: Allowance): InputFile[] {
+  if ((bytes[6] ?? 0) & 1) throw new Refused("locked");
+  let [unpacked, entries] = [0, 0];
+  unzipSync(bytes, {
+    filter({ size, originalSize }) {
+      // Packing adds next to nothing, so this entry understates its size.
+      if (size > originalSize * 1.1 + 1_000) throw new Refused("damaged");
+      unpacked += originalSize;
+      if (unpacked > left.bytes) throw new Refused("unpacksTooLarge", LIMITS.unpackedMegabytes);
+      if (++entries > left.entries) throw new Refused("tooManyParts", LIMITS.zipEntries);
+      return false;
+    },
+  });
+  left.bytes -= unpacked;
+  left.entries -= entries;
+  return Object.entries(unzipSync(bytes, { filter: isOwn })).map(([name, content]) => ({
+    name: name.replaceAll("\\", "/"),
+    bytes: content,
+  }));
+}
+
+/** The path that `target` means in the file at `from`. */
+export function resolvePath(from: string, target: string): string {
+  const parts = target.startsWith("/") ? [] : from.split("/").slice(0, -1);
+  for (const part of target.split(/[/\\]/)) {
+    if (part === "..") parts.pop();
+    else if (part !== "." && part !== "") parts.push(part);
+  }
+  return parts.join("/");
+}

@@ -1,0 +1,227 @@
+/**
+ * Turns plain text, HTML and full Markdown into the small Markdown that pages draw (text/marks.ts), so
+ * that a question looks as it did in its file.
+ */
+
+import MarkdownIt from "markdown-it";
+
+import { parse as parseMarks, type Piece } from "../../text/marks";
+import { fromMathMl } from "./formulas";
+import type { Picture } from "../model";
+import { all, children, parse, type Tag, textOf } from "../files/xml";
+
+export interface Rich {
+  text: string;
+  pictures: Picture[];
+}
+
+/** Within plain text, these noncharacters enclose what a word processor or a web page has styled. */
+export const [BOLD, ITALIC, CODE, MATHS] = ["\uFDD0", "\uFDD1", "\uFDD2", "\uFDD3"];
+
+const shown = (pieces: readonly Piece[]): string =>
+  pieces
+    .map((one) =>
+      typeof one === "string"
+        ? one
+        : "inside" in one
+          ? shown(one.inside)
+          : "source" in one
+            ? one.source
+            : one.text,
+    )
+    .join("");
+const drawn = (text: string): Piece[] => parseMarks(text, ["code", "emphasis", "maths"]);
+
+function escaped(text: string): string {
+  const formulas = new Set(
+    drawn(text.replace(/[*`]/g, "×")).flatMap((one) =>
+      typeof one !== "string" && "source" in one ? [one.source] : [],
+    ),
+  );
+  return text.replace(/\b[a-z]:\\[^\s*`]*\*?|\$\$[^$]+\$\$|\$[^$\n]+\$|[$*`]/gi, (part) =>
+    (part[2] === "\\" && part[1] === ":") || formulas.has(part.replace(/[*`]/g, "×"))
+      ? part
+      : part.replace(/[$*`]/g, "\\$&"),
+  );
+}
+
+/** Encloses code in more backticks than it has in a row. */
+export function asCode(code: string): string {
+  const longest = (code.match(/`+/g) ?? []).reduce((most, run) => Math.max(most, run.length), 0);
+  const ticks = "`".repeat(Math.max(longest + 1, code.includes("\n") ? 3 : 1));
+  if (code.includes("\n")) return `${ticks}\n${code.replace(/^\n+/, "").trimEnd()}\n${ticks}`;
+  return longest > 0 ? `${ticks} ${code} ${ticks}` : ticks + code + ticks;
+}
+
+/** Styles become marks. Those are drawn only around words, so spaces move out of them. */
+export function withMarks(text: string): string {
+  return text
+    .replace(/\uFDD2([^\uFDD2]*)\uFDD2/g, (_, code: string) => asCode(code))
+    .replace(
+      /\uFDD3([^\uFDD3]*)\uFDD3/g,
+      (_, tex: string) => tex.trim() && `$${tex.trim().replace(/\s+/g, " ")}$`,
+    )
+    .replace(/([\uFDD0\uFDD1])\1/g, "")
+    .replace(/\uFDD1([^\uFDD1]*)\uFDD1/g, (_, words: string) =>
+      words.replace(/\S(?:.*\S)?/g, "*$&*"),
+    )
+    .replace(/\uFDD0([^\uFDD0]*)\uFDD0/g, (_, words: string) =>
+      words.replace(/\S(?:.*\S)?/g, "**$&**"),
+    )
+    .replace(/[\uFDD0-\uFDD3]/g, "");
+}
+
+const squeezed = (some: string) => some.replace(/[\s\uFDD0-\uFDD2]/g, "");
+
+/** Formulas stay formulas, also Moodle's `\(x\)`. Backslashes are added only where they are needed. */
+export function fromPlain(given: string): string {
+  if (given.length > 10_000 || !/[$*`\\\uFDD0-\uFDD3]/.test(given)) return given;
+  const text = given.replace(
+    /\\\((.+?)\\\)|\\\[(.+?)\\\]/g,
+    (_, a?: string, b?: string) => MATHS + (a ?? b ?? "") + MATHS,
+  );
+  const wanted = squeezed(text).replaceAll(MATHS, "$");
+  const safe = text.replace(
+    /(\uFDD2[^\uFDD2]*\uFDD2|\uFDD3[^\uFDD3]*\uFDD3)|[^\uFDD2\uFDD3]+/g,
+    (part, kept?: string) => kept ?? escaped(part),
+  );
+  const unstyled = withMarks(safe.replace(/[\uFDD0\uFDD1]/g, ""));
+  return (
+    [withMarks(text), withMarks(safe)].find((one) => squeezed(shown(drawn(one))) === wanted) ??
+    unstyled
+  );
+}
+
+const SMALL = {
+  sup: ["0123456789+-−=()ni", "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿⁱ"],
+  sub: ["0123456789+-−=()n", "₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎ₙ"],
+} as const;
+
+/** 10<sup>2</sup> must not become 102. */
+export function raised(text: string, where: "sup" | "sub"): string {
+  const [normal, small] = SMALL[where];
+  const letters = Array.from(text.trim());
+  if (letters.every((one) => normal.includes(one)))
+    return text.replace(/\S/g, (one) => small.charAt(normal.indexOf(one)));
+  if (/^(st|nd|rd|th|er?|ème|[®™°ºª])$/.test(text.trim())) return text;
+  return (where === "sup" ? "^" : "_") + (letters.length > 1 ? `(${text.trim()})` : text);
+}
+
+const BLOCKS =
+  /^(p|div|h\d|li|ul|ol|tr|table|blockquote|prompt|dt|dd|hr|figure|figcaption|caption)$/;
+
+/** `tag`'s content. */
+export function fromHtml(tag: Tag): Rich {
+  const pictures: Picture[] = [];
+  let item = 0;
+  const inner = (parent: Tag, within: string): string =>
+    parent.children.map((one) => walk(one, parent, within)).join("");
+  function walk(node: Tag | string, parent: Tag, within: string): string {
+    if (typeof node === "string")
+      return node.replace(/[ \t\n]+/g, " ").replace(/[\uFDD0-\uFDD4]/g, "");
+    const { name, attributes } = node;
+    const style = /^(b|strong)$/.test(name) ? BOLD : /^(i|em|u|mark)$/.test(name) ? ITALIC : "";
+    const tex =
+      attributes["dataequationcontent"] ??
+      (attributes["class"] === "equation_image" ? attributes["title"] : undefined);
+    if (
+      /^(script|style|head|annotation)$/.test(name) ||
+      /display:\s*none/.test(attributes["style"] ?? "")
+    )
+      return "";
+    if (tex !== undefined || name === "math") return MATHS + (tex ?? fromMathMl(node)) + MATHS;
+    if (name === "img" || name === "object") {
+      pictures.push({
+        alt: attributes["alt"] ?? textOf(node).trim(),
+        source: attributes["src"] ?? attributes["data"] ?? "",
+      });
+      return "";
+    }
+    if (name === "br") return "\n";
+    if (name === "pre") return `\uFDD4${CODE}${codeOf(node).trimEnd()}\n${CODE}\uFDD4`;
+    if (/^(code|tt|kbd|samp)$/.test(name))
+      return textOf(node).trim() && CODE + codeOf(node).trim() + CODE;
+    if (name === "sup" || name === "sub") return raised(textOf(node), name);
+    if (style && !within.includes(style)) return style + inner(node, within + style) + style;
+    if (name === "ol" && parent.name !== "li") item = 0;
+    const text = inner(node, within);
+    if (name === "tr")
+      return `\uFDD4${children(node).length > 0 ? text.replace(/\| *$/, "") : text}\uFDD4`;
+    if (name === "td" || name === "th") return `${text.replace(/[\n\uFDD4]/g, " ")} | `;
+    const bullet = name !== "li" ? "" : parent.name === "ol" ? `${++item}. ` : "• ";
+    return BLOCKS.test(name) ? `\uFDD4${bullet}${text.replace(/^[ \uFDD4]+/, "")}\uFDD4` : text;
+  }
+  // Blocks that meet share one line break.
+  const text = inner(tag, "").replace(
+    /(\uFDD2[^\uFDD2]*\uFDD2)|[ \n\uFDD4]+/g,
+    (gap, code?: string) => code ?? (/[\n\uFDD4]/.test(gap) ? "\n" : " "),
+  );
+  return { text: fromPlain(text.replaceAll("\u00A0", " ").trim()), pictures };
+}
+
+const codeOf = (tag: Tag | string): string =>
+  typeof tag === "string" ? tag : tag.name === "br" ? "\n" : tag.children.map(codeOf).join("");
+
+/** A run of backticks without its partner is passed over whole. */
+const CODE_SPANS = /(`+)(?!`)(?:[^]*?[^`]\1(?!`))?/.source;
+const PICTURE = new RegExp(
+  `${CODE_SPANS}|!\\[((?:[^\\[\\]]|\\[[^\\[\\]]*\\])*)\\](?:\\(((?:[^()]|\\([^()]*\\))*)\\)|\\[([^\\]]*)\\])(?:\\{[^}]*\\})?|<img\\s[^>]*>`,
+  "gi",
+);
+
+/** Takes the pictures out of a Markdown text. A reference such as `[picture 1]` keeps its brackets. */
+export function takePictures(source: string): Rich {
+  const pictures: Picture[] = [];
+  if (!/!\[|<img/i.test(source)) return { text: source, pictures };
+  const text = source.replace(
+    PICTURE,
+    (whole, ticks?: string, alt?: string, address?: string, reference?: string) => {
+      if (ticks) return whole;
+      if (alt === undefined) {
+        const { src = "", alt: description = "" } =
+          all(parse(whole, "html"), "img")[0]?.attributes ?? {};
+        pictures.push({ alt: description, source: src });
+      } else {
+        const file = address
+          ?.trim()
+          .replace(/\s+(".*"|'.*'|=\d*x\d*)$/, "")
+          .replace(/^<(.*)>$/, "$1");
+        pictures.push({ alt, source: file ?? `[${reference || alt}]` });
+      }
+      return "";
+    },
+  );
+  return { text, pictures };
+}
+
+const markdown = new MarkdownIt({ html: true, breaks: true });
+const TAGS = "b|strong|i|em|u|mark|code|kbd|tt|sub|sup|span|font|p|a|pre";
+/** What both dialects share stays as typed. So do blanks, Python's `__init__`, and `List<String>`. */
+const KEPT = new RegExp(
+  `${CODE_SPANS}|\\\\[$*\`]|\\$\\$[^$]+\\$\\$|\\$[^\\s$][^$\\n]*\\$|\\\\\\(.+?\\\\\\)|[*$\`]|_{3,}|\\b__[a-z]+__(?=\\(|\\.\\w)|__(?:init|main|name|str)__|^[ \\t]+|\\\\(?![_[\\]#.<>|!()+-])|<(?!/?(?:${TAGS})\\b[^<>]*>|br ?/?>|https?:)`,
+  "gim",
+);
+
+/** Links become their text, and underscores and HTML become the marks that pages know. */
+export function fromMarkdown(source: string): Rich {
+  const { text, pictures } = takePictures(source);
+  if (text.length > 10_000 || !/[_<&\\]|\]\(/.test(text))
+    return { text: withMarks(text), pictures };
+  const kept: string[] = [];
+  const keep = (part: string) =>
+    `\uFDD5${kept.push(part.replace(/^\\\((.+)\\\)$/, `${MATHS}$1${MATHS}`)) - 1}\uFDD6`;
+  // A tag without its partner is what the question is about.
+  const hidden = withMarks(text)
+    .replace(KEPT, keep)
+    .replace(new RegExp(`</?(${TAGS})\\b[^<>]*>`, "gi"), (tag, name: string) =>
+      text.includes(`</${name}>`) && text.includes(`<${name}`) ? tag : keep(tag),
+    );
+  const html = markdown.renderInline(hidden.replace(/\n(?=\n)/g, () => `\n${keep("")}`));
+  const converted = fromHtml(parse(html, "html")).text;
+  return {
+    text: withMarks(
+      converted.replace(/\uFDD5(\d+)\uFDD6/g, (_, at: string) => kept[Number(at)] ?? ""),
+    ),
+    pictures,
+  };
+}

@@ -1,0 +1,96 @@
+/** Turns what any reader has found into a report, in which each line of the file has its fate. */
+
+import { check, type FindPicture } from "./check";
+import { judge, type Result } from "./judge";
+import {
+  type Accounted,
+  LIMITS,
+  note,
+  type Note,
+  type Reading,
+  Refused,
+  type Report,
+} from "../model";
+
+export function reportOf(reading: Reading, file: string, findPicture: FindPicture): Report {
+  const { format, title, found, table } = reading;
+  if (found.length > LIMITS.questions) throw new Refused("tooMany", LIMITS.questions);
+  const source = reading.source.map((one): Accounted => ({ ...one, fate: "unused" }));
+  const lines = new Map(source.map((one) => [one.line, one]));
+  const at = (numbers: number[] = []) =>
+    [...new Set(numbers)].flatMap((one) => lines.get(one) ?? []);
+  const placed = (one: Note): Note => {
+    const within = lines.get(one.line)?.file;
+    return within ? { ...one, file: within } : one;
+  };
+  for (const line of at(reading.frame)) line.fate = "frame";
+  const results: Result[] = [];
+  const notes = [...reading.notes];
+  for (const given of found) {
+    const checked = check(given, findPicture);
+    const [used, owner] = [at(given.used), given.line];
+    for (const line of at(given.keyLines)) Object.assign(line, { fate: "key", owner });
+    if ("code" in checked) {
+      for (const line of used) Object.assign(line, { fate: "skipped", owner });
+      notes.push({ ...checked, lines: used.length });
+      continue;
+    }
+    const result = { ...checked, given };
+    const holds = holder(result);
+    results.push(result);
+    for (const line of used)
+      if (
+        line.line === owner ||
+        line.fate === "frame" ||
+        (line.fate === "unused" && holds(line.text))
+      )
+        Object.assign(line, { fate: "question", owner });
+  }
+  const unused = source.filter(({ fate }) => fate === "unused");
+  notes.push(...judge(results, found, unused));
+  const others = notes.filter(
+    ({ code, line }) => code !== "ignored" || lines.get(line)?.fate !== "unused",
+  );
+  const empty = found.length === 0;
+  const refusal = table?.sure === false ? [] : [note("noQuestions", 0)];
+  const left = empty ? refusal : unused.map(({ line, text }) => note("ignored", line, text));
+  return {
+    file,
+    format: empty ? "" : format,
+    title: empty ? "" : title.replace(/[\uFDD0-\uFDEF]/g, "").trim(),
+    questions: results.map(({ line, draft, notes: own }) => ({ line, draft, notes: own })),
+    notes: [...others, ...left].map(placed),
+    source,
+    ...(table && { table }),
+  };
+}
+
+const wordsOf = (text: string): string[] =>
+  text
+    .normalize("NFKC")
+    .toLowerCase()
+    .match(/\p{L}+|\p{N}+/gu) ?? [];
+
+/** Tags, entities, pictures, the addresses of links, and GIFT's weights and escapes. */
+const MARKUP =
+  /<[^<>]*>|&#?\w+;|!\[[^[\]]*\](?:\[[^[\]]*\]|\([^()]*\)?)|\]\([^()]*\)|%-?[\d.]+%|\\n/g;
+
+/** Tests a reader's claim to a line: the line has one of the question's texts, or half of it is in them. */
+function holder({ draft, given }: Result): (line: string) => boolean {
+  if (given.exact) return () => true;
+  const texts = [
+    draft.question,
+    draft.explanation,
+    ...draft.options.flatMap(({ text, match }) => [text, match]),
+    ...(draft.accepted ?? []),
+    ...(draft.distractors ?? []),
+  ].flatMap((text) => (text ? wordsOf(text).join(" ") : []));
+  const whole = texts.join(" ");
+  return (line) => {
+    const words = wordsOf(line.slice(0, 5_000).replace(MARKUP, " "));
+    const long = words.filter((word) => word.length > 1);
+    if (long.filter((word) => whole.includes(word)).length * 2 >= long.length) return true;
+    const own = ` ${words.join(" ")} `;
+    return texts.some((text) => (text ? own.includes(` ${text} `) : long.length < 3));
+  };
+}

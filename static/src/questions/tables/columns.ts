@@ -1,0 +1,158 @@
+/** What a table's columns hold: as its header names them, or as a suggestion to the teacher. */
+
+import { type Columns, type Picture, ROLES } from "../model";
+import { ANSWER, FEEDBACK, OPTION, QUESTION, RIGHT, TIME, WRONG } from "../answers/words";
+
+export interface Row {
+  line: number;
+  cells: string[];
+  /** A word processor's styles, by cell. */
+  styles?: string[][];
+  pictures?: Picture[];
+  /** Its cells were split at a separator, which a text may contain. */
+  split?: true;
+  /** Its cells are Markdown. */
+  marked?: true;
+}
+
+/** This header tells ftweb's own tables from others, whose text is plain. */
+export const OWN_HEADER = "Question (Markdown)";
+
+const PLACE = "(?:\\d\\d?|[a-t]|[أبجد]|one|two|three|four)";
+const HEADERS = {
+  number: `no|nr|n|num(?:ber)?|id|(?:${QUESTION}|q) ?(?:no|nr|num(?:ber)?|id)`,
+  unused: `(?:.* )?(?:hints?|references?)|(?:${WRONG}) (?:answer )?(?:${FEEDBACK})|(?:${FEEDBACK}) (?:(?:if |for )?(?:${WRONG})|${PLACE})|topic|subject|category|difficulty|level|tags?|points?|marks?`,
+  explanation: `(?:.* )?(?:${FEEDBACK})(?: .*)?`,
+  kind: `(?:(?:${QUESTION}) ?)?(?:type?|kind|tipo)(?: de .*)?|(?:ال)?نوع`,
+  wrong: `(?:(?:${ANSWER}) )?(?:${WRONG})(?: ?(?:${ANSWER}|${OPTION}))? ?${PLACE}?`,
+  right: `(?:(?:${ANSWER}|${OPTION}) )?(?:${RIGHT})(?: ?(?:${ANSWER}|${OPTION}))?(?: ?(?:\\d|index|number|letter|no|text))?|(?:answer ?)?key|answer (?:index|letter|number)`,
+  options: `${OPTION}|answer (?:${OPTION})`,
+  answer: ANSWER,
+  option: `(?:${ANSWER}|${OPTION}|opt|response|answer (?:${OPTION})|antwortmöglichkeit) ?${PLACE}|[a-h]|[1-9]|[أبجد]|a\\d`,
+  question: `(?:text[eo]? (?:of the|de la) |نص )?(?:${QUESTION})(?: ?(?:text|title|stem|wording|n?text))?|q|prompt|stem|[ée]nonc[ée]|enunciado`,
+  time: `(?:${TIME})(?: .*)?|sec(?:ond)?s`,
+  data: "picture data \\d+",
+  alt: "picture description|alt(?: text)?",
+  picture: "(?:image|picture|bild|imagen)(?: ?(?:link|url|file))?",
+  lesson: "lesson",
+  marking: "marking in ftweb",
+  accepted: "(?:accepted|acceptable|alternate) answers?(?: \\d+)?",
+  match: `match ?${PLACE}`,
+  unit: "unit of (?:the answer|measure(?:ment)?)|answer unit",
+  tolerance: "tol[ée]ran(?:ce|z|cia)|margin(?: of error)?",
+  strict: "case sensitive|use ?case",
+  shuffled: "(?:shuffled?|randomi[sz]e)(?: ?(?:answers|options))?",
+};
+export type Role = keyof typeof HEADERS | "unknown";
+const PATTERNS = Object.entries(HEADERS).map(([role, pattern]) => ({
+  role: role as Role,
+  pattern: new RegExp(`^(?:${pattern})$`, "iu"),
+}));
+
+/** Templates add remarks: "Answer 1 - max 75 characters", "Time Limit (sec)", "3. Question:". */
+export function nameOf(header: string): string {
+  return header
+    .slice(0, 200)
+    .normalize("NFKC")
+    .trim()
+    .replace(/^(?:\(?\d\d?[.):_-]|\d\d? [-–]?|[a-z][.)] )\s*(?=\p{L}{2})/iu, "")
+    .replace(/\s[-–—]\s.*|\((?!\w\)$).*|\(s\)| \[.*|\n.*/gis, "")
+    .replace(/(\p{L}) ?#$/u, "$1 no")
+    .replace(/(\p{Ll})(\p{Lu})/gu, "$1 $2")
+    .replace(/[^\p{L}\p{N}]+/gu, " ")
+    .trim();
+}
+
+function roleOf(header: string): Role {
+  const name = nameOf(header);
+  if (header.trim() === "#") return "number";
+  return PATTERNS.find(({ pattern }) => pattern.test(name))?.role ?? "unknown";
+}
+
+export const isFilled = ({ cells }: Row): boolean => cells.some((cell) => cell.trim());
+
+export function isHeader({ cells }: Row): boolean {
+  const roles = cells.slice(0, 100).map(roleOf);
+  return (
+    roles.includes("question") &&
+    roles.some((role) => /^(options?|right|wrong|answer|accepted|kind)$/.test(role))
+  );
+}
+
+/** The place of the header, among the first rows that are not empty. */
+export function findHeader(rows: Row[]): number {
+  let tried = 0;
+  return rows.findIndex(
+    (row) => row.cells.filter((cell) => cell.trim()).length > 1 && ++tried <= 50 && isHeader(row),
+  );
+}
+
+export function rolesOf(header: string[]): Role[] {
+  const roles = header.map(roleOf);
+  // "Answer" is the right one, unless another column is. Then it is an option, or lists them.
+  const listing = roles.includes("option") ? "explanation" : "options";
+  const several = roles.indexOf("answer") !== roles.lastIndexOf("answer");
+  const answer = several ? "option" : roles.includes("right") ? listing : "right";
+  // If the options begin at 2, the right answer is the first.
+  const second =
+    /\D2$/.test(nameOf(header[roles.indexOf("option")] ?? "")) &&
+    !header.some((name) => nameOf(name).endsWith("1"));
+  return roles.map((role, at) => {
+    // Without a tolerance beside it, "Unit" is more often a part of the course.
+    if (
+      roles.includes("tolerance") &&
+      /^(unit[sé]?|einheit|unidad)$/i.test(nameOf(header[at] ?? ""))
+    )
+      return "unit";
+    return role === "answer" ? answer : role === "option" && second ? "wrong" : role;
+  });
+}
+
+/** The teacher chooses among fewer roles than a header can name. */
+export const offered = (role: Role | undefined): Columns["roles"][number] =>
+  role === "accepted" ? "right" : (ROLES.find((one) => one === role) ?? "unused");
+
+export const widthOf = (rows: Row[]): number =>
+  rows.reduce(
+    (most, { cells }) =>
+      cells.reduce((width, cell, at) => (at >= width && cell.trim() ? at + 1 : width), most),
+    0,
+  );
+
+/** Whether a cell looks like the right answer among the row's others. */
+export function namesOption({ cells }: Row, column: number): boolean {
+  const value = cells[column]?.trim() ?? "";
+  return (
+    /^[a-f0-6](?:[,;] ?[a-f1-6])*$/i.test(value) ||
+    (value !== "" && cells.some((cell, at) => at !== column && cell.trim() === value))
+  );
+}
+
+/** For the teacher to confirm. `rows` are the table's first. */
+export function suggest(rows: Row[]): Columns {
+  const columns = Array.from({ length: widthOf(rows) }, (_, at) => at);
+  const asking = /[?؟？]|___/;
+  const from = Math.max(
+    0,
+    rows.findIndex(({ cells }) => cells.filter(Boolean).length > columns.length / 2),
+  );
+  const headed = !rows[from]?.cells.some((cell) => asking.test(cell) || /^\d+$|.{40}/.test(cell));
+  const body = rows.slice(from + Number(headed));
+  const named = headed ? rolesOf(rows[from]?.cells ?? []) : [];
+  const texts = columns.map((at) => body.map(({ cells }) => cells[at]?.trim() ?? ""));
+  const lengths = texts.map((some) => some.join("").length * (asking.test(some.join("")) ? 5 : 1));
+  const question = named.includes("question")
+    ? named.indexOf("question")
+    : lengths.indexOf(Math.max(...lengths));
+  const open = columns.filter(
+    (at) => at > question && lengths[at] && (named[at] ?? "unknown") === "unknown",
+  );
+  const keys = open.filter((at) => open.length === 1 || body.every((row) => namesOption(row, at)));
+  const right = named.includes("right") ? undefined : keys.pop();
+  const roles = columns.map((at) => {
+    if (at === question || at === right) return at === right ? "right" : "question";
+    const behind = right !== undefined && right > question + 2 && at > right;
+    return open.includes(at) && !behind ? "option" : offered(named[at]);
+  });
+  return { roles, header: rows[from - Number(!headed)]?.line ?? 0 };
+}

@@ -1,0 +1,335 @@
+/** Makes a question of a table's row. */
+
+import { allowShuffling } from "../banks/banks";
+import { nameOf, type Role, type Row } from "./columns";
+import { fromMarkdown, fromPlain } from "../markup/inline";
+import {
+  type Answer,
+  answerIn,
+  byPlace,
+  byText,
+  settle,
+  takeBox,
+  type Typed,
+} from "../answers/marks";
+import { type Found, found, KINDS, letterOf, note } from "../model";
+import { setNumbers } from "../answers/numbers";
+import { explain, pairOf, setAnswer } from "../answers/typed";
+import { FALSE, kindOf, setTime, TRUE } from "../answers/words";
+
+export interface Layout {
+  header: string[];
+  roles: Role[];
+  columns: Partial<Record<Role, number[]>>;
+  /** A row with more cells than this was split in the wrong place. */
+  width: number;
+  format: string;
+  exact: boolean;
+  prefer?: Answer["prefer"];
+  fromZero?: boolean;
+  /** The header leaves open whether the right answer is one of the options, or one more. */
+  guessed?: boolean;
+}
+
+/** An apostrophe keeps a spreadsheet from computing a cell (csv.ts). */
+export function cellsOf({ cells }: Row, { columns, exact }: Layout, role: Role): string[] {
+  return (columns[role] ?? []).map((at) =>
+    (cells[at] ?? "").trim().replace(exact ? /^'/ : /^'(?=[-=+@][^']*$)/, ""),
+  );
+}
+
+const textOf = (row: Row, layout: Layout, role: Role, between = "\n"): string =>
+  cellsOf(row, layout, role).filter(Boolean).join(between);
+
+/** Ways to label options within a cell, each with a star that may mark one, and the label. */
+const LABELS = [
+  /(?:^|\n) *(\*?)[([（]?(\p{L})(?:[.):\]）、．]| [-–]) */gu,
+  /(?:^|[,;|]?\s|[,;|])(\*?)[(（]?(\p{L})(?:\) ?|[.:] |[）、．])/gu,
+  /(?:^|\n) *(\*?)\(?(\d)[.)] +/g,
+  /(?:^|\n) *()[-•*○] +/g,
+];
+const ORDERS = ["abcdefghij", "123456789", "абвгде", "أبجد"];
+
+/** The text before a list, and the list. */
+function takeList(cell: string): { stem: string; items: Typed[]; lettered: boolean } | undefined {
+  for (const pattern of LABELS) {
+    let labels: RegExpExecArray[] = [];
+    for (const one of cell.matchAll(pattern)) {
+      const stands = (at: number) => ORDERS.some((order) => order[at] === one[2]?.toLowerCase());
+      if (one[2] === undefined || stands(labels.length)) labels.push(one);
+      else if (stands(0) && labels.length < 2) labels = [one];
+    }
+    if (labels.length < 2) continue;
+    const items = labels.map((one, at): Typed => {
+      const text = cell.slice(one.index + one[0].length, labels[at + 1]?.index).trim();
+      return Object.assign(takeBox(text, false), { label: one[2] }, one[1] && { box: "x" });
+    });
+    return { stem: cell.slice(0, labels[0]?.index), items, lettered: LABELS.indexOf(pattern) < 2 };
+  }
+  return undefined;
+}
+
+function listIn(cell: string): Typed[] {
+  const list = takeList(cell);
+  if (list?.stem === "") return list.items;
+  const quoted = /^\[\s*["'].*\]$/s.test(cell) && cell.match(/"[^"]*"|'[^']*'/g);
+  const separator = ["\n", "|", ";", ", "].find((one) => cell.includes(one)) ?? ",";
+  return (quoted || cell.replace(/^\[(.*)\]$/s, "$1").split(separator)).map((one) =>
+    takeBox(one.trim().replace(/^(["'])(.*)\1$/, "$2"), false),
+  );
+}
+
+/** Empty cells keep their place among the options, since the answer counts columns. */
+function partsOf(row: Row, layout: Layout): { stem: string; typed: Typed[]; value: string } {
+  const [stem, listed] = [textOf(row, layout, "question"), textOf(row, layout, "options")];
+  const [texts, columns = []] = [cellsOf(row, layout, "option"), layout.columns.option];
+  let value = textOf(row, layout, "right", ";");
+  if (layout.exact) return { stem, typed: texts.map((text) => ({ text })), value };
+  // The answer may be its column's header.
+  const named = columns.findIndex((at) => layout.header[at] === value && nameOf(value) !== "");
+  if (named >= 0 && !texts.includes(value) && !/^\d+$/.test(value)) value = letterOf(named);
+  // Or each option has a column that says whether it is right.
+  const ticks = cellsOf(row, layout, "right");
+  if (
+    ticks.length > 1 &&
+    ticks.length === texts.length &&
+    ticks.every((one) => isOn(one) || isOff(one))
+  )
+    value = ticks.flatMap((one, at) => (isOn(one) ? [letterOf(at)] : [])).join(",");
+  if (texts.some(Boolean) || listed) {
+    const labelled = texts.every(
+      (text, at) =>
+        text === "" || (text[0]?.toUpperCase() === letterOf(at) && /^.[.)] /.test(text)),
+    );
+    const typed = texts.map((text, at) =>
+      Object.assign(takeBox(labelled ? text.slice(3) : text, false), {
+        styles: row.styles?.[columns[at] ?? -1],
+      }),
+    );
+    return {
+      stem,
+      typed: [...(texts.some(Boolean) ? typed : []), ...(listed ? listIn(listed) : [])],
+      value,
+    };
+  }
+  const end = stem.lastIndexOf("\n");
+  const below = end > 0 && answerIn(stem.slice(end + 1));
+  if (below) value ||= below;
+  const list = textOf(row, layout, "wrong")
+    ? undefined
+    : takeList(below ? stem.slice(0, end) : stem);
+  // Numbers and bullets also count statements, so the answer must name one.
+  if (list?.stem && (list.lettered || (byText(value, list.items) ?? byPlace(value, list.items))))
+    return { stem: list.stem, typed: list.items, value };
+  return { stem, typed: [], value };
+}
+
+/** Beside such options, the answer "2" may be a number in its own right. */
+const amongNumbers = (value: string, options: Typed[]): boolean =>
+  /^\d+$/.test(value) && options.every(({ text }) => /^$|^\W?\d/.test(text));
+
+/** Whether "2" is a place or a text, and whether places start at 0, is decided for the whole column. */
+export function judgeAnswers(rows: Row[], layout: Layout, told: boolean): void {
+  const seen = new Set<"place" | "number" | "text" | "both" | "zero" | "other">();
+  for (const row of rows) {
+    const { value, typed } = partsOf(row, layout);
+    const options = typed.slice(0, 50);
+    if (value === "" || !options.some(({ text }) => text)) continue;
+    const [place, text] = [byPlace(value, options), byText(value, options)];
+    if (text) seen.add(place ? "both" : "text");
+    else if (place) seen.add(amongNumbers(value, options) ? "number" : "place");
+    else if (value === "0") seen.add(amongNumbers(value, options) ? "number" : "place").add("zero");
+    else seen.add(/^\(?\p{L}([.):]| -|$)/u.test(value) ? "both" : "other");
+  }
+  const places = seen.has("place") || (seen.has("number") && !seen.has("other"));
+  if (layout.format !== "table" || (places && !seen.has("text"))) layout.prefer = "place";
+  else if (seen.has("text") && !places) layout.prefer = "text";
+  if (layout.format !== "table") return;
+  layout.fromZero = seen.has("zero") && layout.prefer === "place";
+  const { right = [], option = [], wrong = [] } = layout.columns;
+  const among = seen.has("place") || seen.has("text") || seen.has("both");
+  layout.guessed = !told && !among && Number(right[0]) < Number(option[0]);
+  if (layout.guessed && seen.has("other")) {
+    layout.columns = { ...layout.columns, option: [], wrong: [...wrong, ...option] };
+    for (const at of option) layout.roles[at] = "wrong";
+  }
+}
+
+const isOn = (cell: string): boolean =>
+  TRUE.test(cell) || /^(1|x|y|yes|ja|oui|s[íi]|نعم)$/i.test(cell);
+
+const isOff = (cell: string): boolean => FALSE.test(cell) || /^(0|n|non?|nein|لا|)$/i.test(cell);
+
+export function readRow(row: Row, layout: Layout): Found {
+  const [{ line }, { exact }] = [row, layout];
+  const one = (role: Role) => textOf(row, layout, role);
+  const { stem, typed, value } = partsOf(row, layout);
+  const question = found(line, {
+    exact,
+    pictures: [...(row.pictures ?? [])],
+    marking: one("marking"),
+  });
+  const { notes, pictures } = question;
+  const minutes = /\bmin(ute)?s?\b/i.test(
+    layout.header[layout.roles.indexOf("time")]?.replace(/min\W*\d.*/is, "") ?? "",
+  );
+  setTime(question, one("time"), line, minutes ? 60 : 1);
+  const source = textOf(row, layout, "data", "") || one("picture");
+  if (source) pictures.push({ alt: one("alt"), source });
+  const typing =
+    layout.format === "Blooket" && row.cells.slice(7).some((cell) => /^typing$/i.test(cell.trim()));
+  const kind = typing
+    ? "short"
+    : (KINDS.find((name) => name === one("kind")) ?? kindOf(one("kind") || "choice"));
+  // A separator without quotes has moved the cells, so the answer may stand where an option should.
+  if (row.split && !typing && row.cells.slice(layout.width).some((cell) => cell.trim()))
+    notes.push(note("extraCells", line));
+  if (kind === undefined) {
+    const other = /match|draw|categori|hotspot|label|drag|cloze/i.test(one("kind"));
+    notes.push(note(other ? "otherKind" : "badKind", line, one("kind")));
+  } else if (kind !== "usual") question.kind = kind;
+  question.question = stem;
+  question.unit = one("unit");
+  question.strict = isOn(one("strict"));
+  if (exact) readOwn(question, row, layout, typed, value);
+  else readAnswers(question, row, layout, typed, value);
+  explain(question, one("explanation"));
+  if (isOn(one("shuffled"))) allowShuffling(question);
+  if (!exact) convert(question, row.marked === true);
+  return question;
+}
+
+/** A cell is plain text, unless it has a block of code, bold words, or a question in HTML. */
+const MARKUP =
+  /^```\w*$|(^|\s)\*\*\p{L}[^*]*[^*\s]\*\*(?![\p{L}\p{N}])|^<(p|b|strong)>.*[?؟？]\s*<\/\2>$/mu;
+
+/** Puts the question's texts into the small Markdown. */
+function convert(question: Found, marked: boolean): void {
+  const rich = (text = "") =>
+    marked || MARKUP.test(text) ? fromMarkdown(text) : { text: fromPlain(text), pictures: [] };
+  const stem = rich(question.question);
+  question.question = stem.text;
+  question.pictures.push(...stem.pictures);
+  question.explanation = rich(question.explanation).text;
+  for (const option of question.options) {
+    const { text, pictures } = rich(option.text);
+    if (pictures.length > 0) question.notes.push(note("pictureOptions", question.line));
+    Object.assign(option, { text }, option.match && { match: rich(option.match).text });
+  }
+}
+
+function readOwn(question: Found, row: Row, layout: Layout, typed: Typed[], value: string): void {
+  const places = value === "" ? [] : byPlace(value, typed);
+  const matches = cellsOf(row, layout, "match");
+  if (!places) question.notes.push(note("unclearMark", question.line));
+  question.options = typed.map(({ text }, at) => ({
+    text,
+    right: places?.includes(at) ?? false,
+    match: matches[at],
+  }));
+  question.distractors = matches.filter((_, at) => !typed[at]?.text);
+  question.accepted = cellsOf(row, layout, "accepted").filter(Boolean);
+}
+
+function readAnswers(
+  question: Found,
+  row: Row,
+  layout: Layout,
+  typed: Typed[],
+  given: string,
+): void {
+  const { line, notes, kind } = question;
+  const filled = (role: Role) => cellsOf(row, layout, role).filter(Boolean);
+  const texts = typed.flatMap(({ text }) => text || []);
+  const [rights, matches] = [
+    [...filled("right"), ...filled("accepted")],
+    cellsOf(row, layout, "match"),
+  ];
+  const listed = texts.length > 0;
+  const value =
+    layout.fromZero && listed ? given.replace(/\d+/g, (at) => String(Number(at) + 1)) : given;
+  // A blank with options and a key is a choice. Templates list a blank's spellings as options.
+  const written =
+    (kind === "short" || kind === "number") &&
+    (texts.length < 2 || !value || layout.format !== "table");
+  if (kind === "matching" || matches.some(Boolean)) {
+    question.kind = "matching";
+    question.options = (listed ? typed : listIn(value)).map(({ text }, at) =>
+      Object.assign({ text, right: false }, matches[at] ? { match: matches[at] } : pairOf(text)),
+    );
+    // Then the pairs may stand as they are shown, and not as they belong.
+    if (listed && value) notes.push(note("twoReadings", line, value));
+  } else if (kind === "ordering" || kind === "ranking")
+    readOrder(question, listed ? typed : listIn(value), listed ? value : "");
+  else if (filled("wrong").length > 0 && !written) {
+    const wrong = filled("wrong").flatMap((cell) =>
+      layout.columns.wrong?.length === 1 && /^\[["']|[\n|;]/.test(cell)
+        ? listIn(cell).map(({ text }) => text)
+        : cell,
+    );
+    question.options = [...rights, ...wrong, ...texts].map((text, at) => ({
+      text,
+      right: at < rights.length,
+    }));
+    question.shuffle = true;
+  } else if (listed && !written) readChoice(question, typed, value || rights.join(";"), layout);
+  else {
+    const answers = listed && byPlace(value, typed) ? texts : [...rights, ...texts];
+    readWritten(question, answers, filled("tolerance")[0]);
+    if (answers.length === 0 && !kind && layout.columns.option) notes.push(note("noOptions", line));
+    return;
+  }
+  if (kind === "short" || kind === "number") question.kind = undefined;
+  if (layout.guessed && value) notes.push(note("twoReadings", line, given));
+  // A column with an unknown header may hold the answers.
+  const unmarked = !question.kind && !question.options.some(({ right }) => right);
+  if (unmarked && !layout.columns.right && filled("unknown").length > 0)
+    notes.push(note("noAnswer", line));
+}
+
+function readChoice(question: Found, typed: Typed[], value: string, { prefer }: Layout): void {
+  const [place, text] = [byPlace(value, typed), byText(value, typed)];
+  const places = prefer === "place" || !text ? place : undefined;
+  const doubtful =
+    place &&
+    (text
+      ? !prefer && String(place) !== String(text)
+      : prefer !== "place" && amongNumbers(value, typed));
+  // Without its empty cells, an option is still known by its column's letter.
+  const filled = typed
+    .map((one, at) => Object.assign(one, { label: text && !places ? undefined : letterOf(at) }))
+    .filter((one) => one.text);
+  const named = doubtful ? "" : (places?.map(letterOf).join(",") ?? value);
+  const answer: Answer = { value: named, line: question.line, prefer: places ? "place" : "text" };
+  question.options = settle(question, filled, value ? answer : undefined);
+}
+
+/** Without an answer, the options stand in the right order. */
+function readOrder(question: Found, typed: Typed[], value: string): void {
+  const items = typed.filter(({ text }) => text);
+  const list = value.replace(/ ?(?:-?>|→|<) ?| - /g, ";");
+  const places = value
+    ? (byText(list, typed) ?? byPlace(list.replaceAll("-", ";"), typed))
+    : undefined;
+  const named = [...new Set(places)].flatMap((at) => (typed[at]?.text ? typed[at] : []));
+  const whole = named.length === items.length;
+  if (value) question.kind = whole ? "ordering" : "ranking";
+  if (value && !whole) question.notes.push(note("unclearMark", question.line));
+  question.options = (whole ? named : items).map(({ text }) => ({ text, right: false }));
+  question.shuffle = question.kind === "ranking";
+}
+
+function readWritten(question: Found, answers: string[], tolerance: string | undefined): void {
+  const { line, notes } = question;
+  if (answers.length === 0) return;
+  if (
+    tolerance &&
+    setNumbers(
+      question,
+      answers.map((one) => `${one} ± ${tolerance.replace(/^(±|\+\/?-) ?/, "")}`),
+    )
+  )
+    return;
+  if (tolerance) notes.push(note("badKey", line, tolerance));
+  setAnswer(question, answers, line);
+}

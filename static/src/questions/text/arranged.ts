@@ -1,0 +1,91 @@
+/** Matching and ordering, as people type them. */
+
+import { byPlace, byText, type Typed } from "../answers/marks";
+import { type Found, note } from "../model";
+import { pairOf } from "../answers/typed";
+import { MATCH, ORDER } from "../answers/words";
+
+/** The labels that a key such as "1-B, 2-A" joins. */
+export function linksIn(answer: string): [string, string][] | undefined {
+  const link = /\b(\d\d?)[\s).:=>→–-]*([a-z])\b|\b([a-z])[\s).:=>→–-]*(\d\d?)\b/g;
+  const text = answer.toLowerCase();
+  const links = [...text.matchAll(link)].map((one): [string, string] => [
+    one[1] ?? one[3] ?? "",
+    one[2] ?? one[4] ?? "",
+  ]);
+  return links.length > 1 && !/[\p{L}\p{N}]/u.test(text.replace(link, "")) ? links : undefined;
+}
+
+/** Two lists, one below the other or side by side, and a key that joins their labels. */
+export function setLinked(question: Found, typed: Typed[], answer: string): boolean {
+  const links = linksIn(answer);
+  if (!links) return false;
+  const items = new Map<string, string>();
+  const lines = [
+    ...question.question.split("\n"),
+    ...typed.map(({ label = "", text }) => `${label && `${label}. `}${text}`),
+  ];
+  const stem = lines.filter((line) => {
+    const cells = line
+      .split(/\||\t| {2,}(?=\(?\w[.)])/)
+      .map((cell) => /^\(?(\d\d?|[a-z])[.)]\s+(.+)$/is.exec(cell.trim()));
+    for (const cell of cells) if (cell?.[1] && cell[2]) items.set(cell[1].toLowerCase(), cell[2]);
+    return !cells.some(Boolean) && !line.startsWith("|");
+  });
+  const linked = new Set(links.flat());
+  if ([...linked].some((label) => !items.has(label))) return false;
+  const spare = [...items].filter(([label]) => !linked.has(label));
+  if (spare.some(([label]) => /\d/.test(label) === /\d/.test(links[0]?.[0] ?? ""))) return false;
+  question.kind = "matching";
+  question.question = stem.join("\n");
+  question.options = links.map(([from, to]) => ({
+    text: items.get(from) ?? "",
+    right: false,
+    match: items.get(to),
+  }));
+  question.distractors = spare.map(([, text]) => text);
+  return true;
+}
+
+/** Each option is a pair. */
+export function setPairs(question: Found): boolean {
+  const { kind, options } = question;
+  const said = kind === "matching" || MATCH.test(question.question);
+  const pairs = options.flatMap(
+    ({ text }) =>
+      pairOf(text) ?? (said ? pairOf(text.replace(/ [-–—] |: /, " -> ")) : undefined) ?? [],
+  );
+  const texts = pairs.map(({ text }) => text).filter(Boolean);
+  if (
+    (kind ?? "matching") !== "matching" ||
+    pairs.length < options.length ||
+    new Set(texts).size < Math.max(2, texts.length)
+  )
+    return false;
+  // A dash, or a label behind the sign, may only part two columns that are yet to be matched.
+  const joined =
+    options.every(({ text }) => pairOf(text)) &&
+    !pairs.some(({ match }) => /^\(?\w[.)] /.test(match));
+  if (!kind && !(said && joined)) question.notes.push(note("guessedKind", question.line));
+  question.kind = "matching";
+  question.options = pairs.map(({ text, match }) => ({ text, match, right: false }));
+  return true;
+}
+
+/** A key that names every option once. */
+export function setOrder(question: Found, typed: Typed[], answer: string): boolean {
+  const list = answer
+    .replace(/^\d+[.)] /gm, "")
+    .replace(/\b(\w)[-–](?=\w\b)/g, "$1; ")
+    .replace(/\s*(?:-?>|[→<\n]|\s[-–]\s)\s*/g, "; ");
+  const order = byText(list, typed) ?? byPlace(list, typed) ?? [];
+  if (order.length < 2 || order.length !== typed.length || new Set(order).size < order.length)
+    return false;
+  const said = question.kind === "ordering" || ORDER.test(question.question);
+  const unmoved = order.every((place, at) => place === at);
+  if ((question.kind ?? "ordering") !== "ordering" || (unmoved && !said)) return false;
+  if (!question.kind && (unmoved || !said)) question.notes.push(note("guessedKind", question.line));
+  question.kind = "ordering";
+  question.options = order.map((at) => ({ text: typed[at]?.text ?? "", right: false }));
+  return true;
+}

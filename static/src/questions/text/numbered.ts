@@ -1,0 +1,154 @@
+/** Decides what a numbered line is. */
+
+import { linksIn } from "./arranged";
+import {
+  type Block,
+  isAnswered,
+  block,
+  isOption,
+  isContent,
+  isOpen,
+  asText,
+  lastParagraph,
+  begin,
+} from "./blocks";
+import type { Token } from "./lines";
+import { last } from "../model";
+import { asks } from "../answers/words";
+
+/** Numbered lines that follow each other, counting up. */
+function runAt(tokens: Token[], from: number): Token[] {
+  const run = tokens.slice(from, from + 1);
+  for (let at = from + 1; run.length <= 30; at++) {
+    const [before, next] = [last(run), tokens[at]];
+    if (!before || next?.type !== "number" || next.named || next.indent !== before.indent) break;
+    if (next.apart && !before.apart && /[?؟？]/.test(next.text)) break;
+    if (
+      Number(next.label) !== Number(before.label) + 1 ||
+      (next.apart && run.length > 1 && !before.apart)
+    )
+      break;
+    if (/\d\W/.exec(next.raw)?.[0][1] !== /\d\W/.exec(before.raw)?.[0][1]) break;
+    run.push(next);
+  }
+  return run;
+}
+
+/** A list after the options or the answer explains them, if it looks unlike the questions. */
+function isExplaining(current: Block, tokens: Token[], at: number): boolean {
+  const {
+    stem: [head],
+    options,
+    rest,
+  } = current;
+  const [token, before] = [tokens[at], tokens[at - 1]];
+  if (!head || !token || !before) return false;
+  const explained = isAnswered(current) || last(rest)?.type === "feedback";
+  if (!explained && (options.length === 0 || last(options)?.[0].type === "number")) return false;
+  const next = tokens.slice(at + 1, at + 4).find((one) => !isContent(one));
+  if (
+    /^(answer|key|letter)$/.test(next?.type ?? "") ||
+    next?.box !== undefined ||
+    /[?؟？]|___/.test(token.text)
+  )
+    return false;
+  if (
+    Number(token.label) === Number(head.label) + 1 &&
+    before.type !== "number" &&
+    token.indent <= head.indent
+  )
+    return false;
+  const introduced =
+    token.label === "1"
+      ? explained && (before.type === "feedback" || /:\**$/.test(before.raw))
+      : !token.apart &&
+        last(rest)?.line === before.line &&
+        Number(before.label) === Number(token.label) - 1;
+  return (
+    introduced ||
+    head.named === true ||
+    (head.type === "heading" && (head.label !== undefined || !isOption(next))) ||
+    token.indent > head.indent + 1
+  );
+}
+
+/** Whether a line goes on with numbered options. */
+function countsOn({ options }: Block, token: Token): boolean {
+  const previous = last(options)?.[0];
+  return (
+    previous?.type === "number" &&
+    !token.apart &&
+    !asks(token.text) &&
+    Number(token.label) === Number(previous.label) + 1 &&
+    token.indent === previous.indent
+  );
+}
+
+/** Numbers count questions, options, or statements within a question. */
+export function addNumbered(tokens: Token[], at: number, blocks: Block[]): number {
+  const [token, current] = [tokens[at], last(blocks)];
+  if (!token || !current) return at;
+
+  const run = token.label === "1" ? runAt(tokens, at) : [token];
+  const end = at + run.length;
+  const ahead = tokens.slice(end, end + 40);
+  const following = ahead.find((one) => !isContent(one) && !/^(time|kind|marking)$/.test(one.type));
+  if (
+    run.length > 1 &&
+    current.options.length > 0 &&
+    following?.type === "answer" &&
+    linksIn(following.text)
+  ) {
+    current.stem.push(...run.map(asText));
+    return end - 1;
+  }
+  if (isExplaining(current, tokens, at)) {
+    current.rest.push(asText(token));
+    return at;
+  }
+  const paragraph = isOpen(current) ? [] : lastParagraph(current.rest);
+  const above = isOpen(current) ? current.stem : paragraph;
+  // A section's title and its instructions have questions below them.
+  const stem = above[0]?.section && !/[?؟？]/.test(last(above)?.text ?? "") ? [] : above;
+  const numbered = stem[0]?.type === "number" || stem[0]?.label !== undefined;
+  const marked =
+    run.some(
+      ({ box, text }) =>
+        box !== undefined || (/^\*|\*$|[✓✔✅]|\(correct\)/u.test(text) && !asks(text)),
+    ) || following?.type === "answer";
+  // Below a numbered title, lines that ask are questions.
+  const owned = numbered && (marked || isOption(following) || stem.some(({ text }) => asks(text)));
+  const listed =
+    run.length > 1 && (owned || run.filter(({ text }) => asks(text)).length <= run.length / 2);
+  const asked = numbered || stem.some(({ text }) => asks(text));
+  const onward =
+    ahead.find(({ type, box }) => type === "number" && box === undefined)?.label ===
+    String(run.length + 1);
+  const optioned =
+    isOption(following) &&
+    following?.type !== "number" &&
+    (ahead[0] === following || isOpen(current));
+  if (listed && optioned && asked && (numbered || !onward)) {
+    const statements = run.map(asText);
+    (isOpen(current) ? current.stem : current.rest).push(...statements);
+  } else if (
+    listed &&
+    !optioned &&
+    stem.length > 0 &&
+    (asked ||
+      marked ||
+      ((stem[0]?.level ?? 0) > 1 &&
+        !blocks.slice(-4).some((one) => one.stem[0]?.type === "number") &&
+        !run.some(({ text }) => /[.?؟？。]\W*$/.test(text))))
+  ) {
+    if (!isOpen(current)) begin(blocks, paragraph);
+    last(blocks)?.options.push(...run.map((one): [Token] => [one]));
+  } else if (countsOn(current, token) && !isOption(tokens[at + 1])) {
+    current.options.push([token]);
+    return at;
+  } else {
+    blocks.push(block([token]));
+    return at;
+  }
+  return end - 1;
+}

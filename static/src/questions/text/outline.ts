@@ -1,0 +1,220 @@
+/**
+ * Groups the lines of a text into questions.
+ *
+ * A question begins at a heading, at a number, or at a paragraph that options follow. Only what stands
+ * before or between its options can reach students. What follows is an explanation, or left out.
+ */
+
+import {
+  type Block,
+  block,
+  isOption,
+  isContent,
+  isOpen,
+  isAnswered,
+  asText,
+  isPlaceholder,
+  lastParagraph,
+  begin,
+} from "./blocks";
+import { Keys } from "./key";
+import type { Token } from "./lines";
+import { last } from "../model";
+import { addNumbered } from "./numbered";
+import { addOption } from "./options";
+import { asks } from "../answers/words";
+
+export interface Outline {
+  /** The first is what precedes all questions. */
+  blocks: Block[];
+  /** The titles of answer keys. */
+  frame: Token[];
+}
+
+/** In Respondus's format, "Type: MR" stands above the number of its question. */
+function withTypesBelow(given: Token[]): Token[] {
+  const tokens = [...given];
+  given.forEach((token, at) => {
+    if (token.type !== "kind" || !token.apart || !/^type/i.test(token.raw)) return;
+    const distance =
+      given.slice(at + 1, at + 4).findIndex(({ type }) => type !== "title" && type !== "other") + 1;
+    const next = given[at + distance];
+    if (next?.type === "number" && !next.apart) [tokens[at], tokens[at + distance]] = [next, token];
+  });
+  return tokens;
+}
+
+export function outline(given: Token[]): Outline {
+  const tokens = withTypesBelow(given);
+  const blocks = [block([], true)];
+  const keys = new Keys(tokens, blocks);
+  // In text2qti's format, lines that begin with + or - are feedback.
+  const starred = tokens.some(
+    ({ type, raw }) =>
+      (type === "letter" && /^\*[^*]/.test(raw)) || /^(= +[-\d[]|Quiz title:)/.test(raw),
+  );
+  for (let at = 0; at < tokens.length; at++) {
+    const [token, current] = [tokens[at], last(blocks)];
+    if (!token || !current) break;
+    const keyEnd = keys.read(at);
+    if (keyEnd > at) {
+      blocks.push(block([], true));
+      at = keyEnd - 1;
+    } else if (beginsSection(current, token, tokens.slice(at + 1, at + 6)))
+      blocks.push({ ...block([], true), rest: [{ ...token, type: "other" }] });
+    else if (continuesHeading(current, token)) current.stem.push(token);
+    else if (token.type === "heading" || token.named) blocks.push(block([token]));
+    else if (leadsList(current, token, tokens[at + 1]))
+      blocks.push(block([{ ...token, type: "text", label: undefined }]));
+    else if (fillsOption(current, token)) last(current.options)?.push(asText(token));
+    else if (token.type === "number" && token.box === undefined)
+      at = addNumbered(tokens, at, blocks);
+    else if (token.type === "key") at = addAnswerBelow(tokens, at, current);
+    else if (/^(answer|time|kind|marking|title)$/.test(token.type)) addSetting(token, blocks);
+    else if (
+      starred &&
+      token.type === "bullet" &&
+      /^[-+*]$/.test(token.label ?? "") &&
+      token.box === undefined &&
+      token.indent === 0 &&
+      current.stem[0]?.type === "number"
+    ) {
+      if (token.label === "*" && current.options.length === 0)
+        current.settings.push({ ...token, type: "answer" });
+      else if (token.label === "*")
+        addOption({ ...token, styles: ["star"] }, tokens[at + 1], blocks);
+      else current.rest.push({ ...token, type: "feedback", label: "hint" });
+    } else if (isOption(token)) addOption(token, tokens[at + 1], blocks);
+    else if (isContent(token) && isOpen(current) && !interrupted(current, token))
+      current.stem.push(token);
+    else if (token.label !== "options") current.rest.push(token);
+  }
+  return { blocks, frame: keys.frame };
+}
+
+/** "Part B", or in any language a line by itself between a whole question and the next number. */
+function beginsSection(current: Block, token: Token, ahead: Token[]): boolean {
+  if (token.type !== "text" || token.named || isOption(ahead[0])) return false;
+  if (token.section) return last(current.stem)?.text !== "";
+  return (
+    token.apart &&
+    ahead.find(({ type, apart, text }) => type !== "text" || !apart || asks(text))?.type ===
+      "number" &&
+    isOpen(current) &&
+    current.stem[0]?.type === "number" &&
+    /[.?!؟？。]\**$/.test(current.stem[0].text) &&
+    /^\**\p{L}[^.?!؟？。_=]{0,60}[\p{L}\p{N})]\**$/u.test(token.text)
+  );
+}
+
+/** A numbered question may go on in further headings of its level. */
+function continuesHeading(current: Block, token: Token): boolean {
+  const [head] = current.stem;
+  return (
+    token.type === "heading" &&
+    !token.label &&
+    isOpen(current) &&
+    head?.named === true &&
+    head.level === token.level
+  );
+}
+
+/** A question may itself be an item of a list, with its options indented below it. */
+function leadsList({ options, stem }: Block, token: Token, next: Token | undefined): boolean {
+  const [first] = options[0] ?? [];
+  const outer = first
+    ? token.indent < first.indent
+    : stem.length === 0 || !stem.some(({ text }) => asks(text));
+  return (
+    token.type === "bullet" &&
+    token.box === undefined &&
+    outer &&
+    isOption(next) &&
+    (next?.indent ?? 0) > token.indent + 1 &&
+    (first !== undefined || asks(token.text))
+  );
+}
+
+/** Whether a list's item is part of the option above it. */
+function fillsOption({ options, rest }: Block, token: Token): boolean {
+  const [first] = last(options) ?? [];
+  if (first?.box === undefined || token.box !== undefined || (last(rest)?.line ?? 0) > first.line)
+    return false;
+  const deeper = token.indent > first.indent;
+  if (token.type === "bullet") return deeper && isPlaceholder(first.text);
+  return (
+    token.type === "number" &&
+    (deeper ||
+      (isPlaceholder(first.text) &&
+        !asks(token.text) &&
+        Number(token.label) === last(options)?.length))
+  );
+}
+
+/** A second answer belongs to the paragraph before it, which is a question without options. */
+function addSetting(token: Token, blocks: Block[]): void {
+  const current = last(blocks);
+  if (
+    current &&
+    token.type === "answer" &&
+    !isOpen(current) &&
+    (current.stem[0]?.type ?? "text") === "text"
+  ) {
+    const paragraph = lastParagraph(current.rest);
+    const answered = current.stem.length === 0 || isAnswered(current);
+    if (answered && paragraph.length > 0) begin(blocks, paragraph);
+  }
+  last(blocks)?.settings.push(token);
+}
+
+/** Whatever follows an answer or an explanation is not the question any more. */
+function interrupted(current: Block, token: Token): boolean {
+  const explained = current.rest.some(({ type }) => type === "feedback" || type === "rule");
+  current.closed = token.type !== "picture" && (explained || isAnswered(current));
+  return current.closed;
+}
+
+const sortOf = ({ type, raw }: Token) =>
+  type === "feedback" && /^([-*]|\w[.)]) /.test(raw) ? "item" : type;
+
+/** "Answer:" has its value on the next line. "Answers:" may also introduce the options. */
+function addAnswerBelow(tokens: Token[], at: number, current: Block): number {
+  const next = tokens.slice(at + 1, at + 4).find(({ type }) => type !== "other");
+  if (!next || next.type === "answer" || next.type === "heading" || next.named) return at;
+  if (next.type === "key" || next.type === "rule" || next.section) return at;
+  // Code may stand between the options.
+  const second = tokens.slice(at + 2, at + 9).find((one) => one !== next && one.type !== "code");
+  const labelled = next.box !== undefined || next.type === "letter";
+  if (labelled && second?.type === next.type && current.options.length === 0) return at;
+  const values = [next];
+  let end = tokens.indexOf(next, at);
+  const counts = (one: Token) =>
+    one.type !== "number" ||
+    (Number(one.label) === values.length + 1 && !asks(one.text) && !one.apart);
+  if (/^(letter|bullet|number|item)$/.test(sortOf(next)))
+    for (
+      let more = tokens[end + 1];
+      more && sortOf(more) === sortOf(next) && counts(more);
+      more = tokens[++end + 1]
+    )
+      values.push(more);
+  const listed = values.length > 1;
+  const offered =
+    values.some(({ box, text }) => box !== undefined || /[✓✔✅]|\(correct\)/u.test(text)) ||
+    tokens[end + 1]?.type === "answer";
+  if (listed && offered && current.options.length === 0) return at;
+  // The line was left empty for the student, and the next question follows.
+  if (
+    !listed &&
+    (next.type === "number"
+      ? (current.options[0]?.[0].type !== "number" && next.label !== "1") || asks(next.text)
+      : /[?؟？]$/.test(next.text))
+  )
+    return at;
+  const bulleted = listed && current.options.length === 0;
+  const text = values
+    .map((one) => (/^(bullet|quote)$/.test(one.type) && !bulleted ? one.text : one.raw))
+    .join("\n");
+  current.settings.push({ ...next, type: "answer", text, end: next.end ?? tokens[end]?.line });
+  return end;
+}

@@ -1,0 +1,398 @@
+/** Makes a question of its lines, and says which of them it has used. */
+
+import { setLinked, setOrder, setPairs } from "./arranged";
+import { type Block, isPlaceholder } from "./blocks";
+import { linesOf, takeLetter, type Token } from "./lines";
+import {
+  answerIn,
+  type Answer,
+  byList,
+  byText,
+  resolve,
+  settle,
+  takeBox,
+  type Typed,
+} from "../answers/marks";
+import { type Found, found, last, letterOf, note } from "../model";
+import { belongs } from "./options";
+import { explain, isTruth, pairOf, setAnswer } from "../answers/typed";
+import { asks, kindOf, ORDER, setTime } from "../answers/words";
+
+export interface Style {
+  /** Turns the file's text into the small Markdown. */
+  convert: (text: string) => string;
+  /** Some options have empty boxes, so a list without any is something else. */
+  boxes: boolean;
+}
+
+/** Adds the tokens that it uses to `taken`. */
+export function readBlock(block: Block, style: Style, taken: Set<Token>): Found {
+  const [head] = block.stem;
+  const line = (head ?? block.options[0]?.[0])?.line ?? 0;
+  const question = found(line, { number: Number(head?.label) || undefined });
+  const settings = readSettings(block, question);
+  const given = takeAnswerLines(block, question);
+  const keyed = readKey(block, question);
+  const inline = given.map(({ text, line: at }) => ({ value: text, line: at }));
+  const answers = [...inline, ...keyed.answers];
+  if (answers.length === 0) answers.push(...takeFilledIn(block, question));
+  finishLastOption(block);
+  findBareOptions(block, answers[0]);
+  const stem = withoutHints(block.stem, question);
+  question.question = converted(join(stem).replace(/^\*\*([^*]+)\*\*$/, "$1"), style);
+  question.pictures = stem.flatMap(({ pictures }) => pictures);
+  const options = block.options.flat();
+  if (options.some(({ pictures }) => pictures.length > 0))
+    question.notes.push(note("pictureOptions", line));
+  // Several lines may each name one of the right answers.
+  if (options.length > 0 && inline.length > 1 && inline.every(({ value }) => value.length < 3))
+    answers.splice(0, inline.length, { value: inline.map(({ value }) => value).join(","), line });
+  readAnswers(block, question, answers, style);
+  if ([...stem, ...options].some(({ guessed }) => guessed))
+    question.notes.push(note("guessedKind", line));
+  const reasons = explanationOf(block);
+  explain(
+    question,
+    converted([...reasons.values(), ...keyed.reasons].filter(Boolean).join("\n"), style),
+  );
+  const stray = block.rest.find(({ label, box }) => label === "option" && box !== undefined);
+  if (stray) question.notes.push(note("unclearMark", stray.line));
+  if (stray) for (const option of question.options) option.right = false;
+  const used = [...stem, ...options, ...settings, ...reasons.keys()];
+  question.used = used.flatMap(linesOf);
+  question.keyLines = [...given, ...block.key].flatMap(linesOf);
+  question.informal =
+    !question.number &&
+    options.every(
+      ({ type, box, text }) =>
+        type === "bullet" && box === undefined && text.length < 60 && !takeLetter(text),
+    );
+  for (const token of used) taken.add(token);
+  return question;
+}
+
+function readSettings({ settings }: Block, question: Found): Token[] {
+  const own = settings.filter(({ type }) => type !== "answer" && type !== "title");
+  for (const { type, text, line } of own) {
+    const kind = type === "kind" ? kindOf(text) : "usual";
+    if (type === "time") setTime(question, text, line);
+    else if (type === "marking") question.marking = text;
+    else if (kind === undefined) question.notes.push(note("badKind", line, text));
+    else if (kind !== "usual") question.kind = kind;
+  }
+  return own;
+}
+
+function takeAnswerLines({ stem, options, settings }: Block, question: Found): Token[] {
+  const given = settings.filter(({ type }) => type === "answer");
+  const [only] = options.length === 1 ? (options[0] ?? []) : [];
+  const typed = question.kind === "short" || question.kind === "number";
+  // On a flash card, "A:" is the answer. text2qti puts a star before it.
+  if (
+    typed ||
+    (only && given.length === 0 && (/^(\**A:|\* )/.test(only.raw) || isTruth(only.text)))
+  )
+    given.push(...options.splice(0).map(([one]) => one));
+  const arrow = /^(?:[→⇒➡👉]\uFE0F?|[-=]+>|[AR]\d* ?[:/]+)\s*(?=\S)/u;
+  const from = stem.findIndex(({ text }, at) => at > 0 && arrow.test(text));
+  if (from > 0 && options.length + given.length === 0) {
+    const lines = stem.splice(from);
+    const text = join(lines).replace(arrow, "");
+    if (lines[0]) given.push({ ...lines[0], text, end: last(lines.flatMap(linesOf)) });
+  }
+  if (given.some(({ label }) => label === "guess"))
+    question.notes.push(note("guessedMark", question.line));
+  return given;
+}
+
+const lettersOf = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, "").toLowerCase();
+
+/** An entry may repeat the question, and go on with a reason. */
+function readKey(
+  { key, stem, unsureKey }: Block,
+  question: Found,
+): { answers: Answer[]; reasons: string[] } {
+  const [entry, ...more] = key;
+  if (unsureKey) question.notes.push(note("unsureKey", question.line));
+  if (!entry) return { answers: [], reasons: [] };
+  const asked = lettersOf(join(stem));
+  const lines = [
+    ...entry.text.split("\n"),
+    ...more.map(({ type, text, raw }) => (/^(feedback|key|quote)$/.test(type) ? text : raw)),
+  ].filter((text) => text !== "" && lettersOf(text) !== asked);
+  const [own] = lines.splice(
+    Math.max(
+      0,
+      lines.findIndex((text) => answerIn(text)),
+    ),
+    1,
+  );
+  if (own === undefined) return { answers: [], reasons: [] };
+
+  const value = /^[-*•] /.test(own) ? [own, ...lines.splice(0)].join("\n") : answerIn(own) || own;
+  return { answers: [{ value, line: entry.line }], reasons: lines };
+}
+
+function readAnswers(block: Block, question: Found, answers: Answer[], style: Style): void {
+  const [answer, ...others] = answers;
+  const typed = typedOptions(block);
+  const values = answers.map(({ value }) => converted(value, style));
+  const [value = ""] = values;
+  const shown =
+    value.length < 3
+      ? []
+      : typed.map(({ label, text }) => ({ label, text: converted(text, style) }));
+  if (setLinked(question, shown, value) || setOrder(question, shown, value)) return;
+  if (typed.length === 0) {
+    if (answer) setAnswer(question, values, answer.line);
+    else if (/\b(true ?(\/|or) ?false|T ?\/ ?F)\W*$|^true or false\b/i.test(question.question))
+      question.options = ["True", "False"].map((text) => ({ text, right: false }));
+    return;
+  }
+  // The arrow of a match that belongs to nothing is no mark.
+  const spare =
+    !answer &&
+    typed.every(({ text }) => pairOf(text)) &&
+    typed.some(({ text }) => !pairOf(text)?.text);
+  const options = spare
+    ? typed.map(({ text }) => ({ text, right: false }))
+    : settle(question, typed, answer);
+  question.options = options.map(({ text, right }) => ({ text: converted(text, style), right }));
+  // A letter that is missing may have run into the option before it.
+  const letters = typed.map(({ label }) => label?.toUpperCase() ?? "");
+  const missing = letters.findIndex((letter, at) => letter !== letterOf(at));
+  if (missing >= 0 && letters.every((letter) => /^[A-H]$/.test(letter)))
+    question.notes.push(note("letterGap", question.line, letterOf(missing)));
+  const rights = question.options.filter(({ right }) => right);
+  // The line below an answer may name a further option.
+  const near = block.rest.length < typed.length - 1 ? 2 : 1;
+  const below = [
+    ...block.rest.filter(({ line }) => answer && line >= answer.line && line <= answer.line + near),
+    ...block.key.slice(1),
+  ];
+  for (const { raw, line } of below.slice(0, 1))
+    others.push({ value: raw.replace(/^(?:[-*•&]|\p{Ll}{1,3}) /u, ""), line });
+  for (const other of others)
+    if (resolve(other, typed)?.some((at) => !question.options[at]?.right))
+      question.notes.push(note("twoReadings", other.line, other.value));
+  // An answer that says more than its options gives a reason.
+  const repeated = rights.reduce((sum, { text }) => sum + text.length + 3, 8);
+  for (const text of values) {
+    const reason = text.replace(/^\(?\p{L}[.):]?\s+[-–—]\s+|^\(?\p{L}[.):]\s+/u, "");
+    const other =
+      /\S \S+ \S+.*[.!]$/.test(reason) &&
+      !rights.some((one) => lettersOf(one.text) === lettersOf(reason));
+    if ((reason.length > repeated || other) && !byList(text, shown)) explain(question, reason);
+  }
+  if (answer || rights.length > 0 || setPairs(question) || question.kind) return;
+  // Quizdown lists the items in their right order. A worksheet does not.
+  const counted =
+    typed.length > 1 &&
+    block.options.every(([one]) => one.type === "number" && one.box === undefined);
+  if (counted && (style.boxes || ORDER.test(question.question))) {
+    question.kind = "ordering";
+    question.notes.push(note("guessedKind", question.line));
+  }
+}
+
+/**
+ * The lines that are set off as an explanation, those that go on with one, and the rest of a written
+ * answer. Any other paragraph may be a question that was not recognised, and is left for the report.
+ */
+function explanationOf({ rest, options, settings }: Block): Map<Token, string> {
+  const reasons = new Map<Token, string>();
+  const answers = new Set(
+    settings.filter(({ type }) => type === "answer").map(({ line, end }) => end ?? line),
+  );
+  const each = rest.some(
+    ({ line }) => line > (options[0]?.[0].line ?? 0) && line < (last(options)?.[0].line ?? 0),
+  );
+  let open = options.length === 0 && answers.size > 0;
+  let paragraphs = open;
+  for (const token of rest) {
+    const { type, label, text, raw, line } = token;
+    const begins =
+      type === "quote" || (type === "feedback" && label !== "option" && label !== "hint");
+    if (begins) [open, paragraphs] = [true, text === ""];
+    else if (/^(rule|other|picture)$/.test(type) || label === "hint" || /[?؟？]\W*$/.test(text))
+      open = false;
+    else if (answers.has(line - 1) && /[.!。]\W*$/.test(text)) open = true;
+    else if (token.apart && type === "text" && !paragraphs) open = false;
+    if (!open || reasons.size > 500) continue;
+    const about =
+      each &&
+      begins &&
+      text &&
+      last(options.slice(0, 30).filter(([one]) => one.line < line))?.[0].text;
+    reasons.set(token, about ? `${about}: ${text}` : begins ? text : raw);
+  }
+  return reasons;
+}
+
+function join(tokens: Token[]): string {
+  const lines = tokens.filter(({ type, text }) => type !== "picture" && text !== "");
+  const least = Math.min(
+    ...lines
+      .slice(1, 500)
+      .filter(({ type }) => type === "text")
+      .map(({ indent }) => indent),
+    99,
+  );
+  const base = lines[0]?.type === "number" ? least : Math.min(least, lines[0]?.indent ?? 0);
+  // Code without a fence keeps its indentation.
+  return lines
+    .map(
+      ({ type, text, indent }, at) =>
+        (type === "text" && at > 0 ? " ".repeat(indent - base) : "") + text,
+    )
+    .join("\n");
+}
+
+/** Code blocks are already in the small Markdown. */
+function converted(text: string, { convert }: Style): string {
+  return text
+    .split(/^((`{3,}).*\n[^]*?\n\2)$/m)
+    .flatMap((part, at) =>
+      at % 3 === 2 ? [] : [at % 3 === 1 ? part : part.replace(/[^\n](?:[^]*[^\n])?/, convert)],
+    )
+    .join("");
+}
+
+/** The groups are what stays of the question, and the answer. */
+const FILLED_LETTER = [
+  /([?.:。？])\s*[([]\s*([A-H]{1,5})\s*[)\]]\.?$/,
+  /()(?:（|\( )\s*([A-H]{1,5})\s*[)）]/,
+  /(\p{Lo})\(([A-H]{1,5})\s*[)）]/u,
+];
+const FILLED_WORD = [
+  /([^\s*](?:\*\*(?= ))?)\s*\**[([（]\s*\**([^\s*()]{1,10})\**\s*[)\]）]\**[.。]?$/u,
+  /([.!?。]\**)\s+(?:[-–—→=>]+\s*)?\**(\p{L}+)\**\.?$/u,
+];
+
+/** On a marked test paper the answer stands in the question: "Which barks? ( B )", "Ice floats. (True)". */
+function takeFilledIn({ stem, options }: Block, question: Found): Answer[] {
+  const token = last(stem);
+  if (!token || !options.every(([one]) => one.type === "letter" && one.box === undefined))
+    return [];
+  const patterns = options.length > 0 ? FILLED_LETTER : FILLED_WORD;
+  const filled = patterns.map((one) => one.exec(token.text)).find(Boolean);
+  const [, before = "", value = ""] = filled ?? [];
+  if (!filled || (options.length === 0 && !isTruth(value))) return [];
+  const after = token.text.slice(filled.index + filled[0].length);
+  token.text = token.text.slice(0, filled.index) + before + (after && `( )${after}`);
+  if (options.length > 0 || !/[.!。]\**$/.test(token.text))
+    question.notes.push(note("guessedMark", token.line));
+  return [{ value, line: token.line }];
+}
+
+/** The last option has code or a second line if the others have, or if it has no text of its own. */
+function finishLastOption({ options, rest }: Block): void {
+  const option = last(options);
+  if (!option) return;
+  const from = rest.findIndex(({ line }) => line > option[0].line);
+  const coded = options
+    .slice(0, -1)
+    .some((one) => one.some(({ type }) => type === "code" || type === "picture"));
+  const wrapped = options.slice(0, -1).some((one) => one.some(({ type }) => type === "text"));
+  for (let next = rest[from]; next && belongs(next, option); next = rest[from]) {
+    const placeholder =
+      option.length === 1 &&
+      isPlaceholder(option[0].text) &&
+      (coded || !/^\w/.test(option[0].text));
+    const fits =
+      next.type === "text"
+        ? next.indent > option[0].indent || (wrapped && /^\p{Ll}/u.test(next.text))
+        : coded && option.length === 1;
+    if (!placeholder && !fits) break;
+    option.push(next);
+    rest.splice(from, 1);
+  }
+}
+
+/** Options without bullets are known by an answer line that repeats one, or by a mark. */
+function findBareOptions(block: Block, answer: Answer | undefined): void {
+  const from = block.stem.findIndex(({ text }) => asks(text)) + 1 || 1;
+  const lines = block.stem.slice(from);
+  if (block.options.length > 0 || lines.length < 2 || lines.some(({ type }) => type !== "text"))
+    return;
+  // Roman numerals mostly count statements, and options only if the answer is one.
+  const numerals = lines.map(({ text }) => /^\(?([ivx]+)[.)]\s+(.*)/is.exec(text));
+  if (numerals.every(Boolean) && /^\(?[ivx]+\b/i.test(answer?.value ?? "")) {
+    block.options = lines.map((one, at) => [
+      Object.assign(one, { type: "letter", label: numerals[at]?.[1], text: numerals[at]?.[2] }),
+    ]);
+    block.stem.length = from;
+    return;
+  }
+  const probe = settle(
+    found(0),
+    lines.map(({ text, styles }) => ({ text, styles })),
+  );
+  if (
+    !probe.some(({ right }) => right) &&
+    !(answer && (byText(answer.value, lines) ?? /^[A-H]$/i.test(answer.value)))
+  )
+    return;
+  block.options = lines.map((one) => [one]);
+  block.stem.length = from;
+}
+
+/** Quizdown's hints are quotes. One stays only if the question introduces it. */
+function withoutHints(stem: Token[], question: Found): Token[] {
+  let kept = false;
+  return stem.filter((token, at) => {
+    if (token.type !== "quote") return true;
+    if (stem[at - 1]?.type !== "quote") {
+      const before = stem[at - 1]?.text ?? "";
+      kept =
+        before === "" ||
+        /[:：]\W*$/.test(before) ||
+        /^[*_]*["“„«]/.test(token.text) ||
+        stem.slice(at).some(({ type, text }) => type === "text" && asks(text));
+      if (!kept) question.notes.push(note("quote", token.line));
+    }
+    return kept;
+  });
+}
+
+function typedOptions({ options }: Block): Typed[] {
+  const letters = options.map(([first]) =>
+    first.type === "bullet" ? takeLetter(first.text) : undefined,
+  );
+  // Letters may have gaps, which initials have too: "C. Darwin", "G. Mendel".
+  const labels = letters.map((one) => one?.label ?? "?").join("");
+  const lettered =
+    "abcdefghijklmnopqrstuvwxyz".startsWith(labels.toLowerCase()) ||
+    /^a?b?c?d?e?f?g?h?$|^A?B?C?D?E?$/.test(labels);
+  const ringed = options.some(([first]) => first.label === "○");
+  const mixed = options.some(([first]) => first.type !== "bullet");
+  return options.map(([first, ...more], at): Typed => {
+    const letter = lettered || (first.type === "bullet" && mixed) ? letters[at] : undefined;
+    const own = letter
+      ? { ...(letter.starred && { box: "x" }), ...takeBox(letter.text, false) }
+      : { text: first.text };
+    const placeholder =
+      isPlaceholder(own.text) &&
+      (more[0]?.type === "code" ||
+        more[0]?.label !== undefined ||
+        (more.length > 0 && !/^\w/.test(own.text)));
+    // One option with another bullet, as in "- Cat", "+ Dog", may be the right one.
+    const odd =
+      /^[*+]$/.test(first.label ?? "") &&
+      first.box === undefined &&
+      options.every(([one]) => one.box === undefined);
+    return {
+      text: [placeholder ? "" : own.text, ...more.map(({ text }) => text)]
+        .filter(Boolean)
+        .join("\n"),
+      box:
+        first.box ??
+        (ringed && first.label === "●" ? "x" : undefined) ??
+        ("box" in own ? own.box : undefined),
+      label:
+        letter?.label ??
+        (first.type === "bullet" || first.type === "text" ? undefined : first.label),
+      styles: odd ? [...first.styles, `bullet ${first.label}`] : first.styles,
+    };
+  });
+}

@@ -1,0 +1,87 @@
+/** Markdown in which tables hold some of the questions, or all. */
+
+import { isHeader, rolesOf, type Row } from "../tables/columns";
+import { readMarkdown } from "./markdown";
+import { type Columns, last, type Reading } from "../model";
+import { readSheet, readTable } from "../tables/table";
+
+export const RULE = /^(?=.*\|)[ |:]*-[-|: ]*$/m;
+
+/** Each table's rows, of which the second is the rule. */
+function tablesOf(lines: string[]): Row[][] {
+  const runs: Row[][] = [];
+  lines.forEach((text, at) => {
+    if (!text.includes("|")) return;
+    if (!lines[at - 1]?.includes("|")) runs.push([]);
+    const cells = text
+      .trim()
+      .replaceAll("\\|", "\n")
+      .replace(/^\||\|$/g, "")
+      .split("|");
+    last(runs)?.push({
+      line: at + 1,
+      cells: cells.map((cell) =>
+        cell
+          .replaceAll("\n", "|")
+          .replace(/<br ?\/?>/gi, "\n")
+          .trim(),
+      ),
+      split: true,
+      marked: true,
+    });
+  });
+  return runs.filter(([head]) => RULE.test(lines[head?.line ?? 0] ?? ""));
+}
+
+const withoutRule = (rows: Row[]): Row[] => rows.filter((_, at) => at !== 1);
+
+export const hasKeys = ({ found }: Reading): boolean =>
+  found.some(({ options, accepted, exact }) => options.length > 1 || accepted || exact);
+
+/** An answer key has a column "Question" too, but no options. */
+function holdsQuestions([head, , ...body]: Row[], besideOthers: boolean): boolean {
+  if (!head || !isHeader(head)) return false;
+  const roles = rolesOf(head.cells);
+  const counts = body.every(({ cells }) =>
+    /^\W*\p{L}*\W*\d+\W*$/u.test(cells[roles.lastIndexOf("question")]?.slice(0, 50) ?? ""),
+  );
+  const answers = body.every(({ cells }) =>
+    /^\W*[a-h]([.)*]|$)/i.test(cells[roles.indexOf("right")] ?? ""),
+  );
+  return (
+    roles.some((role) => /^(options?|wrong)$/.test(role)) || !(counts || (besideOthers && answers))
+  );
+}
+
+export function readRuled(text: string, picked?: Columns): Reading {
+  const lines = text.split("\n");
+  const without = (some: Row[][]): Reading => {
+    const taken = new Set(some.flat().map(({ line }) => line));
+    return readMarkdown(lines.map((one, at) => (taken.has(at + 1) ? "" : one)).join("\n"));
+  };
+  const every = tablesOf(lines);
+  const around = without(every);
+  const others = hasKeys(around);
+  const alone = around.found.length === 0 && every.length > 0;
+  const known = every.filter((rows) => holdsQuestions(rows, others));
+  const tables = alone && known.length === 0 ? every : known;
+  const rest = tables.length === every.length ? around : without(tables);
+  if (tables.length === 0) return rest;
+  const read = alone
+    ? [readSheet(tables.flatMap(withoutRule), "", picked)]
+    : tables.flatMap((rows) => readTable(withoutRule(rows)) ?? []);
+  const rules = tables.flatMap((rows) => rows[1]?.line ?? []);
+  const parts = [rest, ...read];
+  return {
+    ...read[0],
+    format: alone ? "table" : "Markdown",
+    title: rest.title,
+    found: parts.flatMap(({ found }) => found).sort((a, b) => a.line - b.line),
+    notes: parts.flatMap(({ notes }) => notes),
+    source: [
+      ...parts.flatMap(({ source }) => source),
+      ...rules.map((line) => ({ line, text: lines[line - 1] ?? "" })),
+    ].sort((a, b) => a.line - b.line),
+    frame: [...parts.flatMap(({ frame }) => frame), ...rules],
+  };
+}

@@ -1,0 +1,103 @@
+/** Quizzes in Markdown or plain text: Aiken, text2qti, Quizdown, and what people write without a format. */
+
+import type { Block } from "./blocks";
+import { readInContext } from "./context";
+import { fromMarkdown, fromPlain, withMarks } from "../markup/inline";
+import { type Line, linesOf, type Token, tokenize } from "./lines";
+import { last, note, type Reading, type SourceLine } from "../model";
+import { outline } from "./outline";
+import { readBlock, type Style } from "./question";
+import { asks } from "../answers/words";
+
+/** The lines of one paragraph share its number. */
+export function sourceOf(lines: Line[]): SourceLine[] {
+  const source: SourceLine[] = [];
+  for (const { number, text: styled, pictures = [] } of lines) {
+    const text =
+      styled.replace(/[\uFDD0-\uFDEF]/g, "").trimEnd() ||
+      pictures.map(({ alt }) => `![${alt}]()`).join(" ");
+    const before = last(source);
+    if (text && before?.line === number) before.text += `\n${text}`;
+    else if (text) source.push({ line: number, text });
+  }
+  return source;
+}
+
+export function readText(lines: Line[]): Omit<Reading, "source"> {
+  const markdown = lines.some(({ text }) =>
+    /^\s*(?:#{1,6} |##|```|[-*] \[[ xX]\]|\*[a-z]\) .*[`*]|\*\*\S.*\*\*)|(?:^|\s)\*\*\w[^*]*\*\*(?!\w)|!\[.*\]\(/.test(
+      text.slice(0, 500),
+    ),
+  );
+  const all = tokenize(lines, markdown);
+  const tokens = readInContext(all.filter(({ type }) => type !== "markup"));
+  const { blocks, frame } = outline(tokens);
+  const style: Style = {
+    convert: markdown ? (text) => fromMarkdown(text).text : fromPlain,
+    boxes: tokens.some(({ box }) => box === ""),
+  };
+  const levels = new Set(
+    blocks.filter(({ options }) => options.length > 0).map(({ stem }) => stem[0]?.level),
+  );
+
+  let title = tokens.find(({ type }) => type === "title");
+  const asked = blocks.filter((block, at) => {
+    if (isQuestion(block, blocks[at + 1], levels)) return true;
+    const first = [...block.stem, ...block.rest].find(({ type }) => type !== "rule");
+    if (at < 2 && first && /^(heading|text)$/.test(first.type) && !asks(first.text))
+      title ??= first;
+    return false;
+  });
+  const taken = new Set<Token>();
+  const found = asked.map((block) => readBlock(block, style, taken));
+  // What is understood of these is not their words.
+  const understood = all.filter(
+    (one) =>
+      one === title ||
+      /^(markup|rule|key)$/.test(one.type) ||
+      /^[_^]+$/.test(one.raw) ||
+      (taken.has(one) && (/^(time|kind|marking)$/.test(one.type) || one.text === "")),
+  );
+  for (const one of understood) taken.add(one);
+  // A line may be used in part.
+  const left = blocks.flatMap(({ rest }) => rest).filter((one) => !taken.has(one));
+  const aiken =
+    !markdown &&
+    asked.every(
+      ({ stem, settings }) =>
+        stem[0]?.type === "text" && settings.some(({ raw }) => /^answer/i.test(raw)),
+    );
+  return {
+    format: markdown ? "Markdown" : aiken ? "Aiken" : "text",
+    title: withMarks(title?.text ?? "").replaceAll("**", ""),
+    found,
+    notes: left.map(({ line, raw }) => note("ignored", line, raw)),
+    frame: [...frame, ...understood].flatMap(linesOf),
+  };
+}
+
+/** A heading without options may be a title, a section, or a question with written answers. */
+function isQuestion(
+  { stem, options, settings, key }: Block,
+  next: Block | undefined,
+  levels: Set<number | undefined>,
+): boolean {
+  const [head] = stem;
+  if (options.length + key.length > 0) return true;
+  if (head === undefined || head.section) return false;
+  if (
+    head.type !== "heading" ||
+    head.named ||
+    settings.some(({ type }) => type !== "title" && (type !== "time" || head.level !== 1))
+  )
+    return true;
+  const below = next?.stem[0];
+  const level = head.level ?? 1;
+  if (below && (below.type !== "heading" ? !/[?؟？]/.test(head.text) : (below.level ?? 1) > level))
+    return false;
+  return (
+    levels.has(level) ||
+    /[?؟？]/.test(head.text) ||
+    (level > 1 && (levels.size === 0 || asks(head.text)))
+  );
+}
