@@ -1,2 +1,2 @@
-import "../questions/has-own";
+import "../questions/has-own-polyfill";
 import "../questions/v1.1/worker";

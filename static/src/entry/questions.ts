@@ -1,5 +1,5 @@
 export { readQuestions, readTable, writeQuestions } from "../questions/page";
-export { exportNotes } from "../questions/export/warnings";
+export { exportNotes } from "../questions/export/moodle-warnings";
 export { FLAGS, ROLES, SKIPS } from "../questions/model";
 export type {
   Accounted,

@@ -3,4 +3,4 @@
 export { drawText, loadMaths } from "../text/draw";
 export { guessEncoding } from "../text/encoding";
 export { isComposing, limitLength } from "../text/fields";
-export type { Mark } from "../text/marks";
+export type { Mark } from "../text/markup";

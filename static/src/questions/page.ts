@@ -6,7 +6,7 @@
  */
 
 import { otherVersion, startWorker } from "../module";
-import { isVotingApp11 } from "./callers";
+import { isVotingApp11 } from "./detect-app";
 import type { Format, Job } from "./job";
 import {
   type Draft,

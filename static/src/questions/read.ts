@@ -1,9 +1,9 @@
 /** Recognises each file by its content, and has the right reader and the check turn it into a report. */
 
-import { reportOf } from "./report/account";
-import { mixIfTelling } from "./banks/banks";
+import { reportOf } from "./report/assemble";
+import { mixIfTelling } from "./banks/answers";
 import { inOrder, joinItems, lessonsOf, type Part } from "./banks/cartridge";
-import type { FindPicture } from "./report/check";
+import type { FindPicture } from "./report/validate";
 import { isFilled, OWN_HEADER } from "./tables/columns";
 import { evenSeparator, headerSeparator, readCsv } from "./tables/csv";
 import { readDocx } from "./text/docx";
@@ -24,7 +24,7 @@ import {
 import { readMoodle } from "./banks/moodle";
 import { pictureFinder, pictureType } from "./files/pictures";
 import { readQti } from "./banks/qti";
-import { hasKeys, readRuled, RULE } from "./text/ruled";
+import { hasKeys, readRuled, RULE } from "./text/markdown-tables";
 import { slidesNote } from "./files/slides";
 import { readSheet } from "./tables/table";
 import { readSheets } from "./tables/xlsx";

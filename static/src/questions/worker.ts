@@ -1,9 +1,9 @@
 /** Does one job for `/ftweb/questions.js`, which then ends this worker. */
 
-import { readCells } from "./cells";
+import { readCells } from "./read-cells";
 import type { Job } from "./job";
 import { readFiles } from "./read";
-import { WRITERS } from "./export/write";
+import { WRITERS } from "./export/writers";
 
 self.onmessage = ({ data }: MessageEvent<Job>) => {
   if ("files" in data) self.postMessage(readFiles(data.files, data.picked));

@@ -3,7 +3,7 @@
 import { h } from "../kit/dom";
 import { loadModule } from "../module";
 import type * as Maths from "../entry/math";
-import { parse, type Mark, type Piece } from "./marks";
+import { parse, type Mark, type Piece } from "./markup";
 
 /** Fill an element with a text, keeping its lines and indentation. */
 export function drawText(

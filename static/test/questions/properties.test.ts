@@ -10,7 +10,7 @@ import Papa from "papaparse";
 
 import { type Draft, KINDS, LIMITS } from "../../src/questions/model";
 import { readFiles } from "../../src/questions/read";
-import { WRITERS } from "../../src/questions/export/write";
+import { WRITERS } from "../../src/questions/export/writers";
 import { bytesOf, codes, read, seeded, zip } from "./support";
 
 declare const FTWEB_ROOT: string;

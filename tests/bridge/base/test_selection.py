@@ -172,7 +172,7 @@ def test_the_headings_of_the_voting_apps_tables_are_recognised(tmp_path: Path) -
 WRITE_EXPORTS = """
 import { writeFileSync } from "node:fs";
 import { writeCsv } from "./static/src/questions/tables/csv";
-import { writeGift } from "./static/src/questions/export/giftout";
+import { writeGift } from "./static/src/questions/export/gift";
 import { writeMarkdown } from "./static/src/questions/text/markdown";
 import { toXlsx } from "./static/src/text/xlsx";
 

@@ -1,7 +1,7 @@
 /** QTI packages and course cartridges: which of their files make which lessons. */
 
-import { allowShuffling } from "./banks";
-import type { FindPicture } from "../report/check";
+import { allowShuffling } from "./answers";
+import type { FindPicture } from "../report/validate";
 import { decode } from "../files/encoding";
 import { type InputFile, last, note, type Reading } from "../model";
 import { pictureType } from "../files/pictures";

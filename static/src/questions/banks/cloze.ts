@@ -1,7 +1,7 @@
 /** Moodle's gaps within a text, such as `{1:SHORTANSWER:=Paris~%50%Lutetia#Long ago}`. */
 
-import { allowShuffling, setChoices, setPatterns, setRanges } from "./banks";
-import { fromHtml } from "../markup/inline";
+import { allowShuffling, setChoices, setPatterns, setRanges } from "./answers";
+import { fromHtml } from "../markup/convert";
 import { type Found, note } from "../model";
 import { parse, textOf } from "../files/xml";
 

@@ -12,12 +12,12 @@ import {
   setPairs,
   setPatterns,
   setRanges,
-} from "./banks";
+} from "./answers";
 import { GAPS, readCloze } from "./cloze";
-import { fromOwnHtml } from "../markup/html";
-import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/inline";
+import { fromOwnHtml } from "../markup/round-trip-html";
+import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
 import { type Found, found, KINDS, LIMITS, note, type Reading, Refused } from "../model";
-import { truthOptions } from "../answers/words";
+import { truthOptions } from "../answers/keywords";
 import { parse, textOf } from "../files/xml";
 
 /** While a question is taken apart, an escaped character is a noncharacter. */

@@ -12,10 +12,10 @@ import {
   setOrder,
   setPairs,
   setPatterns,
-} from "./banks";
+} from "./answers";
 import { GAPS, readCloze } from "./cloze";
-import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/inline";
-import { list, takeItems } from "./items";
+import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
+import { list, takeItems } from "./xml-items";
 import { type Found, found, last, note, type Reading } from "../model";
 import { pictureType } from "../files/pictures";
 import { all, child, children, parse, type Tag, textOf } from "../files/xml";

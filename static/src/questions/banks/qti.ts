@@ -13,9 +13,9 @@ import {
   setPairs,
   setSpellings,
   type Weighted,
-} from "./banks";
-import { fromHtml, fromPlain, type Rich } from "../markup/inline";
-import { list, takeItems } from "./items";
+} from "./answers";
+import { fromHtml, fromPlain, type Rich } from "../markup/convert";
+import { list, takeItems } from "./xml-items";
 import { type Found, found, note, type Reading } from "../model";
 import { fieldOf, readOld } from "./qti1";
 import { all, child, children, type Tag, textOf } from "../files/xml";

@@ -13,8 +13,8 @@ import {
   setOrder,
   setPairs,
   setSpellings,
-} from "./banks";
-import { fromHtml, fromPlain, type Rich } from "../markup/inline";
+} from "./answers";
+import { fromHtml, fromPlain, type Rich } from "../markup/convert";
 import { type Found, found, note } from "../model";
 import { all, child, children, parse, type Tag, textOf } from "../files/xml";
 

@@ -1,6 +1,6 @@
 /** Finds the pictures that questions name, among the files that came with them. */
 
-import type { FindPicture } from "../report/check";
+import type { FindPicture } from "../report/validate";
 import type { InputFile } from "../model";
 import { resolvePath } from "./zip";
 

@@ -3,7 +3,7 @@
 import Papa from "papaparse";
 
 import { findHeader, isFilled, OWN_HEADER, type Row } from "./columns";
-import { writeMarking } from "../answers/marking";
+import { writeMarking } from "../answers/scoring";
 import { type Columns, type Draft, letterOf, LIMITS, note, type Reading, Refused } from "../model";
 import { readSheet } from "./table";
 

@@ -1,8 +1,8 @@
 /** Makes a question of a table's row. */
 
-import { allowShuffling } from "../banks/banks";
+import { allowShuffling } from "../banks/answers";
 import { nameOf, type Role, type Row } from "./columns";
-import { fromMarkdown, fromPlain } from "../markup/inline";
+import { fromMarkdown, fromPlain } from "../markup/convert";
 import {
   type Answer,
   answerIn,
@@ -11,11 +11,11 @@ import {
   settle,
   takeBox,
   type Typed,
-} from "../answers/marks";
+} from "../answers/correct-options";
 import { type Found, found, KINDS, letterOf, note } from "../model";
 import { setNumbers } from "../answers/numbers";
-import { explain, pairOf, setAnswer } from "../answers/typed";
-import { FALSE, kindOf, setTime, TRUE } from "../answers/words";
+import { explain, pairOf, setAnswer } from "../answers/without-options";
+import { FALSE, kindOf, setTime, TRUE } from "../answers/keywords";
 
 export interface Layout {
   header: string[];

@@ -1,11 +1,11 @@
 /** Word documents. Paragraphs become the lines of a text, with the numbers and letters that Word shows. */
 
 import { fromOmml } from "../markup/formulas";
-import { BOLD, ITALIC, MATHS, raised } from "../markup/inline";
-import type { Line } from "./lines";
+import { BOLD, ITALIC, MATHS, raised } from "../markup/convert";
+import type { Line } from "./tokenize";
 import { type Columns, type InputFile, type Picture, type Reading, Refused } from "../model";
 import { readSheet, readTable, type Row } from "../tables/table";
-import { readText, sourceOf } from "./text";
+import { readText, sourceOf } from "./read";
 import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
 
 interface Document {

@@ -7,10 +7,10 @@
  * all have boxes, and the further lines of any text begin with `>`.
  */
 
-import { doubtAbout, inSamePlace } from "../report/judge";
-import { ANSWER_BEHIND, type Line, takeLetter } from "./lines";
-import { MARKING_LINE, writeMarking } from "../answers/marking";
-import { answerIn, settle, takeBox } from "../answers/marks";
+import { doubtAbout, inSamePlace } from "../report/flags";
+import { ANSWER_BEHIND, type Line, takeLetter } from "./tokenize";
+import { MARKING_LINE, writeMarking } from "../answers/scoring";
+import { answerIn, settle, takeBox } from "../answers/correct-options";
 import {
   type Draft,
   type Found,
@@ -23,9 +23,9 @@ import {
   usualKind,
 } from "../model";
 import { isNumberKey, setNumbers } from "../answers/numbers";
-import { readText, sourceOf } from "./text";
-import { pairOf } from "../answers/typed";
-import { isKeyTitle, setTime } from "../answers/words";
+import { readText, sourceOf } from "./read";
+import { pairOf } from "../answers/without-options";
+import { isKeyTitle, setTime } from "../answers/keywords";
 
 const AS_TYPED = "<!-- as typed -->";
 const KIND = new RegExp(`^kind: (${KINDS.join("|")})$`);

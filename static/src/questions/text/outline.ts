@@ -17,12 +17,12 @@ import {
   lastParagraph,
   begin,
 } from "./blocks";
-import { Keys } from "./key";
-import type { Token } from "./lines";
+import { Keys } from "./answer-key";
+import type { Token } from "./tokenize";
 import { last } from "../model";
-import { addNumbered } from "./numbered";
-import { addOption } from "./options";
-import { asks } from "../answers/words";
+import { addNumbered } from "./numbered-lines";
+import { addOption } from "./option-lines";
+import { asks } from "../answers/keywords";
 
 export interface Outline {
   /** The first is what precedes all questions. */

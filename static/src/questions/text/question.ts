@@ -1,8 +1,8 @@
 /** Makes a question of its lines, and says which of them it has used. */
 
-import { setLinked, setOrder, setPairs } from "./arranged";
+import { setLinked, setOrder, setPairs } from "./matching-and-ordering";
 import { type Block, isPlaceholder } from "./blocks";
-import { linesOf, takeLetter, type Token } from "./lines";
+import { linesOf, takeLetter, type Token } from "./tokenize";
 import {
   answerIn,
   type Answer,
@@ -12,11 +12,11 @@ import {
   settle,
   takeBox,
   type Typed,
-} from "../answers/marks";
+} from "../answers/correct-options";
 import { type Found, found, last, letterOf, note } from "../model";
-import { belongs } from "./options";
-import { explain, isTruth, pairOf, setAnswer } from "../answers/typed";
-import { asks, kindOf, ORDER, setTime } from "../answers/words";
+import { belongs } from "./option-lines";
+import { explain, isTruth, pairOf, setAnswer } from "../answers/without-options";
+import { asks, kindOf, ORDER, setTime } from "../answers/keywords";
 
 export interface Style {
   /** Turns the file's text into the small Markdown. */

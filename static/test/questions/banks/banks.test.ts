@@ -6,9 +6,9 @@ import { test } from "node:test";
 import gift from "gift-pegjs";
 
 import type { Draft } from "../../../src/questions/model";
-import { exportNotes } from "../../../src/questions/export/warnings";
-import { WRITERS } from "../../../src/questions/export/write";
-import { holds } from "../holds";
+import { exportNotes } from "../../../src/questions/export/moodle-warnings";
+import { WRITERS } from "../../../src/questions/export/writers";
+import { holds } from "../assertions";
 import { brief, codes, read, zip } from "../support";
 
 const PAIRS = { options: "Dog > barks | Cat > purrs", distractors: ["sings"], partial: true };

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { readFiles } from "../../../src/questions/read";
-import { holds } from "../holds";
+import { holds } from "../assertions";
 import { brief, bytesOf, codes, read, xlsx } from "../support";
 
 const BARKS = { question: "Which barks?", options: "Cat | +Dog" };

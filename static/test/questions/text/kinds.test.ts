@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { readNumber } from "../../../src/questions/answers/numbers";
-import { results } from "../results";
+import { results } from "../summaries";
 
 const expect = (text: string, ...questions: string[]): void =>
   assert.deepEqual(results(text), questions, text);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { writeMarkdown } from "../../../src/questions/text/markdown";
-import { results } from "../results";
+import { results } from "../summaries";
 import { codes, read } from "../support";
 
 const expect = (text: string, ...questions: string[]): void =>

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { type Draft, letterOf } from "../../../src/questions/model";
-import { flagsOf, shown } from "../results";
+import { flagsOf, shown } from "../summaries";
 import { docx, paragraph, read, seeded } from "../support";
 
 const ROUNDS = Number(process.env["FTWEB_INPUTS"] ?? 200);

@@ -5,9 +5,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { reportOf } from "../../../src/questions/report/account";
+import { reportOf } from "../../../src/questions/report/assemble";
 import { found } from "../../../src/questions/model";
-import { flagsOf } from "../results";
+import { flagsOf } from "../summaries";
 import { codes, read } from "../support";
 
 declare const FTWEB_ROOT: string;

@@ -1,7 +1,7 @@
 /** A question's text as HTML that Moodle shows as ftweb does, and that is read back unchanged. */
 
-import { parse as parseMarks, type Piece } from "../../text/marks";
-import { fromHtml, type Rich } from "./inline";
+import { parse as parseMarks, type Piece } from "../../text/markup";
+import { fromHtml, type Rich } from "./convert";
 import { all, parse } from "../files/xml";
 
 export const asText = (text: string): string =>

@@ -2,7 +2,7 @@
 
 import { type Found, note } from "../model";
 import { readNumber, setNumbers } from "./numbers";
-import { asks, FALSE, TRUE, truthOptions } from "./words";
+import { asks, FALSE, TRUE, truthOptions } from "./keywords";
 
 const BLANK = /_{3,}/g;
 export const isTruth = (text: string): boolean => TRUE.test(text) || FALSE.test(text);

@@ -1,10 +1,19 @@
 /** Says what each line of a quiz in Markdown or plain text is. outline.ts makes questions of them. */
 
-import { asCode, takePictures } from "../markup/inline";
-import { MARKING_LINE } from "../answers/marking";
-import { answerIn, takeBox } from "../answers/marks";
+import { asCode, takePictures } from "../markup/convert";
+import { MARKING_LINE } from "../answers/scoring";
+import { answerIn, takeBox } from "../answers/correct-options";
 import { last, type Picture } from "../model";
-import { ANSWER, FEEDBACK, kindOf, OPTION, QUESTION, RIGHT, SECTION, TIME } from "../answers/words";
+import {
+  ANSWER,
+  FEEDBACK,
+  kindOf,
+  OPTION,
+  QUESTION,
+  RIGHT,
+  SECTION,
+  TIME,
+} from "../answers/keywords";
 
 export interface Line {
   number: number;

@@ -1,6 +1,6 @@
 /** Lists the items of an XML file as a person would read them, whatever kind of question they are. */
 
-import { fromHtml } from "../markup/inline";
+import { fromHtml } from "../markup/convert";
 import { last, type Reading } from "../model";
 import { children, parse, type Tag, textOf } from "../files/xml";
 

@@ -5,7 +5,7 @@
 
 import MarkdownIt from "markdown-it";
 
-import { parse as parseMarks, type Piece } from "../../text/marks";
+import { parse as parseMarks, type Piece } from "../../text/markup";
 import { fromMathMl } from "./formulas";
 import type { Picture } from "../model";
 import { all, children, parse, type Tag, textOf } from "../files/xml";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { parse, type Mark, type Piece } from "../../src/text/marks";
+import { parse, type Mark, type Piece } from "../../src/text/markup";
 
 const QUESTION: Mark[] = ["code", "emphasis", "maths"];
 const CHAT: Mark[] = ["code", "links"];

@@ -1,7 +1,7 @@
 /** The one check that every format's questions pass, so that the voting app refuses none of them. */
 
-import { KINDS_WITH, readMarking } from "../answers/marking";
-import { answerIn } from "../answers/marks";
+import { KINDS_WITH, readMarking } from "../answers/scoring";
+import { answerIn } from "../answers/correct-options";
 import {
   type Checked,
   type Draft,

@@ -1,7 +1,7 @@
 /** Turns what any reader has found into a report, in which each line of the file has its fate. */
 
-import { check, type FindPicture } from "./check";
-import { judge, type Result } from "./judge";
+import { check, type FindPicture } from "./validate";
+import { judge, type Result } from "./flags";
 import {
   type Accounted,
   LIMITS,

@@ -1,6 +1,6 @@
 /** Decides what a numbered line is. */
 
-import { linksIn } from "./arranged";
+import { linksIn } from "./matching-and-ordering";
 import {
   type Block,
   isAnswered,
@@ -12,9 +12,9 @@ import {
   lastParagraph,
   begin,
 } from "./blocks";
-import type { Token } from "./lines";
+import type { Token } from "./tokenize";
 import { last } from "../model";
-import { asks } from "../answers/words";
+import { asks } from "../answers/keywords";
 
 /** Numbered lines that follow each other, counting up. */
 function runAt(tokens: Token[], from: number): Token[] {

@@ -7,7 +7,7 @@
  */
 
 import { type Found, letterOf, LIMITS, type Note, note } from "../model";
-import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./words";
+import { ANSWER, FALSE, OPTION, RIGHT, TRUE, WRONG } from "./keywords";
 
 /** An option as it was typed. */
 export interface Typed {

@@ -1,12 +1,12 @@
 /** An answer key: a list, after some questions, that has their numbers again. */
 
-import { linksIn } from "./arranged";
+import { linksIn } from "./matching-and-ordering";
 import { type Block, isAnswered, isFirst, isOpen, isOption } from "./blocks";
-import type { Token } from "./lines";
-import { answerIn } from "../answers/marks";
+import type { Token } from "./tokenize";
+import { answerIn } from "../answers/correct-options";
 import { last } from "../model";
-import { isTruth } from "../answers/typed";
-import { asks, isKeyTitle } from "../answers/words";
+import { isTruth } from "../answers/without-options";
+import { asks, isKeyTitle } from "../answers/keywords";
 
 interface Entry {
   number: number;

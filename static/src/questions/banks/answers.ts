@@ -1,6 +1,6 @@
 /** What the question banks of Moodle, Canvas and others share: answers with weights, and feedback. */
 
-import type { Rich } from "../markup/inline";
+import type { Rich } from "../markup/convert";
 import { type Found, last, note } from "../model";
 import { numberKey } from "../answers/numbers";
 

@@ -1,9 +1,9 @@
 /** Corrects what lines.ts has made of a line, where only its neighbours tell. */
 
-import { findBareBlocks, findBareLetters, splitRows } from "./bare";
+import { findBareBlocks, findBareLetters, splitRows } from "./unlabelled-options";
 import { isFirst, isOption } from "./blocks";
-import type { Token } from "./lines";
-import { asks } from "../answers/words";
+import type { Token } from "./tokenize";
+import { asks } from "../answers/keywords";
 
 const endsAsking = (token: Token | undefined): boolean =>
   /[?؟？][*"”\uFDD0\uFDD1]*$/.test(token?.text ?? "");

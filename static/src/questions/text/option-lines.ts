@@ -11,9 +11,9 @@ import {
   lastParagraph,
   begin,
 } from "./blocks";
-import type { Token } from "./lines";
+import type { Token } from "./tokenize";
 import { last, LIMITS } from "../model";
-import { asks } from "../answers/words";
+import { asks } from "../answers/keywords";
 
 /** "A. Lincoln was born in …" and "I. …" are no options. */
 function asStatement(
