@@ -1,8 +1,6 @@
 /** What the page asks of the worker. The answer is a list of reports, sheets, or the text of a file. */
 
-import type { Draft, InputFile, Picked } from "./model";
-
-export type Format = "md" | "gift" | "csv";
+import type { Draft, Format, InputFile, Picked } from "./model";
 
 export type Job =
   | { files: InputFile[]; picked: Picked[] }

@@ -289,6 +289,9 @@ export interface InputFile {
   bytes: Uint8Array;
 }
 
+/** The formats that a lesson can be exported in. */
+export type Format = "md" | "gift" | "csv";
+
 export const MEGABYTE = 1_000_000;
 
 /** docs/questions.md states these. The first ten are the voting app's. */

@@ -7,9 +7,11 @@
 
 import { otherVersion, startWorker } from "../module";
 import { isVotingApp11 } from "./detect-app";
-import type { Format, Job } from "./job";
+import { slidesNote } from "./files/slides";
+import type { Job } from "./job";
 import {
   type Draft,
+  type Format,
   LIMITS,
   MEGABYTE,
   note,
@@ -18,7 +20,6 @@ import {
   type Report,
   type Sheets,
 } from "./model";
-import { slidesNote } from "./files/slides";
 
 /** Defined by the build, as in client/page.ts. */
 declare const FTWEB_BUILD: string;

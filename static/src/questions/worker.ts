@@ -1,9 +1,9 @@
 /** Does one job for `/ftweb/questions.js`, which then ends this worker. */
 
-import { readCells } from "./read-cells";
+import { WRITERS } from "./export/writers";
 import type { Job } from "./job";
 import { readFiles } from "./read";
-import { WRITERS } from "./export/writers";
+import { readCells } from "./tables/read-cells";
 
 self.onmessage = ({ data }: MessageEvent<Job>) => {
   if ("files" in data) self.postMessage(readFiles(data.files, data.picked));

@@ -8,9 +8,9 @@ import { test } from "node:test";
 import { unzipSync } from "fflate";
 import Papa from "papaparse";
 
+import { WRITERS } from "../../src/questions/export/writers";
 import { type Draft, KINDS, LIMITS } from "../../src/questions/model";
 import { readFiles } from "../../src/questions/read";
-import { WRITERS } from "../../src/questions/export/writers";
 import { bytesOf, codes, read, seeded, zip } from "./support";
 
 declare const FTWEB_ROOT: string;

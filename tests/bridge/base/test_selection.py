@@ -171,9 +171,9 @@ def test_the_headings_of_the_voting_apps_tables_are_recognised(tmp_path: Path) -
 
 WRITE_EXPORTS = """
 import { writeFileSync } from "node:fs";
-import { writeCsv } from "./static/src/questions/tables/csv";
+import { writeCsv } from "./static/src/questions/export/csv";
 import { writeGift } from "./static/src/questions/export/gift";
-import { writeMarkdown } from "./static/src/questions/text/markdown";
+import { writeMarkdown } from "./static/src/questions/export/markdown";
 import { toXlsx } from "./static/src/text/xlsx";
 
 const options = [{ text: "Paris", right: true }, { text: "Rome", right: false }];

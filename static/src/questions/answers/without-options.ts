@@ -1,8 +1,8 @@
 /** What the answer to a question without options makes of it: true or false, a number, a short or a written answer. */
 
 import { type Found, note } from "../model";
-import { readNumber, setNumbers } from "./numbers";
 import { asks, FALSE, TRUE, truthOptions } from "./keywords";
+import { readNumber, setNumbers } from "./numbers";
 
 const BLANK = /_{3,}/g;
 export const isTruth = (text: string): boolean => TRUE.test(text) || FALSE.test(text);

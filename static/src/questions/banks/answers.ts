@@ -1,8 +1,8 @@
 /** What the question banks of Moodle, Canvas and others share: answers with weights, and feedback. */
 
+import { numberKey } from "../answers/numbers";
 import type { Rich } from "../markup/convert";
 import { type Found, last, note } from "../model";
-import { numberKey } from "../answers/numbers";
 
 export const BLANK = "_____";
 
@@ -146,31 +146,4 @@ export function setFeedback(
   const lost = ({ text, pictures }: Rich) => pictures.length > 0 || (text && !texts.has(text));
   if ([...general, ...onRight, ...others].some(lost))
     question.notes.push(note("feedback", question.line));
-}
-
-/** "None of the above", "Both A and B", or a letter of its own. */
-const REFERS = [
-  /^\(?b[.)] /i,
-  /\b(above|below|previous|preceding|(all|none|both|neither) of (these|them)|oben|obige|genannte|vorherige|anterior|ci-dess|précédent|precedent|acima|bovenstaand|powyższ|di atas)|выше|перечисленн|以上|上述|上記|سبق|أعلاه|السابق/i,
-  /(^|[\s(])[A-Ea-e]\)?( ?[,&+和] ?| (and|n?or|und|oder|et|ou|[yeoи]) | و ?)\(?[B-Fb-f]([\s).,]|$)/,
-  /\b(options?|answers?|choices?|antwort(en)?|réponses?|opci[oó]n(es)?|both) \(?[a-e1-5]\b/i,
-];
-
-export function allowShuffling(question: Found): void {
-  const { kind = "single", options } = question;
-  const refers = options.some(({ text }) => REFERS.some((one) => one.test(text)));
-  if (/^(single|multiple|ranking)$/.test(kind) && options.length > 1 && !refers)
-    question.shuffled = true;
-}
-
-/** Who relies on shuffling often writes the right answer in one place, which the projector shows. */
-export function mixIfTelling(questions: Found[]): void {
-  const shuffled = questions.filter((one) => one.shuffled && !one.exact);
-  const counts = new Map<number, number>();
-  for (const { options } of shuffled) {
-    const place = options.findIndex(({ right }) => right);
-    if (place >= 0) counts.set(place, (counts.get(place) ?? 0) + 1);
-  }
-  if ([...counts.values()].some((count) => count > 2 && count > shuffled.length * 0.6))
-    for (const question of shuffled) question.shuffle = true;
 }

@@ -1,11 +1,10 @@
 /** QTI packages and course cartridges: which of their files make which lessons. */
 
-import { allowShuffling } from "./answers";
-import type { FindPicture } from "../report/validate";
+import { allowShuffling } from "../answers/shuffling";
 import { decode } from "../files/encoding";
-import { type InputFile, last, note, type Reading } from "../model";
-import { pictureType } from "../files/pictures";
+import { type FindPicture, pictureType } from "../files/pictures";
 import { all, parse } from "../files/xml";
+import { type InputFile, last, note, type Reading } from "../model";
 
 /** What becomes one report. A file that was refused has no format, and a note that says why. */
 export interface Part {

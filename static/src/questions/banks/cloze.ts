@@ -1,9 +1,10 @@
 /** Moodle's gaps within a text, such as `{1:SHORTANSWER:=Paris~%50%Lutetia#Long ago}`. */
 
-import { allowShuffling, setChoices, setPatterns, setRanges } from "./answers";
+import { allowShuffling } from "../answers/shuffling";
+import { parse, textOf } from "../files/xml";
 import { fromHtml } from "../markup/convert";
 import { type Found, note } from "../model";
-import { parse, textOf } from "../files/xml";
+import { setChoices, setPatterns, setRanges } from "./answers";
 
 export const GAPS = /\{\d*:([A-Z_]+):((?:\\[^]|\{(?!\d*:[A-Z])|[^\\{}])*)\}/g;
 

@@ -3,6 +3,11 @@
  * colon or equals sign, and drops the indentation of code.
  */
 
+import { truthOptions } from "../answers/keywords";
+import { parse, textOf } from "../files/xml";
+import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
+import { fromOwnHtml } from "../markup/round-trip-html";
+import { type Found, found, KINDS, LIMITS, note, type Reading, Refused } from "../model";
 import {
   BLANK,
   categoryName,
@@ -14,11 +19,6 @@ import {
   setRanges,
 } from "./answers";
 import { GAPS, readCloze } from "./cloze";
-import { fromOwnHtml } from "../markup/round-trip-html";
-import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
-import { type Found, found, KINDS, LIMITS, note, type Reading, Refused } from "../model";
-import { truthOptions } from "../answers/keywords";
-import { parse, textOf } from "../files/xml";
 
 /** While a question is taken apart, an escaped character is a noncharacter. */
 const SPECIAL = "\\:#={}~n";

@@ -1,7 +1,11 @@
 /** Moodle XML. */
 
+import { allowShuffling } from "../answers/shuffling";
+import { pictureType } from "../files/pictures";
+import { all, child, children, parse, type Tag, textOf } from "../files/xml";
+import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
+import { type Found, found, last, note, type Reading } from "../model";
 import {
-  allowShuffling,
   bestOf,
   BLANK,
   categoryName,
@@ -14,11 +18,7 @@ import {
   setPatterns,
 } from "./answers";
 import { GAPS, readCloze } from "./cloze";
-import { fromHtml, fromMarkdown, fromPlain, type Rich } from "../markup/convert";
 import { list, takeItems } from "./xml-items";
-import { type Found, found, last, note, type Reading } from "../model";
-import { pictureType } from "../files/pictures";
-import { all, child, children, parse, type Tag, textOf } from "../files/xml";
 
 export function readMoodle(root: Tag): Reading {
   const reading: Reading = {

@@ -1,7 +1,10 @@
 /** QTI files, and the items of versions 2 and 3. Those of version 1.2 are read by qti1.ts. */
 
+import { allowShuffling } from "../answers/shuffling";
+import { all, child, children, type Tag, textOf } from "../files/xml";
+import { fromHtml, fromPlain, type Rich } from "../markup/convert";
+import { type Found, found, note, type Reading } from "../model";
 import {
-  allowShuffling,
   bestOf,
   BLANK,
   setFeedback,
@@ -14,11 +17,8 @@ import {
   setSpellings,
   type Weighted,
 } from "./answers";
-import { fromHtml, fromPlain, type Rich } from "../markup/convert";
-import { list, takeItems } from "./xml-items";
-import { type Found, found, note, type Reading } from "../model";
 import { fieldOf, readOld } from "./qti1";
-import { all, child, children, type Tag, textOf } from "../files/xml";
+import { list, takeItems } from "./xml-items";
 
 export function readQti(root: Tag): Reading {
   const cut = children(root)[0]?.cutOff;

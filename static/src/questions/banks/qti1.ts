@@ -1,7 +1,10 @@
 /** The items of QTI 1.2, as Canvas, Blackboard, Brightspace and text2qti write them. */
 
+import { allowShuffling } from "../answers/shuffling";
+import { all, child, children, parse, type Tag, textOf } from "../files/xml";
+import { fromHtml, fromPlain, type Rich } from "../markup/convert";
+import { type Found, found, note } from "../model";
 import {
-  allowShuffling,
   bestOf,
   between,
   BLANK,
@@ -14,9 +17,6 @@ import {
   setPairs,
   setSpellings,
 } from "./answers";
-import { fromHtml, fromPlain, type Rich } from "../markup/convert";
-import { type Found, found, note } from "../model";
-import { all, child, children, parse, type Tag, textOf } from "../files/xml";
 
 const RESPONSE = /^response_(lid|str|num|xy|grp)$/;
 

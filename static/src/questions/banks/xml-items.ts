@@ -1,8 +1,8 @@
 /** Lists the items of an XML file as a person would read them, whatever kind of question they are. */
 
+import { children, parse, type Tag, textOf } from "../files/xml";
 import { fromHtml } from "../markup/convert";
 import { last, type Reading } from "../model";
-import { children, parse, type Tag, textOf } from "../files/xml";
 
 /** An item whose end tag is missing holds the next ones. They are taken out of it. */
 export function takeItems(tag: Tag, name: RegExp, into: Tag[] = []): Tag[] {

@@ -1,7 +1,7 @@
 /** Writes GIFT. What it cannot say goes into a comment, `// ftweb: kind=ranking time=20`. */
 
-import { asText, toHtml } from "../markup/round-trip-html";
 import { writeMarking } from "../answers/scoring";
+import { asText, toHtml } from "../markup/round-trip-html";
 import type { Draft } from "../model";
 
 const escaped = (text: string): string =>

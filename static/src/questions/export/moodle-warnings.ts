@@ -1,7 +1,6 @@
 /** Where an export means something else in Moodle. ftweb itself reads each back unchanged. */
 
-import type { Format } from "../job";
-import { type Draft, type Note, note } from "../model";
+import { type Draft, type Format, type Note, note } from "../model";
 
 /** A note's `line` is the place of its draft, from 1. */
 export function exportNotes(format: Format, drafts: Draft[]): Note[] {

@@ -1,7 +1,7 @@
 /** The formats that a lesson can be exported in. read.ts reads each back unchanged. */
 
-import { writeCsv } from "../tables/csv";
+import { writeCsv } from "./csv";
 import { writeGift } from "./gift";
-import { writeMarkdown } from "../text/markdown";
+import { writeMarkdown } from "./markdown";
 
 export const WRITERS = { md: writeMarkdown, gift: writeGift, csv: writeCsv };

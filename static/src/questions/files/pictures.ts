@@ -1,8 +1,10 @@
 /** Finds the pictures that questions name, among the files that came with them. */
 
-import type { FindPicture } from "../report/validate";
 import type { InputFile } from "../model";
 import { resolvePath } from "./zip";
+
+/** Returns a picture's `data:` URL, if it is there. */
+export type FindPicture = (source: string) => string | undefined;
 
 const TYPES: Record<string, string> = {
   png: "png",

@@ -2,8 +2,8 @@
 
 import { Parser } from "htmlparser2";
 
-import { decode } from "./encoding";
 import { type InputFile, last, LIMITS, Refused } from "../model";
+import { decode } from "./encoding";
 import { resolvePath } from "./zip";
 
 /** Names are in lower case, without prefix and hyphens. That makes QTI 3 read like QTI 2. */

@@ -6,9 +6,9 @@
 import MarkdownIt from "markdown-it";
 
 import { parse as parseMarks, type Piece } from "../../text/markup";
-import { fromMathMl } from "./formulas";
-import type { Picture } from "../model";
 import { all, children, parse, type Tag, textOf } from "../files/xml";
+import type { Picture } from "../model";
+import { fromMathMl } from "./formulas";
 
 export interface Rich {
   text: string;

@@ -1,8 +1,8 @@
 /** A question's text as HTML that Moodle shows as ftweb does, and that is read back unchanged. */
 
 import { parse as parseMarks, type Piece } from "../../text/markup";
-import { fromHtml, type Rich } from "./convert";
 import { all, parse } from "../files/xml";
+import { fromHtml, type Rich } from "./convert";
 
 export const asText = (text: string): string =>
   text

@@ -1,7 +1,6 @@
 /** Turns what any reader has found into a report, in which each line of the file has its fate. */
 
-import { check, type FindPicture } from "./validate";
-import { judge, type Result } from "./flags";
+import type { FindPicture } from "../files/pictures";
 import {
   type Accounted,
   LIMITS,
@@ -11,6 +10,8 @@ import {
   Refused,
   type Report,
 } from "../model";
+import { judge, type Result } from "./flags";
+import { check } from "./validate";
 
 export function reportOf(reading: Reading, file: string, findPicture: FindPicture): Report {
   const { format, title, found, table } = reading;

@@ -1,7 +1,9 @@
 /** The one check that every format's questions pass, so that the voting app refuses none of them. */
 
-import { KINDS_WITH, readMarking } from "../answers/scoring";
 import { answerIn } from "../answers/correct-options";
+import { isNumberKey } from "../answers/numbers";
+import { KINDS_WITH, readMarking } from "../answers/scoring";
+import type { FindPicture } from "../files/pictures";
 import {
   type Checked,
   type Draft,
@@ -15,10 +17,6 @@ import {
   SKIPS,
   usualKind,
 } from "../model";
-import { isNumberKey } from "../answers/numbers";
-
-/** Returns a picture's `data:` URL, if it is there. */
-export type FindPicture = (source: string) => string | undefined;
 
 const skips = ({ code }: Note): boolean => (SKIPS as readonly string[]).includes(code);
 const length = (text: string): number =>

@@ -1,7 +1,7 @@
 /** What a table's columns hold: as its header names them, or as a suggestion to the teacher. */
 
-import { type Columns, type Picture, ROLES } from "../model";
 import { ANSWER, FEEDBACK, OPTION, QUESTION, RIGHT, TIME, WRONG } from "../answers/keywords";
+import { type Columns, type Picture, ROLES } from "../model";
 
 export interface Row {
   line: number;

@@ -1,8 +1,5 @@
 /** Makes a question of a table's row. */
 
-import { allowShuffling } from "../banks/answers";
-import { nameOf, type Role, type Row } from "./columns";
-import { fromMarkdown, fromPlain } from "../markup/convert";
 import {
   type Answer,
   answerIn,
@@ -12,10 +9,13 @@ import {
   takeBox,
   type Typed,
 } from "../answers/correct-options";
-import { type Found, found, KINDS, letterOf, note } from "../model";
-import { setNumbers } from "../answers/numbers";
-import { explain, pairOf, setAnswer } from "../answers/without-options";
 import { FALSE, kindOf, setTime, TRUE } from "../answers/keywords";
+import { setNumbers } from "../answers/numbers";
+import { allowShuffling } from "../answers/shuffling";
+import { explain, pairOf, setAnswer } from "../answers/without-options";
+import { fromMarkdown, fromPlain } from "../markup/convert";
+import { type Found, found, KINDS, letterOf, note } from "../model";
+import { nameOf, type Role, type Row } from "./columns";
 
 export interface Layout {
   header: string[];

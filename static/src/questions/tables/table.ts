@@ -1,5 +1,6 @@
 /** Any table with a question in each row. */
 
+import { type Columns, last, letterOf, LIMITS, note, type Reading, Refused } from "../model";
 import {
   findHeader,
   isFilled,
@@ -14,7 +15,6 @@ import {
   suggest,
   widthOf,
 } from "./columns";
-import { type Columns, last, letterOf, LIMITS, note, type Reading, Refused } from "../model";
 import { cellsOf, judgeAnswers, type Layout, readRow } from "./rows";
 
 export type { Row };

@@ -2,9 +2,9 @@
 
 import ssf from "ssf";
 
+import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
 import type { InputFile } from "../model";
 import type { Row } from "./columns";
-import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
 
 const BOOK = "xl/workbook.xml";
 /** Far more than a question needs. A stray cell in the last column must not cost memory, so it moves here. */

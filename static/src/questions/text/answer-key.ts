@@ -1,12 +1,12 @@
 /** An answer key: a list, after some questions, that has their numbers again. */
 
-import { linksIn } from "./matching-and-ordering";
-import { type Block, isAnswered, isFirst, isOpen, isOption } from "./blocks";
-import type { Token } from "./tokenize";
 import { answerIn } from "../answers/correct-options";
-import { last } from "../model";
-import { isTruth } from "../answers/without-options";
 import { asks, isKeyTitle } from "../answers/keywords";
+import { isTruth } from "../answers/without-options";
+import { last } from "../model";
+import { type Block, isAnswered, isFirst, isOpen, isOption } from "./blocks";
+import { linksIn } from "./matching-and-ordering";
+import type { Token } from "./tokenize";
 
 interface Entry {
   number: number;

@@ -1,8 +1,8 @@
 /** The lines of one question, while outline.ts is collecting them. */
 
-import type { Token } from "./tokenize";
-import { last } from "../model";
 import { asks } from "../answers/keywords";
+import { last } from "../model";
+import type { Token } from "./tokenize";
 
 export interface Block {
   /** Its first token is the heading or numbered line, if there is one. */

@@ -1,12 +1,12 @@
 /** Word documents. Paragraphs become the lines of a text, with the numbers and letters that Word shows. */
 
-import { fromOmml } from "../markup/formulas";
+import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
 import { BOLD, ITALIC, MATHS, raised } from "../markup/convert";
-import type { Line } from "./tokenize";
+import { fromOmml } from "../markup/formulas";
 import { type Columns, type InputFile, type Picture, type Reading, Refused } from "../model";
 import { readSheet, readTable, type Row } from "../tables/table";
 import { readText, sourceOf } from "./read";
-import { all, child, children, partOf, relations, type Tag, textOf } from "../files/xml";
+import type { Line } from "./tokenize";
 
 interface Document {
   targets: Map<string | undefined, string>;

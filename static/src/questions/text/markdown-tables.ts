@@ -1,9 +1,9 @@
 /** Markdown in which tables hold some of the questions, or all. */
 
-import { isHeader, rolesOf, type Row } from "../tables/columns";
-import { readMarkdown } from "./markdown";
 import { type Columns, last, type Reading } from "../model";
+import { isHeader, rolesOf, type Row } from "../tables/columns";
 import { readSheet, readTable } from "../tables/table";
+import { readMarkdown } from "./markdown";
 
 export const RULE = /^(?=.*\|)[ |:]*-[-|: ]*$/m;
 

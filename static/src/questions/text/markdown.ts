@@ -7,27 +7,16 @@
  * all have boxes, and the further lines of any text begin with `>`.
  */
 
-import { doubtAbout, inSamePlace } from "../report/flags";
-import { ANSWER_BEHIND, type Line, takeLetter } from "./tokenize";
-import { MARKING_LINE, writeMarking } from "../answers/scoring";
 import { answerIn, settle, takeBox } from "../answers/correct-options";
-import {
-  type Draft,
-  type Found,
-  found,
-  KINDS,
-  last,
-  LIMITS,
-  type Reading,
-  Refused,
-  usualKind,
-} from "../model";
-import { isNumberKey, setNumbers } from "../answers/numbers";
-import { readText, sourceOf } from "./read";
-import { pairOf } from "../answers/without-options";
 import { isKeyTitle, setTime } from "../answers/keywords";
+import { isNumberKey, setNumbers } from "../answers/numbers";
+import { MARKING_LINE } from "../answers/scoring";
+import { pairOf } from "../answers/without-options";
+import { type Found, found, KINDS, last, LIMITS, type Reading, Refused } from "../model";
+import { readText, sourceOf } from "./read";
+import { ANSWER_BEHIND, type Line, takeLetter } from "./tokenize";
 
-const AS_TYPED = "<!-- as typed -->";
+export const AS_TYPED = "<!-- as typed -->";
 const KIND = new RegExp(`^kind: (${KINDS.join("|")})$`);
 
 export function readMarkdown(source: string): Reading {
@@ -132,7 +121,7 @@ function takeAsTyped(lines: Line[]): Found[] {
   return questions;
 }
 
-function readOwn(lines: Line[]): Omit<Reading, "source"> | undefined {
+export function readOwn(lines: Line[]): Omit<Reading, "source"> | undefined {
   const [title, ...others] = lines.filter(({ text }) => text.trim() !== "");
   if (!title || !/^#( |$)/.test(title.text)) return undefined;
   const questions: { question: Found; options: string[] }[] = [];
@@ -220,57 +209,4 @@ function withoutComments(lines: Line[]): Line[] {
             : own,
     };
   });
-}
-
-const field = (name: string, text: string | undefined): string[] =>
-  text ? [`${name} ${text.replaceAll("\n", "\n  > ")}`] : [];
-
-function linesOf(draft: Draft, pictureNumber: number, typed: boolean): string[] {
-  const { kind, question, options, seconds, picture, accepted = [], distractors = [] } = draft;
-  const [first, ...more] = question.split("\n");
-  return [
-    `## ${first}`,
-    ...(typed ? [AS_TYPED] : []),
-    ...more.map((line) => `> ${line}`.trimEnd()),
-    ...(kind === usualKind(options) ? [] : [`kind: ${kind}`]),
-    ...(seconds ? [`time: ${seconds}`] : []),
-    ...field("marking:", writeMarking(draft)),
-    ...(picture ? [`![${picture.alt}][picture ${pictureNumber}]`] : []),
-    ...options.flatMap(({ text, right, match }) =>
-      field(right ? "- [x]" : typed ? "- [ ]" : "-", text).concat(field("  ->", match)),
-    ),
-    ...distractors.flatMap((text) => field("distractor:", text)),
-    ...accepted.flatMap((text) => field("answer:", text)),
-    ...field("unit:", draft.unit),
-    ...field("explanation:", draft.explanation),
-  ];
-}
-
-const texts = (one: Pick<Draft, "question" | "options">) =>
-  JSON.stringify([one.question, one.options.map(({ text, right }) => [text, right])]);
-
-/** Pictures go to the end of the file, out of the way. */
-export function writeMarkdown(title: string, drafts: Draft[]): string {
-  const pictures: string[] = [];
-  // Without the mark, such a lesson would be flagged like one that a person has typed.
-  const samePlace = inSamePlace(drafts.map((draft) => ({ draft }))).length > 0;
-  const questions = drafts.map((draft) => {
-    const number = draft.picture ? pictures.push(draft.picture.source) : 0;
-    const usual = linesOf(draft, number, false).join("\n");
-    const [read, ...others] =
-      readOwn(`# \n${usual}`.split("\n").map((text) => ({ number: 0, text })))?.found ?? [];
-    const same =
-      !samePlace &&
-      read &&
-      others.length === 0 &&
-      read.notes.length === 0 &&
-      texts(read) === texts(draft) &&
-      !doubtAbout(draft);
-    return `${same ? usual : linesOf(draft, number, true).join("\n")}\n`;
-  });
-  return [
-    `# ${title}\n`,
-    ...questions,
-    ...pictures.map((source, at) => `[picture ${at + 1}]: ${source}\n`),
-  ].join("\n");
 }

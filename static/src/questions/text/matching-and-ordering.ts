@@ -1,9 +1,9 @@
 /** Matching and ordering, as people type them. */
 
 import { byPlace, byText, type Typed } from "../answers/correct-options";
-import { type Found, note } from "../model";
-import { pairOf } from "../answers/without-options";
 import { MATCH, ORDER } from "../answers/keywords";
+import { pairOf } from "../answers/without-options";
+import { type Found, note } from "../model";
 
 /** The labels that a key such as "1-B, 2-A" joins. */
 export function linksIn(answer: string): [string, string][] | undefined {

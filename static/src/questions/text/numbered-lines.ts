@@ -1,6 +1,7 @@
 /** Decides what a numbered line is. */
 
-import { linksIn } from "./matching-and-ordering";
+import { asks } from "../answers/keywords";
+import { last } from "../model";
 import {
   type Block,
   isAnswered,
@@ -12,9 +13,8 @@ import {
   lastParagraph,
   begin,
 } from "./blocks";
+import { linksIn } from "./matching-and-ordering";
 import type { Token } from "./tokenize";
-import { last } from "../model";
-import { asks } from "../answers/keywords";
 
 /** Numbered lines that follow each other, counting up. */
 function runAt(tokens: Token[], from: number): Token[] {

@@ -1,5 +1,7 @@
 /** Decides where a line with a bullet, letter or box belongs. */
 
+import { asks } from "../answers/keywords";
+import { last, LIMITS } from "../model";
 import {
   type Block,
   block,
@@ -12,8 +14,6 @@ import {
   begin,
 } from "./blocks";
 import type { Token } from "./tokenize";
-import { last, LIMITS } from "../model";
-import { asks } from "../answers/keywords";
 
 /** "A. Lincoln was born in …" and "I. …" are no options. */
 function asStatement(

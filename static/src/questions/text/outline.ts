@@ -5,6 +5,9 @@
  * before or between its options can reach students. What follows is an explanation, or left out.
  */
 
+import { asks } from "../answers/keywords";
+import { last } from "../model";
+import { Keys } from "./answer-key";
 import {
   type Block,
   block,
@@ -17,12 +20,9 @@ import {
   lastParagraph,
   begin,
 } from "./blocks";
-import { Keys } from "./answer-key";
-import type { Token } from "./tokenize";
-import { last } from "../model";
 import { addNumbered } from "./numbered-lines";
 import { addOption } from "./option-lines";
-import { asks } from "../answers/keywords";
+import type { Token } from "./tokenize";
 
 export interface Outline {
   /** The first is what precedes all questions. */

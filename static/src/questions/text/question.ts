@@ -1,8 +1,5 @@
 /** Makes a question of its lines, and says which of them it has used. */
 
-import { setLinked, setOrder, setPairs } from "./matching-and-ordering";
-import { type Block, isPlaceholder } from "./blocks";
-import { linesOf, takeLetter, type Token } from "./tokenize";
 import {
   answerIn,
   type Answer,
@@ -13,10 +10,13 @@ import {
   takeBox,
   type Typed,
 } from "../answers/correct-options";
-import { type Found, found, last, letterOf, note } from "../model";
-import { belongs } from "./option-lines";
-import { explain, isTruth, pairOf, setAnswer } from "../answers/without-options";
 import { asks, kindOf, ORDER, setTime } from "../answers/keywords";
+import { explain, isTruth, pairOf, setAnswer } from "../answers/without-options";
+import { type Found, found, last, letterOf, note } from "../model";
+import { type Block, isPlaceholder } from "./blocks";
+import { setLinked, setOrder, setPairs } from "./matching-and-ordering";
+import { belongs } from "./option-lines";
+import { linesOf, takeLetter, type Token } from "./tokenize";
 
 export interface Style {
   /** Turns the file's text into the small Markdown. */

@@ -1,13 +1,13 @@
 /** Quizzes in Markdown or plain text: Aiken, text2qti, Quizdown, and what people write without a format. */
 
-import type { Block } from "./blocks";
-import { readInContext } from "./reclassify";
+import { asks } from "../answers/keywords";
 import { fromMarkdown, fromPlain, withMarks } from "../markup/convert";
-import { type Line, linesOf, type Token, tokenize } from "./tokenize";
 import { last, note, type Reading, type SourceLine } from "../model";
+import type { Block } from "./blocks";
 import { outline } from "./outline";
 import { readBlock, type Style } from "./question";
-import { asks } from "../answers/keywords";
+import { readInContext } from "./reclassify";
+import { type Line, linesOf, type Token, tokenize } from "./tokenize";
 
 /** The lines of one paragraph share its number. */
 export function sourceOf(lines: Line[]): SourceLine[] {

@@ -1,9 +1,9 @@
 /** Corrects what lines.ts has made of a line, where only its neighbours tell. */
 
-import { findBareBlocks, findBareLetters, splitRows } from "./unlabelled-options";
+import { asks } from "../answers/keywords";
 import { isFirst, isOption } from "./blocks";
 import type { Token } from "./tokenize";
-import { asks } from "../answers/keywords";
+import { findBareBlocks, findBareLetters, splitRows } from "./unlabelled-options";
 
 const endsAsking = (token: Token | undefined): boolean =>
   /[?؟？][*"”\uFDD0\uFDD1]*$/.test(token?.text ?? "");

@@ -1,9 +1,6 @@
 /** Says what each line of a quiz in Markdown or plain text is. outline.ts makes questions of them. */
 
-import { asCode, takePictures } from "../markup/convert";
-import { MARKING_LINE } from "../answers/scoring";
 import { answerIn, takeBox } from "../answers/correct-options";
-import { last, type Picture } from "../model";
 import {
   ANSWER,
   FEEDBACK,
@@ -14,6 +11,9 @@ import {
   SECTION,
   TIME,
 } from "../answers/keywords";
+import { MARKING_LINE } from "../answers/scoring";
+import { asCode, takePictures } from "../markup/convert";
+import { last, type Picture } from "../model";
 
 export interface Line {
   number: number;

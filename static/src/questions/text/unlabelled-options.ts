@@ -1,8 +1,8 @@
 /** Finds options that lack a bullet or a proper letter, by their layout. */
 
+import { asks } from "../answers/keywords";
 import { isOption } from "./blocks";
 import type { Token } from "./tokenize";
-import { asks } from "../answers/keywords";
 
 const GUESSED_OPTION = { type: "bullet", label: "", guessed: true } as const;
 const BOLD = /\*\*|\uFDD0/g;

@@ -5,7 +5,7 @@
  * other kinds of question, and have words for no other notes.
  */
 
-import type { Format } from "../job";
+import type { Format } from "../model";
 import type { Draft, InputFile } from "./model";
 import { readFiles } from "./read";
 import { WRITERS } from "./write";

@@ -5,9 +5,9 @@ import { test } from "node:test";
 
 import gift from "gift-pegjs";
 
-import type { Draft } from "../../../src/questions/model";
 import { exportNotes } from "../../../src/questions/export/moodle-warnings";
 import { WRITERS } from "../../../src/questions/export/writers";
+import type { Draft } from "../../../src/questions/model";
 import { holds } from "../assertions";
 import { brief, codes, read, zip } from "../support";
 

@@ -5,8 +5,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 
-import { reportOf } from "../../../src/questions/report/assemble";
 import { found } from "../../../src/questions/model";
+import { reportOf } from "../../../src/questions/report/assemble";
 import { flagsOf } from "../summaries";
 import { codes, read } from "../support";
 

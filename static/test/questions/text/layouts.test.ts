@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { writeMarkdown } from "../../../src/questions/text/markdown";
+import { writeMarkdown } from "../../../src/questions/export/markdown";
 import { results } from "../summaries";
 import { codes, read } from "../support";
 

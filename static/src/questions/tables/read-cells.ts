@@ -1,12 +1,18 @@
 /** Reads a spreadsheet's cells, whatever they hold. */
 
-import { isFilled } from "./tables/columns";
-import { rowsOf } from "./tables/csv";
-import { decode } from "./files/encoding";
-import { type InputFile, LIMITS, note, Refused, type Sheets } from "./model";
-import { encodingNote, isBinary, isZip, refuseKnownFile, refuseKnownPackage } from "./read";
-import { readSheets } from "./tables/xlsx";
-import { allowance, unzip } from "./files/zip";
+import { decode } from "../files/encoding";
+import {
+  encodingNote,
+  isBinary,
+  isZip,
+  refuseKnownFile,
+  refuseKnownPackage,
+} from "../files/file-types";
+import { allowance, unzip } from "../files/zip";
+import { type InputFile, LIMITS, note, Refused, type Sheets } from "../model";
+import { isFilled } from "./columns";
+import { rowsOf } from "./csv";
+import { readSheets } from "./xlsx";
 
 /** A comma comes last, since it is the most likely to be part of a text. */
 const SEPARATORS = ["\t", ";", "|", ","];

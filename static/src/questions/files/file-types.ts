@@ -1,0 +1,67 @@
+/** Recognises the type of a file by its bytes, and refuses the types that ftweb cannot import. */
+
+import { type InputFile, note, type Note, Refused } from "../model";
+import { decode } from "./encoding";
+
+/** Files that are known by their first bytes, and the format to save them in if there is one. */
+const SIGNATURES: [RegExp, string, string?][] = [
+  [/^%PDF-/, "PDF"],
+  [/^\{\\rtf/, "RTF", ".docx, .txt"],
+  [/^ÐÏ.à/s, "Office 97–2003", ".docx, .xlsx"],
+  [/^.PNG\r/s, "PNG"],
+  [/^ÿØÿ/, "JPEG"],
+  [/^GIF8[79]a/, "GIF"],
+  [/^.{4}ftyp(hei|mif)/s, "HEIC"],
+  [/^.{4}ftyp/s, "MP4"],
+  [/^RIFF.{4}WEBP/s, "WebP"],
+  [/^ID3\p{Cc}/u, "MP3"],
+  [/^Rar!/, "RAR", ".zip"],
+  [/^7z¼¯/, "7z", ".zip"],
+  [/^\p{Cc}\u008B/u, "gzip", ".zip"],
+  [/^SQLite format/, "SQLite"],
+];
+
+/** The same for zip files, by a file in them. */
+const PACKAGES: [RegExp, string, string?][] = [
+  [/^ppt\//, "PowerPoint", "PDF"],
+  [/^Index\/Slide.*\.iwa$|^index\.apxl/, "Keynote", "PDF"],
+  [/^xl\/workbook\.bin$/, "xlsb", ".xlsx"],
+  [/^Index\/.*\.iwa$/, "Pages, Numbers", ".docx, .xlsx"],
+  [/^META-INF\/manifest\.xml$/, "OpenDocument", ".docx, .xlsx"],
+  [/^h5p\.json$/, "H5P"],
+  [/^moodle_backup\.xml$/, "Moodle backup", "Moodle XML, GIFT"],
+];
+
+function refuse(known: [RegExp, string, string?] | undefined): void {
+  if (known)
+    throw known[2] ? new Refused("saveAs", known[1], known[2]) : new Refused("otherFile", known[1]);
+}
+
+const headOf = (bytes: Uint8Array): string => String.fromCharCode(...bytes.subarray(0, 16));
+
+export const isZip = (bytes: Uint8Array): boolean =>
+  /^PK\p{Cc}{2}/u.test(headOf(bytes)) && (bytes[2] ?? 9) < 8;
+
+export function isBinary(text: string): boolean {
+  const start = text.slice(0, 4_000).trimStart();
+  return (start.match(/(?!\s)\p{Cc}/gu)?.length ?? 0) > start.length / 50;
+}
+
+export function refuseKnownFile({ name, bytes }: InputFile): void {
+  const head = headOf(bytes);
+  // Office wraps a file with a password in its old format.
+  if (head.startsWith("ÐÏ") && /\.(docx|xlsx)$/i.test(name)) throw new Refused("locked");
+  refuse(SIGNATURES.find(([pattern]) => pattern.test(head)));
+}
+
+export function refuseKnownPackage(files: InputFile[]): void {
+  const type = files.find(({ name }) => name === "mimetype");
+  if (type && decode(type.bytes).text.includes("presentation"))
+    throw new Refused("saveAs", "OpenDocument", "PDF");
+  refuse(PACKAGES.find(([pattern]) => files.some((file) => pattern.test(file.name))));
+}
+
+export function encodingNote(guessed: string): Note {
+  const name = guessed.replace(/^(w|utf|iso|koi|ibm|euc|gb)/, (one) => one.toUpperCase());
+  return note("encoding", 0, name);
+}
