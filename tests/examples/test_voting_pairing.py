@@ -16,7 +16,7 @@ def draft(question: str, options: str = "Ab", **more: Any) -> dict[str, Any]:
 
 def test_votes_stay_only_with_what_is_the_same_question(tmp_path: Path) -> None:
     script = """
-        import { pair } from "./web/edit/pairing";
+        import { pair } from "./web/import/pairing";
         console.log(JSON.stringify(given.map(both => {
             const [old, fresh] = both.map(drafts => drafts.map((draft, id) => ({ id, draft })));
             return fresh.map(one => pair(old, fresh).get(one)?.id ?? null);
@@ -36,7 +36,7 @@ def test_votes_stay_only_with_what_is_the_same_question(tmp_path: Path) -> None:
 
 def test_parts_slides_and_full_lessons(tmp_path: Path) -> None:
     script = """
-        import { families, reordered, spread } from "./web/edit/pairing";
+        import { families, reordered, spread } from "./web/import/pairing";
         const pairs = new Map([["a", { lesson: "l1" }], ["b", { lesson: "l2" }]]);
         console.log(JSON.stringify([
             families(given.map((title, at) => [String(at), title])).map(ids => ids.join("")),

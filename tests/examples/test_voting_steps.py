@@ -10,7 +10,7 @@ from tests.examples.test_voting_pages import run
 from tests.examples.test_voting_slides import DECK, manifest
 
 ACTIONS = """
-    import { actionsFor, unmarked } from "./web/present/steps";
+    import { actionsFor, unmarked } from "./web/model/steps";
     console.log(JSON.stringify([actionsFor(given, given.lessons[given.lesson]), unmarked(given)]));
 """
 KEY = "01:salt"

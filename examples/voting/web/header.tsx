@@ -1,9 +1,9 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { coverOf } from "./cover";
-import { addressOf, goTo, place, PLACES } from "./place";
-import type { Place } from "./place";
-import { status } from "./server";
+import { addressOf, goTo, place, PLACES } from "./model/place";
+import type { Place } from "./model/place";
+import { status } from "./model/server";
 
 /** The kit fills `.status` and `.advice`, and puts its help for a lost laptop after the advice. */
 export const Header = ({ ready }: { ready: boolean }): VNode => (

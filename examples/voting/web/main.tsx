@@ -14,11 +14,11 @@ import { explain, explainOutcome, t, words } from "/lib/words.js";
 import { Claims } from "./alerts/claims";
 import { Warnings } from "./alerts/warnings";
 import { watchIdle } from "./classes/idle";
-import { watchFlags } from "./edit/flags";
+import { watchFlags } from "./model/flags";
 import { Header } from "./header";
 import { Places } from "./places";
-import { follow } from "./server";
-import { watchOwed } from "./start/owed";
+import { follow } from "./model/server";
+import { watchOwed } from "./handover/owed";
 import { Dialogs } from "./ui/dialog";
 import { Notice, warn } from "./ui/notice";
 

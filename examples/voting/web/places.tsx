@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { Edit } from "./edit/edit";
-import { goTo, place, PLACES, stageOnly } from "./place";
+import { goTo, place, PLACES, stageOnly } from "./model/place";
 import { Present } from "./present/present";
 import { Results } from "./results/results";
 import { Start } from "./start/start";

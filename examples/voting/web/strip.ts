@@ -1,6 +1,6 @@
 // Keeps the strip of places and the address in step, with one whole place in view.
 
-import { goTo, place, PLACES, stageOnly } from "./place";
+import { goTo, place, PLACES, stageOnly } from "./model/place";
 
 const sectionsOf = (strip: HTMLElement): HTMLElement[] => [
   ...strip.querySelectorAll<HTMLElement>(":scope > :not([hidden])"),

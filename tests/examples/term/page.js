@@ -3,12 +3,12 @@
 import { ask, connection } from "./runtime.js";
 import * as edits from "web/classes/edits";
 import { editClass, loadClass, sendList } from "web/classes/lists";
-import { idOf } from "web/classes/names";
+import { idOf } from "web/model/names";
 import { load, reopen } from "web/classes/runs";
-import { seal, toDraft } from "web/edit/drafts";
-import { readRange } from "web/edit/ranges";
-import { makeKey } from "web/keys";
-import { take } from "web/present/actions";
+import { seal, toDraft } from "web/model/drafts";
+import { readRange } from "web/model/ranges";
+import { makeKey } from "web/model/keys";
+import { take } from "web/model/actions";
 import { standings } from "web/present/layout";
 import { acceptAnswer } from "web/results/accept";
 import { saveCorrection } from "web/results/correct";
@@ -16,7 +16,7 @@ import { loadMarked } from "web/results/loading";
 import { byQuestion, byStudent } from "web/results/tables";
 import { questionTable, termTable } from "web/results/term";
 import { loadTerm } from "web/results/term-view";
-import { follow, lesson, state } from "web/server";
+import { follow, lesson, state } from "web/model/server";
 
 async function edit(name, make) {
   const group = await loadClass(name);

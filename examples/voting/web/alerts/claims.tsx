@@ -4,7 +4,7 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { deviceNumber, rollCall } from "/ftweb/door.js";
 import { t } from "/lib/words.js";
-import { connection, lesson, send } from "../server";
+import { connection, lesson, send } from "../model/server";
 import { Button } from "../ui/controls";
 import { Fold } from "./fold";
 

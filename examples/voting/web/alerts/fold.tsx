@@ -1,7 +1,7 @@
 import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { stageOnly } from "../place";
+import { stageOnly } from "../model/place";
 import { useSteady } from "../ui/steady";
 
 interface Props {

@@ -5,7 +5,7 @@ import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { dialog } from "../ui/dialog";
 import { Intake } from "./intake";
-import { NAME_CHARS } from "./names";
+import { NAME_CHARS } from "../model/names";
 import { canTurn, columnsOf, shorten, tidy } from "./spreadsheet";
 import type { Entry, Remark } from "./spreadsheet";
 

@@ -3,8 +3,8 @@
 import { newCode } from "/lib/codes.js";
 import { freeId } from "./list";
 import type { Edit } from "./list";
-import { kept } from "./names";
-import type { List } from "./names";
+import { kept } from "../model/names";
+import type { List } from "../model/names";
 
 /** As questions.py cleans a text. A sealed edit gets no check by the server. */
 export function cleanName(typed: string): string {

@@ -1,6 +1,6 @@
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
-import { connection, lesson, send, state } from "../server";
+import { connection, lesson, send, state } from "../model/server";
 import { warn } from "../ui/notice";
 import { tick } from "../ui/tick";
 

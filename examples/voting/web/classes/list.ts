@@ -5,8 +5,8 @@
 // 3. Whoever has a name in any run is added, since a lesson may have been held without the list.
 
 import { same } from "/lib/polls.js";
-import { classKey, finder, idOf } from "./names";
-import type { List } from "./names";
+import { classKey, finder, idOf } from "../model/names";
+import type { List } from "../model/names";
 
 /** The members that change, by student. */
 export type Edit = Record<string, Partial<Student>>;

@@ -3,10 +3,10 @@
 import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { connection, send, state } from "../server";
-import { corrected, withAnswers } from "./corrections";
-import type { Correction } from "./corrections";
-import { classKey, present } from "./names";
+import { connection, send, state } from "../model/server";
+import { corrected, withAnswers } from "../model/corrections";
+import type { Correction } from "../model/corrections";
+import { classKey, present } from "../model/names";
 import { split, withoutMine } from "./parts";
 
 /** A download waits for ever for a file that no bridge has whole. */

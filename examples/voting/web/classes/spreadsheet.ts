@@ -3,7 +3,7 @@
 import type { Sheet } from "/ftweb/questions.js";
 import { roleOf } from "./headings";
 import type { Role } from "./headings";
-import { look, NAME_CHARS } from "./names";
+import { look, NAME_CHARS } from "../model/names";
 
 export type Rows = Sheet["rows"];
 

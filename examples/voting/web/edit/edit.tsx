@@ -4,13 +4,13 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { Notice } from "../ui/notice";
-import { Composer } from "./composer";
-import { begin, opened, takePicture } from "./editor";
-import { FlagNote } from "./flag-note";
-import { LatestImport } from "./importing";
+import { Composer } from "../authoring/composer";
+import { begin, opened, takePicture } from "../authoring/editor";
+import { FlagNote } from "../import/flag-note";
+import { LatestImport } from "../import/importing";
 import { Drafts, LessonPanel } from "./lessons";
-import { Previews } from "./previews";
-import { loaded } from "./unsaved";
+import { Previews } from "../authoring/previews";
+import { loaded } from "../authoring/unsaved";
 
 const begun = computed(() => opened.value.id !== "");
 

@@ -2,10 +2,10 @@
 
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
-import { opening } from "../keys";
-import { perform } from "../present/actions";
-import { isUnrevealed } from "../present/steps";
-import { send, state } from "../server";
+import { opening } from "../model/keys";
+import { perform } from "../model/actions";
+import { isUnrevealed } from "../model/steps";
+import { send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { warn } from "../ui/notice";

@@ -2,9 +2,9 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { chosenLesson, goTo } from "../place";
-import { lesson, send, state } from "../server";
-import { OnPhones } from "../slides/panel";
+import { chosenLesson, goTo } from "../model/place";
+import { lesson, send, state } from "../model/server";
+import { OnPhones } from "../edit/material";
 import { Switch } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { flagged, numbers, steps } from "./state";

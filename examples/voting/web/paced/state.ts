@@ -2,10 +2,10 @@
 
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
-import { numbered } from "../classes/rounds";
-import type { Asked } from "../present/polls";
-import { keptId, students } from "../present/scene";
-import { lesson, send, state } from "../server";
+import { numbered } from "../model/rounds";
+import type { Asked } from "../model/polls";
+import { keptId, students } from "../model/scene";
+import { lesson, send, state } from "../model/server";
 import { warn } from "../ui/notice";
 import { hasAnswered, stepsOf, wantsAnswer } from "./steps";
 

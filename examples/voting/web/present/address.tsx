@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { qrSvg } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
-import { connection, status } from "../server";
+import { connection, status } from "../model/server";
 
 export const canJoin = computed(
   () => !["no-bridge", "offline"].includes(status.value.state) && connection.joinUrl !== "",

@@ -1,8 +1,8 @@
 // Runs the lesson by arrow keys, or by a clicker, which sends Page Up and Page Down.
 
-import { goTo, place } from "../place";
-import { actions, take } from "./actions";
-import type { Step } from "./steps";
+import { goTo, place } from "../model/place";
+import { actions, take } from "../model/actions";
+import type { Step } from "../model/steps";
 
 export function stepOf(key: string): Step | undefined {
   const [back, on] =

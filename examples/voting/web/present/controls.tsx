@@ -5,15 +5,15 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { PacedSteps } from "../paced/running";
 import { paced } from "../paced/state";
-import { showResults } from "../results/view";
-import { state } from "../server";
-import { actions, busy, take } from "./actions";
+import { showResults } from "../model/results-tab";
+import { state } from "../model/server";
+import { actions, busy, take } from "../model/actions";
 import { useHandle } from "./handles";
 import { focusStage, setPresenting } from "./presenting";
 import { Turnout } from "./progress";
-import { covered, inFinale, shownPoll, toggleCover } from "./scene";
-import { isPage } from "./steps";
-import type { Step } from "./steps";
+import { covered, inFinale, shownPoll, toggleCover } from "../model/scene";
+import { isPage } from "../model/steps";
+import type { Step } from "../model/steps";
 
 /** By label. The other buttons have their step as their handle. */
 const HANDLES: Record<string, string> = {

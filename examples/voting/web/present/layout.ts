@@ -1,6 +1,6 @@
 // Where things go on the projector: pages of a list, places with ties, and the words of a cloud.
 
-import { byName, present } from "../classes/names";
+import { byName, present } from "../model/names";
 
 /** Cuts a list into pages of at most so many items and characters. */
 export function paginate<Item extends { label: string }>(

@@ -2,8 +2,8 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { stageOnly } from "../place";
-import { send } from "../server";
+import { stageOnly } from "../model/place";
+import { send } from "../model/server";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { JoinPanel } from "../ui/join";
@@ -13,7 +13,7 @@ import { useFit } from "./fit";
 import { IsStage } from "./handles";
 import { usePages } from "./pager";
 import { ties } from "./podium";
-import { students } from "./scene";
+import { students } from "../model/scene";
 
 /** It stays mounted while hidden, since scripts read the join panel's handles at any time. */
 export const Lobby = ({ hidden }: { hidden: boolean }): VNode => (

@@ -2,8 +2,8 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { listOf } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { byName } from "../classes/names";
-import { shownPoll, students } from "./scene";
+import { byName } from "../model/names";
+import { shownPoll, students } from "../model/scene";
 
 /** Who has not answered. In an anonymous poll that would tell who has cast the latest vote. */
 export function NotAnswered(): VNode | null {

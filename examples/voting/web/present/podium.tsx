@@ -4,7 +4,7 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { lesson } from "../server";
+import { lesson } from "../model/server";
 import { useHandle } from "./handles";
 import { standings } from "./layout";
 import type { Tie } from "./layout";

@@ -8,7 +8,7 @@ import { Controls } from "./controls";
 import { IsStage } from "./handles";
 import { watchPresenting } from "./presenting";
 import { Aloud } from "./progress";
-import { watchScene } from "./scene";
+import { watchScene } from "../model/scene";
 import { Stage, Top } from "./stage";
 import { Tools } from "./tools";
 

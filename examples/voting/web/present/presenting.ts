@@ -2,7 +2,7 @@
 // data-awake: for a while after a move or a key.
 
 import { effect } from "@preact/signals";
-import { goTo, stageOnly } from "../place";
+import { goTo, stageOnly } from "../model/place";
 import { stepOf } from "./clicker";
 
 const IDLE_MS = 3000;

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { unasked } from "./polls";
+import { unasked } from "../model/polls";
 import { Projection, Slide } from "./slide";
 
 interface Props {

@@ -6,9 +6,9 @@ import { isWritten, rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { Overall } from "../paced/overall";
 import { paced } from "../paced/state";
-import { connection, online, state } from "../server";
+import { connection, online, state } from "../model/server";
 import { useHandle } from "./handles";
-import { covered, inFinale, inRoom, shownPoll } from "./scene";
+import { covered, inFinale, inRoom, shownPoll } from "../model/scene";
 
 const TICK_MS = 250;
 

@@ -7,12 +7,12 @@ import { useState } from "preact/hooks";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { pacedInboxes } from "../paced/state";
-import { send, state } from "../server";
+import { send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { GLANCE, useSearch } from "../ui/search";
-import { writtenIn } from "./polls";
-import type { Written } from "./polls";
-import { currentId, inbox, keptId } from "./scene";
+import { writtenIn } from "../model/polls";
+import type { Written } from "../model/polls";
+import { currentId, inbox, keptId } from "../model/scene";
 
 type Entry = Written & { id: string };
 

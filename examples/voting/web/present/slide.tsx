@@ -10,7 +10,7 @@ import { Answers } from "./answers";
 import { Bars } from "./bars";
 import { useFit } from "./fit";
 import { IsStage, useHandle } from "./handles";
-import type { Asked } from "./polls";
+import type { Asked } from "../model/polls";
 import { Explanation, hasOwnView, Solved } from "./solved";
 
 /** A box whose content is as large as fits. Give it a height. */

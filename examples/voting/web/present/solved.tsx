@@ -11,7 +11,7 @@ import { Answers } from "./answers";
 import { Bars } from "./bars";
 import { IsStage, useHandle } from "./handles";
 import { Histogram } from "./histogram";
-import type { Asked } from "./polls";
+import type { Asked } from "../model/polls";
 
 type Props = Asked & { earlier: Asked[]; covered: boolean };
 

@@ -4,10 +4,10 @@ import type { VNode } from "preact";
 import { isAnswered } from "/lib/lists.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { Grid } from "../paced/grid";
+import { Grid } from "./paced-grid";
 import { numbers, paced } from "../paced/state";
-import { stageOnly } from "../place";
-import { send } from "../server";
+import { stageOnly } from "../model/place";
+import { send } from "../model/server";
 import { Switch } from "../ui/controls";
 import { enlargeJoin } from "../ui/join";
 import { Address, canJoin } from "./address";
@@ -23,7 +23,7 @@ import {
   keptId,
   shownId,
   shownPoll,
-} from "./scene";
+} from "../model/scene";
 import { Projection, Slide } from "./slide";
 
 const showsGrid = (): boolean => !!paced.value && !stageOnly.value && !shownPoll.value;

@@ -5,16 +5,16 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
-import { stageOnly } from "../place";
-import { lesson, newTag, send, state } from "../server";
-import { QuickPolls } from "../start/quick";
+import { stageOnly } from "../model/place";
+import { lesson, newTag, send, state } from "../model/server";
+import { QuickPolls } from "./quick";
 import { Button, Switch } from "../ui/controls";
 import { CoverButton, StepButton } from "./controls";
 import { openSmallWindow } from "./floating";
 import { NotAnswered } from "./missing";
 import { setPresenting } from "./presenting";
 import { Review } from "./review";
-import { keptId } from "./scene";
+import { keptId } from "../model/scene";
 
 const hasSteps = computed(() => lesson.value._order.length > 0);
 

@@ -3,8 +3,8 @@
 import type { VNode } from "preact";
 import { credit, isTyped } from "/lib/marks.js";
 import { t } from "/lib/words.js";
-import { applyCorrection } from "../classes/correcting";
-import type { Target } from "../classes/correcting";
+import { applyCorrection } from "./correcting";
+import type { Target } from "./correcting";
 import { Button } from "../ui/controls";
 
 /** The screen lags behind quick clicks, so each builds on the key that the one before has sent. */

@@ -3,7 +3,7 @@
 import { sha256 } from "/ftweb/client.js";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { connection } from "../server";
+import { connection } from "../model/server";
 
 export async function saveBackup(): Promise<void> {
   const token = new URLSearchParams(new URL(connection.presenterUrl).hash.slice(1)).get(

@@ -5,12 +5,12 @@ import { isArranged, isTyped } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { letter, same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { applyCorrection, isArchived } from "../classes/correcting";
-import type { Correction } from "../classes/corrections";
-import { canBeQuiz, hasParts, MOST } from "../edit/fields";
-import { oneLine } from "../edit/mixing";
-import { readRange } from "../edit/ranges";
-import { state } from "../server";
+import { applyCorrection, isArchived } from "./correcting";
+import type { Correction } from "../model/corrections";
+import { canBeQuiz, hasParts, MOST } from "../model/fields";
+import { oneLine } from "../model/mixing";
+import { readRange } from "../model/ranges";
+import { state } from "../model/server";
 import { dialog } from "../ui/dialog";
 import { tooLong } from "../ui/text";
 

@@ -4,9 +4,9 @@ import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
 import { lacksList, loadClass } from "../classes/lists";
-import { look } from "../classes/names";
+import { look } from "../model/names";
 import { load, marked } from "../classes/runs";
-import { connection, state } from "../server";
+import { connection, state } from "../model/server";
 import { warn } from "../ui/notice";
 import type { Marked } from "./marks";
 

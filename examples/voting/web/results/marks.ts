@@ -2,9 +2,9 @@
 
 import { credit as creditOf, isArranged, isTyped, mark } from "/lib/marks.js";
 import { byVotes, describe, isWritten, letter, listOf, rows } from "/lib/polls.js";
-import { byName, present } from "../classes/names";
-import type { List } from "../classes/names";
-import { markedRound, numbered, roundsOf } from "../classes/rounds";
+import { byName, present } from "../model/names";
+import type { List } from "../model/names";
+import { markedRound, numbered, roundsOf } from "../model/rounds";
 import type { Headings } from "./headings";
 
 /** A run, and its class's list if that is newer than its own. */

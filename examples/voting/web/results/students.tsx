@@ -7,9 +7,9 @@ import { askForNames } from "../classes/adding";
 import * as edits from "../classes/edits";
 import { editClass, isInProgress, loadClass, missingCodes } from "../classes/lists";
 import type { Class } from "../classes/lists";
-import { byName, kept, look, NAME_CHARS } from "../classes/names";
-import type { List } from "../classes/names";
-import { send } from "../server";
+import { byName, kept, look, NAME_CHARS } from "../model/names";
+import type { List } from "../model/names";
+import { send } from "../model/server";
 import { Button, Switch } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
@@ -18,7 +18,7 @@ import { useFirst } from "./figures";
 import { tame } from "./file-names";
 import { Loaded } from "./loading";
 import { headings, saveXlsx } from "./saving";
-import { chosenClass } from "./view";
+import { chosenClass } from "../model/results-tab";
 
 /** As in students.py. */
 const MOST = 1000;

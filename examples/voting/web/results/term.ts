@@ -1,8 +1,8 @@
 // A class's term: students by lessons.
 
 import { mark } from "/lib/marks.js";
-import { byName, kept, present } from "../classes/names";
-import type { List } from "../classes/names";
+import { byName, kept, present } from "../model/names";
+import type { List } from "../model/names";
 import { HEADINGS } from "./headings";
 import { asked, nameless, possible, rounded, total } from "./marks";
 import type { Total } from "./marks";

@@ -4,8 +4,8 @@ import { computed, effect } from "@preact/signals";
 import { loadModule } from "/ftweb/client.js";
 import { download, link } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { viewedId } from "../place";
-import { connection, state } from "../server";
+import { viewedId } from "../model/place";
+import { connection, state } from "../model/server";
 import type * as Engine from "./engine";
 
 export type Page = NonNullable<Question["page"]>;

@@ -5,8 +5,8 @@
 import { computed } from "@preact/signals";
 import { share } from "/ftweb/files.js";
 import { explain, t } from "/lib/words.js";
-import { blobOf } from "../edit/pictures";
-import { lesson, send, state, status } from "../server";
+import { blobOf } from "../model/pictures";
+import { lesson, send, state, status } from "../model/server";
 import { warn } from "../ui/notice";
 import { draw } from "./decks";
 import type { Page } from "./decks";

@@ -4,7 +4,7 @@ import type { RefObject, VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
-import { lesson, state } from "../server";
+import { lesson, state } from "../model/server";
 import { draw } from "./decks";
 import type { Page } from "./decks";
 import type { Drawn, Size } from "./engine";

@@ -5,7 +5,7 @@ import type { VNode } from "preact";
 import { share } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { explain, t } from "/lib/words.js";
-import { state } from "../server";
+import { state } from "../model/server";
 import { Button } from "../ui/controls";
 import { warn } from "../ui/notice";
 import type { Page } from "./decks";

@@ -2,8 +2,8 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { qrSvg } from "/ftweb/client.js";
 import { t } from "/lib/words.js";
-import { addressOf } from "../place";
-import { connection, send, state } from "../server";
+import { addressOf } from "../model/place";
+import { connection, send, state } from "../model/server";
 import { Button, Switch } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 

@@ -2,10 +2,10 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { stageOnly } from "../place";
+import { stageOnly } from "../model/place";
 import { JoinPanel } from "../ui/join";
 import { Current } from "./current";
-import { QuickPolls } from "./quick";
+import { QuickPolls } from "../present/quick";
 import { Settings } from "./settings";
 import { Today } from "./today";
 

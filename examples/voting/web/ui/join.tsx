@@ -4,7 +4,7 @@
 import type { VNode } from "preact";
 import { createJoin } from "/ftweb/kit.js";
 import { t, words } from "/lib/words.js";
-import { connection } from "../server";
+import { connection } from "../model/server";
 
 let made: ReturnType<typeof createJoin> | undefined;
 

@@ -1,0 +1,177 @@
+// The form. It is made for a teacher who types while the class waits: Enter goes to the next field.
+
+import { computed } from "@preact/signals";
+import type { VNode } from "preact";
+import { isTyped } from "/lib/marks.js";
+import { isWritten } from "/lib/polls.js";
+import { t } from "/lib/words.js";
+import { state } from "../model/server";
+import { useAttempt } from "../ui/controls";
+import { tooLong } from "../ui/text";
+import {
+  change,
+  discarded,
+  draft,
+  editing,
+  fields,
+  leave,
+  open,
+  opened,
+  problem,
+  questionField,
+} from "./editor";
+import { Field } from "./field";
+import { hasChoices, isQuiz, MOST } from "../model/fields";
+import { flags } from "../model/flags";
+import { isLive, votesIn } from "../model/live";
+import { Options } from "./options";
+import { save } from "./saving";
+import { Kinds, Marking, More, Scale } from "./settings";
+import { Distractors, Numbers, Spellings } from "./typed";
+import { keep, unsavedOf } from "./unsaved";
+
+/** Safari ends a composition before the key that confirms it, and marks that key only by this. */
+const IME_KEY = 229;
+const ENTER_STOPS = "textarea:not(#explanation), #scale input, .typed .field, #create, #save";
+
+const caution = computed(() => {
+  const { id, lesson } = opened.value;
+  const votes = votesIn(state.value, lesson, id);
+  // Anonymous votes are never marked.
+  const marked = isQuiz(draft.value) && state.value.polls[id]?.named;
+  const kept = votes > 0 && t(marked ? "keepsAndMarks" : "keepsVotes", votes);
+  return [flags.value[id], isLive(state.value, id) && t("isLive"), kept].filter(Boolean).join(" ");
+});
+
+const complaint = computed(() => {
+  const { question, options, picture } = draft.value;
+  return [
+    problem.value,
+    tooLong(question, MOST.question),
+    ...options.map(({ text }) => tooLong(text, MOST.option)),
+    tooLong(picture?.alt ?? "", MOST.question),
+  ].find(Boolean);
+});
+
+export function Composer(): VNode {
+  const { kind, question } = fields.value;
+  const { busy, attempt } = useAttempt((text) => (problem.value = text));
+
+  function submit(event: SubmitEvent): void {
+    event.preventDefault();
+    attempt(() => save(event.submitter?.id === "create"));
+  }
+
+  return (
+    <form id="composer" class="panel" autocomplete="off" onSubmit={submit} onKeyDown={pressEnter}>
+      <div class="row">
+        <h2>
+          <label for="new-question">{t(editing.value ? "edit" : "newQuestion")}</label>
+        </h2>
+        <p id="typing" class="soft small">
+          {t("newLineHint")}{" "}
+          <code dir="ltr">
+            **<b>{t("boldText")}</b>**
+          </code>{" "}
+          <code dir="ltr">`print()`</code> <code dir="ltr">{"$\\sqrt{x}$"}</code>
+        </p>
+      </div>
+      <p id="caution" class="edit-note">
+        {caution}
+      </p>
+      <Field
+        multiline
+        required
+        id="new-question"
+        data-testid="new-question"
+        aria-describedby="caution typing"
+        fieldRef={questionField}
+        value={question}
+        most={MOST.question}
+        onText={(text) => change({ question: text })}
+      />
+      <Kinds />
+      {hasChoices(kind) && <Options />}
+      {kind === "rating" && <Scale />}
+      {kind === "short" && <Spellings />}
+      {kind === "number" && <Numbers />}
+      {kind === "matching" && <Distractors />}
+      {isWritten({ kind }) && !isTyped({ kind }) && <p class="soft small">{t("identical")}</p>}
+      {isQuiz(draft.value) && <Marking />}
+      <More />
+      <div class="row saving">
+        <p id="problem" class="problem" role="alert">
+          {complaint.value}
+        </p>
+        {!editing.value && (
+          <button id="create" class="primary" data-testid="create-poll" {...busy}>
+            {t(kind === "slide" ? "showSlide" : "start")}
+          </button>
+        )}
+        <button
+          id="save"
+          class={editing.value ? "primary" : "plain"}
+          data-testid="save-poll"
+          {...busy}
+        >
+          {t("save")}
+        </button>
+        <Discarding />
+      </div>
+    </form>
+  );
+}
+
+function Discarding(): VNode {
+  const [kept, gone] = [unsavedOf(opened.value.id), discarded.value];
+
+  function discard(): void {
+    leave(opened.value, editing.value);
+    discarded.value = kept;
+    questionField.current?.focus();
+  }
+
+  function restore(): void {
+    if (!gone) return;
+    keep(gone);
+    open(gone);
+  }
+
+  return (
+    <>
+      {(kept || editing.value) && (
+        <button type="button" class="quiet" data-testid="discard-draft" onClick={discard}>
+          {t(kept ? "discardDraft" : "cancel")}
+        </button>
+      )}
+      {gone && (
+        <button type="button" class="quiet" data-testid="restore-draft" onClick={restore}>
+          {t("restoreDraft")}
+        </button>
+      )}
+      {kept && (
+        <p id="kept" class="soft small">
+          {t("draftKept")}
+        </p>
+      )}
+    </>
+  );
+}
+
+function pressEnter(event: KeyboardEvent): void {
+  if (event.key !== "Enter" || event.isComposing || event.keyCode === IME_KEY) return;
+  const [form, target] = [event.currentTarget as HTMLElement, event.target as HTMLElement];
+  if (event.ctrlKey || event.metaKey) {
+    event.preventDefault();
+    form.querySelector<HTMLElement>("#create, #save")?.click();
+    return;
+  }
+  if (target instanceof HTMLTextAreaElement) {
+    const fences = target.value.slice(0, target.selectionStart).split("```").length - 1;
+    const isProse = fields.value.kind === "slide" || target.id === "explanation";
+    if (event.shiftKey || isProse || fences % 2) return; // a new line
+  } else if (target.matches("button, summary, [type=file]")) return;
+  event.preventDefault();
+  const stops = [...form.querySelectorAll<HTMLElement>(ENTER_STOPS)];
+  if (stops.includes(target)) stops[stops.indexOf(target) + 1]?.focus();
+}

@@ -1,0 +1,127 @@
+// The options of a question. A pasted list becomes options.
+
+import type { VNode } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { letter } from "/lib/polls.js";
+import { t } from "/lib/words.js";
+import { change, fields, locked, problem } from "./editor";
+import { Field } from "./field";
+import { canBeQuiz, canShuffle, MOST, unticked, withSpare } from "../model/fields";
+import type { Option } from "../model/fields";
+
+const setOptions = (options: Option[]): void => change({ options: withSpare(options) });
+
+function setOption(at: number, changes: Partial<Option>): void {
+  const options = [...fields.value.options];
+  options[at] = { ...unticked(""), ...options[at], ...changes };
+  setOptions(options);
+}
+
+/** Two columns of a spreadsheet. */
+function paired(line: string): Option {
+  const [text = "", ...rest] = line.split("\t");
+  return { ...unticked(text), match: rest.join(" ") };
+}
+
+export function Options(): VNode {
+  const { kind, options } = fields.value;
+  const [list, toFocus] = [useRef<HTMLOListElement>(null), useRef(-1)];
+  useLayoutEffect(() => {
+    list.current?.querySelectorAll<HTMLElement>("textarea:first-of-type")[toFocus.current]?.focus();
+    toFocus.current = -1;
+  });
+
+  /** Puts `texts` in the place of one option. */
+  function replace(event: Event, at: number, texts: string[]): void {
+    if (locked.value) return;
+    event.preventDefault();
+    const after = options.slice(at + 1).filter(({ text }) => text.trim());
+    const fitting = texts.slice(0, MOST.options - at - after.length);
+    toFocus.current = Math.max(0, at + fitting.length - 1);
+    setOptions([
+      ...options.slice(0, at),
+      ...fitting.map(kind === "matching" ? paired : unticked),
+      ...after,
+    ]);
+    const left = texts.length - fitting.length;
+    if (left > 0) problem.value = t("optionsLeftOut", MOST.options, left);
+  }
+
+  function paste(event: ClipboardEvent, at: number): void {
+    const { selectionStart, selectionEnd, value } = event.target as HTMLTextAreaElement;
+    const pasted = event.clipboardData?.getData("text") ?? "";
+    const texts = pasted.match(/\S.*/g) ?? [];
+    // Code is one option, and so are lines that are added to a text.
+    const isOne = /```|\$\$/.test(pasted) || selectionEnd - selectionStart < value.length;
+    if (texts.length > 1 && !isOne) replace(event, at, texts);
+  }
+
+  return (
+    <div id="choosing">
+      <ol id="options" class="new-options" data-of={kind} ref={list}>
+        {options.map(({ text, right, match = "" }, at) => (
+          <li>
+            <b class="soft" aria-hidden="true">
+              {kind === "ordering" ? at + 1 : letter(at)}
+            </b>
+            <Field
+              multiline
+              data-testid="new-option"
+              aria-label={t("option", letter(at))}
+              value={text}
+              required={kind === "matching" && !!match.trim()}
+              most={MOST.option}
+              onText={(typed) => setOption(at, { text: typed })}
+              onKeyDown={(event) =>
+                event.key === "Backspace" && !text && !match && replace(event, at, [])
+              }
+              onPaste={(event) => paste(event, at)}
+            />
+            {kind === "matching" && (
+              <>
+                <b aria-hidden="true">=</b>
+                <Field
+                  multiline
+                  data-testid="new-match"
+                  aria-label={t("matchOf", letter(at))}
+                  required={!!text.trim()}
+                  value={match}
+                  most={MOST.option}
+                  onText={(typed) => setOption(at, { match: typed })}
+                />
+              </>
+            )}
+            {canBeQuiz(kind) && (
+              <input
+                type="checkbox"
+                data-testid="new-right"
+                aria-label={`${t("rightAnswer")}: ${letter(at)}`}
+                title={t("rightAnswer")}
+                checked={right}
+                onChange={(event) => setOption(at, { right: event.currentTarget.checked })}
+              />
+            )}
+          </li>
+        ))}
+      </ol>
+      <div class="row soft small">
+        {/* They would overwrite what has been typed. */}
+        {!canShuffle(kind) && <p>{t(`${kind}Hint`)}</p>}
+        {canShuffle(kind) &&
+          readyMade().some((texts) => options.every(({ text }) => !text || texts.includes(text))) &&
+          readyMade().map((texts) => (
+            <button type="button" class="quiet" onClick={() => setOptions(texts.map(unticked))}>
+              {texts.join(" / ")}
+            </button>
+          ))}
+        {canBeQuiz(kind) && <p id="quiz-hint">{t("quizHint")}</p>}
+      </div>
+    </div>
+  );
+}
+
+const readyMade = (): string[][] => [
+  [t("yes"), t("no")],
+  [t("true"), t("false")],
+  ["A", "B", "C", "D"],
+];

@@ -1,0 +1,48 @@
+// Puts a new or an existing question after a slide.
+
+import { computed, signal } from "@preact/signals";
+import { t } from "/lib/words.js";
+import { blank, open, opened } from "./editor";
+import { opening, questionsOf } from "../model/live";
+import { send, state } from "../model/server";
+import { dialog } from "../ui/dialog";
+
+/** By draft, the slide that it is to follow. */
+const places = signal<Record<string, string>>({});
+
+/** The slide that the draft in the form is to follow. */
+export const awaitingSlide = computed(() => places.value[opened.value.id]);
+
+async function moveAfter(slide: string, poll_id: string): Promise<void> {
+  const lesson = Object.values(state.value.lessons).find(({ _order }) => _order.includes(slide));
+  const others = lesson?._order.filter((id) => id !== poll_id);
+  if (others) await send("move_poll", { poll_id, to: others.indexOf(slide) + 1 });
+}
+
+/** Call it when a draft has become a question. */
+export async function putInPlace(draftId: string, pollId: string): Promise<void> {
+  const slide = places.value[draftId];
+  if (slide) await moveAfter(slide, pollId);
+}
+
+export async function askAfter(slide: string, lesson: string): Promise<void> {
+  const questions = questionsOf(state.value, lesson).filter(([, { page }]) => !page);
+  const choice = (
+    <label>
+      {t("afterSlide", state.value._questions[slide]?.page?.number ?? "")}
+      <select class="field" name="question" data-testid="question-after">
+        <option value="">{t("aNewQuestion")}</option>
+        {questions.map(([id, { question }]) => (
+          <option value={id}>{opening(question)}</option>
+        ))}
+      </select>
+    </label>
+  );
+  let chosen = "";
+  const note = (form: FormData) => (chosen = form.get("question") as string);
+  if (questions.length > 0 && !(await dialog(choice, t("putThere"), note))) return;
+  if (chosen) return moveAfter(slide, chosen);
+  const draft = blank(lesson);
+  places.value = { ...places.value, [draft.id]: slide };
+  open(draft);
+}

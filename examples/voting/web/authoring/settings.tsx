@@ -1,0 +1,194 @@
+// The smaller parts of the form.
+
+import type { VNode } from "preact";
+import { useLayoutEffect, useRef } from "preact/hooks";
+import { t } from "/lib/words.js";
+import { change, fields, locked, opened, takePicture } from "./editor";
+import { Field } from "./field";
+import { canShuffle, hasParts, MOST } from "../model/fields";
+
+const KINDS: Kind[] = [
+  "single",
+  "multiple",
+  "short",
+  "number",
+  "matching",
+  "ordering",
+  "rating",
+  "ranking",
+  "text",
+  "cloud",
+  "questions",
+  "slide",
+];
+
+export const Kinds = (): VNode => (
+  <fieldset id="kinds" class="kinds">
+    <legend class="unseen">{t("kind")}</legend>
+    {KINDS.map((kind) => (
+      <label data-testid="kind" data-kind={kind}>
+        <input
+          type="radio"
+          name="kind"
+          checked={fields.value.kind === kind}
+          onChange={() => change({ kind })}
+        />
+        <span>{t(`${kind}Kind`)}</span>
+      </label>
+    ))}
+  </fieldset>
+);
+
+export const Scale = (): VNode => (
+  <div id="scale" class="inline-fields">
+    {(["low", "high"] as const).map((end) => (
+      <label class="grows">
+        {end === "low" ? 1 : 5} =
+        <Field
+          data-testid={`label-${end}`}
+          value={fields.value[end]}
+          most={MOST.option}
+          onText={(text) => change({ [end]: text })}
+        />
+      </label>
+    ))}
+  </div>
+);
+
+export function Marking(): VNode {
+  const { kind, weight, leftOut, partial = false } = fields.value;
+  return (
+    <div class="inline-fields">
+      <label>
+        {t("editWeight")}
+        <input
+          class="field"
+          data-testid="new-weight"
+          type="number"
+          min={0}
+          max={MOST.weight}
+          step="any"
+          disabled={leftOut}
+          readOnly={locked.value}
+          value={weight}
+          onInput={(event) => change({ weight: event.currentTarget.value })}
+        />
+      </label>
+      <label>
+        <input
+          type="checkbox"
+          data-testid="new-left-out"
+          checked={leftOut}
+          onChange={() => change({ leftOut: !leftOut })}
+        />
+        {t("editLeftOut")}
+      </label>
+      {hasParts(kind) && (
+        <label>
+          <input
+            type="checkbox"
+            data-testid="new-partial"
+            checked={partial}
+            onChange={() => change({ partial: !partial })}
+          />
+          {t("editPartial")}
+        </label>
+      )}
+    </div>
+  );
+}
+
+function choose({ currentTarget: input }: { currentTarget: HTMLInputElement }): void {
+  if (input.files?.[0]) takePicture(input.files[0]);
+  input.value = "";
+}
+
+export function More(): VNode {
+  const { kind, seconds, picture, explanation = "", shuffled = false } = fields.value;
+  const [fold, chooser] = [useRef<HTMLDetailsElement>(null), useRef<HTMLInputElement>(null)];
+  const used = kind === "slide" || !!seconds || !!picture || !!explanation || shuffled;
+  const unfold = () => fold.current?.setAttribute("open", "");
+  useLayoutEffect(() => {
+    if (used) unfold();
+  }, [used, picture?.source, opened.value.id]);
+
+  function remove(): void {
+    change({ picture: undefined, shared: undefined });
+    chooser.current?.focus();
+  }
+
+  return (
+    <details id="more" data-testid="more" ref={fold} onInvalidCapture={unfold}>
+      <summary>{t("timerAndPicture")}</summary>
+      <div class="inline-fields">
+        {kind !== "slide" && (
+          <label>
+            {t("limit")}
+            <input
+              class="field"
+              data-testid="seconds"
+              type="number"
+              min={5}
+              max={3600}
+              readOnly={locked.value}
+              value={seconds}
+              onInput={(event) => change({ seconds: event.currentTarget.value })}
+            />
+          </label>
+        )}
+        <label class="file-chooser">
+          {t("pictureHow")}
+          <input
+            data-testid="picture"
+            type="file"
+            accept="image/*"
+            ref={chooser}
+            onChange={choose}
+          />
+        </label>
+      </div>
+      {picture && (
+        <div class="inline-fields">
+          <label class="grows">
+            {t("alt")}
+            <Field
+              data-testid="alt"
+              value={picture.alt}
+              most={MOST.question}
+              onText={(alt) => change({ picture: { ...picture, alt } })}
+            />
+          </label>
+          <button type="button" class="quiet" onClick={remove}>
+            {t("removePicture")}
+          </button>
+        </div>
+      )}
+      {kind !== "slide" && (
+        <div class="inline-fields">
+          <label class="grows">
+            {t("editExplanation")}
+            <Field
+              multiline
+              id="explanation"
+              data-testid="new-explanation"
+              value={explanation}
+              most={MOST.question}
+              onText={(text) => change({ explanation: text })}
+            />
+          </label>
+          {canShuffle(kind) && (
+            <label>
+              <input
+                type="checkbox"
+                data-testid="new-shuffled"
+                checked={shuffled}
+                onChange={() => change({ shuffled: !shuffled })}
+              />
+              {t("editShuffled")}
+            </label>
+          )}
+        </div>
+      )}
+    </details>
+  );
+}

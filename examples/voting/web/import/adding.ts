@@ -1,0 +1,174 @@
+// Adds the questions of a file to the server, as new lessons.
+
+/* oxlint-disable no-await-in-loop -- the requests keep their order, and their rate */
+
+import { signal } from "@preact/signals";
+import type { Signal } from "@preact/signals";
+import type { Note, Report } from "/ftweb/questions.js";
+import { explain, t } from "/lib/words.js";
+import { newTag, send, state } from "../model/server";
+import { blocksOf } from "./blocks";
+import type { Block, Codes } from "./blocks";
+import { seal } from "../model/drafts";
+import { MOST } from "../model/fields";
+import { sealFlag } from "../model/flags";
+import { questionsOf } from "../model/live";
+import { LESSON_QUESTIONS } from "./pairing";
+
+/** This leaves room for the number of a part. */
+const TITLE_CHARS = 70;
+/** A connection may send 100 requests a second, of 64 KiB each. Others need room too. */
+const PER_SECOND = 80;
+const BATCH_BYTES = 60_000;
+const LAG_MS = 10_000;
+/** The server's reasons for which no further question would be taken either. */
+const FULL = new Set(["no_room", "state_too_large", "unknown_lesson"]);
+
+export interface Outcome {
+  report: Report;
+  lessons: string[];
+  blocks: Signal<Block[]>;
+  /** Why the import ended early: "" if the teacher cancelled it. */
+  stopped?: string;
+  /** Its lessons are older ones, which the file has corrected. */
+  replaced?: true;
+}
+
+export const reason = ({ code, values }: Note): string => t(`read_${code}`, ...values);
+
+export const roomIn = (lesson: string): number =>
+  LESSON_QUESTIONS - questionsOf(state.value, lesson).filter(([, { page }]) => !page).length;
+
+let due = 0;
+
+/** Resolves when the next request may be sent. */
+export async function pace(): Promise<void> {
+  const now = performance.now();
+  // A hidden tab's timers fire once a second, so it may catch up on a second's worth.
+  due = Math.max(due + 1000 / PER_SECOND, now - 1000);
+  if (due > now) await new Promise((resolve) => setTimeout(resolve, due - now));
+}
+
+export const sendPaced = (type: string, members: object): Promise<unknown> =>
+  pace().then(() => send(type, members));
+
+/** Waits for the state, which lags behind replies. It may never pass, if another page interferes. */
+export async function seen(test: (now: VotingState) => unknown): Promise<void> {
+  let stop: (() => void) | undefined;
+  await new Promise<void>((resolve) => {
+    setTimeout(resolve, LAG_MS);
+    stop = state.subscribe((now) => test(now) && resolve());
+  });
+  stop?.();
+}
+
+async function createLesson(title: string): Promise<string> {
+  const tag = newTag();
+  await sendPaced("create_lesson", { tag, title });
+  return `l${tag}`;
+}
+
+export const stemOf = (file: string): string => file.replace(/^.*\/|\.\w+$/g, "");
+
+/** `part` counts from 0. */
+function partTitle(title: string, part: number, parts: number): string {
+  const name = Array.from(title);
+  if (parts === 1 && name.length <= MOST.title) return title;
+  const short = name.slice(0, TITLE_CHARS).join("") + (name.length > TITLE_CHARS ? "…" : "");
+  return parts > 1 ? `${short} ${part + 1}/${parts}` : short;
+}
+
+interface Prepared {
+  block: Block;
+  members: { tag: string; flag: string | null };
+}
+
+/** A picture that cannot be used does not cost its question. */
+export async function prepare(block: Block): Promise<Prepared> {
+  const draft = block.draft as Draft;
+  const { members } = await seal(draft).catch((error) => {
+    block.why = `${block.why} ${explain(error)}`.trim();
+    return seal({ ...draft, picture: undefined });
+  });
+  return { block, members: { ...members, tag: newTag(), flag: await sealFlag(block.why) } };
+}
+
+/** Halves a batch that is too large, or that has a question which the server refuses. */
+async function addBatch(lesson_id: string, batch: Prepared[]): Promise<void> {
+  const questions = batch.map(({ members }) => members);
+  const only = batch.length === 1 ? batch[0] : undefined;
+  if (only || new TextEncoder().encode(JSON.stringify(questions)).length <= BATCH_BYTES) {
+    try {
+      await sendPaced("add_polls", { lesson_id, questions });
+      return batch.forEach(({ block, members }) => (block.id = `p${members.tag}`));
+    } catch (error) {
+      if (FULL.has((error as { code: string }).code)) throw error;
+      if (only) return skip(only.block, explain(error));
+    }
+  }
+  const half = Math.ceil(batch.length / 2);
+  await addBatch(lesson_id, batch.slice(0, half));
+  await addBatch(lesson_id, batch.slice(half));
+}
+
+export function skip(block: Block, why: string): void {
+  block.fate = "skipped";
+  block.why = why;
+}
+
+/** `advance` is called for each question, and returns false to stop. */
+export async function addLessons(
+  report: Report,
+  codes: Codes,
+  advance: () => boolean,
+): Promise<Outcome> {
+  const blocks = blocksOf(report, codes, reason);
+  const outcome: Outcome = { report, lessons: [], blocks: signal(blocks) };
+  const questions = blocks.filter(({ draft }) => draft);
+  const parts = Math.ceil(questions.length / LESSON_QUESTIONS);
+  const stop = (error: unknown): void => void (outcome.stopped ??= explain(error));
+
+  async function addLesson(part: number, batch: Prepared[]): Promise<void> {
+    const [tag, title] = [newTag(), partTitle(report.title || stemOf(report.file), part, parts)];
+    const lesson_id = `l${tag}`;
+    await pace();
+    // Requests keep their order, so the questions need not wait for the lesson's reply.
+    const created = send("create_lesson", { tag, title }).catch(stop);
+    await Promise.all([created, addBatch(lesson_id, batch).catch(stop)]);
+    if (batch.some(({ block }) => block.id)) outcome.lessons.push(lesson_id);
+    else await send("delete_lesson", { lesson_id });
+  }
+
+  // The next lesson is sealed while the server takes this one.
+  let sent = Promise.resolve();
+  for (let part = 0; part < parts; part++) {
+    const sealing: Promise<Prepared | void>[] = [];
+    for (const block of questions.slice(part * LESSON_QUESTIONS, (part + 1) * LESSON_QUESTIONS)) {
+      if (!advance()) outcome.stopped ??= "";
+      if (outcome.stopped !== undefined) break;
+      sealing.push(prepare(block).catch(stop));
+      if (block.draft?.picture) await sealing.at(-1); // each takes much memory
+    }
+    const batch = (await Promise.all(sealing)).flatMap((one) => one ?? []);
+    await sent;
+    if (outcome.stopped !== undefined) break;
+    sent = addLesson(part, batch).catch(stop);
+  }
+  await sent;
+  for (const block of questions) {
+    if (!block.id && block.fate === "question") skip(block, t("readNotImported"));
+  }
+  return outcome;
+}
+
+/** Adds further parts to the lessons of a file, and numbers them all anew. */
+export async function grow(lessons: string[], name: string, parts: number): Promise<string[]> {
+  const all = [...lessons];
+  if (parts <= all.length) return all;
+  while (all.length < parts) all.push(await createLesson(partTitle(name, all.length, parts)));
+  for (const [at, lesson_id] of lessons.entries()) {
+    if (state.value.lessons[lesson_id]?._title !== partTitle(name, at, lessons.length)) continue;
+    await sendPaced("rename_lesson", { lesson_id, title: partTitle(name, at, parts) });
+  }
+  return all;
+}

@@ -1,0 +1,242 @@
+// A block of a file beside what became of it.
+
+import { useComputed, useSignal } from "@preact/signals";
+import type { VNode } from "preact";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { explain, t } from "/lib/words.js";
+import { state } from "../model/server";
+import { Button, Problems, Switch } from "../ui/controls";
+import { Rich } from "../ui/text";
+import type { Outcome } from "./adding";
+import { textOf } from "./blocks";
+import type { Block } from "./blocks";
+import { deleteQuestion } from "../authoring/deleting";
+import { toDraft } from "../model/drafts";
+import { openQuestion } from "../authoring/editor";
+import { canBeQuiz } from "../model/fields";
+import { flagOf } from "../model/flags";
+import { titleOf } from "../model/live";
+import { change, confirm, lessonOf, makeQuestion, readAgain, storedOf, ticked } from "./mending";
+import { placed } from "./report";
+
+/** A line may hold a whole picture, and a damaged file may be one block. */
+const SHOWN = { chars: 2000, lines: 200 };
+
+/** Without an outcome, as after a reload, there is only the question. */
+export interface Row {
+  block: Block;
+  outcome?: Outcome;
+}
+
+export function BlockRow({ block, outcome, named }: Row & { named: boolean }): VNode {
+  const [element, editing] = [useRef<HTMLLIElement>(null), useSignal(block.typed !== undefined)];
+  const id = useSignal(block.id ?? "");
+  const stored = useComputed(() => storedOf({ id: id.value })).value;
+  const flag = useComputed(() => flagOf(id.value)).value;
+  const lesson = useComputed(() => titleOf(state.value.lessons[lessonOf(id.value)]));
+  const { format = "", file, table } = outcome?.report ?? {};
+  const standing = stored ? t(`${stored.kind}Kind`) : t("reviewDeleted");
+  const why = block.id ? flag || standing : block.why || t(`fate_${block.fate}`);
+  const text = () => (table ? textOf(block).replace(/ \| /g, "\n") : textOf(block));
+  const edit = (typed?: string) => {
+    block.typed = typed;
+    editing.value = typed !== undefined;
+  };
+  /** The button that has the focus is about to go. */
+  const leaving = (work: () => unknown) => () => {
+    element.current?.focus({ preventScroll: true });
+    return work();
+  };
+  const save = (changed: Parameters<typeof change>[1]) =>
+    change(block, changed).then(() => (id.value = block.id ?? ""));
+  const hasLines = outcome && block.lines.length > 0;
+  const isText = !(table || /XML|QTI/.test(format)) || block.mended;
+
+  return (
+    <li
+      class="source-block"
+      data-testid="block"
+      data-fate={flag ? "flagged" : block.fate}
+      tabIndex={-1}
+      ref={element}
+    >
+      <Problems>
+        <p class="block-why">
+          {named && <bdi>{file}: </bdi>}
+          {block.lines[0]?.file && <bdi>{block.lines[0].file}: </bdi>}
+          {block.lines[0]?.file ? why : placed(format, block.doubted ?? block.line, why)}
+          {stored && outcome?.lessons[1] && (
+            <>
+              {" "}
+              · <bdi class="soft">{lesson}</bdi>
+            </>
+          )}
+        </p>
+        <div class="block-sides">
+          {editing.value ? <Typing block={block} /> : hasLines && <Lines block={block} />}
+          {stored && <Result stored={stored} save={save} />}
+        </div>
+        {outcome && editing.value ? (
+          <div class="row" key="editing">
+            <Button
+              data-testid="read-again"
+              onPress={() => readAgain(outcome, block, block.typed ?? "")}
+            >
+              {t("reviewRead")}
+            </Button>
+            <Button class="quiet" onPress={leaving(edit)}>
+              {t("cancel")}
+            </Button>
+          </div>
+        ) : (
+          <div class="row" key="looking">
+            {flag && (
+              <Button data-testid="confirm-flag" onPress={leaving(() => confirm([id.value]))}>
+                {t("reviewConfirm")}
+              </Button>
+            )}
+            {hasLines && (isText || !stored) && (
+              <Button class="quiet" data-testid="edit-lines" onPress={() => edit(text())}>
+                {t("reviewLines")}
+              </Button>
+            )}
+            {hasLines && !stored && (
+              <Button
+                class="quiet"
+                data-testid="make-question"
+                onPress={() => makeQuestion(outcome, block, text())}
+              >
+                {t("reviewMake")}
+              </Button>
+            )}
+            {stored && (
+              <>
+                <Button
+                  class="quiet"
+                  data-testid={block.why ? "mend" : "open-block"}
+                  onPress={() => openQuestion(id.value, lessonOf(id.value))}
+                >
+                  {t("reviewOpen")}
+                  {/* Scripts find this button by its question. */}
+                  <span class="unseen">: {stored.question}</span>
+                </Button>
+                <Button
+                  class="quiet"
+                  data-testid="delete-block"
+                  onPress={() =>
+                    deleteQuestion(id.value, lessonOf(id.value)).then(() =>
+                      element.current?.focus(),
+                    )
+                  }
+                >
+                  {t("delete")}
+                </Button>
+              </>
+            )}
+          </div>
+        )}
+      </Problems>
+    </li>
+  );
+}
+
+const Lines = ({ block: { lines } }: { block: Block }): VNode => (
+  <div class="block-lines" data-testid="source" dir="auto">
+    {lines.slice(0, SHOWN.lines).map(({ line, text }) => (
+      <p data-line={line}>
+        <span>{text.length > SHOWN.chars ? `${text.slice(0, SHOWN.chars)}…` : text}</span>
+      </p>
+    ))}
+    {lines.length > SHOWN.lines && t("readMore", lines.length - SHOWN.lines)}
+  </div>
+);
+
+function Typing({ block }: { block: Block }): VNode {
+  const field = useRef<HTMLTextAreaElement>(null);
+  useLayoutEffect(() => field.current?.focus({ preventScroll: true }), []);
+  return (
+    <label class="small">
+      <textarea
+        class="field"
+        data-testid="lines"
+        dir="auto"
+        rows={Math.min(Math.max(block.lines.length + 2, 5), 16)}
+        ref={field}
+        value={block.typed}
+        onInput={(event) => (block.typed = event.currentTarget.value)}
+      />
+      {t("reviewHow")}
+    </label>
+  );
+}
+
+interface ResultProps {
+  stored: Question;
+  save: (changed: (draft: Draft) => Draft) => unknown;
+}
+
+/** The question as the server has it, whoever has changed it. */
+function Result({ stored, save }: ResultProps): VNode {
+  const { picture, ...rest } = stored;
+  const [opened, setOpened] = useState<Draft | string>("");
+  useLayoutEffect(() => {
+    let wanted = true;
+    void toDraft(rest)
+      .catch(explain)
+      .then((now) => wanted && setOpened(now));
+    return () => (wanted = false);
+  }, [stored]);
+  if (typeof opened === "string") return <p>{opened}</p>;
+  const {
+    kind,
+    question,
+    options,
+    accepted = [],
+    distractors = [],
+    unit = "",
+    explanation,
+  } = opened;
+  const facts = [
+    [t("picture"), picture?.alt],
+    [t("role_right"), accepted.length > 0 && `${accepted.join(" | ")} ${unit}`],
+    [t("role_wrong"), distractors.join(" | ")],
+    [t("role_explanation"), explanation],
+  ];
+  return (
+    <div class="block-result" data-testid="result">
+      <b>
+        <Rich text={question} />
+      </b>
+      {options.map(({ text, right, match }, at) =>
+        canBeQuiz(kind) ? (
+          <Switch
+            on={right}
+            data-testid="tick-right"
+            onSwitch={(on) => save((draft) => ticked(draft, text, on))}
+          >
+            <Rich text={text} />
+          </Switch>
+        ) : (
+          <p>
+            {at + 1}. <Rich text={text} />
+            {match && (
+              <>
+                {" "}
+                ↔ <Rich text={match} />
+              </>
+            )}
+          </p>
+        ),
+      )}
+      {opened.shuffled && <p class="soft small">{t("reviewShuffled")}</p>}
+      {facts.map(
+        ([name, text]) =>
+          text && (
+            <p class="small">
+              <span class="soft">{name}:</span> <Rich text={text} />
+            </p>
+          ),
+      )}
+    </div>
+  );
+}

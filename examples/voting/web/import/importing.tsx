@@ -1,0 +1,263 @@
+// Imports lessons. Files are read in this page, so right answers leave it only sealed.
+
+/* oxlint-disable no-await-in-loop -- a connection may send only 100 requests a second */
+
+import { signal, untracked } from "@preact/signals";
+import type { VNode } from "preact";
+import type { Columns, Report } from "/ftweb/questions.js";
+import { explain, t } from "/lib/words.js";
+import { chosenLesson, goTo, stageOnly, viewedId } from "../model/place";
+import { send, state } from "../model/server";
+import { importPdf, isPdf } from "./pdf";
+import { lookAt } from "../handover/handover";
+import { Button, Problems } from "../ui/controls";
+import { dialog } from "../ui/dialog";
+import { notice, warn } from "../ui/notice";
+import { addLessons, seen, sendPaced } from "./adding";
+import type { Outcome } from "./adding";
+import type { Row } from "./block";
+import { ColumnPicker } from "./columns";
+import { votesIn } from "../model/live";
+import { loadReader } from "../model/reader";
+import type { Reader } from "../model/reader";
+import { candidates, nameOf, replace } from "./replacing";
+import { FileReport } from "./report";
+import { Review } from "./review";
+import { corrected } from "../authoring/saving";
+
+interface Import {
+  files: File[];
+  reader: Reader;
+  outcomes: Outcome[];
+  /** What was wrong with PDFs among the files. */
+  complaints: string[];
+  /** The lessons that there were before, the one that the class was in, and the viewed one. */
+  before: { lessons: string[]; lesson: string; viewed: string };
+}
+
+/** Drawing it more often would slow the import down. */
+const PROGRESS_MS = 150;
+const progress = signal({ done: 0, total: 0 });
+/** Another notice may take the place of its report, and the teacher can come back to it. */
+const latest = signal<Import | undefined>(undefined);
+let stopped = false;
+let queue: Promise<unknown> = Promise.resolve();
+
+/** One import waits for the other, so that none is lost. */
+function inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  return (queue = queue.then(work, work));
+}
+
+function complain(error: unknown): false {
+  warn(explain(error));
+  return false;
+}
+
+/** Reports what happened, and resolves to whether any question was imported. */
+export function importFiles(files: File[]): Promise<boolean> {
+  if (!stageOnly.value) goTo("edit");
+  return inTurn(() => run(files)).catch(complain);
+}
+
+async function run(given: File[]): Promise<boolean> {
+  const files: File[] = [];
+  const complaints: string[] = [];
+  for (const file of given) {
+    if (await isPdf(file)) {
+      warn("");
+      await importPdf(file);
+      if (typeof notice.value === "string" && notice.value) complaints.push(notice.value);
+    } else files.push(file);
+  }
+  if (files.length === 0) {
+    warn(complaints.join(" "));
+    return false;
+  }
+  const { lessons, lesson } = state.value;
+  const before = { lessons: Object.keys(lessons), lesson, viewed: viewedId.value };
+  const outcomes = await add((reader) => reader.readQuestions(files));
+  await show({ files, reader: await loadReader(), outcomes, complaints, before }, outcomes);
+  return outcomes.some((one) => one.lessons.length > 0);
+}
+
+async function add(read: (reader: Reader) => Promise<Report[]>): Promise<Outcome[]> {
+  progress.value = { done: 0, total: 0 };
+  stopped = false;
+  warn(<Progress />);
+  const reader = await loadReader();
+  const reports = await read(reader);
+  const total = reports.reduce((sum, { questions }) => sum + questions.length, 0);
+  let [done, drawn] = [0, 0];
+  function advance(): boolean {
+    done++;
+    if (performance.now() > drawn + PROGRESS_MS)
+      [progress.value, drawn] = [{ done, total }, performance.now()];
+    return !stopped;
+  }
+  const outcomes: Outcome[] = [];
+  for (const report of reports) outcomes.push(await addLessons(report, reader, advance));
+  return outcomes;
+}
+
+/** Turns to the first lesson of the `news`. */
+async function show(made: Import, news: Outcome[]): Promise<void> {
+  const [first] = news.flatMap(({ lessons }) => lessons);
+  const last = news.flatMap(({ blocks }) => blocks.value.flatMap(({ id }) => id ?? [])).pop();
+  latest.value = made;
+  if (first) await lookAt(first);
+  if (last && !news[0]?.replaced) await seen((now) => last in now._questions);
+  showLatest();
+}
+
+export const showLatest = (): void =>
+  latest.value && warn(<Imported key={latest.value} made={latest.value} />);
+
+const showInstead = (made: Import, old: Outcome, now: Outcome): Promise<void> =>
+  show({ ...made, outcomes: made.outcomes.map((one) => (one === old ? now : one)) }, [now]);
+
+async function remove({ before }: Import, lessons: string[]): Promise<void> {
+  if (lessons.includes(state.value.lesson) && before.lesson in state.value.lessons) {
+    await send("select_lesson", { lesson_id: before.lesson });
+  }
+  for (const lesson_id of lessons) {
+    if (lesson_id in state.value.lessons) await sendPaced("delete_lesson", { lesson_id });
+  }
+}
+
+/** Whether a lesson has had a class, or has more than a file of questions gives it. */
+function isUsed(lesson: string): boolean {
+  const { lessons, polls, _paused, _questions } = state.value;
+  const hasMore = lessons[lesson]?._order.some((id) => id in polls || _questions[id]?.page);
+  return lesson in _paused || !!hasMore || Object.keys(lessons[lesson]?._handouts ?? {}).length > 0;
+}
+
+/** It asks if a lesson has been used or changed since the import. */
+async function mayRemove(outcomes: Outcome[]): Promise<boolean> {
+  const [now, lessons] = [state.value, outcomes.flatMap((one) => one.lessons)];
+  const ids = new Set(outcomes.flatMap(({ blocks }) => blocks.value).map(({ id }) => id));
+  const touched = (id: string) => !ids.has(id) || corrected.has(id);
+  if (!lessons.some((id) => isUsed(id) || now.lessons[id]?._order.some(touched))) return true;
+  const votes = lessons.reduce((sum, id) => sum + votesIn(now, id), 0);
+  return dialog(`${t("undoUsed")} ${votes > 0 ? t("deletesVotes", votes) : ""}`, t("delete"));
+}
+
+const undoable = ({ outcomes }: Import): Outcome[] =>
+  outcomes.filter(({ lessons, replaced }) => lessons.length > 0 && !replaced);
+
+async function undo(made: Import): Promise<void> {
+  if (!(await mayRemove(undoable(made)))) return;
+  await remove(
+    made,
+    undoable(made).flatMap(({ lessons }) => lessons),
+  );
+  chosenLesson.value = latest.value = undefined;
+  warn(<p class="report">{t("undone")}</p>);
+}
+
+async function readColumns(made: Import, old: Outcome, columns: Columns): Promise<void> {
+  const [{ file }, sheet] = [old.report, old.report.table?.sheet ?? ""];
+  const reports = await made.reader.readQuestions(made.files, [{ ...columns, file, sheet }]);
+  const report = reports.find((one) => one.file === file && one.table?.sheet === sheet);
+  if (!report?.questions.length) throw new Error(t("columnsNone"));
+  if (!(await mayRemove([old]))) return;
+  await remove(made, old.lessons);
+  const [now = old] = await add(() => Promise.resolve([report]));
+  await showInstead(made, old, now).catch(complain);
+}
+
+async function replaceBy(made: Import, copy: Outcome, family: string[]): Promise<void> {
+  const now = await replace(copy, family);
+  if (!now) return;
+  await remove(
+    made,
+    copy.lessons.filter((id) => !isUsed(id)),
+  );
+  await showInstead(made, copy, now);
+}
+
+function Progress(): VNode {
+  const { done, total } = progress.value;
+  return (
+    <div class="report row">
+      <Button data-testid="stop-import" onPress={() => (stopped = true)}>
+        {t("cancel")}
+      </Button>
+      {t("importing")}
+      <progress aria-label={t("importing")} {...(total > 0 && { value: done, max: total })} />
+      <span aria-hidden="true">{total > 0 && `${done} / ${total}`}</span>
+    </div>
+  );
+}
+
+const rowsOf = ({ outcomes }: Import): Row[] =>
+  outcomes
+    .filter(({ report }) => report.table?.sure !== false)
+    .flatMap((outcome) => outcome.blocks.value.map((block) => ({ block, outcome })));
+
+export const isOfLatest = (id: string): boolean =>
+  !!latest.value?.outcomes.some(({ blocks }) =>
+    blocks.value.some((one) => one.id === id && one.why),
+  );
+
+function Imported({ made }: { made: Import }): VNode {
+  const rows = rowsOf(made);
+  return (
+    <div class="report">
+      {undoable(made).length > 0 && (
+        <Button data-testid="undo-import" onPress={() => inTurn(() => undo(made))}>
+          {t("undoImport")}
+        </Button>
+      )}
+      {made.complaints.map((said) => (
+        <p class="problem">{said}</p>
+      ))}
+      {made.outcomes.map((outcome) => (
+        <Problems>
+          <FileReport outcome={outcome} codes={made.reader} />
+          <Offers made={made} outcome={outcome} />
+        </Problems>
+      ))}
+      {rows.length > 0 && <Review rows={rows} />}
+    </div>
+  );
+}
+
+/** It does not follow the state: the search for lessons would run at every vote. */
+function Offers({ made, outcome }: { made: Import; outcome: Outcome }): VNode {
+  const [{ table }, { lessons, viewed }] = [outcome.report, made.before];
+  if (outcome.replaced) return <p>{t("replaceDone", nameOf(outcome.lessons))}</p>;
+  const buttons = untracked(() =>
+    candidates(outcome, lessons, viewed).map((family) => (
+      <Button
+        class="quiet"
+        data-testid="replace-lesson"
+        onPress={() => inTurn(() => replaceBy(made, outcome, family))}
+      >
+        {t("replaceLesson", nameOf(family))}
+      </Button>
+    )),
+  );
+  return (
+    <>
+      <div class="row">{buttons}</div>
+      {table && (
+        <details open={!table.sure}>
+          <summary class="small" data-testid="pick-columns">
+            {t("columnsPick")}
+          </summary>
+          <ColumnPicker
+            table={table}
+            known={made.reader.ROLES}
+            onPick={(columns) => inTurn(() => readColumns(made, outcome, columns))}
+          />
+        </details>
+      )}
+    </>
+  );
+}
+
+export const LatestImport = (): VNode => (
+  <Button class="quiet" data-testid="last-import" hidden={!latest.value} onPress={showLatest}>
+    {t("reviewLatest")}
+  </Button>
+);

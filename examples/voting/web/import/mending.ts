@@ -1,0 +1,169 @@
+// What the teacher can do to a block of an imported file.
+
+/* oxlint-disable no-await-in-loop -- the questions keep their order */
+
+import { same } from "/lib/polls.js";
+import { explain, t } from "/lib/words.js";
+import { state } from "../model/server";
+import { grow, prepare, reason, roomIn, seen, sendPaced, skip, stemOf } from "./adding";
+import type { Outcome } from "./adding";
+import { blocksOf, ownLines } from "./blocks";
+import type { Block } from "./blocks";
+import { seal, toDraft } from "../model/drafts";
+import { opened, openQuestion, turnTo } from "../authoring/editor";
+import { canBeQuiz, isQuiz, MOST } from "../model/fields";
+import type { Edited } from "../model/fields";
+import { clearFlags, sealFlag } from "../model/flags";
+import { loadReader } from "../model/reader";
+import { correct, corrected } from "../authoring/saving";
+import { tooLong } from "../ui/text";
+import { unsavedOf } from "../authoring/unsaved";
+
+export const lessonOf = (id = ""): string =>
+  Object.entries(state.value.lessons).find(([, { _order }]) => _order.includes(id))?.[0] ?? "";
+
+export const storedOf = ({ id = "" }: { id?: string }): Question | undefined =>
+  state.value._questions[id];
+
+/** Options that were mixed once stay so, since votes go by their places. */
+function mixedAs(stored: Question, draft: Edited): Edited {
+  const kept = stored.options.map((text) => draft.options.find((one) => one.text === text));
+  const others = draft.options.filter((one) => !kept.includes(one));
+  return { ...draft, options: [...kept.flatMap((one) => one ?? others.shift() ?? []), ...others] };
+}
+
+/** Resolves to the id that the question has now, or to "" if the teacher keeps it for its votes. */
+export async function rewrite(id: string, draft: Edited, flag: string | null): Promise<string> {
+  const [stored, lesson] = [storedOf({ id }), lessonOf(id)];
+  const sealed = await seal(
+    draft.shuffled && stored?.shuffled ? mixedAs(stored, draft) : draft,
+    stored,
+  );
+  const now = await correct(id, lesson, { ...sealed, members: { ...sealed.members, flag } });
+  // Saving the form would bring the old question back.
+  if (now && opened.value.id === id && !unsavedOf(id)) turnTo(lesson);
+  return now;
+}
+
+let changing: Promise<unknown> = Promise.resolve();
+
+/** Each change builds on the one before. The flag stays, since another tick may follow. */
+export function change(block: Block, changed: (draft: Edited) => Edited): Promise<void> {
+  async function work(): Promise<void> {
+    const [{ id = "" }, stored] = [block, storedOf(block)];
+    if (!stored) return;
+    const draft = await toDraft(stored);
+    const now =
+      !same(draft, changed(draft)) && (await rewrite(id, changed(draft), stored._flag ?? null));
+    if (!now) return;
+    block.id = now;
+    await seen(({ _questions }) => _questions[id] !== stored);
+  }
+  return (changing = changing.then(work, work));
+}
+
+/** A tick that is still on its way would bring the flag back. */
+export const confirm = (ids: string[]): Promise<void> =>
+  Promise.allSettled([changing]).then(() => clearFlags(ids));
+
+export function ticked(draft: Edited, text: string, right: boolean): Edited {
+  const options = draft.options.map((one) => ({
+    ...one,
+    right: one.text === text ? right : one.right && draft.kind === "multiple",
+  }));
+  return { ...draft, options };
+}
+
+/** Behind the question before it. If that lesson is full, in the file's next one that has room. */
+async function insert(outcome: Outcome, block: Block, earlier: Block[]): Promise<void> {
+  const { members } = await prepare(block);
+  const { report, lessons } = outcome;
+  const after = earlier.reduce((last, { id = "" }) => (storedOf({ id }) ? id : last), "");
+  let lesson_id = lessons
+    .slice(Math.max(0, lessons.indexOf(lessonOf(after))))
+    .find((id) => id in state.value.lessons && roomIn(id) > 0);
+  if (!lesson_id) {
+    outcome.lessons = await grow(lessons, report.title || stemOf(report.file), lessons.length + 1);
+    lesson_id = outcome.lessons.at(-1) ?? "";
+  }
+  const at = (state.value.lessons[lesson_id]?._order.indexOf(after) ?? -1) + 1;
+  await sendPaced("add_polls", { lesson_id, questions: [members], at });
+  corrected.add((block.id = `p${members.tag}`));
+  await seen(() => storedOf(block));
+}
+
+/** Puts `made` in the place of `block`. Their first question takes that of the block's. */
+async function exchange(outcome: Outcome, block: Block, made: Block[]): Promise<void> {
+  const earlier = outcome.blocks.value.slice(0, outcome.blocks.value.indexOf(block));
+  const [first, ...further] = made.filter(({ draft }) => draft);
+  if (!first?.draft) return;
+  if (!block.id || !storedOf(block)) await insert(outcome, first, earlier);
+  else first.id = await rewrite(block.id, first.draft, await sealFlag(first.why));
+  if (!first.id) return;
+  await seen(() => storedOf(first));
+  for (const one of further) {
+    await insert(outcome, one, made).catch((error) => skip(one, explain(error)));
+  }
+  for (const one of made) one.mended = block.mended ?? block;
+  outcome.blocks.value = outcome.blocks.value.flatMap((one) => (one === block ? made : [one]));
+}
+
+/** The lines may not show a picture, a key elsewhere in the file, or what was set in the form. */
+function completed(draft: Draft, old: Edited): Edited {
+  const { picture, shared, seconds, explanation, weight, shuffled } = old;
+  const given = Object.entries(draft).filter(([, value]) => value !== undefined);
+  const kept = { seconds, explanation, ...(!draft.picture && { picture, shared }) };
+  const marking = draft.kind === old.kind && { weight, shuffled };
+  const whole = { ...draft, ...kept, ...marking, ...Object.fromEntries(given) };
+  if (draft.kind === "text" && old.accepted) return { ...old, question: draft.question };
+  const rights = old.options.filter(({ right }) => right).map(({ text }) => text);
+  const fits = rights.every((text) => draft.options.some((one) => one.text === text));
+  if (isQuiz(draft) || !canBeQuiz(draft.kind) || !canBeQuiz(old.kind) || !fits) return whole;
+  const options = draft.options.map(({ text }) => ({ text, right: rights.includes(text) }));
+  return { ...whole, kind: old.kind, partial: old.partial, options };
+}
+
+export async function readAgain(outcome: Outcome, block: Block, text: string): Promise<void> {
+  const reader = await loadReader();
+  const [report] = await reader.readQuestions([new File([text], outcome.report.file)]);
+  const [first, stored] = [report?.questions[0], storedOf(block)];
+  if (!report || !first) {
+    const notes = report?.notes.filter(({ code }) => code !== "ignored") ?? [];
+    throw new Error(notes.map(reason).join(" "));
+  }
+  first.notes = first.notes.filter(({ code }) => code !== "gap"); // a block begins at any number
+  const made = blocksOf(report, reader, reason);
+  const own = made.find(({ draft }) => draft) as Block;
+  if (stored) {
+    own.draft = completed(first.draft, await toDraft(stored));
+    // The old key may not fit the new words, and one that is gone must not go unseen.
+    if (stored.commitment && !isQuiz(first.draft)) {
+      own.why = isQuiz(own.draft) ? t("reviewKeyKept") : own.why || t("read_noAnswer");
+    }
+  }
+  for (const one of made.flatMap((part) => [part, ...part.lines])) one.line += block.line - 1;
+  for (const one of made) one.doubted = undefined;
+  const edited = new Set(ownLines(block));
+  own.lines.push(...block.lines.filter((one) => !edited.has(one)));
+  await exchange(outcome, block, made);
+}
+
+/** The lines may hold the answer, so the question is flagged until it is saved in the form. */
+export async function makeQuestion(
+  outcome: Outcome,
+  block: Block,
+  question: string,
+): Promise<void> {
+  const problem = tooLong(question, MOST.question);
+  if (problem) throw new Error(problem);
+  const draft: Draft = { kind: "text", question, options: [] };
+  const made: Block = {
+    line: block.line,
+    lines: block.lines,
+    fate: "question",
+    why: t("read_noOptions"),
+    draft,
+  };
+  await exchange(outcome, block, [made]);
+  if (made.id) await openQuestion(made.id, lessonOf(made.id));
+}

@@ -1,0 +1,73 @@
+// The imported questions that the teacher must look at. The server has each reason, sealed.
+
+import { computed, effect, signal } from "@preact/signals";
+import { t } from "/lib/words.js";
+import { viewedId } from "./place";
+import { connection, send, state } from "./server";
+
+const KEY = "voting-flags";
+
+/** ftweb 1.1 kept flags in the browser. */
+const local = signal<Record<string, string>>({});
+try {
+  local.value = { ...(JSON.parse(localStorage.getItem(KEY) ?? "{}") as object) };
+} catch {
+  // Without storage there are none.
+}
+
+/** By sealed text. `learned` counts those that were opened, so that the page follows. */
+const [reasons, learned] = [new Map<string, string>(), signal(0)];
+/** By reason. Sealing takes time, and a whole quiz may have the same one. */
+const seals = new Map<string, string>();
+const questions = computed(() => state.value._questions);
+
+export function flagOf(id: string): string {
+  void learned.value;
+  const question = questions.value[id];
+  if (question?._flag) return reasons.get(question._flag) || t("flagUnknown");
+  return (question && local.value[id]) ?? "";
+}
+
+const order = computed(() => state.value.lessons[viewedId.value]?._order);
+
+/** By question of the lesson that the teacher looks at, why it is flagged. */
+export const flags = computed<Record<string, string>>(() =>
+  Object.fromEntries((order.value ?? []).filter(flagOf).map((id) => [id, flagOf(id)])),
+);
+
+async function learn(sealed: string | undefined): Promise<void> {
+  if (!sealed || reasons.has(sealed)) return;
+  reasons.set(sealed, "");
+  const why = await connection.open(sealed).catch(() => "");
+  if (typeof why === "string") reasons.set(sealed, why);
+  learned.value++;
+}
+
+/** Opens the reasons of each lesson that the teacher looks at. */
+export function watchFlags(): void {
+  effect(() => order.value?.forEach((id) => void learn(questions.value[id]?._flag)));
+}
+
+export async function sealFlag(why: string): Promise<string | null> {
+  if (!why) return null;
+  const sealed = seals.get(why) ?? (await connection.seal(why));
+  seals.set(why, sealed);
+  reasons.set(sealed, why);
+  return sealed;
+}
+
+/** Changes the flags in the browser. An empty reason ends one. */
+export function setFlags(changed: [id: string, why: string][]): void {
+  const all = new Map([...Object.entries(local.value), ...changed]);
+  local.value = Object.fromEntries([...all].filter(([, why]) => why));
+  try {
+    localStorage.setItem(KEY, JSON.stringify(local.value));
+  } catch {
+    // as above
+  }
+}
+
+export async function clearFlags(poll_ids: string[]): Promise<void> {
+  await send("clear_flags", { poll_ids });
+  setFlags(poll_ids.map((id) => [id, ""]));
+}

@@ -1,0 +1,16 @@
+// What the results place shows.
+
+import { signal } from "@preact/signals";
+import { goTo } from "./place";
+
+export type Tab = "lesson" | "term" | "students" | "archive";
+
+export const tab = signal<Tab>("lesson");
+/** The class that the teacher has picked, if not the latest. */
+export const chosenClass = signal<string | undefined>(undefined);
+
+export function showResults(wanted: Tab): void {
+  chosenClass.value = undefined;
+  tab.value = wanted;
+  goTo("results");
+}

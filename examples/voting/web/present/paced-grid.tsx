@@ -1,0 +1,157 @@
+// Students by questions. It is for the teacher, so full screen does not have it.
+
+import type { VNode } from "preact";
+import { useEffect, useMemo, useState } from "preact/hooks";
+import { mark } from "/lib/marks.js";
+import { t } from "/lib/words.js";
+import { rightIn } from "../model/corrections";
+import { byName } from "../model/names";
+import { openKey } from "../model/keys";
+import { usePages } from "./pager";
+import type { Asked } from "../model/polls";
+import { students } from "../model/scene";
+import { send } from "../model/server";
+import { Button } from "../ui/controls";
+import { useSearch } from "../ui/search";
+import { flaggedNote } from "../paced/starting";
+import { flagged, lag, questions } from "../paced/state";
+import { hasAnswered } from "../paced/steps";
+
+const ROWS = 50;
+
+/** Each standing's word. The style sheet has its sign. */
+const WORDS = {
+  none: "gridNone",
+  answered: "answered",
+  anonymous: "gridAnonymous",
+  right: "gridRight",
+  partly: "gridPartly",
+  wrong: "wrong",
+};
+type Standing = keyof typeof WORDS;
+
+function standing(poll: Poll, devices: string[], marked: boolean): Standing {
+  if (!poll.named) return "anonymous";
+  if (!hasAnswered(poll, devices)) return "none";
+  const credit = marked ? mark(poll, devices).credit : undefined;
+  if (credit === undefined) return "answered";
+  return credit === 1 ? "right" : credit ? "partly" : "wrong";
+}
+
+/** Adds the right answers, if they are wanted. They stay in this page. */
+function useKeys(asked: Asked[], wanted: boolean): Asked[] {
+  const [keys, setKeys] = useState(new Map<string | undefined, string>());
+  const due = wanted ? asked.map(({ poll }) => poll) : [];
+  useEffect(() => {
+    const opened = due.map(
+      async (poll) => [poll.commitment, await openKey(poll).catch(() => "")] as const,
+    );
+    void Promise.all(opened).then((more) => setKeys((known) => new Map([...known, ...more])));
+  }, [due.map((poll) => poll.commitment).join()]);
+  return asked.map(({ id, poll }) => {
+    const key = keys.get(poll.commitment);
+    return { id, poll: key ? { ...poll, right: rightIn(key) } : poll };
+  });
+}
+
+export function Grid(): VNode {
+  const [marked, setMarked] = useState(false);
+  const asked = useKeys(questions.value, marked);
+  const all = students.value;
+  const sorted = useMemo(
+    () =>
+      all
+        .map(({ id, name, devices, approved }) => ({ id, devices, label: approved ? name : "…" }))
+        .sort((a, b) => byName(a.label, b.label)),
+    [all],
+  );
+  const [search, found] = useSearch(t("findName"), sorted, ({ label }) => label);
+  const [page, pager] = usePages(found, ROWS);
+  return (
+    <div class="paced-grid">
+      <div class="row">
+        <label class="switch">
+          <input
+            type="checkbox"
+            data-testid="paced-marks"
+            checked={marked}
+            onChange={() => setMarked(!marked)}
+          />
+          {t("gridMarks")}
+        </label>
+        {search}
+        {pager}
+      </div>
+      <div class="scroller" role="region" tabIndex={0} aria-label={t("gridTitle")}>
+        <table data-testid="paced-grid">
+          <Head />
+          <tbody>
+            {page.map(({ id, label, devices }) => (
+              <Line
+                key={id}
+                name={label}
+                cells={asked.map(({ poll }) => standing(poll, devices, marked))}
+              />
+            ))}
+          </tbody>
+        </table>
+      </div>
+      <Notes />
+    </div>
+  );
+}
+
+const Notes = (): VNode => (
+  <>
+    {flagged.value.length > 0 && <p class="problem">{flaggedNote()}</p>}
+    {lag.value && (
+      <Button class="quiet" onPress={() => send("fill_paced")}>
+        {t("pacedFill")}
+      </Button>
+    )}
+    <p class="soft small">
+      {t(students.value.length > 0 ? "gridPrivate" : "gridEmpty")}{" "}
+      {questions.value.some(({ poll }) => !poll.named) && t("anonymousLeftOut")}
+    </p>
+  </>
+);
+
+const Head = (): VNode => (
+  <thead>
+    <tr>
+      <th scope="col">{t("students")}</th>
+      {questions.value.map(({ id, poll, number }) => (
+        <th key={id} scope="col" title={poll.question}>
+          {number}
+        </th>
+      ))}
+    </tr>
+    <tr class="soft">
+      <th scope="row">{t("answered")}</th>
+      {questions.value.map(({ id, poll }) => (
+        <td key={id}>{poll.voters}</td>
+      ))}
+    </tr>
+  </thead>
+);
+
+/** A vote redraws only its own line. */
+function Line({ name, cells }: { name: string; cells: Standing[] }): VNode {
+  return useMemo(() => {
+    const named = cells.filter((cell) => cell !== "anonymous");
+    const done = named.filter((cell) => cell !== "none");
+    return (
+      <tr data-testid="paced-student">
+        <th scope="row">
+          <span>
+            <bdi>{name}</bdi>{" "}
+            {named.length > 0 && <small class="soft">{`${done.length}/${named.length}`}</small>}
+          </span>
+        </th>
+        {cells.map((cell) => (
+          <td data-standing={cell} aria-label={t(WORDS[cell])} />
+        ))}
+      </tr>
+    );
+  }, [name, cells.join()]);
+}

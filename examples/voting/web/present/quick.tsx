@@ -1,0 +1,32 @@
+// The teacher asks aloud, and types nothing.
+
+import type { VNode } from "preact";
+import { t } from "/lib/words.js";
+import { leavePaced } from "../paced/running";
+import { goTo } from "../model/place";
+import { newTag, send } from "../model/server";
+import { Button } from "../ui/controls";
+
+async function ask(poll: object): Promise<void> {
+  if (!(await leavePaced())) return;
+  goTo("present");
+  await send("quick_poll", { tag: newTag(), question: t("quick"), ...poll });
+}
+
+/** Two places have these buttons, and one at a time has the `handles`. */
+export function QuickPolls({ handles }: { handles: boolean }): VNode {
+  const polls = [
+    { name: `${t("yes")} / ${t("no")}`, kind: "single", options: [t("yes"), t("no")] },
+    { name: "A–D", kind: "single", options: ["A", "B", "C", "D"] },
+    { name: "1–5", kind: "rating" },
+  ];
+  return (
+    <div class="row quick" role="group" aria-label={t("quick")}>
+      {polls.map(({ name, ...poll }) => (
+        <Button data-testid={handles ? "quick" : undefined} onPress={() => ask(poll)}>
+          {name}
+        </Button>
+      ))}
+    </div>
+  );
+}

@@ -1,0 +1,52 @@
+// Sends a correction: beside an archived run, or to the lesson and its class in progress.
+
+import { t } from "/lib/words.js";
+import { membersOf } from "../model/drafts";
+import { MOST } from "../model/fields";
+import { makeKey } from "../model/keys";
+import { connection, send, state } from "../model/server";
+import { rightIn } from "../model/corrections";
+import type { Correction } from "../model/corrections";
+import { isRevealed } from "../model/rounds";
+
+/** Without `run`, it is in the class in progress. */
+export interface Target {
+  run?: Run | undefined;
+  id: string;
+  poll: Poll;
+}
+
+export function isArchived({ id, lesson_id }: Run): boolean {
+  const { run, _paused } = state.peek();
+  return id !== run.id && id !== _paused[lesson_id]?.id;
+}
+
+/** Resolves to the new key's commitment. */
+export async function applyCorrection(
+  { run, id, poll }: Target,
+  typed: Correction,
+  right: boolean[] | string[],
+  alsoLesson: boolean,
+): Promise<string | undefined> {
+  if (right.length > MOST.accepted) throw new Error(t("manyAccepted", MOST.accepted));
+  const [poll_id, made] = [poll.first ?? id, await makeKey(right)];
+  const key = made && { commitment: made.key.commitment, _sealed: made.key.sealed };
+  const archived = run && isArchived(run);
+  if (archived) {
+    const correction = { ...typed, ...key, ...(made && { right: rightIn(made.opened) }) };
+    await send("correct_run", {
+      run_id: run.id,
+      poll_id,
+      sealed: await connection.seal(correction),
+    });
+  }
+  if (!archived || alsoLesson) {
+    const stored = state.peek()._questions[poll_id] ?? poll;
+    await send("edit_poll", {
+      ...membersOf({ ...stored, ...typed, ...key, ...(poll.targets && { targets: poll.targets }) }),
+      poll_id,
+      opened: made && isRevealed(state.peek(), poll_id) ? made.opened : null,
+    });
+  }
+  return key?.commitment;
+}
