@@ -10,7 +10,7 @@ import { chosenLesson, viewedId } from "../model/place";
 import { newTag, send, state } from "../model/server";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
-import { pace } from "../import/adding";
+import { pace } from "../model/throttle";
 import { membersOf } from "../model/drafts";
 import { opened, turnTo } from "./editor";
 import { isLive, opening, questionsOf, titleOf, votesIn } from "../model/live";

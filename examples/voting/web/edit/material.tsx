@@ -8,11 +8,12 @@ import { t } from "/lib/words.js";
 import { deleteDeck, deleteHandout } from "../authoring/deleting";
 import { viewedId } from "../model/place";
 import { connection, newTag, send, state } from "../model/server";
-import { Button, Switch } from "../ui/controls";
+import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { watchDecks } from "../slides/decks";
 import { imported, importPdf } from "../import/pdf";
 import { watchPhones } from "../slides/phones";
+import { OnPhones } from "../slides/phones-switch";
 import { checkRoom, MOST, take, upload, Uploading } from "../slides/uploading";
 
 const decks = computed(() => state.value.lessons[viewedId.value]?._decks);
@@ -60,20 +61,6 @@ async function askForLink(lesson_id: string): Promise<void> {
     const name = (form.get("name") as string).trim() || url.slice(0, MOST.name);
     return send("add_handout", { lesson_id, tag: newTag(), name, url });
   });
-}
-
-export function OnPhones({ lesson }: { lesson: string }): VNode | null {
-  const { _decks = {}, _on_phones = false } = state.value.lessons[lesson] ?? {};
-  if (Object.keys(_decks).length === 0) return null;
-  return (
-    <Switch
-      name="slides-on-phones"
-      on={_on_phones}
-      onSwitch={(on) => send("slides_on_phones", { lesson_id: lesson, on })}
-    >
-      {t("slidesOnPhones")}
-    </Switch>
-  );
 }
 
 interface ChooserProps {

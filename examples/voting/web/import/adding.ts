@@ -13,12 +13,12 @@ import { seal } from "../model/drafts";
 import { MOST } from "../model/fields";
 import { sealFlag } from "../model/flags";
 import { questionsOf } from "../model/live";
+import { pace, sendPaced } from "../model/throttle";
 import { LESSON_QUESTIONS } from "./pairing";
 
 /** This leaves room for the number of a part. */
 const TITLE_CHARS = 70;
-/** A connection may send 100 requests a second, of 64 KiB each. Others need room too. */
-const PER_SECOND = 80;
+/** A request may have 64 KiB. */
 const BATCH_BYTES = 60_000;
 const LAG_MS = 10_000;
 /** The server's reasons for which no further question would be taken either. */
@@ -38,19 +38,6 @@ export const reason = ({ code, values }: Note): string => t(`read_${code}`, ...v
 
 export const roomIn = (lesson: string): number =>
   LESSON_QUESTIONS - questionsOf(state.value, lesson).filter(([, { page }]) => !page).length;
-
-let due = 0;
-
-/** Resolves when the next request may be sent. */
-export async function pace(): Promise<void> {
-  const now = performance.now();
-  // A hidden tab's timers fire once a second, so it may catch up on a second's worth.
-  due = Math.max(due + 1000 / PER_SECOND, now - 1000);
-  if (due > now) await new Promise((resolve) => setTimeout(resolve, due - now));
-}
-
-export const sendPaced = (type: string, members: object): Promise<unknown> =>
-  pace().then(() => send(type, members));
 
 /** Waits for the state, which lags behind replies. It may never pass, if another page interferes. */
 export async function seen(test: (now: VotingState) => unknown): Promise<void> {

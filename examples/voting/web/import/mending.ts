@@ -5,7 +5,8 @@
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
 import { state } from "../model/server";
-import { grow, prepare, reason, roomIn, seen, sendPaced, skip, stemOf } from "./adding";
+import { sendPaced } from "../model/throttle";
+import { grow, prepare, reason, roomIn, seen, skip, stemOf } from "./adding";
 import type { Outcome } from "./adding";
 import { blocksOf, ownLines } from "./blocks";
 import type { Block } from "./blocks";

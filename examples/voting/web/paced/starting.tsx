@@ -4,7 +4,7 @@ import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { chosenLesson, goTo } from "../model/place";
 import { lesson, send, state } from "../model/server";
-import { OnPhones } from "../edit/material";
+import { OnPhones } from "../slides/phones-switch";
 import { Switch } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { flagged, numbers, steps } from "./state";
