@@ -243,7 +243,7 @@ def test_the_parts_of_a_run_bring_it_back_whole(voting: Room, tmp_path: Path, fi
         seen = json.loads(json.dumps(whole))
         seen["polls"]["p1"]["mine"] = "mine"  # as this presenter sees a run that is waiting
         script = """
-            import { split, withoutMine } from "./web/classes/parts";
+            import { split, withoutMine } from "./web/classes/reopen-parts";
             console.log(JSON.stringify(split(withoutMine(given))));
         """
         parts = run(tmp_path, script, seen)

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { coverOf } from "./cover";
+import { coverOf } from "./failover-hint";
 import { addressOf, goTo, place, PLACES } from "./model/place";
 import type { Place } from "./model/place";
 import { status } from "./model/server";

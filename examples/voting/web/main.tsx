@@ -3,7 +3,7 @@
 // oxlint-disable-next-line import/no-unassigned-import -- first, so that all modules have the words
 import "./words";
 // oxlint-disable-next-line import/no-unassigned-import -- it mends old browsers
-import "./older";
+import "./polyfills";
 import { signal } from "@preact/signals";
 import { render } from "preact";
 import type { VNode } from "preact";
@@ -14,11 +14,11 @@ import { explain, explainOutcome, t, words } from "/lib/words.js";
 import { Claims } from "./alerts/claims";
 import { Warnings } from "./alerts/warnings";
 import { watchIdle } from "./classes/idle";
-import { watchFlags } from "./model/flags";
+import { watchOwed } from "./handover/pending";
 import { Header } from "./header";
-import { Places } from "./places";
+import { watchFlags } from "./model/flags";
 import { follow } from "./model/server";
-import { watchOwed } from "./handover/owed";
+import { Places } from "./places";
 import { Dialogs } from "./ui/dialog";
 import { Notice, warn } from "./ui/notice";
 

@@ -6,10 +6,10 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { Edit } from "./edit/edit";
 import { goTo, place, PLACES, stageOnly } from "./model/place";
+import { align, watch } from "./place-scrolling";
 import { Present } from "./present/present";
 import { Results } from "./results/results";
 import { Start } from "./start/start";
-import { align, watch } from "./strip";
 
 const CONTENT = { start: <Start />, edit: <Edit />, present: <Present />, results: <Results /> };
 

@@ -1,8 +1,8 @@
 // What the buttons of the presenter's page call.
 
 import { ask, connection } from "./runtime.js";
-import * as edits from "web/classes/edits";
-import { editClass, loadClass, sendList } from "web/classes/lists";
+import * as edits from "web/classes/list-edits";
+import { editClass, loadClass, sendList } from "web/classes/class-store";
 import { idOf } from "web/model/names";
 import { load, reopen } from "web/classes/runs";
 import { seal, toDraft } from "web/model/drafts";
@@ -10,8 +10,8 @@ import { readRange } from "web/model/ranges";
 import { makeKey } from "web/model/keys";
 import { take } from "web/model/actions";
 import { standings } from "web/present/layout";
-import { acceptAnswer } from "web/results/accept";
-import { saveCorrection } from "web/results/correct";
+import { acceptAnswer } from "web/results/accept-answer";
+import { saveCorrection } from "web/results/correction-dialog";
 import { loadMarked } from "web/results/loading";
 import { byQuestion, byStudent } from "web/results/tables";
 import { questionTable, termTable } from "web/results/term";

@@ -137,7 +137,7 @@ def test_a_correction_leaves_an_ordering_solved_only_to_keep_its_votes(school):
 
 def test_the_order_shown_gives_nothing_away(tmp_path):
     script = """
-        import { hideKey } from "./web/model/mixing";
+        import { hideKey } from "./web/model/draft-key";
         let seed = 1;
         Math.random = () => (seed = (seed * 48271) % 2147483647) / 2147483647;
         const keys = (draft) => Array.from({ length: 3000 }, () => hideKey(draft).right.join());

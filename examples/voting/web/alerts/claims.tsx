@@ -6,7 +6,7 @@ import { deviceNumber, rollCall } from "/ftweb/door.js";
 import { t } from "/lib/words.js";
 import { connection, lesson, send } from "../model/server";
 import { Button } from "../ui/controls";
-import { Fold } from "./fold";
+import { Fold } from "./alert-box";
 
 const ANSWERS = [
   { label: "allowClaim", handle: "allow-claim", answer: { allow: true } },

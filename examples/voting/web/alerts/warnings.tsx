@@ -5,12 +5,12 @@ import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { waitingRuns } from "../classes/runs";
+import { forgetCode, owedCode, payCode } from "../handover/pending";
 import { stageOnly, viewedId } from "../model/place";
 import { state, status } from "../model/server";
-import { forgetCode, owedCode, payCode } from "../handover/owed";
 import { Button } from "../ui/controls";
 import { tick } from "../ui/tick";
-import { Fold } from "./fold";
+import { Fold } from "./alert-box";
 import { nearLimits } from "./limits";
 
 /** Archiving takes about a second. After this long something is wrong. */

@@ -5,6 +5,9 @@ import type { VNode } from "preact";
 import { isTyped } from "/lib/marks.js";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import { hasChoices, isQuiz, MOST } from "../model/fields";
+import { flags } from "../model/flags";
+import { isLive, votesIn } from "../model/lessons";
 import { state } from "../model/server";
 import { useAttempt } from "../ui/controls";
 import { tooLong } from "../ui/text";
@@ -20,15 +23,12 @@ import {
   problem,
   questionField,
 } from "./editor";
-import { Field } from "./field";
-import { hasChoices, isQuiz, MOST } from "../model/fields";
-import { flags } from "../model/flags";
-import { isLive, votesIn } from "../model/live";
 import { Options } from "./options";
 import { save } from "./saving";
 import { Kinds, Marking, More, Scale } from "./settings";
-import { Distractors, Numbers, Spellings } from "./typed";
-import { keep, unsavedOf } from "./unsaved";
+import { Field } from "./text-field";
+import { Distractors, Numbers, Spellings } from "./typed-answers";
+import { keep, unsavedOf } from "./unsaved-drafts";
 
 /** Safari ends a composition before the key that confirms it, and marks that key only by this. */
 const IME_KEY = 229;

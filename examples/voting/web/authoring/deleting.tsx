@@ -6,15 +6,15 @@ import { signal } from "@preact/signals";
 import { createRef } from "preact";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { membersOf } from "../model/drafts";
+import { isLive, opening, questionsOf, titleOf, votesIn } from "../model/lessons";
 import { chosenLesson, viewedId } from "../model/place";
 import { newTag, send, state } from "../model/server";
+import { pace } from "../model/throttle";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
-import { pace } from "../model/throttle";
-import { membersOf } from "../model/drafts";
 import { opened, turnTo } from "./editor";
-import { isLive, opening, questionsOf, titleOf, votesIn } from "../model/live";
-import { unsavedOf } from "./unsaved";
+import { unsavedOf } from "./unsaved-drafts";
 
 /** After an hour, the laptop deletes a file that no lesson has. */
 const OFFER_MS = 1_800_000;

@@ -5,14 +5,14 @@ import { computed, signal } from "@preact/signals";
 import { createRef } from "preact";
 import { same } from "/lib/polls.js";
 import { explain } from "/lib/words.js";
-import { chosenLesson, goTo, place, viewedId } from "../model/place";
-import { newTag, state } from "../model/server";
 import { toDraft } from "../model/drafts";
 import { draftOf, fieldsOf } from "../model/fields";
 import type { Edited, Fields } from "../model/fields";
 import { readPicture } from "../model/pictures";
-import { forget, keep, unsaved, unsavedOf } from "./unsaved";
-import type { Unsaved } from "./unsaved";
+import { chosenLesson, goTo, place, viewedId } from "../model/place";
+import { newTag, state } from "../model/server";
+import { forget, keep, unsaved, unsavedOf } from "./unsaved-drafts";
+import type { Unsaved } from "./unsaved-drafts";
 
 /** A page that is opened this soon after a change goes on with that draft, in whichever lesson. */
 const RECENT_MS = 3_600_000;

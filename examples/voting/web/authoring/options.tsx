@@ -4,10 +4,10 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { change, fields, locked, problem } from "./editor";
-import { Field } from "./field";
 import { canBeQuiz, canShuffle, MOST, unticked, withSpare } from "../model/fields";
 import type { Option } from "../model/fields";
+import { change, fields, locked, problem } from "./editor";
+import { Field } from "./text-field";
 
 const setOptions = (options: Option[]): void => change({ options: withSpare(options) });
 

@@ -7,11 +7,11 @@ import { INPUTS } from "/lib/inputs.js";
 import { KINDS } from "/lib/kinds.js";
 import { LISTS } from "/lib/lists.js";
 import { t } from "/lib/words.js";
+import { targetsOf } from "../model/draft-key";
+import { hasChoices } from "../model/fields";
+import { blobOf } from "../model/pictures";
 import { Preview } from "../present/preview";
 import { draft } from "./editor";
-import { hasChoices } from "../model/fields";
-import { targetsOf } from "../model/mixing";
-import { blobOf } from "../model/pictures";
 
 /** A picture that has been replaced may still be loading. */
 const REVOKE_MS = 10_000;

@@ -1,17 +1,17 @@
 // Sends the open draft to the server.
 
 import { t } from "/lib/words.js";
-import { isRevealed } from "../model/rounds";
-import { goTo, place } from "../model/place";
-import { newTag, send, state } from "../model/server";
-import { putInPlace } from "./placing";
 import { bringClass } from "../handover/handover";
-import { dialog } from "../ui/dialog";
 import { seal } from "../model/drafts";
 import type { Sealed } from "../model/drafts";
-import { draft, leave, locked, opened, pictureTaken, questionField } from "./editor";
 import { setFlags } from "../model/flags";
-import { isLive, opening, votesIn } from "../model/live";
+import { isLive, opening, votesIn } from "../model/lessons";
+import { goTo, place } from "../model/place";
+import { isRevealed } from "../model/rounds";
+import { newTag, send, state } from "../model/server";
+import { dialog } from "../ui/dialog";
+import { putInPlace } from "./after-slide";
+import { draft, leave, locked, opened, pictureTaken, questionField } from "./editor";
 
 /** The questions that this page has changed. */
 export const corrected = new Set<string>();

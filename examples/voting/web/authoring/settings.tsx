@@ -3,9 +3,9 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { change, fields, locked, opened, takePicture } from "./editor";
-import { Field } from "./field";
 import { canShuffle, hasParts, MOST } from "../model/fields";
+import { change, fields, locked, opened, takePicture } from "./editor";
+import { Field } from "./text-field";
 
 const KINDS: Kind[] = [
   "single",

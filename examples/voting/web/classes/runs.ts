@@ -3,11 +3,11 @@
 import { download } from "/ftweb/files.js";
 import type { Manifest } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
-import { connection, send, state } from "../model/server";
 import { corrected, withAnswers } from "../model/corrections";
 import type { Correction } from "../model/corrections";
 import { classKey, present } from "../model/names";
-import { split, withoutMine } from "./parts";
+import { connection, send, state } from "../model/server";
+import { split, withoutMine } from "./reopen-parts";
 
 /** A download waits for ever for a file that no bridge has whole. */
 const STALLED_MS = 8000;

@@ -1,9 +1,9 @@
 // Finds students' names in a table. All of it is a guess, which the teacher sees and can correct.
 
 import type { Sheet } from "/ftweb/questions.js";
-import { roleOf } from "./headings";
-import type { Role } from "./headings";
 import { look, NAME_CHARS } from "../model/names";
+import { roleOf } from "./name-headings";
+import type { Role } from "./name-headings";
 
 export type Rows = Sheet["rows"];
 

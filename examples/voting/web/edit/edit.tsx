@@ -3,14 +3,14 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { Notice } from "../ui/notice";
 import { Composer } from "../authoring/composer";
 import { begin, opened, takePicture } from "../authoring/editor";
-import { FlagNote } from "../import/flag-note";
-import { LatestImport } from "../import/importing";
-import { Drafts, LessonPanel } from "./lessons";
 import { Previews } from "../authoring/previews";
-import { loaded } from "../authoring/unsaved";
+import { loaded } from "../authoring/unsaved-drafts";
+import { FlagNote } from "../import/flag-note";
+import { LatestImport } from "../import/import-files";
+import { Notice } from "../ui/notice";
+import { Drafts, LessonPanel } from "./lesson-panel";
 
 const begun = computed(() => opened.value.id !== "");
 

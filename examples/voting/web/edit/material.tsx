@@ -6,15 +6,15 @@ import { useLayoutEffect } from "preact/hooks";
 import { detailOf, linkOf } from "/lib/handouts.js";
 import { t } from "/lib/words.js";
 import { deleteDeck, deleteHandout } from "../authoring/deleting";
+import { imported, importPdf } from "../import/pdf";
 import { viewedId } from "../model/place";
 import { connection, newTag, send, state } from "../model/server";
-import { Button } from "../ui/controls";
-import { dialog } from "../ui/dialog";
 import { watchDecks } from "../slides/decks";
-import { imported, importPdf } from "../import/pdf";
 import { watchPhones } from "../slides/phones";
 import { OnPhones } from "../slides/phones-switch";
 import { checkRoom, MOST, take, upload, Uploading } from "../slides/uploading";
+import { Button } from "../ui/controls";
+import { dialog } from "../ui/dialog";
 
 const decks = computed(() => state.value.lessons[viewedId.value]?._decks);
 const handouts = computed(() => state.value.lessons[viewedId.value]?._handouts);

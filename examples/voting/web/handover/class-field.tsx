@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { useEffect, useId } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { classNames, loadClass } from "../classes/lists";
+import { classNames, loadClass } from "../classes/class-store";
 import { classKey } from "../model/names";
 
 /** So many classes have a button. The field suggests all. */

@@ -4,19 +4,17 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { sendList } from "../classes/lists";
+import { sendList } from "../classes/class-store";
 import { caption, load, reopen } from "../classes/runs";
 import type { Listed } from "../classes/runs";
-import { leavePaced } from "../paced/running";
 import { chosenLesson, place } from "../model/place";
 import { showResults } from "../model/results-tab";
 import { newTag, send, state } from "../model/server";
+import { leavePaced } from "../paced/running";
 import { dialog } from "../ui/dialog";
 import { tooLong } from "../ui/text";
 import { ClassField } from "./class-field";
-import { CodeField, isVouchedFor, suggestCode } from "./code";
-import { isShuttingOut, oweCode, oweList } from "./owed";
-import type { CodeChoice } from "./owed";
+import { CodeField, isVouchedFor, suggestCode } from "./code-field";
 import {
   begun,
   lastName,
@@ -26,7 +24,9 @@ import {
   runLesson,
   runName,
   typedName,
-} from "./run";
+} from "./current-run";
+import { isShuttingOut, oweCode, oweList } from "./pending";
+import type { CodeChoice } from "./pending";
 
 interface Answer {
   name: string;

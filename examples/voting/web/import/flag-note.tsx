@@ -2,13 +2,13 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { flags } from "../model/flags";
 import { goTo } from "../model/place";
 import { Button, Problems } from "../ui/controls";
 import { warn } from "../ui/notice";
-import { useSteady } from "../ui/steady";
-import type { Row } from "./block";
-import { flags } from "../model/flags";
-import { isOfLatest, showLatest } from "./importing";
+import { useSteady } from "../ui/stable-value";
+import type { Row } from "./block-row";
+import { isOfLatest, showLatest } from "./import-files";
 import { Review } from "./review";
 
 /** The source is there only until a reload or the next import. */

@@ -4,11 +4,11 @@
 
 import { signal } from "@preact/signals";
 import { t } from "/lib/words.js";
+import { lookAt } from "../handover/handover";
 import { MOST as FIELDS } from "../model/fields";
-import { questionsOf } from "../model/live";
+import { questionsOf } from "../model/lessons";
 import { goTo, stageOnly } from "../model/place";
 import { connection, newTag, send, state } from "../model/server";
-import { lookAt } from "../handover/handover";
 import { arriving, loadEngine } from "../slides/decks";
 import type { Pdf } from "../slides/engine";
 import { checkRoom, complain, MOST, report, take, upload } from "../slides/uploading";

@@ -3,10 +3,10 @@
 import type { VNode } from "preact";
 import type { Note } from "/ftweb/questions.js";
 import { t } from "/lib/words.js";
-import { reason } from "./adding";
-import type { Outcome } from "./adding";
-import type { Codes } from "./blocks";
 import { isQuiz } from "../model/fields";
+import { reason } from "./add-lessons";
+import type { Outcome } from "./add-lessons";
+import type { Codes } from "./blocks";
 
 /** A longer list would only slow the page down. */
 const LISTED = 300;

@@ -3,13 +3,13 @@
 import type { VNode } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { t } from "/lib/words.js";
+import { flagOf } from "../model/flags";
 import { Button } from "../ui/controls";
 import { scrollUpTo } from "../ui/notice";
-import { BlockRow } from "./block";
-import type { Row } from "./block";
+import { change, confirm, storedOf } from "./block-edits";
+import { BlockRow } from "./block-row";
+import type { Row } from "./block-row";
 import { doubtOf } from "./blocks";
-import { flagOf } from "../model/flags";
-import { change, confirm, storedOf } from "./mending";
 
 const PAGE = 20;
 

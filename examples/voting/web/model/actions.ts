@@ -2,9 +2,9 @@
 
 import { computed, signal } from "@preact/signals";
 import { explain } from "/lib/words.js";
+import { warn } from "../ui/notice";
 import { opening, openKey } from "./keys";
 import { lesson, newTag, send, state } from "./server";
-import { warn } from "../ui/notice";
 import { actionsFor, unmarked } from "./steps";
 import type { Message, Step } from "./steps";
 

@@ -3,12 +3,12 @@
 import { download } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
 import { rightIn } from "./corrections";
+import { hideKey, withKey } from "./draft-key";
+import type { Edited } from "./fields";
 import { keyText, makeKey, opening } from "./keys";
 import type { Key } from "./keys";
-import { connection, state } from "./server";
-import type { Edited } from "./fields";
-import { hideKey, withKey } from "./mixing";
 import { dataUrl, sharePicture } from "./pictures";
+import { connection, state } from "./server";
 
 export interface Sealed {
   members: object;

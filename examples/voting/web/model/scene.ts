@@ -2,9 +2,9 @@
 
 import { computed, effect, signal } from "@preact/signals";
 import { present } from "./names";
+import { startsCovered, unasked } from "./polls";
 import { roundsOf } from "./rounds";
 import { lesson, online, state } from "./server";
-import { startsCovered, unasked } from "./polls";
 
 const runId = computed(() => state.value.run.id);
 export const currentId = computed(() => state.value.current);

@@ -2,10 +2,10 @@
 
 import type { VNode } from "preact";
 import { explain, t } from "/lib/words.js";
-import { opening } from "../model/keys";
 import { perform } from "../model/actions";
-import { isUnrevealed } from "../model/steps";
+import { opening } from "../model/keys";
 import { send, state } from "../model/server";
+import { isUnrevealed } from "../model/steps";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { warn } from "../ui/notice";

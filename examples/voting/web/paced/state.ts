@@ -2,8 +2,8 @@
 
 import { computed } from "@preact/signals";
 import { explain } from "/lib/words.js";
-import { numbered } from "../model/rounds";
 import type { Asked } from "../model/polls";
+import { numbered } from "../model/rounds";
 import { keptId, students } from "../model/scene";
 import { lesson, send, state } from "../model/server";
 import { warn } from "../ui/notice";

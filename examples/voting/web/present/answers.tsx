@@ -6,15 +6,15 @@ import { isAnswered } from "/lib/lists.js";
 import { credit } from "/lib/marks.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { Accept } from "../results/accept";
+import { writtenIn } from "../model/polls";
+import type { Asked } from "../model/polls";
 import { send } from "../model/server";
+import { Accept } from "../results/accept-answer";
 import { Button, Switch } from "../ui/controls";
 import { byId, useCloud } from "./cloud";
 import type { Variables } from "./cloud";
 import { useHandle } from "./handles";
 import { usePages } from "./pager";
-import { writtenIn } from "../model/polls";
-import type { Asked } from "../model/polls";
 
 /** How many answers and characters can be read from the back row. */
 const PAGE = { text: [24, 900], short: [12, 500], cloud: [60, 900], questions: [8, 700] } as const;

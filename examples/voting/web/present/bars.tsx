@@ -4,8 +4,8 @@ import type { VNode } from "preact";
 import { byVotes, rows, share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
 import { Rich } from "../ui/text";
-import { useDress } from "./dress";
 import { useHandle } from "./handles";
+import { useDress } from "./option-style";
 
 interface Props {
   poll: Poll;

@@ -1,7 +1,7 @@
 // Runs the lesson by arrow keys, or by a clicker, which sends Page Up and Page Down.
 
-import { goTo, place } from "../model/place";
 import { actions, take } from "../model/actions";
+import { goTo, place } from "../model/place";
 import type { Step } from "../model/steps";
 
 export function stepOf(key: string): Step | undefined {

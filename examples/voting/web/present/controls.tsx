@@ -3,17 +3,17 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { PacedSteps } from "../paced/running";
-import { paced } from "../paced/state";
-import { showResults } from "../model/results-tab";
-import { state } from "../model/server";
 import { actions, busy, take } from "../model/actions";
-import { useHandle } from "./handles";
-import { focusStage, setPresenting } from "./presenting";
-import { Turnout } from "./progress";
+import { showResults } from "../model/results-tab";
 import { covered, inFinale, shownPoll, toggleCover } from "../model/scene";
+import { state } from "../model/server";
 import { isPage } from "../model/steps";
 import type { Step } from "../model/steps";
+import { PacedSteps } from "../paced/running";
+import { paced } from "../paced/state";
+import { focusStage, setPresenting } from "./full-screen";
+import { useHandle } from "./handles";
+import { Turnout } from "./progress";
 
 /** By label. The other buttons have their step as their handle. */
 const HANDLES: Record<string, string> = {

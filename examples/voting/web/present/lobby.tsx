@@ -3,17 +3,17 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
+import { students } from "../model/scene";
 import { send } from "../model/server";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { JoinPanel } from "../ui/join";
 import { LargeAddress } from "./address";
-import { useDress } from "./dress";
 import { useFit } from "./fit";
 import { IsStage } from "./handles";
+import { useDress } from "./option-style";
 import { usePages } from "./pager";
 import { ties } from "./podium";
-import { students } from "../model/scene";
 
 /** It stays mounted while hidden, since scripts read the join panel's handles at any time. */
 export const Lobby = ({ hidden }: { hidden: boolean }): VNode => (

@@ -5,17 +5,17 @@ import { useEffect, useMemo, useState } from "preact/hooks";
 import { mark } from "/lib/marks.js";
 import { t } from "/lib/words.js";
 import { rightIn } from "../model/corrections";
-import { byName } from "../model/names";
 import { openKey } from "../model/keys";
-import { usePages } from "./pager";
+import { byName } from "../model/names";
 import type { Asked } from "../model/polls";
 import { students } from "../model/scene";
 import { send } from "../model/server";
-import { Button } from "../ui/controls";
-import { useSearch } from "../ui/search";
 import { flaggedNote } from "../paced/starting";
 import { flagged, lag, questions } from "../paced/state";
 import { hasAnswered } from "../paced/steps";
+import { Button } from "../ui/controls";
+import { useSearch } from "../ui/search";
+import { usePages } from "./pager";
 
 const ROWS = 50;
 

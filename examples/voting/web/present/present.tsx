@@ -2,13 +2,13 @@
 
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
+import { watchScene } from "../model/scene";
 import { watchPaced } from "../paced/state";
 import { watchClicker } from "./clicker";
 import { Controls } from "./controls";
+import { watchPresenting } from "./full-screen";
 import { IsStage } from "./handles";
-import { watchPresenting } from "./presenting";
 import { Aloud } from "./progress";
-import { watchScene } from "../model/scene";
 import { Stage, Top } from "./stage";
 import { Tools } from "./tools";
 

@@ -4,11 +4,11 @@ import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { isWritten, rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import { covered, inFinale, inRoom, shownPoll } from "../model/scene";
+import { connection, online, state } from "../model/server";
 import { Overall } from "../paced/overall";
 import { paced } from "../paced/state";
-import { connection, online, state } from "../model/server";
 import { useHandle } from "./handles";
-import { covered, inFinale, inRoom, shownPoll } from "../model/scene";
 
 const TICK_MS = 250;
 

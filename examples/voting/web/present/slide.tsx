@@ -5,13 +5,13 @@ import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { download } from "/ftweb/files.js";
 import { heading } from "/lib/ballot.js";
 import { isWritten } from "/lib/polls.js";
-import { Sheet } from "../slides/sheet";
+import type { Asked } from "../model/polls";
+import { Sheet } from "../slides/pdf-page";
 import { Answers } from "./answers";
 import { Bars } from "./bars";
 import { useFit } from "./fit";
 import { IsStage, useHandle } from "./handles";
-import type { Asked } from "../model/polls";
-import { Explanation, hasOwnView, Solved } from "./solved";
+import { Explanation, hasOwnView, Solved } from "./solutions";
 
 /** A box whose content is as large as fits. Give it a height. */
 export function Projection({

@@ -4,16 +4,7 @@ import type { VNode } from "preact";
 import { isAnswered } from "/lib/lists.js";
 import { rows } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { Grid } from "./paced-grid";
-import { numbers, paced } from "../paced/state";
 import { stageOnly } from "../model/place";
-import { send } from "../model/server";
-import { Switch } from "../ui/controls";
-import { enlargeJoin } from "../ui/join";
-import { Address, canJoin } from "./address";
-import { Lobby } from "./lobby";
-import { Board, Finale } from "./podium";
-import { Timer } from "./progress";
 import {
   aside,
   covered,
@@ -24,6 +15,15 @@ import {
   shownId,
   shownPoll,
 } from "../model/scene";
+import { send } from "../model/server";
+import { numbers, paced } from "../paced/state";
+import { Switch } from "../ui/controls";
+import { enlargeJoin } from "../ui/join";
+import { Address, canJoin } from "./address";
+import { Lobby } from "./lobby";
+import { Grid } from "./paced-grid";
+import { Board, Finale } from "./podium";
+import { Timer } from "./progress";
 import { Projection, Slide } from "./slide";
 
 const showsGrid = (): boolean => !!paced.value && !stageOnly.value && !shownPoll.value;

@@ -3,18 +3,18 @@
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
+import { stageOnly } from "../model/place";
+import { keptId } from "../model/scene";
+import { lesson, newTag, send, state } from "../model/server";
 import { startPaced } from "../paced/starting";
 import { paced } from "../paced/state";
-import { stageOnly } from "../model/place";
-import { lesson, newTag, send, state } from "../model/server";
-import { QuickPolls } from "./quick";
 import { Button, Switch } from "../ui/controls";
 import { CoverButton, StepButton } from "./controls";
-import { openSmallWindow } from "./floating";
-import { NotAnswered } from "./missing";
-import { setPresenting } from "./presenting";
-import { Review } from "./review";
-import { keptId } from "../model/scene";
+import { setPresenting } from "./full-screen";
+import { Review } from "./moderation";
+import { NotAnswered } from "./not-answered";
+import { QuickPolls } from "./quick-polls";
+import { openSmallWindow } from "./small-window";
 
 const hasSteps = computed(() => lesson.value._order.length > 0);
 

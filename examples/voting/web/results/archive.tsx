@@ -2,17 +2,17 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { classNames, earlier } from "../classes/lists";
+import { classNames, earlier } from "../classes/class-store";
 import { caption, inWords } from "../classes/runs";
 import type { Listed } from "../classes/runs";
-import { send } from "../model/server";
 import { reopenClass } from "../handover/handover";
+import { send } from "../model/server";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { tooLong } from "../ui/text";
-import { showRun } from "./lesson";
-import { SaveButtons } from "./saving";
+import { SaveButtons } from "./export";
+import { showRun } from "./run-results";
 
 export function Archive(): VNode {
   const [search, runs] = useSearch(t("findRun"), earlier.value, caption);

@@ -3,9 +3,9 @@
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
-import { lacksList, loadClass } from "../classes/lists";
-import { look } from "../model/names";
+import { lacksList, loadClass } from "../classes/class-store";
 import { load, marked } from "../classes/runs";
+import { look } from "../model/names";
 import { connection, state } from "../model/server";
 import { warn } from "../ui/notice";
 import type { Marked } from "./marks";

@@ -3,22 +3,22 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { askForNames } from "../classes/adding";
-import * as edits from "../classes/edits";
-import { editClass, isInProgress, loadClass, missingCodes } from "../classes/lists";
-import type { Class } from "../classes/lists";
+import { askForNames } from "../classes/add-students";
+import { editClass, isInProgress, loadClass, missingCodes } from "../classes/class-store";
+import type { Class } from "../classes/class-store";
+import * as edits from "../classes/list-edits";
 import { byName, kept, look, NAME_CHARS } from "../model/names";
 import type { List } from "../model/names";
+import { chosenClass } from "../model/results-tab";
 import { send } from "../model/server";
 import { Button, Switch } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { useSearch } from "../ui/search";
 import { tooLong } from "../ui/text";
-import { useFirst } from "./figures";
+import { headings, saveXlsx } from "./export";
 import { tame } from "./file-names";
 import { Loaded } from "./loading";
-import { headings, saveXlsx } from "./saving";
-import { chosenClass } from "../model/results-tab";
+import { useFirst } from "./table-parts";
 
 /** As in students.py. */
 const MOST = 1000;

@@ -2,17 +2,17 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { loadClass } from "../classes/lists";
+import { loadClass } from "../classes/class-store";
 import { inWords, marked } from "../classes/runs";
 import { Button } from "../ui/controls";
 import { useSearch } from "../ui/search";
 import { Rich } from "../ui/text";
-import { figure, Head, outOf, useFirst } from "./figures";
+import { headings, saveCsv, saveXlsx } from "./export";
 import { tame } from "./file-names";
-import { showRun } from "./lesson";
 import { Loaded } from "./loading";
 import type { Progress } from "./loading";
-import { headings, saveCsv, saveXlsx } from "./saving";
+import { showRun } from "./run-results";
+import { figure, Head, outOf, useFirst } from "./table-parts";
 import { columnOf, hardest, percent, questionTable, termOf, termTable } from "./term";
 import type { Term } from "./term";
 

@@ -9,7 +9,7 @@ import { state } from "../model/server";
 import { Button } from "../ui/controls";
 import { warn } from "../ui/notice";
 import type { Page } from "./decks";
-import { Sheet } from "./sheet";
+import { Sheet } from "./pdf-page";
 
 /** The server's limits, so that nothing is uploaded in vain. */
 export const MOST = { megabytes: 100, files: 300, slides: 500, handouts: 20, name: 200 };

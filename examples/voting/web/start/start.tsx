@@ -3,9 +3,9 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
+import { QuickPolls } from "../present/quick-polls";
 import { JoinPanel } from "../ui/join";
-import { Current } from "./current";
-import { QuickPolls } from "../present/quick";
+import { Current } from "./current-class";
 import { Settings } from "./settings";
 import { Today } from "./today";
 

@@ -4,17 +4,7 @@ import { computed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
-import { classKey } from "../model/names";
-import { FlagNote } from "../import/flag-note";
-import { startPaced } from "../paced/starting";
-import { paced } from "../paced/state";
-import { chosenLesson, goTo, place, viewedId } from "../model/place";
-import { state } from "../model/server";
-import { Button, useAttempt } from "../ui/controls";
-import { warn } from "../ui/notice";
 import { ClassField } from "../handover/class-field";
-import { lookAt, startClass } from "../handover/handover";
-import { isAdmitted } from "../handover/owed";
 import {
   begun,
   lastName,
@@ -25,7 +15,17 @@ import {
   runLesson,
   runName,
   typedName,
-} from "../handover/run";
+} from "../handover/current-run";
+import { lookAt, startClass } from "../handover/handover";
+import { isAdmitted } from "../handover/pending";
+import { FlagNote } from "../import/flag-note";
+import { classKey } from "../model/names";
+import { chosenLesson, goTo, place, viewedId } from "../model/place";
+import { state } from "../model/server";
+import { startPaced } from "../paced/starting";
+import { paced } from "../paced/state";
+import { Button, useAttempt } from "../ui/controls";
+import { warn } from "../ui/notice";
 
 const lessons = computed(() => state.value.lessons);
 const underWay = computed(() => (begun.value ? !over.value : runName.value !== "" || isAdmitted()));

@@ -2,7 +2,7 @@ import { signal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { useSteady } from "./steady";
+import { useSteady } from "./stable-value";
 
 export const notice = signal<string | VNode>("");
 

@@ -3,11 +3,11 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { t } from "/lib/words.js";
-import { classKey } from "../model/names";
 import { earlierRuns, hasBegun } from "../classes/runs";
+import { classKey } from "../model/names";
 import { lesson, online, state } from "../model/server";
-import { admittedName, isAdmitted } from "./owed";
-import type { CodeChoice } from "./owed";
+import { admittedName, isAdmitted } from "./pending";
+import type { CodeChoice } from "./pending";
 
 /** False for a class that was only renamed, which has shut nobody out. */
 export const isVouchedFor = (): boolean => isAdmitted() || "_listed" in lesson.value.names;

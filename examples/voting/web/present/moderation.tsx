@@ -6,13 +6,13 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { isWritten } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { pacedInboxes } from "../paced/state";
-import { send, state } from "../model/server";
-import { Button } from "../ui/controls";
-import { GLANCE, useSearch } from "../ui/search";
 import { writtenIn } from "../model/polls";
 import type { Written } from "../model/polls";
 import { currentId, inbox, keptId } from "../model/scene";
+import { send, state } from "../model/server";
+import { pacedInboxes } from "../paced/state";
+import { Button } from "../ui/controls";
+import { GLANCE, useSearch } from "../ui/search";
 
 type Entry = Written & { id: string };
 

@@ -1,8 +1,8 @@
 // What the start place reads of the class in progress. Votes change none of it.
 
 import { computed, signal } from "@preact/signals";
+import { earlier } from "../classes/class-store";
 import { isIdle } from "../classes/idle";
-import { earlier } from "../classes/lists";
 import { hasBegun } from "../classes/runs";
 import { state } from "../model/server";
 

@@ -4,20 +4,20 @@ import { computed, useComputed } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { t } from "/lib/words.js";
+import { askAfter, awaitingSlide } from "../authoring/after-slide";
+import { deleteQuestion } from "../authoring/deleting";
+import { opened, openQuestion } from "../authoring/editor";
+import { toStage } from "../authoring/saving";
+import { bringClass } from "../handover/handover";
+import { flags } from "../model/flags";
+import { isLive, opening, questionsOf, votesIn } from "../model/lessons";
 import { viewedId } from "../model/place";
 import { send, state } from "../model/server";
 import type { Page } from "../slides/decks";
-import { askAfter, awaitingSlide } from "../authoring/placing";
-import { Sheet } from "../slides/sheet";
-import { bringClass } from "../handover/handover";
+import { Sheet } from "../slides/pdf-page";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { Rich } from "../ui/text";
-import { deleteQuestion } from "../authoring/deleting";
-import { opened, openQuestion } from "../authoring/editor";
-import { flags } from "../model/flags";
-import { isLive, opening, questionsOf, votesIn } from "../model/live";
-import { toStage } from "../authoring/saving";
 
 const idsOf = (lesson: string): string[] => questionsOf(state.value, lesson).map(([id]) => id);
 

@@ -5,15 +5,15 @@
 
 import { signal } from "@preact/signals";
 import { t } from "/lib/words.js";
-import { newTag, state } from "../model/server";
-import { dialog } from "../ui/dialog";
-import { pace, sendPaced } from "../model/throttle";
-import { grow, roomIn, seen, stemOf } from "./adding";
-import type { Outcome } from "./adding";
 import { membersOf, toDraft } from "../model/drafts";
 import { clearFlags, flagOf } from "../model/flags";
-import { isLive, opening, questionsOf, titleOf, votesIn } from "../model/live";
-import { rewrite, storedOf } from "./mending";
+import { isLive, opening, questionsOf, titleOf, votesIn } from "../model/lessons";
+import { newTag, state } from "../model/server";
+import { pace, sendPaced } from "../model/throttle";
+import { dialog } from "../ui/dialog";
+import { grow, roomIn, seen, stemOf } from "./add-lessons";
+import type { Outcome } from "./add-lessons";
+import { rewrite, storedOf } from "./block-edits";
 import { families, pair, PART, print, reordered, spread } from "./pairing";
 import type { Entry } from "./pairing";
 

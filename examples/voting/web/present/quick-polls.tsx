@@ -2,9 +2,9 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { leavePaced } from "../paced/running";
 import { goTo } from "../model/place";
 import { newTag, send } from "../model/server";
+import { leavePaced } from "../paced/running";
 import { Button } from "../ui/controls";
 
 async function ask(poll: object): Promise<void> {

@@ -5,11 +5,11 @@
 import { computed } from "@preact/signals";
 import { newCode } from "/lib/codes.js";
 import { explain, t } from "/lib/words.js";
+import { classKey, look } from "../model/names";
+import type { List } from "../model/names";
 import { connection, lesson, send, state } from "../model/server";
 import { lacking, listOf } from "./list";
 import type { Edit } from "./list";
-import { classKey, look } from "../model/names";
-import type { List } from "../model/names";
 import { caption, earlierRuns, load, unseal } from "./runs";
 
 /** This many students fit into one message, both sealed and plain. */

@@ -3,9 +3,9 @@
 import type { VNode } from "preact";
 import { letter } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { dialog } from "../ui/dialog";
-import { Intake } from "./intake";
 import { NAME_CHARS } from "../model/names";
+import { dialog } from "../ui/dialog";
+import { Intake } from "./name-import";
 import { canTurn, columnsOf, shorten, tidy } from "./spreadsheet";
 import type { Entry, Remark } from "./spreadsheet";
 

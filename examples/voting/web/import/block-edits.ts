@@ -4,21 +4,21 @@
 
 import { same } from "/lib/polls.js";
 import { explain, t } from "/lib/words.js";
-import { state } from "../model/server";
-import { sendPaced } from "../model/throttle";
-import { grow, prepare, reason, roomIn, seen, skip, stemOf } from "./adding";
-import type { Outcome } from "./adding";
-import { blocksOf, ownLines } from "./blocks";
-import type { Block } from "./blocks";
-import { seal, toDraft } from "../model/drafts";
 import { opened, openQuestion, turnTo } from "../authoring/editor";
+import { correct, corrected } from "../authoring/saving";
+import { unsavedOf } from "../authoring/unsaved-drafts";
+import { seal, toDraft } from "../model/drafts";
 import { canBeQuiz, isQuiz, MOST } from "../model/fields";
 import type { Edited } from "../model/fields";
 import { clearFlags, sealFlag } from "../model/flags";
-import { loadReader } from "../model/reader";
-import { correct, corrected } from "../authoring/saving";
+import { loadReader } from "../model/question-reader";
+import { state } from "../model/server";
+import { sendPaced } from "../model/throttle";
 import { tooLong } from "../ui/text";
-import { unsavedOf } from "../authoring/unsaved";
+import { grow, prepare, reason, roomIn, seen, skip, stemOf } from "./add-lessons";
+import type { Outcome } from "./add-lessons";
+import { blocksOf, ownLines } from "./blocks";
+import type { Block } from "./blocks";
 
 export const lessonOf = (id = ""): string =>
   Object.entries(state.value.lessons).find(([, { _order }]) => _order.includes(id))?.[0] ?? "";

@@ -5,15 +5,15 @@ import type { VNode } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { save } from "/ftweb/files.js";
 import { t } from "/lib/words.js";
+import { toDraft } from "../model/drafts";
+import { flagOf } from "../model/flags";
+import { questionsOf, titleOf } from "../model/lessons";
 import { viewedId } from "../model/place";
+import { loadReader } from "../model/question-reader";
 import { state } from "../model/server";
 import { Button, useAttempt } from "../ui/controls";
 import { warn } from "../ui/notice";
-import { toDraft } from "../model/drafts";
-import { flagOf } from "../model/flags";
-import { importFiles } from "./importing";
-import { questionsOf, titleOf } from "../model/live";
-import { loadReader } from "../model/reader";
+import { importFiles } from "./import-files";
 import { gathered } from "./report";
 
 const EXPORTS = [

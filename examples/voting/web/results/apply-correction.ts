@@ -1,13 +1,13 @@
 // Sends a correction: beside an archived run, or to the lesson and its class in progress.
 
 import { t } from "/lib/words.js";
+import { rightIn } from "../model/corrections";
+import type { Correction } from "../model/corrections";
 import { membersOf } from "../model/drafts";
 import { MOST } from "../model/fields";
 import { makeKey } from "../model/keys";
-import { connection, send, state } from "../model/server";
-import { rightIn } from "../model/corrections";
-import type { Correction } from "../model/corrections";
 import { isRevealed } from "../model/rounds";
+import { connection, send, state } from "../model/server";
 
 /** Without `run`, it is in the class in progress. */
 export interface Target {

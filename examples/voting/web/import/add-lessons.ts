@@ -6,14 +6,14 @@ import { signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
 import type { Note, Report } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { newTag, send, state } from "../model/server";
-import { blocksOf } from "./blocks";
-import type { Block, Codes } from "./blocks";
 import { seal } from "../model/drafts";
 import { MOST } from "../model/fields";
 import { sealFlag } from "../model/flags";
-import { questionsOf } from "../model/live";
+import { questionsOf } from "../model/lessons";
+import { newTag, send, state } from "../model/server";
 import { pace, sendPaced } from "../model/throttle";
+import { blocksOf } from "./blocks";
+import type { Block, Codes } from "./blocks";
 import { LESSON_QUESTIONS } from "./pairing";
 
 /** This leaves room for the number of a part. */

@@ -5,13 +5,13 @@ import { useContext } from "preact/hooks";
 import { credit, isArranged, isTyped, rightAnswer } from "/lib/marks.js";
 import { share } from "/lib/polls.js";
 import { t } from "/lib/words.js";
+import type { Asked } from "../model/polls";
 import { parts } from "../results/marks";
 import { Rich } from "../ui/text";
 import { Answers } from "./answers";
 import { Bars } from "./bars";
 import { IsStage, useHandle } from "./handles";
 import { Histogram } from "./histogram";
-import type { Asked } from "../model/polls";
 
 type Props = Asked & { earlier: Asked[]; covered: boolean };
 

@@ -3,8 +3,8 @@
 
 import { signal } from "@preact/signals";
 import { t } from "/lib/words.js";
-import { warn } from "../ui/notice";
 import type { Edited } from "../model/fields";
+import { warn } from "../ui/notice";
 
 /** Some browsers never answer. The editor does not wait for them. */
 const OPEN_MS = 3000;

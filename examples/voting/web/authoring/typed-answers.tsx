@@ -2,10 +2,10 @@
 
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
-import { change, fields } from "./editor";
-import { Field } from "./field";
 import { MOST } from "../model/fields";
 import { readRange } from "../model/ranges";
+import { change, fields } from "./editor";
+import { Field } from "./text-field";
 
 const replaced = <Item,>(items: Item[], at: number, item: Item): Item[] =>
   items.map((one, index) => (index === at ? item : one));

@@ -1,10 +1,10 @@
 // What a teacher does to a class's list.
 
 import { newCode } from "/lib/codes.js";
-import { freeId } from "./list";
-import type { Edit } from "./list";
 import { kept } from "../model/names";
 import type { List } from "../model/names";
+import { freeId } from "./list";
+import type { Edit } from "./list";
 
 /** As questions.py cleans a text. A sealed edit gets no check by the server. */
 export function cleanName(typed: string): string {

@@ -5,13 +5,13 @@ import { render } from "preact";
 import type { VNode } from "preact";
 import { guardClicks } from "/ftweb/kit.js";
 import { t } from "/lib/words.js";
-import { status } from "../model/server";
 import { refusal } from "../model/actions";
+import { inFinale, shownPoll } from "../model/scene";
+import { status } from "../model/server";
 import { Address, canJoin, LargeAddress } from "./address";
 import { watchClicker } from "./clicker";
 import { CoverButton, StepButton } from "./controls";
 import { Timer, Turnout } from "./progress";
-import { inFinale, shownPoll } from "../model/scene";
 import { Projection } from "./slide";
 import { Showing } from "./stage";
 

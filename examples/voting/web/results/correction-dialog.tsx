@@ -5,14 +5,14 @@ import { isArranged, isTyped } from "/lib/marks.js";
 import { showRange } from "/lib/numbers.js";
 import { letter, same } from "/lib/polls.js";
 import { t } from "/lib/words.js";
-import { applyCorrection, isArchived } from "./correcting";
 import type { Correction } from "../model/corrections";
+import { oneLine } from "../model/draft-key";
 import { canBeQuiz, hasParts, MOST } from "../model/fields";
-import { oneLine } from "../model/mixing";
 import { readRange } from "../model/ranges";
 import { state } from "../model/server";
 import { dialog } from "../ui/dialog";
 import { tooLong } from "../ui/text";
+import { applyCorrection, isArchived } from "./apply-correction";
 
 export function askCorrection(run: ArchivedRun, id: string, poll: Poll): Promise<boolean> {
   const stored = state.peek()._questions[id];

@@ -9,13 +9,13 @@ import { caption } from "../classes/runs";
 import { Button } from "../ui/controls";
 import { dialog } from "../ui/dialog";
 import { Rich } from "../ui/text";
-import { Accept } from "./accept";
-import { askCorrection } from "./correct";
-import { figure, Head, outOf } from "./figures";
+import { Accept } from "./accept-answer";
+import { askCorrection } from "./correction-dialog";
+import { headings } from "./export";
 import { Loaded, loadMarked } from "./loading";
 import { answer, asked, people, possible, results, total, verdict } from "./marks";
 import type { Asked, Marked } from "./marks";
-import { headings } from "./saving";
+import { figure, Head, outOf } from "./table-parts";
 
 export function showRun(run: Pick<ArchivedRun, "id" | "title" | "name" | "date">): void {
   void dialog(

@@ -3,9 +3,9 @@
 import type { VNode } from "preact";
 import { credit, isTyped } from "/lib/marks.js";
 import { t } from "/lib/words.js";
-import { applyCorrection } from "./correcting";
-import type { Target } from "./correcting";
 import { Button } from "../ui/controls";
+import { applyCorrection } from "./apply-correction";
+import type { Target } from "./apply-correction";
 
 /** The screen lags behind quick clicks, so each builds on the key that the one before has sent. */
 let last = { target: "", commitments: new Set<string | undefined>(), right: [""] };

@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
-import { useSteady } from "../ui/steady";
+import { useSteady } from "../ui/stable-value";
 
 interface Props {
   /** The handle, and the key of the title. */

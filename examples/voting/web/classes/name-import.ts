@@ -3,8 +3,8 @@
 import { computed, signal } from "@preact/signals";
 import type { Note, Sheet } from "/ftweb/questions.js";
 import { explain, t } from "/lib/words.js";
-import { loadReader } from "../model/reader";
 import { look, NAME_CHARS } from "../model/names";
+import { loadReader } from "../model/question-reader";
 import { entriesOf, guessLayout, MOST_NAMES, pastedRows, remarksOn, tidy } from "./spreadsheet";
 import type { Entry, Layout } from "./spreadsheet";
 

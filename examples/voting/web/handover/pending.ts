@@ -8,7 +8,7 @@ import { signal } from "@preact/signals";
 import type { Signal } from "@preact/signals";
 import { newCode } from "/ftweb/door.js";
 import { explain } from "/lib/words.js";
-import { sendList } from "../classes/lists";
+import { sendList } from "../classes/class-store";
 import { hasBegun, waitingRuns } from "../classes/runs";
 import { connection, state, status } from "../model/server";
 import { warn } from "../ui/notice";

@@ -4,19 +4,27 @@ import { useComputed, useSignal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { explain, t } from "/lib/words.js";
+import { deleteQuestion } from "../authoring/deleting";
+import { openQuestion } from "../authoring/editor";
+import { toDraft } from "../model/drafts";
+import { canBeQuiz } from "../model/fields";
+import { flagOf } from "../model/flags";
+import { titleOf } from "../model/lessons";
 import { state } from "../model/server";
 import { Button, Problems, Switch } from "../ui/controls";
 import { Rich } from "../ui/text";
-import type { Outcome } from "./adding";
+import type { Outcome } from "./add-lessons";
+import {
+  change,
+  confirm,
+  lessonOf,
+  makeQuestion,
+  readAgain,
+  storedOf,
+  ticked,
+} from "./block-edits";
 import { textOf } from "./blocks";
 import type { Block } from "./blocks";
-import { deleteQuestion } from "../authoring/deleting";
-import { toDraft } from "../model/drafts";
-import { openQuestion } from "../authoring/editor";
-import { canBeQuiz } from "../model/fields";
-import { flagOf } from "../model/flags";
-import { titleOf } from "../model/live";
-import { change, confirm, lessonOf, makeQuestion, readAgain, storedOf, ticked } from "./mending";
 import { placed } from "./report";
 
 /** A line may hold a whole picture, and a damaged file may be one block. */

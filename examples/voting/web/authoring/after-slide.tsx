@@ -2,10 +2,10 @@
 
 import { computed, signal } from "@preact/signals";
 import { t } from "/lib/words.js";
-import { blank, open, opened } from "./editor";
-import { opening, questionsOf } from "../model/live";
+import { opening, questionsOf } from "../model/lessons";
 import { send, state } from "../model/server";
 import { dialog } from "../ui/dialog";
+import { blank, open, opened } from "./editor";
 
 /** By draft, the slide that it is to follow. */
 const places = signal<Record<string, string>>({});
