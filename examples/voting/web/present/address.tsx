@@ -1,4 +1,4 @@
-// How to join, in short. The kit's panel has the whole of it (ui/join.tsx).
+// How to join, in short. The kit's panel has the whole of it (join-panel.tsx).
 
 import { computed } from "@preact/signals";
 import type { VNode } from "preact";

@@ -18,8 +18,8 @@ import {
 import { send } from "../model/server";
 import { numbers, paced } from "../paced/state";
 import { Switch } from "../ui/controls";
-import { enlargeJoin } from "../ui/join";
 import { Address, canJoin } from "./address";
+import { enlargeJoin } from "./join-panel";
 import { Lobby } from "./lobby";
 import { Grid } from "./paced-grid";
 import { Board, Finale } from "./podium";

@@ -3,8 +3,8 @@
 import type { VNode } from "preact";
 import { t } from "/lib/words.js";
 import { stageOnly } from "../model/place";
+import { JoinPanel } from "../present/join-panel";
 import { QuickPolls } from "../present/quick-polls";
-import { JoinPanel } from "../ui/join";
 import { Current } from "./current-class";
 import { Settings } from "./settings";
 import { Today } from "./today";
