@@ -83,3 +83,43 @@ def test_every_exempt_file_exists() -> None:
     """Otherwise a new file could inherit the exemption."""
     lines = (ROOT / "scripts" / "lint_exempt.txt").read_text().splitlines()
     assert [line for line in lines if not line.startswith("#") and not (ROOT / line).exists()] == []
+
+
+def copy_settings_of_voting(checkout: Path) -> None:
+    folder = Path("examples/voting/web")
+    (checkout / folder).mkdir(parents=True)
+    shutil.copy(ROOT / folder / ".oxlintrc.json", checkout / folder)
+
+
+def test_imports_in_the_presenters_page_go_one_way(checkout: Path) -> None:
+    copy_settings_of_voting(checkout)
+    target = "export const one = 1;\nexport type One = 1;\n"
+    good = {f"voting/web/{folder}target.ts": target for folder in ("", "model/", "edit/")}
+    good["voting/web/import/down.ts"] = 'export { one } from "../model/target";\n'
+    good["voting/web/main.ts"] = 'export { one } from "./edit/target";\n'
+    bad = {
+        "voting/web/import/up.ts": 'export { one } from "../edit/target";\n',
+        "voting/web/ui/type.ts": 'import type { One } from "../model/target";\n\n'
+        "export const one: One = 1;\n",
+        "voting/web/edit/top.ts": 'export { one } from "../target";\n',
+        "voting/web/unlisted/new.ts": 'export { one } from "../model/target";\n',
+    }
+    status, said = run(checkout, good | bad, *LINT)
+    assert status == 1
+    assert set(re.findall(r"examples/([\w/]+\.\w+)", said)) == set(bad), said
+
+
+def test_the_presenters_page_has_the_rules_of_every_example(checkout: Path) -> None:
+    """Its own settings must repeat some of the root's, which oxlint does not pass on."""
+    copy_settings_of_voting(checkout)
+    script = """
+        import { connect } from "/ftweb/client.js";
+        for (const one of [connect]) await one()._hidden;
+        name = 1 == 2;
+    """
+    names = ("voting/web/edit/one.ts", "voting/web/edit/one.test.ts")
+    command = ("node_modules/.bin/oxlint", "--format=unix", "examples")
+    _, nested = run(checkout, dict.fromkeys(names, script), *command)
+    _, root = run(checkout, {}, *command, "--disable-nested-config")
+    assert "eqeqeq" in root
+    assert sorted(nested.splitlines()) == sorted(root.splitlines())
