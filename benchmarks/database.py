@@ -34,7 +34,7 @@ from shared.results import finish, machine, say, summary
 from ftweb.app import Machine
 from ftweb.app.state import payload
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
-from ftweb.cli.packages import prepare
+from ftweb.cli.checks.packages import prepare
 from ftweb.rejoin.genesis import replayed
 from tests.e2e.classroom import Bridge
 from tests.lan.lan import Lan

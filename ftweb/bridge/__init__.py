@@ -3,24 +3,25 @@
 It serves the pages and the runtime, relays frames between the tabs (:mod:`ftweb.relay`), publishes
 the server over mDNS and keeps a durable replica. It never hosts the app.
 
-In dependency order::
+Each part imports only from those below it::
 
-    base/        configuration and secrets, the app as a zip, and who may use the bridge
-    pages/       the files that it serves, with their headers
-    sockets/     the sockets of pages and scripts: joining, limits and the reading loop
-    replica/     the replica in SQLite, and its start
-    nats/        ordered streams over NATS servers
-    data/        checks of the saved data, dated copies and backups
-    files/       files, stored as chunks
-    http/        passes HTTP and WebSockets to a tab
-    group/       other bridges of the same server, and the links to them
-    playground   simulated devices and live reload, for ``ftweb dev``
+    server       starts and stops all parts in order; start here
+    web          the routes: everything that answers at the bridge's port
+    status/      health, metrics, and the notices and advice that a presenter sees
+    archivist    encrypts what an app archives, and saves it as a file
+    finding/     lets pages find the bridge at a new address, and takes a lesson over from them
     member       the bridge's replica and relay, through all epochs
-    health       the state of the bridge
-    metrics      its figures for Prometheus
-    advice       why no phone may be getting through
-    web          everything that answers at its port
-    server       starts and stops all parts in order
+    dev/         live reload and simulated devices, for ``ftweb dev``
+    group/       other bridges of the same server, and the links to them
+    http/        passes HTTP and WebSockets to a tab
+    files/       shared files, stored as chunks
+    data/        the data directory as a whole: checks, dated copies, backups and upgrades
+    pages/       the files that browsers load, with their headers
+    sockets/     the sockets of pages and scripts: joining, limits and the reading loop
+    replica/     the replica's storage in SQLite, and its start
+    nats/        ordered streams over NATS servers
+    access/      who may use the bridge: origins, tokens, the door and limits by address
+    base/        configuration and secrets, the data directory's layout, and the app as a zip
 
 Names are imported on first use, so that a search for servers does not load a web server.
 """
@@ -31,8 +32,8 @@ import importlib
 from typing import TYPE_CHECKING, Any, Final
 
 if TYPE_CHECKING:
+    from ftweb.bridge.access.started import Started
     from ftweb.bridge.base.config import BridgeConfig, Identity, load_identity
-    from ftweb.bridge.base.started import Started
     from ftweb.bridge.server import serve
     from ftweb.mdns.browser import Found, browse
 
@@ -42,7 +43,7 @@ _HOMES: Final = {
     "BridgeConfig": "ftweb.bridge.base.config",
     "Found": "ftweb.mdns.browser",
     "Identity": "ftweb.bridge.base.config",
-    "Started": "ftweb.bridge.base.started",
+    "Started": "ftweb.bridge.access.started",
     "browse": "ftweb.mdns.browser",
     "load_identity": "ftweb.bridge.base.config",
     "serve": "ftweb.bridge.server",

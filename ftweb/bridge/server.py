@@ -20,31 +20,31 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from pathlib import Path
 
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts
+from ftweb.bridge.access.started import Started, describe
 from ftweb.bridge.base.bundle import Bundle, make_bundle
 from ftweb.bridge.base.capacity import raise_client_capacity
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.private import make_private
-from ftweb.bridge.base.security import AllowedHosts
-from ftweb.bridge.base.started import Started, describe
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.copies import Copier
 from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.data.set_aside import FolderKeeper
 from ftweb.bridge.data.upgrade import open_records
+from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.group.group import Group, local_names
 from ftweb.bridge.group.twins import renew_bridge_id
-from ftweb.bridge.health import Health
 from ftweb.bridge.member import Member
-from ftweb.bridge.notices import Notices
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
-from ftweb.bridge.playground import Playground
-from ftweb.bridge.replica.archive import ArchivingStorage
+from ftweb.bridge.replica.audit_log import ArchivingStorage
 from ftweb.bridge.replica.bootstrap import next_start, own_nodes
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import HttpServer, uvicorn_config
 from ftweb.bridge.sockets.listener import listen, report_unless_reset
+from ftweb.bridge.status.health import Health
+from ftweb.bridge.status.notices import Notices
 from ftweb.bridge.web import Web
 from ftweb.client.sealing import KeyPair
 from ftweb.errors import FtwebError

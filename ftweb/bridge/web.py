@@ -7,18 +7,17 @@ import asyncio
 from starlette.applications import Starlette
 from starlette.routing import Mount, Route, WebSocketRoute
 
-from ftweb.bridge.advice import Advice
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts, App, Guard
 from ftweb.bridge.archivist import Archivist
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.gate import Gate
-from ftweb.bridge.base.security import AllowedHosts, App, Guard
 from ftweb.bridge.data.download import BackupDownload
+from ftweb.bridge.dev.playground import Playground
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.finding.catch_up import CatchUp
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.links import LINK_PATH, LinkEndpoint
-from ftweb.bridge.health import Health
 from ftweb.bridge.http.front import Front
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.page_servers import PageServers
@@ -27,13 +26,14 @@ from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channels
 from ftweb.bridge.http.tokens import TokenFilter
 from ftweb.bridge.member import Member
-from ftweb.bridge.metrics import Metrics
 from ftweb.bridge.pages.assets import Assets
 from ftweb.bridge.pages.bundle_access import guard_bundle
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.bridge.pages.sharing import shared_with_pages
-from ftweb.bridge.playground import Playground
 from ftweb.bridge.sockets.clients import Sockets
+from ftweb.bridge.status.advice import Advice
+from ftweb.bridge.status.health import Health
+from ftweb.bridge.status.metrics import Metrics
 from ftweb.protocol.proof import Verifier
 from ftweb.relay.connection import Registry
 

@@ -189,7 +189,7 @@ def run(
     """
     from ftweb.cli.builtin import find_app
     from ftweb.cli.network import NetworkOptions
-    from ftweb.cli.run import RunOptions, run_app
+    from ftweb.cli.serve.run import RunOptions, run_app
 
     run_app(
         RunOptions(
@@ -261,7 +261,7 @@ def dev(app_dir: Path, port: int, data: Path | None, no_browser: bool, as_json: 
       ftweb dev my_app
     """
     from ftweb.cli.builtin import find_app
-    from ftweb.cli.dev import DevOptions, develop
+    from ftweb.cli.serve.dev import DevOptions, develop
 
     develop(
         DevOptions(
@@ -299,7 +299,7 @@ def check(app_dir: Path, as_json: bool, with_files: bool) -> None:
                                        bytes, simulation, notes
     """
     from ftweb.cli.builtin import find_app
-    from ftweb.cli.report import report_app
+    from ftweb.cli.checks.report import report_app
 
     report_app(find_app(app_dir), as_json=as_json, with_files=with_files)
 
@@ -319,7 +319,7 @@ def types(app_dir: Path, output: Path | None) -> None:
       ftweb types my_app --output my_app/web/src/requests.ts
     """
     from ftweb.cli.builtin import find_app
-    from ftweb.cli.check import check_app
+    from ftweb.cli.checks.check import check_app
 
     text = check_app(find_app(app_dir), typescript=True).typescript.encode()
     if output is None:
@@ -371,8 +371,8 @@ def rescue(
     """
     from ftweb.cli.builtin import find_app
     from ftweb.cli.network import NetworkOptions
-    from ftweb.cli.rescue import read_link, rescue_class
-    from ftweb.cli.run import RunOptions
+    from ftweb.cli.serve.rescue import read_link, rescue_class
+    from ftweb.cli.serve.run import RunOptions
 
     token, links_port = read_link(link)
     options = RunOptions(
@@ -433,8 +433,8 @@ def bridge(
       ftweb bridge --nats URL ADDRESS       from another subnet, over NATS
       ftweb bridge ADDRESS --json           for scripts: as ftweb run
     """
-    from ftweb.cli.bridge import BridgeOptions, run_bridge
     from ftweb.cli.network import NetworkOptions
+    from ftweb.cli.serve.bridge import BridgeOptions, run_bridge
 
     run_bridge(
         BridgeOptions(
@@ -483,7 +483,7 @@ def doctor(host: str, port: int, data: Path | None, phones: bool, as_json: bool)
         from ftweb.cli.rehearsal.command import run_rehearsal
 
         context.exit(run_rehearsal(host=host, port=port, as_json=as_json))
-    from ftweb.cli.doctor import examine
+    from ftweb.cli.diagnose.doctor import examine
 
     context.exit(examine(host=host, port=port, data=data, as_json=as_json))
 
@@ -516,7 +516,7 @@ def browse(timeout: float, as_json: bool) -> None:
       ftweb browse --json           name, type, host, addresses, port, url, path,
                                     guid, epoch, term, node
     """
-    from ftweb.cli.browse import browse_network
+    from ftweb.cli.diagnose.browse import browse_network
 
     browse_network(timeout=timeout, as_json=as_json)
 
@@ -668,8 +668,8 @@ def audit(data: Path, app_dir: Path | None, as_json: bool) -> None:
       ftweb audit ./copy --app voting
       ftweb audit ./saved --json          confirmed, wrong, not_covered, other_version
     """
-    from ftweb.cli.audit import run_audit
     from ftweb.cli.builtin import find_app
+    from ftweb.cli.data.audit import run_audit
 
     status = run_audit(data, None if app_dir is None else find_app(app_dir), as_json=as_json)
     click.get_current_context().exit(status)
@@ -700,7 +700,7 @@ def backup(file: Path, app: Path | None, name: str | None, data: Path | None, fo
       ftweb backup physics.zip --app voting --name "Physics 101"
       ftweb backup term.zip --data ./saved
     """
-    from ftweb.cli.backup import DataOptions, back_up
+    from ftweb.cli.data.backup import DataOptions, back_up
 
     back_up(file, DataOptions(data=data, app=app, name=name), force=force)
 
@@ -721,7 +721,7 @@ def restore(file: Path, app: Path | None, name: str | None, data: Path | None, f
       ftweb restore term.zip --app my_app      the app is in another place here
       ftweb restore term.zip --data ./saved
     """
-    from ftweb.cli.backup import DataOptions, restore_backup
+    from ftweb.cli.data.backup import DataOptions, restore_backup
 
     restore_backup(file, DataOptions(data=data, app=app, name=name), force=force)
 
@@ -752,8 +752,8 @@ def database_export(file: Path, of: str | None, force: bool, **which: Any) -> No
       ftweb database export today.db
       ftweb database export uploads.zip --of uploads --app my_app
     """
-    from ftweb.cli.backup import DataOptions
-    from ftweb.cli.database import export_database
+    from ftweb.cli.data.backup import DataOptions
+    from ftweb.cli.data.database import export_database
 
     export_database(file, DataOptions(**which), of=of, force=force)
 
@@ -771,8 +771,8 @@ def database_import(file: Path, of: str | None, **which: Any) -> None:
     Examples:
       ftweb database import today.db --app my_app
     """
-    from ftweb.cli.backup import DataOptions
-    from ftweb.cli.database import import_database
+    from ftweb.cli.data.backup import DataOptions
+    from ftweb.cli.data.database import import_database
 
     import_database(file, DataOptions(**which), of=of)
 
@@ -795,8 +795,8 @@ def database_run(arguments: tuple[str, ...], **which: Any) -> None:
       ftweb database run --app . -m flask --app blog init-db
       ftweb database run --app . -m sqlite3 blog.db
     """
-    from ftweb.cli.backup import DataOptions
-    from ftweb.cli.database import run_on_database
+    from ftweb.cli.data.backup import DataOptions
+    from ftweb.cli.data.database import run_on_database
 
     run_on_database(arguments, DataOptions(**which))
 
@@ -819,7 +819,7 @@ def open_(path: Path, app: Path | None, no_browser: bool, as_json: bool) -> None
       ftweb open saved/set-aside/2026-03-09-1015-4f2a9c
       ftweb open term.zip
     """
-    from ftweb.cli.opening import open_saved
+    from ftweb.cli.serve.opening import open_saved
 
     open_saved(path, app=app, open_browser=not (no_browser or as_json), as_json=as_json)
 
@@ -839,7 +839,7 @@ def keep(laptop: str, at: str, data: Path, yes: bool) -> None:
     Examples:
       ftweb keep 4f2a9c01 --at localhost:8765 --data ./saved
     """
-    from ftweb.cli.keep import keep_results
+    from ftweb.cli.data.keep import keep_results
 
     keep_results(laptop, at=at, data=data, yes=yes)
 

@@ -24,7 +24,7 @@ import click
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
-from ftweb.cli.packages import prepare
+from ftweb.cli.checks.packages import prepare
 from ftweb.cli.terminal import quoted
 from ftweb.simulation.browser import engine
 from ftweb.simulation.checks.workload import App

@@ -22,7 +22,8 @@ from typing import Final
 
 import click
 
-from ftweb.cli import check, commands, errors
+from ftweb.cli import commands, errors
+from ftweb.cli.checks import check
 from ftweb.flyweb import prepare
 
 APP: Final = "voting"
@@ -92,10 +93,10 @@ def _vote() -> None:
     from ftweb.app.api.loader import load_app
     from ftweb.bridge.base.lock import try_lock
     from ftweb.bridge.data.check import load_keys
-    from ftweb.cli import run
-    from ftweb.cli.adopt import find_data_dir
     from ftweb.cli.builtin import built_in_apps
+    from ftweb.cli.data.adopt import find_data_dir
     from ftweb.cli.network import free_port
+    from ftweb.cli.serve import run
 
     app = built_in_apps()[APP]
     server = load_app(app)

@@ -31,7 +31,7 @@ from zeroconf.asyncio import AsyncServiceInfo
 
 from ftweb.app import Machine, commands
 from ftweb.app.state import patch
-from ftweb.bridge.base.gate import Admission, Gate
+from ftweb.bridge.access.gate import Admission, Gate
 from ftweb.bridge.files.keepers import FileReport
 from ftweb.epochs import SALTS
 from ftweb.errors import CODES, FtwebError
@@ -45,7 +45,7 @@ from ftweb.protocol import codec, frames
 from ftweb.raft import Configuration, Entry, EntryKind, NodeId
 from ftweb.raft.snapshot import build
 from ftweb.replica.admission import check_snapshot, read_entries
-from tests.bridge.base.test_security import IDENTITY
+from tests.bridge.access.test_security import IDENTITY
 from tests.bridge.conftest import PATIENCE, Bridge
 from tests.protocol.test_codec_properties import FRAMES, MESSAGES, framed, of
 

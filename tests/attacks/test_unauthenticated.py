@@ -9,7 +9,7 @@ from collections.abc import AsyncIterator
 import pytest
 
 import ftweb.flyweb
-from ftweb.bridge.base.slots import Slots
+from ftweb.bridge.access.slots import Slots
 from ftweb.bridge.sockets import http_server
 from ftweb.limits import CONNECTIONS_PER_ADDRESS
 from tests.bridge.conftest import (

@@ -19,14 +19,15 @@ from ftweb.bridge.group.join import Presenter, ask, join, keep_bridges, remember
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.http.tokens import TokenFilter
 from ftweb.bridge.nats import embedded
-from ftweb.cli import adopt, commands, network, standalone
-from ftweb.cli.audit import note_app
+from ftweb.cli import commands, network, standalone
+from ftweb.cli.data import adopt
+from ftweb.cli.data.audit import note_app
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import PICTURE, PIXELS, chunk, running, upload
 from tests.bridge.data.test_upgrade import lesson, version_of
 from tests.bridge.http.test_journal import add
 from tests.bridge.laptops import teacher_at
-from tests.bridge.test_notices import laptops, teach_apart, told
+from tests.bridge.status.test_notices import laptops, teach_apart, told
 from tests.layout_guard import find_unnamed, list_files
 
 __all__ = ["laptops"]

@@ -15,7 +15,7 @@ from ftweb.bridge.http.tokens import TOKENS_FILE, TokenFilter
 from ftweb.rejoin.replay import Replay
 from tests.bridge.conftest import eventually
 from tests.bridge.laptops import teacher_at
-from tests.bridge.test_notices import run, told
+from tests.bridge.status.test_notices import run, told
 from tests.disk.laptops import Laptops
 from tests.disk.people import Person, Story
 from tests.disk.sides import select

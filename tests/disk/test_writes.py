@@ -13,7 +13,7 @@ import pytest
 from websockets.asyncio.client import connect
 
 from ftweb import RequestError
-from ftweb.cli.data_mistakes import data_mistakes
+from ftweb.cli.checks.data_mistakes import data_mistakes
 from ftweb.testing import play
 from tests.bridge.conftest import eventually
 from tests.disk import write_cases as cases

@@ -21,7 +21,7 @@ import pytest
 import ftweb
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
-from ftweb.cli.check import check_app
+from ftweb.cli.checks.check import check_app
 from ftweb.cli.commands import cli
 from ftweb.simulation.schedule.runner import run_many
 from tests.bridge.conftest import PATIENCE, Bridge

@@ -17,7 +17,7 @@ from starlette.routing import Route
 
 from ftweb.app import init_server
 from ftweb.app.api.hashing import urandom
-from ftweb.bridge.base.security import AllowedHosts
+from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.data.set_aside import read_cases, read_requests
 from ftweb.bridge.http.journal import JOURNAL_FILE
 from ftweb.client.socket import ClientSocket

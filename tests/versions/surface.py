@@ -18,9 +18,13 @@ import msgspec
 from websockets.asyncio.client import connect
 
 from ftweb import files
-from ftweb.cli import browse
 from ftweb.cli.commands import cli
 from ftweb.errors import CODES
+
+try:
+    from ftweb.cli.diagnose import browse
+except ImportError:  # a release up to 1.2
+    from ftweb.cli import browse
 
 API = Path(__file__).parents[2] / "docs" / "python-api.md"
 

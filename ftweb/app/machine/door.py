@@ -7,7 +7,7 @@
 - Orders keep their proofs. A bridge checks them, so a host cannot invent one in a snapshot.
 - Ending the class voids all earlier orders. A class is named by the time at which it began.
 - Nothing here is secret. Bridges derive tokens from these times and the presenter token
-  (:mod:`ftweb.bridge.base.gate`).
+  (:mod:`ftweb.bridge.access.gate`).
 """
 
 from __future__ import annotations

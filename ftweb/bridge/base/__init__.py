@@ -1,1 +1,1 @@
-"""The common base of a bridge's parts: its configuration, the app, and who may use it."""
+"""What all parts of a bridge build on: its configuration, its data directory and the app."""

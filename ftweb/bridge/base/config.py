@@ -45,7 +45,7 @@ class Identity:
 
     guid: str
     join_token: str
-    """128 random bits that let a client join, until a presenter replaces them (:mod:`.gate`)."""
+    """128 random bits that let a client join, until a presenter replaces them."""
     presenter_token: str
     """Lets a client join as a presenter."""
 
@@ -81,7 +81,7 @@ class BridgeConfig:
     names: tuple[str, ...] = ()
     """Host names by which it may be addressed, besides its own."""
     fronted: bool = False
-    """A proxy on this machine may stand in front (:mod:`.security`)."""
+    """A proxy on this machine may stand in front (:mod:`..access.security`)."""
     proxy: Proxy | None = None
     """A proxy or tunnel through which people reach it (:mod:`.proxy`)."""
     certificate: Certificate | None = None
@@ -101,7 +101,7 @@ class BridgeConfig:
     checks: Server | None = None
     """The app, if its replication is active: the bridge then runs its handlers too."""
     audit: bool = False
-    """Keep the whole log (:mod:`ftweb.bridge.replica.archive`)."""
+    """Keep the whole log (:mod:`ftweb.bridge.replica.audit_log`)."""
     copies: bool = True
     """Take dated copies of the data (:mod:`ftweb.bridge.data.copies`)."""
     borrows_port: bool = False

@@ -24,9 +24,9 @@ from urllib.parse import quote
 from starlette.requests import Request
 from starlette.responses import FileResponse, JSONResponse, Response
 
+from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.replica.inventory import in_words
 from ftweb.bridge.replica.sqlite import SqliteStorage

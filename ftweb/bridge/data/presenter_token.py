@@ -14,7 +14,7 @@ from ftweb.app.machine.door import Door
 from ftweb.bridge.base.config import BridgeConfig, keep_identity, new_identity
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.check import check_database
-from ftweb.bridge.replica.archive import ArchivingStorage
+from ftweb.bridge.replica.audit_log import ArchivingStorage
 from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
 from ftweb.bridge.replica.sqlite import SqliteStorage
 

@@ -8,7 +8,7 @@ import json
 from collections.abc import AsyncIterator
 from typing import Any
 
-from ftweb.bridge.base.security import Receive, Scope, Send
+from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.errors import FileError
 from ftweb.limits import HTTP_STALL_SECONDS, PAYLOAD_BYTES
 

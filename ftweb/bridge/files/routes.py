@@ -24,9 +24,9 @@ from typing import Any, Final
 from urllib.parse import quote
 
 from ftweb.app.state import view
-from ftweb.bridge.base.gate import Gate
-from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send
-from ftweb.bridge.base.slots import Slots
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send
+from ftweb.bridge.access.slots import Slots
 from ftweb.bridge.files.keepers import FileReport, Keepers
 from ftweb.bridge.files.ranges import Span, decide, parts_of
 from ftweb.bridge.files.request import FileRequest, Headers

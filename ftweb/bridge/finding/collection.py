@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from ftweb.bridge import wording
-from ftweb.bridge.base.vouchers import Voucher
+from ftweb.bridge.access.vouchers import Voucher
+from ftweb.bridge.data import wording
 from ftweb.bridge.data.survey import needs_of, survey
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.inventory import in_words

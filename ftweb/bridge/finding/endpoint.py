@@ -19,9 +19,9 @@ from starlette.requests import ClientDisconnect, Request
 from starlette.responses import Response
 from starlette.routing import Route
 
+from ftweb.bridge.access.security import AllowedHosts
+from ftweb.bridge.access.vouchers import Voucher, Vouchers
 from ftweb.bridge.base.proxy import PROXIED
-from ftweb.bridge.base.security import AllowedHosts
-from ftweb.bridge.base.vouchers import Voucher, Vouchers
 from ftweb.bridge.finding.collection import Collection
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import COPIES_AT_ONCE, COPY_BYTES

@@ -17,10 +17,10 @@ from typing import Final
 
 from starlette.applications import Starlette
 
+from ftweb.bridge.access.security import AllowedHosts, Guard
+from ftweb.bridge.access.vouchers import Voucher
 from ftweb.bridge.base.config import Identity, keep_identity
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.base.security import AllowedHosts, Guard
-from ftweb.bridge.base.vouchers import Voucher
 from ftweb.bridge.finding.collection import Collection, Offer
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.join import keep_bridges

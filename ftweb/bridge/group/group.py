@@ -28,8 +28,8 @@ from urllib.parse import urlsplit
 
 from zeroconf import EventLoopBlocked, NotRunningException
 
+from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.group.join import keep_bridges, known_bridges
 from ftweb.bridge.group.links import Dialer, LinkEndpoint
 from ftweb.bridge.group.nats_links import NatsLinks

@@ -26,6 +26,8 @@ from urllib.parse import parse_qs, urlsplit
 import msgspec
 
 from ftweb.app.machine.door import Door
+from ftweb.bridge.access.gate import Admission, Gate
+from ftweb.bridge.access.security import BUNDLE_PATH
 from ftweb.bridge.base.bundle import Bundle, read_bundle
 from ftweb.bridge.base.config import (
     IDENTITY_FILE,
@@ -35,9 +37,7 @@ from ftweb.bridge.base.config import (
     load_identity,
 )
 from ftweb.bridge.base.disk import unusable
-from ftweb.bridge.base.gate import Admission, Gate
 from ftweb.bridge.base.private import FOLDER, write_private
-from ftweb.bridge.base.security import BUNDLE_PATH
 from ftweb.bridge.group.links import DialedLink, greet
 from ftweb.bridge.group.nats_links import visit
 from ftweb.bridge.group.tls import TlsContexts, TlsWire

@@ -31,8 +31,8 @@ from websockets.asyncio.connection import Connection
 from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidURI
 from websockets.protocol import State
 
+from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.security import Receive, Scope, Send
 from ftweb.bridge.group.tls import (
     TLS_MESSAGE_BYTES,
     UNENCRYPTED,

@@ -11,7 +11,7 @@ from __future__ import annotations
 import asyncio
 from typing import Final
 
-from ftweb.bridge.base.security import Receive
+from ftweb.bridge.access.security import Receive
 from ftweb.limits import HTTP_REPLAY_BYTES, HTTP_STALL_SECONDS
 
 

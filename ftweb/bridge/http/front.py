@@ -12,7 +12,7 @@
 
 from __future__ import annotations
 
-from ftweb.bridge.base.security import App, Receive, Scope, Send
+from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.http.refusals import redirect
 from ftweb.bridge.pages.assets import Assets
 from ftweb.mdns.addresses import url

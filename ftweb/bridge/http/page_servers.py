@@ -15,7 +15,7 @@ a tab's socket for HTTP.
   presenter decides who may host, only pages of the device that published the server stand by.
 - When the last page has gone, so have the announcement, the port and all connections. All
   addresses share the slots for servers and for pages that stand by
-  (:mod:`ftweb.bridge.base.slots`), so one device cannot take them all.
+  (:mod:`ftweb.bridge.access.slots`), so one device cannot take them all.
 - The bridge checks with ``ping`` that the page is still there. The page itself answers, since a
   frozen page still answers WebSocket pings. After PAGE_SILENCE_SECONDS of silence it counts as
   gone.
@@ -36,10 +36,10 @@ import msgspec
 from ftweb.alarm import Alarm
 from ftweb.app.api.server import check_name
 from ftweb.app.state import payload
+from ftweb.bridge.access.gate import Admission, Gate
+from ftweb.bridge.access.security import AllowedHosts, App, Guard, Receive, Scope, Send
+from ftweb.bridge.access.slots import Slots
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.gate import Admission, Gate
-from ftweb.bridge.base.security import AllowedHosts, App, Guard, Receive, Scope, Send
-from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.http.requests import Forwarder
 from ftweb.bridge.http.tabs import Channel, TabStream
 from ftweb.bridge.sockets.http_server import serving

@@ -12,7 +12,7 @@ from __future__ import annotations
 import asyncio
 from typing import Final
 
-from ftweb.bridge.base.security import App, Receive, Scope, Send
+from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.flyweb.cookies import COMPANION
 from ftweb.flyweb.exchange import Message

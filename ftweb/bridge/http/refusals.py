@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from ftweb.bridge.base.security import Receive, Scope, Send
+from ftweb.bridge.access.security import Receive, Scope, Send
 
 REFUSALS: Final[dict[int, tuple[str, str]]] = {
     408: ("upload_stalled", "The body of the request did not come in time."),

@@ -28,7 +28,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import Any, Final
 
-from ftweb.bridge.base.security import Receive, Scope, Send
+from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.http.body import GONE, Upload, UploadError
 from ftweb.bridge.http.refusals import redirect, refuse
 from ftweb.bridge.http.resume import DownloadProgress

@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from ftweb.bridge.base.security import Scope
+from ftweb.bridge.access.security import Scope
 from ftweb.flyweb import wire
 
 _CONTENT_RANGE: Final = re.compile(rb"bytes (\d+)-(\d+)/(\d+|\*)")

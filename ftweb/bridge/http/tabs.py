@@ -16,8 +16,8 @@ import asyncio
 import logging
 from typing import Final, Protocol
 
-from ftweb.bridge.base.gate import Gate
-from ftweb.bridge.base.security import Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import Receive, Scope, Send, challenge, who_joins
 from ftweb.bridge.http.journal import HttpJournal
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire
 from ftweb.errors import FrameError

@@ -21,8 +21,8 @@ from typing import Final
 import msgspec
 
 from ftweb.app.machine.ancestry import Ancestry
+from ftweb.bridge.access.security import App, Receive, Scope, Send
 from ftweb.bridge.base.private import write_private
-from ftweb.bridge.base.security import App, Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
 from ftweb.flyweb.cookies import digest_token
 from ftweb.flyweb.exchange import Message

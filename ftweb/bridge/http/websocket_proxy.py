@@ -30,7 +30,7 @@ from websockets.exceptions import (
 from websockets.http11 import Response
 from websockets.typing import Subprotocol
 
-from ftweb.bridge.base.security import Receive, Scope, Send
+from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.limits import CLOSE_SECONDS, HTTP_HEAD_SECONDS, HTTP_HOST_SECONDS, HTTP_MESSAGE_BYTES
 
 SERVICE_RESTART: Final = 1012

@@ -22,7 +22,7 @@ from typing import Any, Final
 
 from websockets.exceptions import WebSocketException
 
-from ftweb.bridge.base.security import Receive, Scope, Send
+from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
 from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, opening
 from ftweb.bridge.http.websocket_proxy import SERVICE_RESTART, proxy_to, was_proxied

@@ -31,8 +31,8 @@ from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from ftweb.bridge.access.security import BUNDLE_PATH, Receive, Scope, Send
 from ftweb.bridge.base.bundle import Bundle
-from ftweb.bridge.base.security import BUNDLE_PATH, Receive, Scope, Send
 from ftweb.bridge.pages import host_page
 from ftweb.errors import AppLoadError
 

@@ -1,7 +1,7 @@
 """Lets only those who may join download the app's bundle.
 
 The request has ``Authorization: Bearer`` with the join token or a ticket, as for shared files
-(:mod:`ftweb.bridge.base.gate`). A presenter's page has neither. It shows the proof of a hello
+(:mod:`ftweb.bridge.access.gate`). A presenter's page has neither. It shows the proof of a hello
 instead, made for the nonce :data:`PROOF_NONCE`, which opens nothing else.
 
 The secret is in a header, so that no log of addresses has it, and so that a browser's cached copy
@@ -16,8 +16,8 @@ from typing import Final
 from starlette.datastructures import Headers
 from starlette.responses import PlainTextResponse, Response
 
-from ftweb.bridge.base.gate import Gate
-from ftweb.bridge.base.security import BUNDLE_PATH, App, Receive, Scope, Send
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import BUNDLE_PATH, App, Receive, Scope, Send
 from ftweb.errors import FrameError
 from ftweb.protocol.proof import Verifier
 

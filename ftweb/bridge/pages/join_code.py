@@ -19,7 +19,7 @@ from typing import Final
 from starlette.requests import ClientDisconnect, Request
 from starlette.responses import JSONResponse, Response
 
-from ftweb.bridge.base.gate import Gate
+from ftweb.bridge.access.gate import Gate
 from ftweb.limits import BUCKETS_KEPT, JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_CODE_SECONDS
 from ftweb.protocol.tokens import code_of
 from ftweb.relay.bucket import TokenBucket, TokenBuckets

@@ -7,7 +7,7 @@ from typing import Any
 
 from starlette.datastructures import MutableHeaders
 
-from ftweb.bridge.base.security import AllowedHosts, App, Receive, Scope, Send
+from ftweb.bridge.access.security import AllowedHosts, App, Receive, Scope, Send
 
 
 def shared_with_pages(app: App, hosts: AllowedHosts) -> App:

@@ -25,11 +25,11 @@ from urllib.parse import urlsplit
 
 import msgspec
 
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
+from ftweb.bridge.access.vouchers import BUNDLE_CHARS, Voucher, Vouchers
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.gate import Gate
 from ftweb.bridge.base.proxy import PROXIED
-from ftweb.bridge.base.security import AllowedHosts, Receive, Scope, Send, challenge, who_joins
-from ftweb.bridge.base.vouchers import BUNDLE_CHARS, Voucher, Vouchers
 from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.bridge.sockets.deflate import Pace
 from ftweb.bridge.sockets.websocket import EXTENSION, SocketWire

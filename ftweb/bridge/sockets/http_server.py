@@ -15,9 +15,9 @@ import uvicorn
 from uvicorn.protocols.http.h11_impl import H11Protocol
 
 from ftweb.alarm import Alarm
+from ftweb.bridge.access.security import App, Receive, Scope, Send
+from ftweb.bridge.access.slots import Slot, Slots
 from ftweb.bridge.base.proxy import Proxy, ProxyReader
-from ftweb.bridge.base.security import App, Receive, Scope, Send
-from ftweb.bridge.base.slots import Slot, Slots
 from ftweb.bridge.sockets.listener import accepted, speaks_tls
 from ftweb.bridge.sockets.websocket import SocketWire, is_handshake
 from ftweb.limits import (

@@ -32,7 +32,7 @@ from websockets.protocol import State
 from websockets.server import ServerProtocol
 from websockets.typing import BytesLike
 
-from ftweb.bridge.base.security import App, Scope
+from ftweb.bridge.access.security import App, Scope
 from ftweb.bridge.sockets import deflate
 from ftweb.limits import (
     CLOSE_SECONDS,

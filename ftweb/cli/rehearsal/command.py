@@ -20,16 +20,16 @@ from typing import Final
 import click
 
 from ftweb.bridge import BridgeConfig, Started
-from ftweb.bridge.advice import likely_causes
-from ftweb.bridge.base.firewall import read_firewall
-from ftweb.cli import banner
-from ftweb.cli.check import check_app
+from ftweb.bridge.status.advice import likely_causes
+from ftweb.bridge.status.firewall import read_firewall
+from ftweb.cli.checks.check import check_app
 from ftweb.cli.errors import debugging
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.rehearsal import verdict
 from ftweb.cli.rehearsal.room import Room, StoppedError
 from ftweb.cli.rehearsal.steps import rehearse
-from ftweb.cli.run import open_page
+from ftweb.cli.serve import banner
+from ftweb.cli.serve.run import open_page
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.cli.terminal import logs_in_background
 from ftweb.mdns.addresses import is_loopback

@@ -15,8 +15,8 @@ import ftweb
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.cli.network import read_health
 from ftweb.cli.rehearsal.record import Phone, Record
+from ftweb.cli.serve.watcher import Watcher
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
-from ftweb.cli.watcher import Watcher
 from ftweb.client.connection import Connection
 from ftweb.mdns.addresses import url
 from ftweb.protocol.whereabouts import PROOF_PATH, AddressProver

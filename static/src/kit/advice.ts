@@ -1,4 +1,4 @@
-/** Tells the presenter when no phone gets through, and why that may be (ftweb/bridge/advice.py). */
+/** Tells the presenter when no phone gets through, and why that may be (ftweb/bridge/status/advice.py). */
 
 import { h, setChildren } from "./dom";
 import type { OwnWords } from "./words";

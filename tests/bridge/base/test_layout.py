@@ -15,7 +15,7 @@ from ftweb.bridge.data.restore import clear_data, has_data, restore
 from ftweb.bridge.data.set_aside import copy_all_but_database
 from ftweb.bridge.data.survey import earlier_data
 from tests.bridge.data.test_classes import running
-from tests.cli.test_backup import command, data, file
+from tests.cli.data.test_backup import command, data, file
 from tests.layout_guard import check_test, list_files
 
 __all__ = ["command", "data", "file"]

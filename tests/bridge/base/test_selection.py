@@ -20,8 +20,8 @@ from pathlib import Path
 import pytest
 
 from ftweb.bridge.base.bundle import Bundle, make_bundle, read_bundle
-from ftweb.bridge.playground import server_part
-from ftweb.cli.sent_files import describe_data_files
+from ftweb.bridge.dev.playground import server_part
+from ftweb.cli.checks.sent_files import describe_data_files
 from ftweb.errors import AppLoadError
 
 ROOT = Path(__file__).parents[3]

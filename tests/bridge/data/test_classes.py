@@ -15,21 +15,21 @@ import httpx
 import pytest
 
 from ftweb.bridge import archivist
-from ftweb.bridge.base.gate import Gate
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
-from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.data import backup, copies
 from ftweb.bridge.data.copies import dated_copies
 from ftweb.bridge.files import mirror, upkeep
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.replica.chunks import chunk_name
-from ftweb.cli.doctor import check_data
+from ftweb.cli.diagnose.doctor import check_data
 from ftweb.files import describe, parse_manifest
 from ftweb.rejoin import life
 from tests.bridge.conftest import PATIENCE, Bridge, eventually
 from tests.bridge.data.test_download import post, proven
 from tests.bridge.test_archivist import config, tab, teacher_at
-from tests.cli.test_backup import command, contents
+from tests.cli.data.test_backup import command, contents
 
 __all__ = ["command", "config"]
 

@@ -12,8 +12,8 @@ from ftweb.bridge.group.join import Presenter, ask, join, load_joined
 from tests.bridge.conftest import eventually
 from tests.bridge.data.test_classes import days_pass, running, traces
 from tests.bridge.data.test_upgrade import lesson, version_of
-from tests.cli.test_backup import command
-from tests.cli.test_database import make
+from tests.cli.data.test_backup import command
+from tests.cli.data.test_database import make
 
 __all__ = ["command", "days_pass"]
 

@@ -9,7 +9,7 @@ import httpx
 from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
 from ftweb.bridge.data.presenter_token import replace_presenter_token
-from ftweb.cli.audit import audit
+from ftweb.cli.data.audit import audit
 from ftweb.files import parse_manifest
 from ftweb.protocol import frames
 from tests.bridge.conftest import PATIENCE, Bridge

@@ -12,7 +12,7 @@ from ftweb.app import Machine, load_app
 from ftweb.bridge.data import upgrade
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.data.restore import restore
-from ftweb.cli.audit import audit
+from ftweb.cli.data.audit import audit
 from ftweb.errors import AppLoadError, StorageError
 from ftweb.protocol import frames
 from ftweb.rejoin.genesis import replayed

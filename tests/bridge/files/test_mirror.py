@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 
 from ftweb.app.api.server import Server, init_server
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.gate import Gate
-from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.files.mirror import Mirror
 from ftweb.bridge.files.routes import Files
 from ftweb.client.fetch import get_chunks

@@ -14,10 +14,10 @@ from typing import Any
 import httpx
 import pytest
 
+from ftweb.bridge.access.gate import Gate
+from ftweb.bridge.access.security import AllowedHosts
+from ftweb.bridge.access.slots import Slots
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.base.gate import Gate
-from ftweb.bridge.base.security import AllowedHosts
-from ftweb.bridge.base.slots import Slots
 from ftweb.bridge.files import request
 from ftweb.bridge.files import routes as files_module
 from ftweb.files import Manifest, describe

@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
+from ftweb.bridge.access.security import AllowedHosts, App
 from ftweb.bridge.base.bundle import make_bundle
-from ftweb.bridge.base.security import AllowedHosts, App
 from ftweb.bridge.pages.assets import PIECE_BYTES, Assets, accepts_gzip, policy
 from ftweb.bridge.pages.sharing import shared_with_pages
 from ftweb.errors import AppLoadError

@@ -9,11 +9,11 @@ import pytest
 from starlette.applications import Starlette
 from starlette.routing import Route
 
-from ftweb.bridge.base.gate import Gate
+from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.pages.join_code import JoinCodes
 from ftweb.limits import JOIN_CODE_FIRST, JOIN_CODE_GUESSES, JOIN_CODE_SECONDS
 from ftweb.protocol.tokens import CODE_ALPHABET, CODE_LENGTH, code_of
-from tests.bridge.base.test_security import IDENTITY
+from tests.bridge.access.test_security import IDENTITY
 from tests.bridge.conftest import Bridge
 
 

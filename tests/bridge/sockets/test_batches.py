@@ -6,7 +6,7 @@ import asyncio
 from pathlib import Path
 from typing import Any, cast
 
-from ftweb.bridge.playground import DeviceWire, Playground, VirtualDevice
+from ftweb.bridge.dev.playground import DeviceWire, Playground, VirtualDevice
 from ftweb.bridge.sockets.batches import BatchingWire
 from ftweb.limits import PAYLOAD_BYTES
 from ftweb.protocol import codec, frames

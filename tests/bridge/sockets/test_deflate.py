@@ -13,8 +13,8 @@ from websockets.asyncio.client import ClientConnection
 from websockets.extensions.permessage_deflate import ClientPerMessageDeflateFactory
 from websockets.frames import Frame, Opcode
 
+from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.base.proxy import Proxy
-from ftweb.bridge.base.security import AllowedHosts
 from ftweb.bridge.sockets.deflate import Deflate, Pace
 from ftweb.limits import BUCKETS_KEPT, FRAME_BYTES, INFLATED_BYTES_PER_SECOND, SHORT_BYTES
 from ftweb.protocol import codec, frames

@@ -25,7 +25,7 @@ ENGINES = ("quickjs", "py_mini_racer")
 def ftweb_without(modules: tuple[str, ...], *arguments: str) -> subprocess.CompletedProcess[str]:
     program = (
         f"import sys; sys.modules.update(dict.fromkeys({modules}))\n"
-        "import ftweb.bridge.server, ftweb.cli.run, ftweb.testing\n"
+        "import ftweb.bridge.server, ftweb.cli.serve.run, ftweb.testing\n"
         "ftweb.cli.main()"
     )
     command = [sys.executable, "-c", program, *arguments]

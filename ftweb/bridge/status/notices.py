@@ -1,0 +1,196 @@
+"""Tells presenters what a merge has left out and what they must decide, on pages and in the log.
+
+- A notice belongs to the bridge that has the files. Linked bridges show it too, and pass on its
+  dismissal.
+- Each bridge describes a conflict by itself, with one choice for each history. The notice's id
+  names them all, so an answer never sets aside a history that the presenter has not seen.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import logging
+import math
+import time
+from pathlib import Path
+from typing import Final
+from urllib.parse import urlsplit
+
+from ftweb.bridge.data import wording
+from ftweb.bridge.data.check import for_shell
+from ftweb.bridge.data.set_aside import FolderKeeper, list_exports
+from ftweb.bridge.finding.moved import Audience, MoveWatch
+from ftweb.errors import StorageError
+from ftweb.protocol import codec, frames
+from ftweb.rejoin.aside import Conflict, OwnWork
+from ftweb.relay.bridge_relay import BridgeRelay
+from ftweb.relay.notices import NOTICES
+
+_log = logging.getLogger(__name__)
+
+LOOK_SECONDS: Final = 0.25
+TIDY_SECONDS: Final = 60.0
+
+REPEAT_SECONDS: Final = 30.0
+"""A notice is logged again no sooner than this, if its counts grow or a link comes and goes."""
+
+
+class Notices:
+    """``local_url`` is where commands on this machine reach the bridge."""
+
+    def __init__(
+        self, relay: BridgeRelay, keeper: FolderKeeper, *, data_dir: Path, local_url: str
+    ) -> None:
+        self._relay = relay
+        self._keeper = keeper
+        self._where = ("--at", urlsplit(local_url).netloc, "--data", str(data_dir))
+        self._terminal = Terminal()
+        self._move = MoveWatch(data_dir)
+
+    async def run(self) -> None:
+        relay, clock, tidied = self._relay, asyncio.get_running_loop().time, -math.inf
+        while True:
+            if clock() - tidied >= TIDY_SECONDS:
+                tidied = clock()
+                self._keeper.tidy()
+            while relay.board.answers:
+                self._take(relay.board.answers.popleft())
+            others = sorted(relay.others(), key=lambda other: other.bridge)
+            own = [*self._of_app(others), *self._of_cases()][:NOTICES]
+            theirs = [notice for other in others for notice in other.notices]
+            shown = [*self._of_address(), *self._of_conflicts(), *own, *theirs][:NOTICES]
+            relay.post(own=own, shown=shown)
+            for text in self._terminal.news(shown, clock()):
+                _log.warning("%s", text)
+            await asyncio.sleep(LOOK_SECONDS)
+
+    # --- notices ------------------------------------------------------------------------------
+
+    def _of_cases(self) -> list[frames.Notice]:
+        return [
+            frames.Notice(
+                id=self._id(folder.name),
+                kind=case.kind,
+                text=wording.of_case(
+                    case, self._laptop(self._relay.info.bridge), list_exports(folder)
+                ),
+                command=for_shell("ftweb", "open", folder),
+            )
+            for folder, case in reversed(self._keeper.cases.items())
+            if case.is_news
+        ]
+
+    def _of_address(self) -> list[frames.Notice]:
+        relay = self._relay
+        now = Audience(relay.info.urls[0], relay.audience, time.time())
+        text = self._move.look(now, goodbyes=relay.goodbyes)
+        return [frames.Notice(id=self._id("address"), kind="address", text=text)] if text else []
+
+    def _of_app(self, others: list[frames.LinkState]) -> list[frames.Notice]:
+        info, sources = self._relay.info, [other for other in others if other.app]
+        if info.has_app or not sources or any(one.app == info.whole_bundle for one in sources):
+            return []
+        text = wording.of_other_app(self._laptop(info.bridge), self._laptop(sources[0].bridge))
+        return [frames.Notice(id=self._id("app"), kind="app", text=text)]
+
+    def _of_conflicts(self) -> list[frames.Notice]:
+        if not (rivals := self._rivals()):
+            return []
+        mine = max((rival.mine for rival in rivals), key=lambda work: work.changes)
+        choices = [self._choice(self._relay.info.bridge, mine, "This laptop")]
+        choices += [self._choice(rival.bridge, rival.theirs, "Another laptop") for rival in rivals]
+        text = wording.CONFLICT
+        for other in self._relay.others():
+            if not other.laptop and any(other.bridge == rival.bridge for rival in rivals):
+                text, choices = wording.of_old_release(self._laptop(other.bridge)), []
+        name = self._id(*(rival.bridge for rival in rivals))
+        return [frames.Notice(id=name, kind="conflict", text=text, choices=choices)]
+
+    def _rivals(self) -> list[Conflict]:
+        """One bridge for each other history."""
+        conflicts = sorted(self._relay.life.conflicts, key=lambda one: one.bridge)
+        return list({one.epoch: one for one in conflicts}.values())
+
+    def _choice(self, bridge: str, work: OwnWork, which: str) -> frames.Choice:
+        return frames.Choice(
+            id=_short(bridge),
+            text=f"{which}, {self._laptop(bridge)}, has {wording.of_work(work)}.",
+            command=for_shell("ftweb", "keep", _short(bridge), *self._where),
+        )
+
+    def _laptop(self, bridge: str) -> str:
+        relay = self._relay
+        known = relay.info if bridge == relay.info.bridge else relay.links.routes.state_of(bridge)
+        if known is None or not known.urls:
+            return _short(bridge)
+        address = urlsplit(known.urls[0]).netloc
+        return f"{known.laptop} ({address})" if known.laptop else address
+
+    def _id(self, *about: str) -> str:
+        return hashlib.sha256(ascii((self._relay.info.bridge, about)).encode()).hexdigest()[:16]
+
+    # --- answers ------------------------------------------------------------------------------
+
+    def _take(self, answer: frames.Answer) -> None:
+        for notice in self._of_conflicts():
+            if notice.id == answer.notice and any(c.id == answer.choice for c in notice.choices):
+                self._keep(answer.choice)
+        if answer.notice == self._id("address"):
+            self._move.dismiss()
+        for folder in self._keeper.cases:
+            if self._id(folder.name) == answer.notice:
+                try:
+                    self._keeper.dismiss(folder)
+                except StorageError as error:
+                    _log.error("%s", error.message)
+        for other in self._relay.others():
+            if any(notice.id == answer.notice for notice in other.notices):
+                self._relay.links.send(other.bridge, codec.encode(answer))
+
+    def _keep(self, choice: str) -> None:
+        """Bridges that stay are told too, since that ends an earlier decision."""
+        relay, own = self._relay, self._relay.life.summary().epoch
+        if not own:
+            return  # it is giving way already
+        epochs = {_short(rival.bridge): rival.epoch for rival in self._rivals()}
+        keep = epochs.get(choice, own)
+        dropped = {own, *epochs.values()} - {keep}
+        relay.life.decide(keep=keep, drop=own if own in dropped else 0)
+        for other in relay.others():
+            if other.laptop:  # an earlier release would end the link
+                drop = other.epoch if other.epoch in dropped else 0
+                relay.links.send(other.bridge, codec.encode(frames.Decision(keep=keep, drop=drop)))
+
+
+class Terminal:
+    """Chooses what is worth printing."""
+
+    def __init__(self) -> None:
+        self._told: dict[str, tuple[str, float]] = {}
+
+    def news(self, notices: list[frames.Notice], now: float) -> list[str]:
+        present = {notice.id: notice.text for notice in notices}
+        self._told = {
+            name: (text, at)
+            for name, (text, at) in self._told.items()
+            if present.get(name) == text or now - at < REPEAT_SECONDS
+        }
+        new = [notice for notice in notices if notice.id not in self._told]
+        self._told |= {notice.id: (notice.text, now) for notice in new}
+        return [_in_lines(notice) for notice in new]
+
+
+def _in_lines(notice: frames.Notice) -> str:
+    lines = [notice.text]
+    if notice.command:
+        lines.append(f"  To look at it, run on that laptop: {notice.command}")
+    if notice.choices:
+        lines.append("  Choose on the presenter's page, or in another terminal here.")
+    for choice in notice.choices:
+        lines += [f"  {choice.text}", f"    To keep these: {choice.command}"]
+    return "\n".join(lines)
+
+
+def _short(bridge: str) -> str:
+    return bridge[:8]

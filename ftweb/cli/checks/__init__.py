@@ -1,0 +1,1 @@
+"""Reads an app without serving it: its handlers, its packages and its likely mistakes."""

@@ -1,0 +1,149 @@
+"""``ftweb check``: what is in an app, and likely mistakes."""
+
+from __future__ import annotations
+
+import io
+import json
+import re
+import zipfile
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, Final
+
+import click
+
+from ftweb.app.api.loader import SITE
+from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.cli.checks.check import AppFacts, check_app
+from ftweb.cli.checks.data_mistakes import data_mistakes
+from ftweb.cli.checks.page_mistakes import page_mistakes
+from ftweb.cli.checks.python_mistakes import python_mistakes
+from ftweb.cli.checks.sent_files import (
+    describe_data_files,
+    format_file_lists,
+    list_sent_files,
+    list_staying_files,
+)
+from ftweb.cli.terminal import quoted
+from ftweb.testing.imports import lacking
+
+NOTES: Final = 30
+"""More would push the address to join off the screen."""
+
+
+def report_app(app_dir: Path, *, as_json: bool, with_files: bool = False) -> None:
+    """Run the command.
+
+    Raises:
+        AppLoadError: the app cannot be run.
+    """
+    facts = check_app(app_dir)
+    bundle = make_bundle(app_dir.absolute())
+    with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
+        sizes = [info.file_size for info in archive.infolist()]
+    found: dict[str, Any] = {
+        "name": facts.name,
+        "messages": facts.messages,
+        "http": facts.serves_http,
+        "on_quorum_loss": facts.options["on_quorum_loss"],
+        "hosting": facts.options["hosting"],
+        "packages": facts.packages,
+        "databases": facts.databases,
+        "folders": facts.folders,
+        "hidden": hidden_names(app_dir),
+        "pages": sorted(bundle.pages),
+        "presenter_page": "presenter.html" in bundle.pages,
+        "files": len(sizes),
+        "bytes": sum(sizes),
+        "simulation": (app_dir / "simulation.py").is_file(),
+        "notes": notes(app_dir, facts, bundle),
+    }
+    if with_files:
+        found |= {"sent": list_sent_files(bundle), "stays": list_staying_files(app_dir, bundle)}
+    click.echo(json.dumps(found) if as_json else _for_people(found, app_dir))
+    if with_files and not as_json:
+        click.echo("\n".join(format_file_lists(found["sent"], found["stays"])))
+
+
+def hidden_names(app_dir: Path) -> list[str]:
+    """Find the string literals in the app's source that look like hidden state keys."""
+    sources = (path.read_text("utf-8", errors="replace") for path in app_dir.glob("*.py"))
+    return sorted({name for text in sources for name in re.findall(r"[\"'](_[a-z]\w*)[\"']", text)})
+
+
+def notes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> list[str]:
+    """Warnings about probable mistakes that do not keep an app from starting."""
+    found = [*_surroundings(app_dir, facts), *_mistakes(app_dir.absolute(), facts, bundle)]
+    if len(found) > NOTES:
+        found[NOTES:] = [f"And {len(found) - NOTES} more. Fix those above to see them."]
+    if not (facts.serves_http or (app_dir / "pages" / "index.html").is_file()):
+        found.append(
+            "There is no pages/index.html, so phones that open the address get a page that only "
+            "stands by as host. Put there what everybody is to see."
+        )
+    return [*describe_data_files(bundle, facts.databases), *found]
+
+
+def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
+    """What a web app may take for granted."""
+    if facts.unclear_kind:
+        yield (
+            "The mounted app is taken for ASGI, but its signature does not tell. Say which it is: "
+            'server.mount(app, kind="wsgi") or kind="asgi".'
+        )
+    packages = {package.partition("==")[0] for package in facts.packages}
+    if "django" in packages and "tzdata" not in packages:
+        yield "Django needs time zones, which tabs lack. Add tzdata to requirements.txt."
+    if "aiosqlite" in packages:
+        yield "aiosqlite needs a thread, and tabs have none. Use sqlite3, or a sqlite:/// address."
+    if facts.serves_http and (app_dir / ".env").is_file():
+        yield (
+            "Tabs get neither .env nor this machine's environment. Put settings such as the secret "
+            "key into a file that is not hidden."
+        )
+
+
+def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
+    """In the app's own files that go to tabs and phones."""
+    lacks = lacking(app_dir)
+    with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
+        for name in sorted(archive.namelist()):
+            found = []
+            if name.startswith("pages/") and name.removeprefix("pages/") in bundle.pages:
+                found = page_mistakes(name, archive.read(name))
+            elif name.endswith(".py") and not name.startswith(f"{SITE}/"):
+                found = python_mistakes(archive.read(name), lacks)
+                found += data_mistakes(archive.read(name), facts.databases, facts.folders)
+            yield from (f"{name}:{line}: {text}" for line, text in found)
+
+
+_HOSTS: Final = {
+    "anyone": "any device that joins",
+    "trusted": "the presenter's devices, and phones that the presenter lets in",
+}
+
+
+def _for_people(found: dict[str, Any], app_dir: Path) -> str:
+    pages = [name for name in found["pages"] if name.endswith(".html")]
+    own = "" if found["presenter_page"] or not pages else " (the presenter opens it, too)"
+    kept = ", ".join([*found["databases"], *found["folders"]])
+    typed = quoted(app_dir)
+    lines = {
+        "messages": found["messages"] or "none",
+        "HTTP": "a web application" if found["http"] else "none",
+        "pages": f"{', '.join(pages)}{own}" if pages else "none",
+        "packages": ", ".join(found["packages"]) or "none",
+        **({"keeps": kept} if kept else {}),
+        "hidden state": ", ".join(found["hidden"]) or "none: every page gets all of it",
+        "too few left": found["on_quorum_loss"],
+        "can take over": _HOSTS[found["hosting"]],
+        "a host loads": f"{found['files']} files, {found['bytes'] / 1000:,.1f} kB",
+        "simulation": f"ftweb simulate --app {typed}" if found["simulation"] else "none",
+    }
+    return "\n".join(
+        [
+            f"{found['name']} can be run: ftweb run {typed}",
+            *(f"  {name:<16} {value}" for name, value in lines.items()),
+            *(f"Note: {note}" for note in found["notes"]),
+        ]
+    )

@@ -1,0 +1,150 @@
+"""``ftweb audit``: runs a saved log again (:mod:`ftweb.app.host.rerun`), and reports what differs.
+
+The log comes in parts: the archived ones, then the replica's own. Each must begin where the one
+before it ends. If it does not, nobody can tell how its first state came about, and the report says
+so. The data directory is only read.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import json
+import logging
+import os
+import sys
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass, field
+from itertools import chain, pairwise
+from pathlib import Path
+from typing import Final
+
+import click
+
+from ftweb.app import Machine, Server, commands, load_app
+from ftweb.app.host.rerun import Rerun
+from ftweb.app.state import payload
+from ftweb.bridge.base.bundle import make_bundle
+from ftweb.bridge.base.config import IDENTITY_FILE, load_identity
+from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, write_private
+from ftweb.bridge.data.database import read_database
+from ftweb.bridge.replica.audit_log import ARCHIVE, archived
+from ftweb.cli.checks.check import check_app
+from ftweb.errors import AppLoadError, StorageError
+from ftweb.protocol.proof import Verifier
+from ftweb.raft import EntryKind
+from ftweb.replica.storage import Saved
+
+APP_FILE: Final = f"{ARCHIVE}/app"
+"""Holds the path of the app that ran last."""
+
+
+@dataclass(kw_only=True, slots=True)
+class AuditReport:
+    """The findings of an audit."""
+
+    confirmed: int = 0
+    wrong: list[str] = field(default_factory=list)
+    not_covered: list[str] = field(default_factory=list)
+    other_version: bool = False
+    """Part of the log was written by another version of the app."""
+
+
+def note_app(data_dir: Path, app_dir: Path) -> None:
+    """Let a later audit find the app."""
+    (data_dir / ARCHIVE).mkdir(FOLDER, exist_ok=True)
+    write_private(data_dir / APP_FILE, os.fsencode(app_dir))
+
+
+def run_audit(data_dir: Path, app_dir: Path | None, *, as_json: bool) -> int:
+    """Run the command; return its exit status.
+
+    Raises:
+        FtwebError: the data or the app cannot be used.
+    """
+    if not all((data_dir / name).is_file() for name in (DATABASE_FILE, IDENTITY_FILE)):
+        raise StorageError(f"{data_dir} is not a data directory of `ftweb run` or `ftweb bridge`.")
+    if app_dir is None:
+        if not (data_dir / APP_FILE).is_file():
+            raise AppLoadError("Say which app wrote this log: --app APP_DIR.", code="app_missing")
+        app_dir = Path(os.fsdecode((data_dir / APP_FILE).read_bytes()))
+    check_app(app_dir)
+    logging.disable()  # handlers that failed originally will fail again
+    with contextlib.redirect_stdout(sys.stderr):  # and they may print
+        report = asyncio.run(audit(data_dir, load_app(app_dir), make_bundle(app_dir).tab_sha256))
+    click.echo(json.dumps(asdict(report)) if as_json else "\n".join(_for_people(report, app_dir)))
+    return 1 if report.wrong else 3 if report.not_covered else 0
+
+
+async def audit(data_dir: Path, server: Server, bundle: str) -> AuditReport:
+    """Check the saved log against an app. ``bundle`` is the hash of the app's bundle."""
+    verifier, current = _read(data_dir)
+    report, machine = AuditReport(), Machine()
+    for part, following in pairwise(chain(archived(data_dir), [current, None])):
+        if part is None:
+            continue
+        if following and (following.epoch, following.snapshot) == (part.epoch, part.snapshot):
+            continue  # the bridge stopped between archiving this part and dropping it
+        before, machine = _content(machine), Machine()
+        if part.snapshot is not None:
+            machine.restore(part.snapshot.data)
+            if _content(machine) != before:
+                report.not_covered.append(
+                    f"the state at entry {part.snapshot.last_index}: the entries that led to it "
+                    "are not here"
+                )
+        rerun, skipped = Rerun(server, machine, verifier), 0
+        for entry in part.entries:
+            if entry.kind is not EntryKind.COMMAND:
+                continue
+            if entry.index > 1 and machine.version != server.version:
+                machine.apply(entry.index, entry.data)
+                skipped += 1
+                continue
+            finding = await rerun.apply(entry.index, entry.data)
+            if finding is not None:
+                (report.wrong if finding.wrong else report.not_covered).append(str(finding))
+            elif entry.index > 1 or machine.version != server.version:
+                report.confirmed += len(commands.results(commands.parse(entry.data)))
+            elif not payload.same(machine.state, server.initial_state):
+                report.wrong.append("entry 1: its initial state is not the app's")
+        if skipped:
+            report.not_covered.append(f"{skipped} entries of the app's version {machine.version}")
+        report.other_version |= machine.bundle not in ("", bundle)
+    return report
+
+
+def _content(machine: Machine) -> bytes:
+    """Encode the parts of the machine that a new epoch does not change."""
+    table = machine.sessions.copy()
+    table.forget_replies()
+    sessions = {**table.to_json(), "clock": 0}
+    ours = [machine.helpers, machine.agenda.to_json(), machine.door.to_json()]
+    return payload.encode([machine.state, sessions, *ours])
+
+
+def _read(data_dir: Path) -> tuple[Verifier, Saved | None]:
+    identity = load_identity(data_dir)
+    with read_database(data_dir) as database:
+        if database.loss:
+            raise StorageError(
+                f"{data_dir / DATABASE_FILE} {database.loss}.", code="storage_untrusted"
+            )
+    token = identity.presenter_token
+    return Verifier(
+        guid=identity.guid, presenter_token=token, accepts_replaced=True
+    ), database.saved
+
+
+def _for_people(report: AuditReport, app_dir: Path) -> Iterator[str]:
+    yield from (f"WRONG        {line}" for line in report.wrong)
+    yield from (f"not covered  {line}" for line in report.not_covered)
+    yield (
+        f"Checked against {app_dir}: {report.confirmed} confirmed, {len(report.wrong)} wrong, "
+        f"{len(report.not_covered)} not covered."
+    )
+    if report.other_version:
+        yield "The app's files have changed since this log began."
+    if report.wrong:
+        yield "Either a host lied, or a handler is not repeatable (docs/strategies.md)."
+    yield "No audit sees requests that a host ignored, or whether its times and seeds were fair."

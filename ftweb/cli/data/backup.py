@@ -1,0 +1,184 @@
+"""``ftweb backup`` and ``ftweb restore``, and the offer of a copy when data is damaged."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+
+import click
+
+from ftweb.bridge.base.private import DATABASE_FILE
+from ftweb.bridge.data.backup import open_backup, write_backup
+from ftweb.bridge.data.check import DataLostError, data_lost, for_shell, load_keys
+from ftweb.bridge.data.database import format_time, is_in_use, read_database
+from ftweb.bridge.data.label import Label, read_label
+from ftweb.bridge.data.restore import has_data, restore
+from ftweb.bridge.data.survey import earlier_data, survey_directory
+from ftweb.bridge.replica.chunks import how_to_mend
+from ftweb.bridge.replica.inventory import in_words, printable
+from ftweb.cli.builtin import built_in_apps, find_app
+from ftweb.cli.checks.check import check_app
+from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.datadir import label_of, user_data_dir
+from ftweb.errors import StorageError
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class DataOptions:
+    """The options that select a data directory."""
+
+    data: Path | None
+    app: Path | None
+    name: str | None
+
+    def directory(self) -> Path | None:
+        """The one that ``ftweb run`` would use with these options; None if they do not say."""
+        if self.data is not None:
+            if self.app is not None or self.name is not None:
+                raise click.UsageError("--data cannot be combined with --app or --name.")
+            return self.data.absolute()
+        if self.app is None:
+            return None
+        app_dir = find_app(self.app).absolute()
+        facts = check_app(app_dir)
+        return find_data_dir(app_dir, self.name or facts.name, facts.state)
+
+
+def back_up(file: Path, options: DataOptions, *, force: bool) -> None:
+    """Run ``ftweb backup``.
+
+    Raises:
+        StorageError: there is no data, it is damaged, or the file cannot be written.
+    """
+    data_dir = options.directory() or only_data_dir(options.name)
+    check_replaceable(file, force=force)
+    with read_database(data_dir) as database:
+        if database.loss:
+            raise data_lost(data_dir, database)
+        if database.machine is None:
+            raise StorageError(f"Nothing is saved in {data_dir}.")
+        load_keys(data_dir)
+        try:
+            written = write_backup(
+                file, data_dir, database=database.copy, saves=database.saves, shared=True
+            )
+        except OSError as error:
+            raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
+    if written.borrowed:
+        click.echo(f"Missing or damaged, and taken from a copy: {in_words(written.borrowed)}.")
+    if earlier := earlier_data(data_dir):
+        click.echo(earlier)
+    private = "Keep the file private: it holds the presenter's keys."
+    if written.lost:
+        stays = "" if written.path == file else f" {file} was not replaced."
+        raise StorageError(
+            f"The backup is incomplete. Missing or damaged: {in_words(written.missing)}. All else "
+            f"is in {written.path}.{stays} {private} {how_to_mend(data_dir)}",
+            code="storage_untrusted",
+        )
+    click.echo(
+        f"Saved {printable(database.machine.name)} to {file} ({file.stat().st_size / 1e6:,.1f} "
+        f"MB), from {data_dir}.\n{private}"
+    )
+    if written.missing:
+        click.echo(f"Missing, damaged or not yet uploaded: {in_words(written.missing)}.", err=True)
+
+
+def check_replaceable(file: Path, *, force: bool) -> None:
+    """Raises StorageError if the file exists, and may not be replaced."""
+    if file.exists() and not force and not _confirm(f"{file} exists. Replace it?"):
+        raise StorageError(f"{file} exists. Choose another name, or replace it with --force.")
+
+
+def only_data_dir(name: str | None) -> Path:
+    """The one server that is running, or else the only one with saved data."""
+    databases = (user_data_dir() / "ftweb").glob(f"*/{DATABASE_FILE}")
+    labels = {path.parent: read_label(path.parent) for path in sorted(databases)}
+    labels = {
+        path: label
+        for path, label in labels.items()
+        if (name in (None, label.name) if label else not (name or path.name.startswith("dev-")))
+    }
+    running = [path for path in labels if is_in_use(path)]
+    # Without a label it may be an earlier release's directory, whose data was adopted.
+    found = running or [path for path in labels if labels[path]] or list(labels)
+    if len(found) == 1:
+        return found[0]
+    if not labels:
+        raise StorageError(
+            f"No saved data{f' of {name!r}' if name else ''} was found in "
+            f"{user_data_dir() / 'ftweb'}. If it is elsewhere, give its directory with --data."
+        )
+    choices = "; ".join(_options(path, label) for path, label in labels.items())
+    raise click.UsageError(f"Say which server you mean: {choices}.")
+
+
+def _options(data_dir: Path, label: Label | None) -> str:
+    if label is None:
+        return for_shell("--data", data_dir)
+    return for_shell("--app", label.app, "--name", label.name)
+
+
+def restore_backup(file: Path, options: DataOptions, *, force: bool) -> None:
+    """Run ``ftweb restore``.
+
+    Raises:
+        StorageError: the backup is damaged, or the directory is in use or has data.
+    """
+    with open_backup(file) as backup:
+        about = backup.about
+    label = about.label
+    if label is not None and options.data is None:
+        app_dir, name = app_here(label, options.app), options.name or label.name
+        label, options = label_of(app_dir, name), DataOptions(data=None, app=app_dir, name=name)
+    data_dir = options.directory()
+    if data_dir is None:
+        raise click.UsageError("The backup does not name its app. Give --app or --data.")
+    question = f"{data_dir} has data. Set it aside, and restore the backup?"
+    if has_data(data_dir) and not force and not _confirm(question):
+        raise StorageError(
+            f"{data_dir} has data, so nothing was restored. Give an empty directory with --data, "
+            "or add --force, which sets that data aside."
+        )
+    aside = restore(file, data_dir, label=label)
+    found = survey_directory(data_dir)
+    # What is still borrowed could not be put back, as on a full disk.
+    missing = in_words(found.missing + found.borrowed)
+    what = "part of the data" if missing else "the data"
+    click.echo(f"Restored {what} of {format_time(about.taken)} into {data_dir}.")
+    if missing:
+        click.echo(f"Missing or damaged: {missing}. {how_to_mend(data_dir)}", err=True)
+    if aside is not None:
+        click.echo(f"What was there is kept in {aside}.")
+    if label is not None:
+        where = () if options.data is None else ("--data", data_dir)
+        click.echo(f"Start it: ftweb run {for_shell(label.app, '--name', label.name, *where)}")
+
+
+def app_here(label: Label, given: Path | None) -> Path:
+    """A backup's app on this laptop, where it may be in another place."""
+    if given is not None:
+        return find_app(given)
+    app_dir = built_in_apps().get(label.app) if label.built_in else Path(label.app)
+    if app_dir is None or not app_dir.is_dir():
+        raise click.UsageError(f"The app {label.app} is not here. Say where it is with --app.")
+    return app_dir
+
+
+def offering_copy(run: Callable[[], None]) -> None:
+    """Run a bridge. If its data has lost something, ask whether to go on from the newest copy."""
+    try:
+        run()
+    except DataLostError as error:
+        if error.copy is None or not _confirm(f"{error.found}\nGo on from that copy?"):
+            raise
+        aside = restore(error.copy, error.data_dir)
+        click.echo(f"The damaged files are kept in {aside}.", err=True)
+        run()
+
+
+def _confirm(question: str) -> bool:
+    """False if there is nobody to ask."""
+    return sys.stdin is not None and sys.stdin.isatty() and click.confirm(question, err=True)

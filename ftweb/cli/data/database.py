@@ -1,0 +1,167 @@
+"""``ftweb database``: gets an app's database out, puts one in, or runs a program on it."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+from collections.abc import Callable, Sequence
+from pathlib import Path
+
+import click
+
+from ftweb.app.api.loader import packages_of
+from ftweb.app.disk import schema, setup
+from ftweb.app.disk.image import Disk
+from ftweb.app.disk.workspace import SIDE_FILES
+from ftweb.bridge import BridgeConfig
+from ftweb.bridge.base.layout import COPY_EXPIRY_DAYS
+from ftweb.bridge.base.private import writing_private
+from ftweb.bridge.data.check import data_lost, load_keys
+from ftweb.bridge.data.database import is_in_use, read_database
+from ftweb.bridge.data.edit import edit_disk
+from ftweb.bridge.data.export import write_zip
+from ftweb.bridge.data.label import keep_label, read_label
+from ftweb.bridge.data.migrate import migrated
+from ftweb.bridge.replica.inventory import printable
+from ftweb.cli.builtin import find_app
+from ftweb.cli.checks.check import check_app
+from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.backup import DataOptions, app_here, check_replaceable, only_data_dir
+from ftweb.cli.datadir import label_of
+from ftweb.errors import AppLoadError, StorageError
+
+
+def export_database(file: Path, options: DataOptions, *, of: str | None, force: bool) -> None:
+    """Run ``ftweb database export``.
+
+    Raises:
+        StorageError: there is no data, it is damaged, or the file cannot be written.
+    """
+    data_dir = options.data or options.directory() or only_data_dir(options.name)
+    with read_database(data_dir) as saved:
+        if saved.loss:
+            raise data_lost(data_dir, saved)
+        if saved.machine is None or not (disk := saved.machine.disk).files:
+            raise StorageError(f"No database is saved in {data_dir}. Has the app run with it?")
+    name = _chosen(of, disk.databases, [one for one in disk.files if one.endswith("/")])
+    check_replaceable(file, force=force)
+    for side in (Path(f"{file}{suffix}") for suffix in SIDE_FILES):
+        if side.exists():
+            raise StorageError(f"SQLite would mix {side} into the export. Choose another name.")
+    try:
+        with writing_private(file) as target:
+            if name.endswith("/"):
+                write_zip(disk, (one for one in disk.files if one.startswith(name)), target)
+            else:
+                target.write(disk.read(name))
+    except OSError as error:
+        raise StorageError(f"{file} cannot be written: {error.strerror or error}.") from error
+    how = " as a zip archive" if name.endswith("/") else ""
+    click.echo(f"Saved {printable(name)} to {file}{how}, from {data_dir}.")
+
+
+def import_database(file: Path, options: DataOptions, *, of: str | None) -> None:
+    """Run ``ftweb database import``.
+
+    Raises:
+        FtwebError: the file is no database that the app starts on, or the app is running.
+    """
+    data = schema.read_database(file)
+    if not file.stat().st_size:  # SQLite takes that for a database
+        raise AppLoadError(f"{file} is empty. Nothing was changed.")
+    app = _StoppedApp(options)
+    name = _chosen(of, app.facts.databases, ())
+
+    def replace(disk: Disk) -> Disk:
+        disk.put(name, data)
+        return disk
+
+    app.edit(replace, ends_logins=True)
+
+
+def run_on_database(arguments: Sequence[str], options: DataOptions) -> None:
+    """Run ``ftweb database run``.
+
+    Raises:
+        FtwebError: the program has failed, or the app is running.
+    """
+    if getattr(sys, "frozen", False):
+        raise click.UsageError("The standalone file runs no programs. Install ftweb with Python.")
+    app = _StoppedApp(options)
+    databases, folders = app.facts.databases, app.facts.folders
+
+    def run(disk: Disk) -> Disk:
+        if not disk.files.keys() >= {*databases, *folders}:
+            disk = migrated(app.folder, disk)
+        # A host can log any file name, even manage.py. So only what the app declares is laid out.
+        laid = disk.copy()
+        laid.databases = databases
+        for name in disk.files:
+            if not (name in databases or name.startswith(tuple(folders))):
+                laid.remove(name)
+        workspace = setup.in_copy(app.folder, laid, outlined=False)
+        workspace.databases, workspace.folders = databases, folders
+        if status := _python(arguments, app.folder, workspace.root):
+            raise AppLoadError(f"The program ended with status {status}. Nothing was changed.")
+        return setup.captured(workspace, disk)
+
+    app.edit(run)
+
+
+def _python(arguments: Sequence[str], app_dir: Path, copy: Path) -> int:
+    script, inside = Path(arguments[0]).resolve(), app_dir.resolve()
+    if script.is_file() and script.is_relative_to(inside):
+        # The original would find the original database beside it.
+        arguments = [str(script.relative_to(inside)), *arguments[1:]]
+    elif script.is_file() and not (copy / arguments[0]).is_file():
+        arguments = [str(script), *arguments[1:]]
+    paths = os.pathsep.join(str(path) for path in (copy, packages_of(app_dir)) if path)
+    environment = {**os.environ, "PYTHONPATH": paths}
+    return subprocess.call([sys.executable, *arguments], cwd=copy, env=environment)
+
+
+def _chosen(given: str | None, databases: Sequence[str], folders: Sequence[str]) -> str:
+    if given is None and len(databases) == 1:
+        return databases[0]
+    for name in (*databases, *folders):
+        if given is not None and Path(given) == Path(name):
+            return name
+    names = ", ".join(map(printable, [*databases, *folders][:20]))
+    raise click.UsageError(f"Give --of one of these: {names}." if names else "It has no database.")
+
+
+class _StoppedApp:
+    """The app that the options name, and its data, which need not exist yet."""
+
+    def __init__(self, options: DataOptions) -> None:
+        data_dir = options.data or (None if options.app else only_data_dir(options.name))
+        if label := read_label(data_dir) if data_dir else None:
+            self.folder = app_here(label, options.app).absolute()
+        elif options.app is not None:
+            self.folder = find_app(options.app).absolute()
+        else:
+            raise click.UsageError("Say where the app is with --app.")
+        self.facts = facts = check_app(self.folder)
+        if not (facts.databases or facts.folders):
+            raise AppLoadError(f"{self.folder / 'app.py'} does not call server.database().")
+        self._name = options.name or (label.name if label else facts.name)
+        self._data = (data_dir or find_data_dir(self.folder, self._name, facts.state)).absolute()
+        if is_in_use(self._data):
+            raise StorageError(f"The app is running on {self._data}. Stop it first, with Ctrl-C.")
+
+    def edit(self, change: Callable[[Disk], Disk], *, ends_logins: bool = False) -> None:
+        load_keys(self._data)
+        keep_label(self._data, label_of(self.folder, self._name))
+        config = BridgeConfig.create(
+            name=self._name,
+            app_dir=self.folder,
+            data_dir=self._data,
+            initial_state=self.facts.state,
+            version=self.facts.version,
+        )
+        changed, copy = edit_disk(config, change, ends_logins=ends_logins)
+        # Not on stdout, which belongs to the program.
+        click.echo(f"Saved in {self._data}." if changed else "The data is unchanged.", err=True)
+        if copy is not None:
+            click.echo(f"For {COPY_EXPIRY_DAYS} days the old data is kept in {copy}.", err=True)

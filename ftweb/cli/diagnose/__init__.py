@@ -1,0 +1,1 @@
+"""Commands that look at this laptop and its network: ``ftweb doctor`` and ``ftweb browse``."""

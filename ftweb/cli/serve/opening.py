@@ -1,0 +1,171 @@
+"""``ftweb open``: print requests that were set aside, or serve a throw-away copy of saved data."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import contextlib
+import dataclasses
+import json
+import logging
+import os
+import tempfile
+from pathlib import Path
+from typing import Any, Final
+
+import click
+import msgspec
+
+from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.base.layout import APP_BUNDLE, find_paths
+from ftweb.bridge.data.label import read_label
+from ftweb.bridge.data.set_aside import Case, KeptRequest, list_exports, read_case, read_requests
+from ftweb.bridge.data.throwaway import make_throwaway
+from ftweb.bridge.data.wording import moment, of_case
+from ftweb.bridge.group.join import load_joined
+from ftweb.cli.builtin import built_in_apps, find_app
+from ftweb.cli.checks.check import check_app
+from ftweb.cli.serve import banner
+from ftweb.cli.serve.run import app_to_check, open_page, presenter_page
+from ftweb.cli.signals import treat_sigterm_as_ctrl_c
+from ftweb.cli.terminal import logs_in_background
+from ftweb.errors import FrameError, StorageError
+from ftweb.protocol.senders import split
+
+_FATES: Final = {
+    "changed": "ran again, with a different answer",
+    "late": "not in the results: it came too late",
+    "incomplete": "not in the results: it could not run again",
+    "doubt": "not in the results: it might have changed the wrong rows",
+}
+
+
+def open_saved(path: Path, *, app: Path | None, open_browser: bool, as_json: bool) -> None:
+    """Run ``ftweb open``.
+
+    Raises:
+        FtwebError: the data or its app cannot be used.
+    """
+    if not path.exists():
+        raise StorageError(f"There is no {path}. Is this the laptop that the notice names?")
+    if path.suffix != ".zip" and path.is_file() and read_case(path.parent):
+        path = path.parent
+    if (case := read_case(path)) is not None and case.kind != "data":
+        _print_requests(path, case, as_json=as_json)
+        return
+    treat_sigterm_as_ctrl_c()
+    with (
+        logs_in_background(),
+        contextlib.suppress(KeyboardInterrupt),
+        tempfile.TemporaryDirectory(prefix="ftweb-") as folder,
+    ):
+        # The bridge's notes would name the copy's files.
+        logging.getLogger("ftweb.bridge").setLevel(logging.WARNING)
+        config, page = _configure(Path(folder), make_throwaway(path, Path(folder)), app)
+
+        def ready(started: Started) -> None:
+            url = started.presenter_url.replace("/presenter.html", page)
+            if as_json:
+                started = dataclasses.replace(started, presenter_url=url)
+                click.echo(banner.as_json(started, data_dir=folder, nats=""))
+            else:
+                click.echo(
+                    f"A copy of {path} is open, on this laptop only:\n\n  {url}\n\n"
+                    "Look and export there. What you change is thrown away. Ctrl-C closes it."
+                )
+            if open_browser and os.environ.get("BROWSER", "").lower() != "none":
+                open_page(url)
+
+        asyncio.run(serve(config, on_ready=ready))
+
+
+def _configure(folder: Path, name: str, app: Path | None) -> tuple[BridgeConfig, str]:
+    """Return the copy's configuration, and the path of the presenter's page."""
+    app_dir = _labelled_app(folder) if app is None else find_app(app).absolute()
+    config = BridgeConfig.create(
+        name=name,
+        app_dir=app_dir,
+        data_dir=folder,
+        initial_state=None,
+        host="127.0.0.1",
+        port=0,
+        mdns=False,
+        copies=False,
+        standbys=0,
+    )
+    if app_dir is not None:
+        facts = check_app(app_dir)
+        config = dataclasses.replace(
+            config,
+            version=facts.version,
+            serves_http=facts.serves_http,
+            checks=app_to_check(app_dir, facts),
+        )
+        return config, presenter_page(app_dir)
+    if (kept := load_joined(folder)) is None:
+        raise click.UsageError("The app of this data is not here. Say where it is with --app.")
+    joined, bundle = kept
+    if len(find_paths(folder, lambda row: row is APP_BUNDLE)) > 1:
+        click.echo(
+            "Note: This data may be older than its app. If the page does not get ready, name the "
+            "app, such as --app voting. That upgrades the copy.",
+            err=True,
+        )
+    config = dataclasses.replace(config, bundle=bundle, serves_http=joined.serves_http)
+    return config, joined.presenter_page
+
+
+def _labelled_app(folder: Path) -> Path | None:
+    if (label := read_label(folder)) is None:
+        return None
+    found = built_in_apps().get(label.app) if label.built_in else Path(label.app)
+    return found if found is not None and found.is_dir() else None
+
+
+def _print_requests(folder: Path, case: Case, *, as_json: bool) -> None:
+    requests = read_requests(folder)
+    if not as_json:
+        click.echo(of_case(case, "this laptop", list_exports(folder)))
+    for kept in requests:
+        click.echo(json.dumps(msgspec.to_builtins(kept)) if as_json else _in_words(kept))
+    if (missing := case.left_out + case.changed - len(requests)) > 0:
+        raise StorageError(
+            f"The list in {folder} is damaged: it lacks {missing} of its requests.",
+            code="storage_untrusted",
+        )
+
+
+def _in_words(kept: KeptRequest) -> str:
+    request = kept.request
+    try:
+        source = split(request.proof).source
+        sender = "a presenter" if source.presenter else f"device {source.device_id[:12]}"
+    except FrameError:
+        sender = "an unknown device"
+    sent = "(not recorded)" if request.request is None else _shown(request.request)
+    answer = _shown(request.reply if request.error is None else request.error.message)
+    if request.client_id.startswith("http-"):
+        sender = "a web client"
+        answer = "(it succeeded)" if request.reply is None and request.error is None else answer
+    return (
+        f"\n{moment(request.at)}, from {sender}; {_FATES[kept.reason]}\n"
+        f"  sent:         {sent}\n  first answer: {answer}"
+    )
+
+
+def _shown(value: Any) -> str:
+    """Phones wrote this, so nothing in it may steer the terminal."""
+    text = json.dumps(_without_headers(value), ensure_ascii=False)
+    return "".join(one if one.isprintable() else ascii(one)[1:-1] for one in text)
+
+
+def _without_headers(value: Any) -> Any:
+    """Make HTTP requests and responses readable, and keep their cookies off the screen."""
+    if not isinstance(value, dict):
+        return value
+    if "headers" in value and isinstance(value.get("body"), str):
+        with contextlib.suppress(ValueError):
+            body = base64.b64decode(value["body"], validate=True).decode(errors="replace")
+            names = ("method", "path", "query", "status")
+            return {name: value[name] for name in names if value.get(name)} | {"body": body}
+    return {name: _without_headers(inner) for name, inner in value.items()}

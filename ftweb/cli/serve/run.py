@@ -1,0 +1,225 @@
+"""``ftweb run``: check everything, start the bridge, print its address and report what happens.
+
+Problems are reported before anything starts, in this order: the app, the name, the port, the data
+directory.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import dataclasses
+import logging
+import os
+import sys
+import threading
+import webbrowser
+from dataclasses import dataclass
+from pathlib import Path
+
+import click
+
+from ftweb.app import Server, load_app
+from ftweb.app.api.server import check_name
+from ftweb.bridge import BridgeConfig, Started, serve
+from ftweb.bridge.base.bundle import Bundle, make_bundle
+from ftweb.bridge.data.check import load_keys
+from ftweb.bridge.data.database import is_in_use
+from ftweb.bridge.data.label import keep_label
+from ftweb.bridge.data.presenter_token import replace_presenter_token
+from ftweb.bridge.pages import host_page
+from ftweb.bridge.replica.sqlite import in_use
+from ftweb.cli.checks.check import AppFacts, check_app
+from ftweb.cli.checks.report import notes
+from ftweb.cli.checks.sent_files import describe_data_files
+from ftweb.cli.data.adopt import find_data_dir
+from ftweb.cli.data.audit import note_app
+from ftweb.cli.data.backup import offering_copy
+from ftweb.cli.datadir import label_of
+from ftweb.cli.network import NetworkOptions
+from ftweb.cli.serve import banner
+from ftweb.cli.serve.watcher import Watcher
+from ftweb.cli.signals import treat_sigterm_as_ctrl_c
+from ftweb.cli.terminal import logs_in_background, quoted
+from ftweb.errors import FtwebError
+
+_LOG = logging.getLogger("ftweb.cli")
+
+
+@dataclass(frozen=True, kw_only=True, slots=True)
+class RunOptions:
+    app_dir: Path
+    name: str | None
+    network: NetworkOptions
+    data: Path | None
+    open_browser: bool
+    as_json: bool
+    audit: bool
+    new_join_code: bool = False
+    new_presenter_token: bool = False
+
+
+def run_app(options: RunOptions) -> None:
+    """Run a bridge until SIGINT or SIGTERM.
+
+    Raises:
+        FtwebError: the app, the port or the data directory cannot be used.
+        click.UsageError: ``--name`` is invalid.
+    """
+    treat_sigterm_as_ctrl_c()
+    with logs_in_background(), contextlib.suppress(KeyboardInterrupt):
+        offering_copy(lambda: _run(options))
+
+
+def _run(options: RunOptions) -> None:
+    app_dir = options.app_dir.absolute()
+    facts = check_app(app_dir)
+    try:
+        name = check_name(options.name if options.name is not None else facts.name)
+    except ValueError as error:
+        raise click.UsageError(f"--name: {error}", click.get_current_context(silent=True)) from None
+    network = options.network.checked(name=name)
+    if options.network.nats and facts.options["replication"] == "active":
+        raise FtwebError(
+            "An app with active replication runs with one bridge only. Leave out --nats.",
+            code="one_bridge_only",
+        )
+    label = label_of(app_dir, name)
+    data_dir = (options.data or find_data_dir(app_dir, name, facts.state)).absolute()
+    if is_in_use(data_dir):
+        raise in_use(data_dir)
+    load_keys(data_dir, new_join_code=options.new_join_code)
+    keep_label(data_dir, label)
+    bundle = make_bundle(app_dir)  # only now, so that a new data directory in it is recognised
+    config = BridgeConfig.create(
+        name=name,
+        app_dir=app_dir,
+        bundle=bundle,
+        data_dir=data_dir,
+        initial_state=facts.state,
+        version=facts.version,
+        standbys=facts.standbys,
+        ack=facts.options["ack"],
+        on_quorum_loss=facts.options["on_quorum_loss"],
+        audit=options.audit,
+        checks=app_to_check(app_dir, facts),
+        serves_http=facts.serves_http,
+        helpers=() if facts.options["hosting"] == "trusted" else None,
+        **network,
+    )
+    if options.new_presenter_token:
+        config = replace_presenter_token(config, bundle.tab_sha256)
+    if options.audit:
+        note_app(data_dir, app_dir)
+        command = f"ftweb audit {quoted(data_dir)}"
+        click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
+    _print_notes(app_dir, facts, bundle, is_built_in=label.built_in)
+    asyncio.run(
+        serve_and_print(
+            config,
+            presenter_page=presenter_page(app_dir),
+            as_json=options.as_json,
+            open_browser=options.open_browser,
+        )
+    )
+
+
+def _print_notes(app_dir: Path, facts: AppFacts, bundle: Bundle, *, is_built_in: bool) -> None:
+    # Looking for mistakes would take a third of the voting app's start, and tests have done it.
+    found = describe_data_files(bundle, facts.databases)
+    if not is_built_in:
+        found = notes(app_dir, facts, bundle)
+    if facts.options["hosting"] == "trusted":
+        found.append(
+            "The class can continue without this laptop only if you let two phones host, on the "
+            "presenter's page."
+        )
+    for note in found:
+        click.echo(f"Note: {note}", err=True)
+
+
+def app_to_check(app_dir: Path, facts: AppFacts) -> Server | None:
+    """The app, if the bridge has to run its handlers. No other app is imported in this process."""
+    if facts.options["replication"] != "active":
+        return None
+    with contextlib.redirect_stdout(sys.stderr):  # scripts read the first line of stdout
+        return load_app(app_dir)
+
+
+async def serve_and_print(
+    config: BridgeConfig, *, presenter_page: str, as_json: bool, open_browser: bool
+) -> None:
+    """Run a bridge, and print its address and events. ``presenter_page`` is a URL path."""
+    loop = asyncio.get_running_loop()
+    watcher = Watcher(config)
+
+    def with_page(started: Started) -> Started:
+        page = f"{started.local_url}{presenter_page.lstrip('/')}"
+        tokens = started.presenter_url.partition("#")[2]
+        return dataclasses.replace(started, presenter_url=f"{page}#{tokens}")
+
+    def for_people(started: Started) -> str:
+        second = config.app_dir is None
+        return banner.for_people(
+            started,
+            second=second,
+            serves_http=config.serves_http,
+            alone=config.checks is not None,
+            nats=config.nats,
+        )
+
+    def moved(started: Started) -> None:
+        before, watcher.started = watcher.started, started
+        if as_json:
+            return
+        if (before.urls, before.join_code) == (started.urls, started.join_code):
+            text = banner.LOCKED if started.locked else "The door is open again."
+        else:
+            what = "The join code" if before.urls == started.urls else "This laptop's address"
+            text = f"{what} has changed. From now on:\n{for_people(with_page(started))}"
+        loop.run_in_executor(None, click.echo, text)  # the terminal may block
+
+    def ready(started: Started) -> None:
+        started = with_page(started)
+        if as_json:
+            click.echo(banner.as_json(started, data_dir=str(config.data_dir), nats=config.nats))
+        else:
+            click.echo(for_people(started))
+        if open_browser and os.environ.get("BROWSER", "").lower() != "none":
+            open_page(started.presenter_url)
+        watcher.start(started)
+
+    try:
+        await serve(config, on_ready=ready, on_moved=moved)
+    finally:
+        await asyncio.to_thread(watcher.stop)
+    if not as_json:
+        click.echo("Stopped. What was acknowledged is saved; the same command resumes from there.")
+
+
+def presenter_page(app_dir: Path) -> str:
+    """The URL path of the presenter's page. It falls back on the page that everybody opens."""
+    if (app_dir / "pages" / "presenter.html").is_file():
+        return "/presenter.html"
+    return "/" if (app_dir / "pages" / "index.html").is_file() else host_page.PATH
+
+
+def open_page(url: str) -> threading.Thread:
+    """Open a page in the user's browser, if there is one, without waiting for it."""
+
+    def run() -> None:
+        try:
+            browser = webbrowser.get()
+            # A text browser would take over this terminal, so open one only if the user chose it.
+            if type(browser) is webbrowser.GenericBrowser and not os.environ.get("BROWSER"):
+                opened = False
+            else:
+                opened = browser.open(url)
+        except (webbrowser.Error, OSError):
+            opened = False
+        if not opened:
+            _LOG.info("No browser could be opened here: open the presenter's address yourself.")
+
+    opening = threading.Thread(target=run, name="browser", daemon=True)
+    opening.start()
+    return opening

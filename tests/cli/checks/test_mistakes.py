@@ -1,0 +1,135 @@
+"""What works on a laptop but not in a tab is named, with file, line and remedy."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+import httpx
+import pytest
+
+from ftweb.app.api.loader import uses_disk
+from ftweb.bridge.base.bundle import make_bundle
+from ftweb.cli.checks.page_mistakes import page_mistakes
+from ftweb.cli.checks.python_mistakes import python_mistakes
+from ftweb.cli.checks.report import _mistakes
+
+ROOT = Path(__file__).parents[3]
+
+
+def in_python(body: str) -> list[tuple[int, str]]:
+    source = "import asyncio, time, threading as th\nfrom threading import Timer as Later\n"
+    source += "@server.on('x')\nasync def handler():\n "
+    return python_mistakes((source + body.replace("\n", "\n ")).encode(), "imaplib".__eq__)
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "asyncio.create_task(close())",
+        "task = asyncio.ensure_future(close())\nawait other",
+        "asyncio.get_running_loop().call_later(30, close)",
+        "loop.create_task(close())",
+        "Later(30, close).start()",
+        "th.Thread(target=close).start()",
+        "class Worker(th.Thread): pass",
+        "time.sleep(2)",
+        "await asyncio.sleep(30)",
+        "try: Later(30, close).start()\nexcept KeyError: pass",
+    ],
+)
+def test_work_in_the_background_is_named(body: str) -> None:
+    ((line, text),) = in_python(body)
+    assert line == 5
+    assert "server.after() or @server.every()" in text
+
+
+def test_an_import_inside_a_function_is_named() -> None:
+    assert in_python("import json, imaplib") == [
+        (5, "Tabs have no module 'imaplib', so this import fails.")
+    ]
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "await asyncio.create_task(read())",
+        "tasks = [asyncio.create_task(read()) for _ in 'ab']\nawait asyncio.gather(*tasks)",
+        "tasks.append(asyncio.create_task(read()))\nawait asyncio.wait(tasks)",
+        "async with asyncio.TaskGroup() as group: group.create_task(read())",
+        "try: th.Thread(target=read).start()\nexcept RuntimeError: read()",
+        "try: import imaplib\nexcept ImportError: pass",
+        "time.sleep(0.01); th.Lock(); create_task('homework')",
+        "async def stream(): await asyncio.sleep(30)",
+        "this is not Python",
+    ],
+)
+def test_python_that_works_is_left_alone(body: str) -> None:
+    assert in_python(body) == []
+
+
+@pytest.mark.parametrize(
+    "name,text,remedy",
+    [
+        ("a.html", "\n<script>go()</script>", ".js file"),
+        ("a.html", '\n<SCRIPT type="Module">go()</SCRIPT>', ".js file"),
+        ("a.html", '<button\n onClick="go()">', "@click (docs/pages.md)"),
+        ("a.html", '\n<form onsubmit="go()">', "@submit"),
+        ("a.html", "\n<style>p {}</style>", ".css file"),
+        ("a.html", '<![odd]><p :style="a"\n style="color: red">', ".css file"),
+        ("a.html", '\n<a href=" JavaScript:go()">', "addEventListener"),
+        ("a.html", '\n<script src="https://cdn.example/a.js"></script>', "Copy it"),
+        ("a.html", '\n<link rel="stylesheet" href="//cdn.example/a.css">', "Copy it"),
+        ("a.html", '\n<img srcset="a.png 1x, https://cdn.example/b.png 2x">', "b.png"),
+        ("a.css", "/* url(//x.example)\n*/ @import url('https://cdn.example/a');", "Copy it"),
+        ("a.css", "\n@font-face { src: url(https://cdn.example/a.woff2) }", "a.woff2"),
+        ("a.js", '\nimport confetti from "https://cdn.example/a.js";', "Copy it"),
+    ],
+)
+def test_what_the_policy_blocks_is_named(name: str, text: str, remedy: str) -> None:
+    ((line, said),) = page_mistakes(name, text.encode())
+    assert line == 2
+    assert remedy in said
+
+
+def test_what_the_policy_allows_is_left_alone() -> None:
+    page = b"""<script type="application/json">{"a": "<style>"}</script>
+        <script type="module" src="/ftweb/client.js"></script> <!-- <style> -->
+        <button x-on:click="a" @click="b" :class="c" :style="d" x-bind:style="e" once="1">
+        <a href="https://example.org">&lt;style&gt;</a> <img src="data:image/png;base64,//8=">
+        <link rel="canonical" href="https://example.org"> \xff"""
+    assert page_mistakes("index.html", page) == []
+    assert page_mistakes("a.js", b'// import a from "https://cdn.example/a.js"') == []
+
+
+@pytest.mark.parametrize(
+    "app_file", sorted(ROOT.glob("examples/*/app.py")), ids=lambda p: p.parent.name
+)
+def test_the_examples_have_no_mistakes(app_file: Path) -> None:
+    kept = ["a name"] if uses_disk(app_file.parent) else []
+    facts, bundle = SimpleNamespace(databases=kept, folders=kept), make_bundle(app_file.parent)
+    assert list(_mistakes(app_file.parent, facts, bundle)) == []
+    assert bundle.selection.withheld == []
+
+
+@pytest.mark.parametrize("command", ["check", "run", "dev"])
+def test_each_command_names_them_and_goes_on(ftweb: Any, app: Path, command: str) -> None:
+    (app / "pages" / "more.html").write_text('<!doctype html>\n<p onclick="go()">', "utf-8")
+    (app / "later.py").write_text("import threading\nthreading.Timer(1, print)\n", "utf-8")
+    if command == "check":
+        done = ftweb("check", app)
+        status, said = done.returncode, done.stdout
+    else:
+        local = ["--host", "127.0.0.1", "--no-mdns"] if command == "run" else []
+        process = ftweb.start(command, app, *local, "--port", "0", "--json")
+        port = ftweb.first_line(process)["port"]
+        with httpx.Client(base_url=f"http://localhost:{port}", verify=False) as client:
+            posted = [client.post("/ftweb/dev/printed", json=body) for body in (["hello"], [1])]
+            page = client.get("/more.html").text
+        status, _, said = ftweb.stop(process)
+        assert ("host | hello" in said) == ("html><script" in page) == (command == "dev")
+        assert posted[1].status_code >= 400
+    assert status == 0
+    assert "Note: later.py:2: threading.Timer does not work in a tab." in said
+    assert "Note: pages/more.html:2: onclick= is blocked." in said
