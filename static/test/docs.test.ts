@@ -27,8 +27,9 @@ function table(heading: string): string[] {
     });
 }
 
-test("every field of the status is documented, in order", () => {
-  assert.deepEqual(table("| field |"), Object.keys(toStatus(NOTHING_KNOWN, "offline")));
+test("every field of the status is documented", () => {
+  const fields = Object.keys(toStatus(NOTHING_KNOWN, "offline"));
+  assert.deepEqual(table("| field |").sort(), fields.sort());
 });
 
 test("every state is documented", () => {

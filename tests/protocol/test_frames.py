@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -18,6 +19,7 @@ def test_protocol_page_is_up_to_date() -> None:
 
 
 def test_every_frame_is_in_the_module_table() -> None:
-    table = frames.__doc__ or ""
-    for frame in frames.Frame.__value__.__args__:
-        assert frame.__struct_config__.tag in table
+    first_cells = re.findall(r"^(\w+(?: / \w+)*) +(?:\w+ → \w+|both ways) ", frames.__doc__, re.M)
+    listed = [tag for cell in first_cells for tag in cell.split(" / ") if tag != "frame"]
+    tags = [frame.__struct_config__.tag for frame in frames.Frame.__value__.__args__]
+    assert sorted(listed) == sorted(tags)

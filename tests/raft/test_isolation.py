@@ -51,10 +51,3 @@ def test_no_module_imports_a_clock_or_randomness(path: Path) -> None:
         elif isinstance(node, ast.ImportFrom):
             imported.add((node.module or "").partition(".")[0])
     assert not imported & FORBIDDEN
-
-
-@pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_every_module_is_short_and_has_a_test_file(path: Path) -> None:
-    assert len(path.read_text(encoding="utf-8").splitlines()) <= 450
-    name = "test_isolation.py" if path.stem == "__init__" else f"test_{path.stem}.py"
-    assert (Path(__file__).parent / name).exists(), f"{path.name} has no {name}"

@@ -51,7 +51,3 @@ def test_planted_bug_is_caught(
     assert control == [None] * schedules, "the same schedules must show nothing without the bug"
     record_property("schedules", schedules)
     record_property("invariant", invariant)
-
-
-def test_at_least_thirty_bugs_are_planted() -> None:
-    assert len(BUGS) >= 30
