@@ -45,7 +45,7 @@ class Voter:
         challenge = codec.decode(await self._socket.recv())
         assert isinstance(challenge, frames.Challenge)
         proof = self._prover.hello("socket", address, challenge.nonce)
-        self._session.opened(time.monotonic(), proof)
+        self._session.on_open(time.monotonic(), proof)
         await self._flush()
         while self._session.welcome is None:
             await self._receive()

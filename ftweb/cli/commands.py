@@ -11,8 +11,8 @@ import click
 
 import ftweb
 from ftweb.cli import errors
-from ftweb.cli.errors import debugging
-from ftweb.cli.terminal import quoted
+from ftweb.cli.errors import is_debugging
+from ftweb.cli.terminal import quote_path
 from ftweb.limits import GROUP_BRIDGES, SESSIONS
 
 PORT = 8765
@@ -235,7 +235,7 @@ def new(directory: Path, template: str) -> None:
     steps = _NEXT_STEPS + (_BUILD_FIRST if template == "typescript" else "")
     if (directory / "requirements.txt").exists():
         steps += "\nFetch its packages before you test it: pip install uv; ftweb check {app}"
-    click.echo(steps.format(app=quoted(directory)))
+    click.echo(steps.format(app=quote_path(directory)))
 
 
 @cli.command()
@@ -851,7 +851,7 @@ def main(arguments: Sequence[str] | None = None) -> None:
     except (click.Abort, KeyboardInterrupt):
         status = 130  # the shell's status for SIGINT; a running server handles it itself
     except Exception as error:
-        if debugging() and not isinstance(error, click.ClickException):
+        if is_debugging() and not isinstance(error, click.ClickException):
             raise
         status = errors.report(error)
     sys.exit(status if isinstance(status, int) else 0)

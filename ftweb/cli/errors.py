@@ -13,7 +13,7 @@ FAILED = 1
 MISUSED = 2
 
 
-def debugging() -> bool:
+def is_debugging() -> bool:
     """Whether ``FTWEB_DEBUG`` asks for tracebacks and debug logs."""
     return os.environ.get("FTWEB_DEBUG", "") not in ("", "0")
 

@@ -36,7 +36,7 @@ class NetworkOptions:
     certfile: Path | None = None
     keyfile: Path | None = None
 
-    def checked(self, *, name: str | None = None) -> dict[str, Any]:
+    def to_config_fields(self, *, name: str | None = None) -> dict[str, Any]:
         """The fields of a :class:`~ftweb.bridge.BridgeConfig`, for the server of that name.
 
         Raises:
@@ -46,7 +46,7 @@ class NetworkOptions:
         check_nats(self.nats)
         proxy = self._proxy()
         if self.keyfile and not self.certfile:
-            raise _misused("--keyfile needs --certfile.")
+            raise _make_usage_error("--keyfile needs --certfile.")
         certificate = load_certificate(self.certfile, self.keyfile) if self.certfile else None
         host = host_to_listen_on(self.host)
         check_port(host, self.port, name=name)
@@ -62,12 +62,12 @@ class NetworkOptions:
     def _proxy(self) -> Proxy | None:
         if self.public_url is None:
             if self.trusted_proxy:
-                raise _misused("--trusted-proxy needs --public-url.")
+                raise _make_usage_error("--trusted-proxy needs --public-url.")
             return None
         try:
             origin = parse_public_url(self.public_url)
         except ValueError as error:
-            raise _misused(f"--public-url: {error}") from None
+            raise _make_usage_error(f"--public-url: {error}") from None
         given = [word.strip() for words in self.trusted_proxy for word in words.split(",")]
         return Proxy(origin=origin, trusted=[_network(word) for word in given] or LOOPBACK)
 
@@ -76,13 +76,13 @@ def _network(given: str) -> Network:
     try:
         return ipaddress.ip_network(given, strict=False)
     except ValueError:
-        raise _misused(
+        raise _make_usage_error(
             f"--trusted-proxy: {given!r} is no IP address or network, such as 192.0.2.7 or"
             " 192.0.2.0/24."
         ) from None
 
 
-def _misused(message: str) -> click.UsageError:
+def _make_usage_error(message: str) -> click.UsageError:
     return click.UsageError(message, click.get_current_context(silent=True))
 
 
@@ -96,7 +96,7 @@ def check_nats(given: str) -> None:
     try:
         servers = address.parse(given)
     except ValueError as error:
-        raise _misused(f"--nats: {error}") from None
+        raise _make_usage_error(f"--nats: {error}") from None
     if servers and importlib.util.find_spec("nats") is None:
         raise FtwebError('--nats needs an extra: pip install "ftweb[campus]".', code="nats_missing")
     if any(server.embedded for server in servers):
@@ -114,16 +114,16 @@ def check_port(host: str, port: int, *, name: str | None = None) -> None:
     other = free_port(host, port + 1)
     running = read_health("127.0.0.1", port, 1.0).get("name")
     if running is not None and running == name:
-        said = (
+        message = (
             f"{name} is running already, on port {port} of this laptop: use that one. For "
             f'another class beside it: --port {other} --name "Another class".'
         )
     else:
-        said = (
+        message = (
             f"{running or 'Another program'} is using port {port}. Stop it, or choose another "
             f"port: --port {other}."
         )
-    raise FtwebError(said, code="port_in_use")
+    raise FtwebError(message, code="port_in_use")
 
 
 def free_port(host: str, first: int) -> int:

@@ -25,7 +25,7 @@ from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
 from ftweb.cli.checks.packages import prepare
-from ftweb.cli.terminal import quoted
+from ftweb.cli.terminal import quote_path
 from ftweb.simulation.browser import engine
 from ftweb.simulation.checks.workload import App
 from ftweb.simulation.schedule import shrink
@@ -182,7 +182,7 @@ def _print_summary(
         seed = summary.violations[0].seed
         click.echo(f"{story_of(seed)}\nAll of it: ftweb simulate --terms --replay {seed}")
     if smallest is not None:
-        app = f" --app {quoted(options.app_dir)}" if options.app_dir else ""
+        app = f" --app {quote_path(options.app_dir)}" if options.app_dir else ""
         app += " --sleeping" if options.sleeping else ""
         app += " --timed" if options.timed else ""
         app += " --failover" if options.failover else ""

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Final, TextIO
 
-from ftweb.cli.errors import debugging
+from ftweb.cli.errors import is_debugging
 
 _VIRTUAL_TERMINAL: Final = 0x0004
 """ENABLE_VIRTUAL_TERMINAL_PROCESSING, a mode of Windows' console."""
@@ -30,8 +30,8 @@ def logs_in_background() -> Iterator[None]:
     queueing = logging.handlers.QueueHandler(records)
     listener = logging.handlers.QueueListener(records, printing)
     logging.getLogger().addHandler(queueing)
-    logging.getLogger("ftweb").setLevel(logging.DEBUG if debugging() else logging.INFO)
-    if not debugging():
+    logging.getLogger("ftweb").setLevel(logging.DEBUG if is_debugging() else logging.INFO)
+    if not is_debugging():
         # zeroconf logs a traceback when the Wi-Fi drops. We report that ourselves.
         logging.getLogger("zeroconf").setLevel(logging.ERROR)
     listener.start()
@@ -59,7 +59,7 @@ def has_colours(out: TextIO) -> bool:
     return True
 
 
-def quoted(path: Path, platform: str = sys.platform) -> str:
+def quote_path(path: Path, platform: str = sys.platform) -> str:
     """A path as part of a command to type. cmd.exe knows no single quotes."""
     if platform != "win32":
         return shlex.quote(str(path))

@@ -48,7 +48,7 @@ def parse_target(name_or_url: str, *, token: str = "", presenter_token: str = ""
     if "://" not in given:
         if not given:
             raise ConnectError("No server is named. Give its name or the URL of its join page.")
-        return Target(name=given, **_checked(presenter_token, token, given))
+        return Target(name=given, **_choose_token(presenter_token, token, given))
     parts = urlsplit(given)
     scheme = _SCHEMES.get(parts.scheme.lower())
     try:
@@ -66,7 +66,7 @@ def parse_target(name_or_url: str, *, token: str = "", presenter_token: str = ""
     if not (presenter_token or token):
         presenter_token = fragment.get("presenter", [""])[0]
         token = fragment.get("join", [""])[0]
-    tokens = _checked(presenter_token, token, name_or_url)
+    tokens = _choose_token(presenter_token, token, name_or_url)
     return Target(url=f"{scheme}://{authority}{SOCKET_PATH}", **tokens)
 
 
@@ -80,7 +80,7 @@ def socket_url(origin: str) -> str:
     return origin.replace("http", "ws", 1) + SOCKET_PATH
 
 
-def _checked(presenter_token: str, token: str, server: str) -> dict[str, str]:
+def _choose_token(presenter_token: str, token: str, server: str) -> dict[str, str]:
     if presenter_token:
         return {"presenter_token": presenter_token}
     if not token:

@@ -315,7 +315,7 @@ class Connection:
         """Start using a new socket. ``nonce`` comes from the bridge's challenge."""
         self._send_frame = send_frame
         address = self.session.origin.partition("://")[2]
-        self.session.opened(self._loop.time(), self._prover.hello("socket", address, nonce))
+        self.session.on_open(self._loop.time(), self._prover.hello("socket", address, nonce))
         self.flush()
 
     def detach(self, reason: ConnectError | None) -> None:
@@ -323,9 +323,9 @@ class Connection:
         self._send_frame = None
         self._live.attach(None)
         if reason is None:
-            self.session.closed()
+            self.session.on_close()
         else:
-            self.session.closed(frames.Failure(code=reason.code, message=reason.message))
+            self.session.on_close(frames.Failure(code=reason.code, message=reason.message))
         self._act()
         self._tell_status()
 

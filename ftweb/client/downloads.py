@@ -51,10 +51,10 @@ async def download(
         _LOG.info("%d of %d chunks are here already.", len(have), len(manifest.chunks))
     transfer = Transfer(manifest, Holders(origins), have=have)
 
-    async def keep(index: int, data: bytes) -> None:
+    async def write_chunk(index: int, data: bytes) -> None:
         await asyncio.to_thread(_write, part, index * manifest.chunk_bytes, data)
 
-    await fetch(transfer, keep, on_progress=on_progress)
+    await fetch(transfer, write_chunk, on_progress=on_progress)
     await asyncio.to_thread(_finish, part, target, manifest)
     return target
 

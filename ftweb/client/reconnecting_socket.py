@@ -101,7 +101,7 @@ class ReconnectingSocket:
         self._cancels = parent.cancelling()
         self._welcomed = asyncio.Event()
         self._task = asyncio.create_task(self._run(), name="ftweb client")
-        self._task.add_done_callback(self._ended)
+        self._task.add_done_callback(self._on_task_done)
         welcomed = asyncio.create_task(self._welcomed.wait())
         try:
             async with asyncio.timeout(self._open_timeout):
@@ -154,7 +154,7 @@ class ReconnectingSocket:
         self._task.cancel()
         await asyncio.wait({self._task})
 
-    def _ended(self, task: asyncio.Task[None]) -> None:
+    def _on_task_done(self, task: asyncio.Task[None]) -> None:
         """Handle the end of the task. If it failed, interrupt the ``async with`` block."""
         failure = None if task.cancelled() else task.exception()
         self._connection.end(failure if isinstance(failure, ConnectError) else None)

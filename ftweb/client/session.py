@@ -88,9 +88,9 @@ class _PendingRequest:
 class ClientSession:
     """The sans-I/O half of a client connection.
 
-    Feed it with :meth:`opened`, :meth:`closed`, :meth:`receive`, :meth:`request` and :meth:`tick`;
-    after each, send what :meth:`frames_to_send` hands over and act on :meth:`events`. Both empty
-    their queues.
+    Feed it with :meth:`on_open`, :meth:`on_close`, :meth:`receive`, :meth:`request` and
+    :meth:`tick`; after each, send what :meth:`frames_to_send` hands over and act on :meth:`events`.
+    Both empty their queues.
     """
 
     def __init__(
@@ -134,7 +134,7 @@ class ClientSession:
 
     # --- input ----------------------------------------------------------------------------
 
-    def opened(self, now: float, proof: str = "") -> None:
+    def on_open(self, now: float, proof: str = "") -> None:
         """A socket is open: say hello, with this proof."""
         self.connected = False
         self._route = None
@@ -154,7 +154,7 @@ class ClientSession:
             )
         ]
 
-    def closed(self, refusal: frames.Failure | None = None) -> None:
+    def on_close(self, refusal: frames.Failure | None = None) -> None:
         """The socket is gone. Requests are kept, unless bridges keep refusing them as malformed.
 
         Args:
@@ -249,16 +249,16 @@ class ClientSession:
             case frames.Live():
                 pass  # for :mod:`ftweb.client.live`
             case frames.Reply():
-                self._replied(frame, now)
+                self._on_reply(frame, now)
             case frames.Change():
                 self._enter(frame.epoch)
-                self._changed(self.state.change(frame))
+                self._report_state_change(self.state.change(frame))
             case frames.Status():
                 self._on_status(frame, now)
             case frames.State():
                 self._enter(frame.epoch)
                 self._resyncing = False
-                self._changed(self.state.replace(frame))
+                self._report_state_change(self.state.replace(frame))
             case frames.Outcome():
                 self._on_outcome(frame, now)
             case frames.Message():
@@ -376,7 +376,7 @@ class ClientSession:
         else:
             self._send_all(now)
 
-    def _replied(self, reply: frames.Reply, now: float) -> None:
+    def _on_reply(self, reply: frames.Reply, now: float) -> None:
         self._refusals = 0
         pending = self._pending.pop(reply.serial, None)
         if pending is None:
@@ -402,7 +402,7 @@ class ClientSession:
             provisional=outcome.provisional,
         )
         if outcome.serial in self._pending:
-            self._replied(reply, now)  # the provisional reply never arrived
+            self._on_reply(reply, now)  # the provisional reply never arrived
             return
         if (kept := self._answered.get(outcome.serial)) is None:
             return
@@ -450,7 +450,7 @@ class ClientSession:
                 del self._pending[serial]
                 self._events.append(ReplyReceived(serial=serial, error=failure))
 
-    def _changed(self, changed: bool | None) -> None:
+    def _report_state_change(self, changed: bool | None) -> None:
         if changed:
             self._events.append(StateChanged(value=self.state.value))
         elif changed is None and not self._resyncing:

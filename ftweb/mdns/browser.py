@@ -64,7 +64,7 @@ async def browse(
     """
     queue: asyncio.Queue[tuple[str, str, ServiceStateChange]] = asyncio.Queue()
 
-    def heard(
+    def on_service_change(
         zeroconf: Zeroconf, service_type: str, name: str, state_change: ServiceStateChange
     ) -> None:
         queue.put_nowait((service_type, name, state_change))
@@ -74,7 +74,7 @@ async def browse(
     check_multicast(listen_on)
     seen: dict[str, _Seen] = {}
     zeroconf = AsyncZeroconf(interfaces=listen_on, ip_version=IPVersion.V4Only)
-    browser = AsyncServiceBrowser(zeroconf.zeroconf, list(TYPES), handlers=[heard])
+    browser = AsyncServiceBrowser(zeroconf.zeroconf, list(TYPES), handlers=[on_service_change])
     try:
         while True:
             # The timeout must not span the yield, or it would cancel the consumer.
@@ -115,7 +115,7 @@ async def _take(
         return None  # anybody may publish anything
     if not info.load_from_cache(zeroconf.zeroconf):
         await info.async_request(zeroconf.zeroconf, RESOLVE_MILLISECONDS)
-    found = _found(info)
+    found = _parse_service(info)
     if found is None:
         return None
     entry = seen.get(found.guid)
@@ -132,7 +132,7 @@ async def _take(
     return found
 
 
-def _found(info: AsyncServiceInfo) -> Found | None:
+def _parse_service(info: AsyncServiceInfo) -> Found | None:
     properties = info.decoded_properties
     guid = properties.get("guid")
     if not guid or len(guid) > LABEL_BYTES or info.port is None:

@@ -185,7 +185,7 @@ class Publisher:
                 await self._register(self._zeroconf, number)
             except NonUniqueNameException:
                 continue
-            self.published_as = numbered(self._name, number)
+            self.published_as = add_number(self._name, number)
             if number > 1:
                 _log.warning(
                     "Another server on this network is called %r; this one is published as %r.",
@@ -223,7 +223,7 @@ class Publisher:
     def _info(self, type_: str, number: int) -> AsyncServiceInfo:
         return AsyncServiceInfo(
             type_,
-            f"{numbered(self._name, number)}.{type_}",
+            f"{add_number(self._name, number)}.{type_}",
             port=self._port,
             properties=self._record.properties(),
             server=host_name(self._name, number),
@@ -303,7 +303,7 @@ def instance_label(name: str) -> str:
     return _cut(cleaned.replace(".", DOT), LABEL_BYTES - len(" (9)"))
 
 
-def numbered(name: str, number: int) -> str:
+def add_number(name: str, number: int) -> str:
     """The name to try after ``number - 1`` others."""
     return name if number == 1 else f"{name} ({number})"
 

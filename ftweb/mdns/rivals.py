@@ -30,7 +30,7 @@ from zeroconf.asyncio import AsyncServiceInfo
 from ftweb.limits import NAME_ANSWERS
 from ftweb.mdns.addresses import url
 from ftweb.mdns.browser import number_in
-from ftweb.mdns.publisher import FLYWEB, MULTICAST, NAMES_TRIED, instance_label, numbered
+from ftweb.mdns.publisher import FLYWEB, MULTICAST, NAMES_TRIED, add_number, instance_label
 
 ASKED: Final = 2
 ASK_AGAIN_SECONDS: Final = 1.1
@@ -175,7 +175,7 @@ def _socket(address: str) -> socket.socket:
 def _query(name: str) -> bytes:
     query = DNSOutgoing(_QUERY)
     for number in range(1, NAMES_TRIED + 1):
-        instance = f"{numbered(instance_label(name), number)}.{FLYWEB}"
+        instance = f"{add_number(instance_label(name), number)}.{FLYWEB}"
         for type_ in (_SRV, _TXT):
             query.add_question(DNSQuestion(instance, type_, _IN))
     return bytes(query.packets()[0])

@@ -40,6 +40,6 @@ def play(
         AppLoadError: the app cannot be imported; the message has file and line. Or ``state`` cannot
             be upgraded.
     """
-    from ftweb.testing.room import opened
+    from ftweb.testing.room import open_room
 
-    return opened(app, state, version)
+    return open_room(app, state, version)

@@ -156,7 +156,7 @@ def _can_take_over(status: dict[str, Any]) -> bool:
 
 
 @contextmanager
-def opened(app: Path, data: Path, context: BrowserContext) -> Iterator[Classroom]:
+def open_classroom(app: Path, data: Path, context: BrowserContext) -> Iterator[Classroom]:
     """Run the app in the directory ``app`` for a test, with its state in ``data``."""
     command = [sys.executable, "-m", "ftweb", "dev", str(app), "--json"]
     command += ["--port", "0", "--data", str(data)]

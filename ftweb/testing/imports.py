@@ -13,7 +13,7 @@ from ftweb.bridge.pages.assets import find_runtime
 from ftweb.errors import AppLoadError
 
 
-def lacking(folder: Path) -> Callable[[str], bool]:
+def make_missing_module_test(folder: Path) -> Callable[[str], bool]:
     """Return a test of whether tabs surely lack a module for the app in this directory."""
     packages = packages_of(folder)
     places = [str(place) for place in (folder, packages) if place]

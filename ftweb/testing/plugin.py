@@ -39,9 +39,9 @@ def classroom(
         raise pytest.UsageError(
             'The fixture `classroom` needs pytest-playwright: pip install "ftweb[testing]".'
         ) from None
-    from ftweb.testing.classroom import opened
+    from ftweb.testing.classroom import open_classroom
 
     context = new_context(bypass_csp=True)  # the pages' own policy forbids wait_for_function
-    with opened(classroom_app, tmp_path / "data", context) as made:
+    with open_classroom(classroom_app, tmp_path / "data", context) as made:
         yield made
         assert made.errors == []

@@ -407,7 +407,7 @@ class Room:
 
 
 @contextmanager
-def opened(app: Path | str | Server, state: Any, version: int) -> Iterator[Room]:
+def open_room(app: Path | str | Server, state: Any, version: int) -> Iterator[Room]:
     """See :func:`ftweb.testing.play`."""
     with closing(Tab(app)) as tab:
         yield Room(tab, state, version)

@@ -99,9 +99,9 @@ class Stopwatch:
             call.sleeping = False
 
     def _is_late(self, call: _Call) -> bool:
-        return not call.debugged and self._spent(call) > HANDLER_SECONDS
+        return not call.debugged and self._measure_time_spent(call) > HANDLER_SECONDS
 
-    def _spent(self, call: _Call) -> float:
+    def _measure_time_spent(self, call: _Call) -> float:
         return self._used() - call.started + call.waited
 
     def _cancel(self, call: _Call) -> None:
@@ -137,7 +137,7 @@ class Stopwatch:
         if not self._is_late(call):
             return
         call.late = True
-        if self._spent(call) > ABANDON_SECONDS:
+        if self._measure_time_spent(call) > ABANDON_SECONDS:
             self._disarm(call)
             call.place = call.place or place_of(top)
             raise TimeoutError(_too_long(call))

@@ -35,7 +35,7 @@ from ftweb.app.api.transaction import CURRENT
 from ftweb.app.disk.workspace import locate
 from ftweb.errors import AppLoadError, RequestError
 from ftweb.testing import frameworks
-from ftweb.testing.imports import is_unfetched, lacking
+from ftweb.testing.imports import is_unfetched, make_missing_module_test
 from ftweb.testing.stopwatch import Stopwatch
 
 _WRITING: Final = frozenset(
@@ -90,7 +90,7 @@ class Tab:
         # The working directory changes while the app runs.
         self._app = app if isinstance(app, Server) else Path(app).absolute()
         self._folder = self._app if isinstance(self._app, Path) else None
-        self._lacks = lacking(self._folder) if self._folder else None
+        self._lacks = make_missing_module_test(self._folder) if self._folder else None
         self._hasher = frameworks.hasher_for(self._folder) if self._folder else None
         self._web = False
         self._sleepers: list[dict[str, Any]] = []
@@ -218,7 +218,7 @@ class Tab:
     def _checked_import(self) -> Callable[..., Any]:
         original, folder, lacks = builtins.__import__, self._folder, self._lacks
 
-        def checked(name: str, *more: Any, **named: Any) -> Any:
+        def import_as_tab(name: str, *more: Any, **named: Any) -> Any:
             # An import statement gives four more arguments: globals, locals, names and level.
             if folder and lacks and len(more) == 4 and not more[3] and _INSIDE.get() is self:
                 file = (more[0] or {}).get("__file__")
@@ -226,28 +226,28 @@ class Tab:
                     raise ModuleNotFoundError(f"Tabs have no module {name!r}", name=name)
             return original(name, *more, **named)
 
-        return checked
+        return import_as_tab
 
     def _make_task(self, loop: Any, coroutine: Any, **options: Any) -> asyncio.Task[Any]:
         task = asyncio.Task(coroutine, loop=loop, **options)
         if (current := CURRENT.get()) is not None:
             transaction = current[1]
 
-            def ended(_: object) -> None:
+            def on_task_done(_: object) -> None:
                 self._tasks.discard(task)
                 if not (transaction.running or task.cancelled() or task.exception() is None):
-                    self._failed(f"Task {coroutine.__qualname__}", task.exception())
+                    self._record_failure(f"Task {coroutine.__qualname__}", task.exception())
 
             self._tasks.add(task)
-            task.add_done_callback(ended)
+            task.add_done_callback(on_task_done)
         return task
 
     def _callback_failed(self, loop: asyncio.AbstractEventLoop, context: dict[str, Any]) -> None:
         if "handle" in context:
-            self._failed("A callback", context.get("exception"))
+            self._record_failure("A callback", context.get("exception"))
         loop.default_exception_handler(context)
 
-    def _failed(self, name: str, error: BaseException | None) -> None:
+    def _record_failure(self, name: str, error: BaseException | None) -> None:
         message = f"{name}, which a handler left behind, raised {type(error).__name__}: {error}"
         self.failures.append(RequestError(message, code="handler_failed"))
 

@@ -38,7 +38,7 @@ from ftweb.errors import CODES, FtwebError
 from ftweb.files.manifest import describe, parse_manifest
 from ftweb.flyweb import wire
 from ftweb.limits import FRAME_BYTES
-from ftweb.mdns.browser import _found
+from ftweb.mdns.browser import _parse_service
 from ftweb.mdns.publisher import FLYWEB
 from ftweb.mdns.rivals import _Answers
 from ftweb.protocol import codec, frames
@@ -184,7 +184,7 @@ def read_packet(data: bytes) -> None:
     _Answers("guid").datagram_received(data, ("192.0.2.1", 5353))
     for record in DNSIncoming(data).answers():
         if isinstance(record, DNSText):
-            _found(AsyncServiceInfo(FLYWEB, f"x.{FLYWEB}", port=1, properties=record.text))
+            _parse_service(AsyncServiceInfo(FLYWEB, f"x.{FLYWEB}", port=1, properties=record.text))
 
 
 def packet() -> bytes:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 import pytest
 
-from ftweb.cli.errors import debugging, report
+from ftweb.cli.errors import is_debugging, report
 from ftweb.errors import FtwebError, StorageError
 
 
@@ -40,4 +40,4 @@ def test_ftweb_debug_turns_on_debugging(
     monkeypatch: pytest.MonkeyPatch, value: str, expected: bool
 ) -> None:
     monkeypatch.setenv("FTWEB_DEBUG", value)
-    assert debugging() is expected
+    assert is_debugging() is expected

@@ -13,8 +13,8 @@ from websockets.sync.client import connect
 from ftweb.app import load_app
 from ftweb.cli.rehearsal import steps, verdict
 from ftweb.cli.rehearsal.command import APP, save
-from ftweb.cli.rehearsal.record import MOST_PHONES, Record
-from ftweb.cli.rehearsal.room import Room
+from ftweb.cli.rehearsal.record import MOST_PHONES, RehearsalRecord
+from ftweb.cli.rehearsal.room import RehearsalRoom
 from ftweb.limits import LIVE_BYTES
 from ftweb.protocol import codec, frames
 from ftweb.protocol.proof import Prover
@@ -23,7 +23,7 @@ from ftweb.raft import Settings
 HERE = ("doctor", "--phones", "--host", "127.0.0.1", "--port")
 
 
-class Played(Room):
+class Played(RehearsalRoom):
     """A room without a network or a clock, in which the first phone is locked when asked.
 
     A phone is a dict of the facts in which it differs from a good one. Besides, it is gone during
@@ -74,7 +74,7 @@ def play(monkeypatch):
 
 def amiss(record):
     found = {}
-    for trial, finding in verdict.findings(record).items():
+    for trial, finding in verdict.judge_trials(record).items():
         if finding.status != "ok":
             found[finding.status] = f"{found.get(finding.status, '')} {trial}".strip()
     return found
@@ -115,7 +115,7 @@ async def test_the_verdict(play, phones, expected):
     survives = "A class here would survive losing the laptop." in verdict.summary(record)
     assert survives == ("laptop" not in str(expected))
     for trial in expected.get("problem", "").split():
-        assert verdict.TRIALS[trial].remedy in verdict.findings(record)[trial].text
+        assert verdict.TRIALS[trial].remedy in verdict.judge_trials(record)[trial].text
 
 
 async def test_a_page_that_did_not_host_proves_no_takeover(play):
@@ -126,13 +126,13 @@ async def test_phones_that_cannot_join(play):
     assert amiss(await play({}, {}, button="shut-out")) == {"problem": "socket"}
     record = await play(button="shut-out")
     assert amiss(record) == {"problem": "socket", "not tried": " ".join([*verdict.TRIALS][1:])}
-    assert "firewall" in verdict.findings(record)["socket"].text
+    assert "firewall" in verdict.judge_trials(record)["socket"].text
     record.reached = True
-    assert "content blocker" in verdict.findings(record)["socket"].text
+    assert "content blocker" in verdict.judge_trials(record)["socket"].text
 
 
 def test_nothing_that_a_phone_writes_is_shown():
-    record, rude = Record(), "\x1b[2J rude"
+    record, rude = RehearsalRecord(), "\x1b[2J rude"
     record.hear({"system": "iPhone", "browser": "Safari", "version": 17, "step": rude}, rude)
     for value in (rude, [], {"browser": rude}, {"system": rude}, {"version": 5551234}):
         record.hear(value, rude)
@@ -143,7 +143,7 @@ def test_nothing_that_a_phone_writes_is_shown():
 
 
 def test_a_crowd_fits_into_live_values():
-    room, sent = Room(None, print), []
+    room, sent = RehearsalRoom(None, print), []
     room.connection = SimpleNamespace(live=lambda _, value: sent.append(json.dumps(value)))
     longest = {"browser": "Samsung Internet", "version": 999, "python": False}
     for number in range(100):

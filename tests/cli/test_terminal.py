@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from ftweb.cli import terminal
-from ftweb.cli.terminal import has_colours, logs_in_background, quoted
+from ftweb.cli.terminal import has_colours, logs_in_background, quote_path
 
 
 def test_a_console_that_blocks_holds_up_nobody_and_loses_nothing(monkeypatch):
@@ -45,6 +45,6 @@ def test_windows_console_gets_escape_codes_only_if_it_obeys_them(monkeypatch, ob
 
 
 def test_paths_are_quoted_for_the_systems_shell():
-    assert quoted(PureWindowsPath(r"C:\Schüler\app"), "win32") == r"C:\Schüler\app"
-    assert quoted(PureWindowsPath(r"C:\Q&A 1"), "win32") == r'"C:\Q&A 1"'
-    assert quoted("my app", "darwin") == "'my app'"
+    assert quote_path(PureWindowsPath(r"C:\Schüler\app"), "win32") == r"C:\Schüler\app"
+    assert quote_path(PureWindowsPath(r"C:\Q&A 1"), "win32") == r'"C:\Q&A 1"'
+    assert quote_path("my app", "darwin") == "'my app'"

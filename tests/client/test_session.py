@@ -73,7 +73,7 @@ def make() -> ClientSession:
 def joined(*, session: int | None = 7, host: str | None = "h1") -> ClientSession:
     """A client that has joined, with no frames or events pending."""
     client = make()
-    client.opened(0.0)
+    client.on_open(0.0)
     client.receive(WELCOME, 0.0)
     client.receive(status(host), 0.0)
     if session is not None:
@@ -88,7 +88,7 @@ def joined(*, session: int | None = 7, host: str | None = "h1") -> ClientSession
 
 def test_joining() -> None:
     client = make()
-    client.opened(0.0, "a proof")
+    client.on_open(0.0, "a proof")
     assert client.frames_to_send() == [
         frames.Hello(
             version=frames.PROTOCOL_VERSION,
@@ -114,7 +114,7 @@ def test_joining() -> None:
 
 def test_frames_and_events_are_drained_only_once() -> None:
     client = make()
-    client.opened(0.0)
+    client.on_open(0.0)
     client.receive(WELCOME, 0.0)
     assert client.frames_to_send()
     assert client.events()
@@ -168,7 +168,7 @@ def test_a_silent_bridge_times_out() -> None:
     assert client.tick(5.0)
     assert client.tick(10.0)
     assert not client.tick(15.0)
-    client.opened(15.0)
+    client.on_open(15.0)
     assert client.tick(20.0)
     assert not client.tick(30.0), "no welcome either"
 
@@ -191,7 +191,7 @@ def test_leaving_says_bye_only_if_connected() -> None:
     client = joined()
     client.leave()
     assert client.frames_to_send() == [frames.Bye()]
-    client.closed()
+    client.on_close()
     client.leave()
     assert client.frames_to_send() == []
 
@@ -235,7 +235,7 @@ class ExactlyOnce(RuleBasedStateMachine):
     def connect(self) -> None:
         self.up = True
         self.to_server, self.to_client = [], []
-        self.client.opened(self.now)
+        self.client.on_open(self.now)
         self.client.frames_to_send()
         self.client.receive(WELCOME, self.now)
         self.tell_status()
@@ -295,7 +295,7 @@ class ExactlyOnce(RuleBasedStateMachine):
     @rule()
     def close_socket(self) -> None:
         self.up = False
-        self.client.closed()
+        self.client.on_close()
         self.to_server, self.to_client = [], []
 
     @rule()

@@ -40,7 +40,7 @@ def test_the_state_summarises_connection_host_and_quorum(
     connected: bool, told: frames.Status | None, expected: str
 ) -> None:
     session = ClientSession(prover=Prover(device_key="2" * 32), token="T")
-    session.opened(0.0)
+    session.on_open(0.0)
     if told is not None:
         session.receive(told, 0.0)
     session.connected = connected
@@ -49,7 +49,7 @@ def test_the_state_summarises_connection_host_and_quorum(
 
 def test_the_status_carries_the_details() -> None:
     session = ClientSession(prover=Prover(device_key="2" * 32), token="T")
-    session.opened(0.0)
+    session.on_open(0.0)
     session.receive(status("a"), 0.0)
     session.request("x", 0.0)
     shown = status_of(session)

@@ -41,11 +41,11 @@ class Client:
                 self.take("say", {"type": "status"}, {"type": "session", "session": 7})
                 self.sent.clear()
             case "connect":
-                self.session.opened(self.now)
+                self.session.on_open(self.now)
                 self.take("say", {"type": "welcome", **(values[0] if values else {})})
             case "lose":
                 refusal = frames.Failure(code=values[0], message="?") if values else None
-                self.session.closed(refusal)
+                self.session.on_close(refusal)
             case "say":
                 for frame in values:
                     self.say(frame)

@@ -148,7 +148,7 @@ def test_the_bridge_takes_no_snapshot(monkeypatch: pytest.MonkeyPatch) -> None:
         configuration=node.configuration,
         data=forged.snapshot(),
     )
-    monkeypatch.setattr(Checks, "restored", lambda self, node, machine: None)  # tabs take it
+    monkeypatch.setattr(Checks, "check_restore", lambda self, node, machine: None)  # tabs take it
     for to in sorted(set(node.configuration.members) - {node.id}):
         chunk = snapshot.Sending(whole).chunk(
             sender=node.id, to=to, term=node.term, size=len(whole.data), now=0.0

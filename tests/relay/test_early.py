@@ -57,7 +57,7 @@ class Class(Workload):
 
 @pytest.fixture(autouse=True)
 def replies_may_come_early(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(Checks, "told", lambda self, client, reply: None)
+    monkeypatch.setattr(Checks, "check_reply", lambda self, client, reply: None)
 
 
 def test_the_reply_comes_sooner_and_the_window_is_measured() -> None:

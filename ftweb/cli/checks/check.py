@@ -115,10 +115,10 @@ def check_app(
             return AppFacts(**told, packages=packages)
         message, code = str(told["message"]), str(told["code"])
     except (ValueError, KeyError, TypeError):
-        said = " ".join(done.stderr.split())[-SHOWN_CHARS:]
+        stderr = " ".join(done.stderr.split())[-SHOWN_CHARS:]
         raise AppLoadError(
             f"{app_dir / 'app.py'} ended Python while it was imported (status "
-            f"{done.returncode}){f': {said}' if said else '.'}"
+            f"{done.returncode}){f': {stderr}' if stderr else '.'}"
         ) from None
     raise AppLoadError(message, code=code)
 

@@ -37,11 +37,11 @@ def data_mistakes(
         if start.removeprefix("./").startswith(tuple(folders)):
             continue
         if (PurePosixPath(path).name not in kept) if path else not kept:
-            found.setdefault(f"This database {_LOST}: server.database({_shown(path)})", line)
+            found.setdefault(f"This database {_LOST}: server.database({_quote_path(path)})", line)
     for line, path in _files(tree, uploads=b"request.files" in source):
         folder = path.removeprefix("./").rpartition("/")[0]
         if (not f"{folder}/".startswith(tuple(folders))) if path else not folders:
-            text = f"A file written here {_LOST}: server.folder({_shown(folder)})"
+            text = f"A file written here {_LOST}: server.folder({_quote_path(folder)})"
             found.setdefault(_IN_PAGES if path.startswith(("pages/", "./pages/")) else text, line)
     for node in ast.walk(tree):
         match node:
@@ -52,7 +52,7 @@ def data_mistakes(
     return sorted((line, text) for text, line in found.items())
 
 
-def _shown(path: str) -> str:
+def _quote_path(path: str) -> str:
     return f'"{path}"' if path else "PATH"
 
 
@@ -76,12 +76,12 @@ def _files(tree: ast.AST, *, uploads: bool) -> Iterator[tuple[int, str]]:
     scopes = ast.FunctionDef | ast.AsyncFunctionDef | ast.ClassDef
     for scope in (node for node in ast.walk(tree) if isinstance(node, scopes)):
         for call in (node for node in ast.walk(scope) if isinstance(node, ast.Call)):
-            path = _written(call, uploads=uploads)
+            path = _find_written_path(call, uploads=uploads)
             if path is not None and not _SCRATCH.search(ast.unparse(path)):
                 yield call.lineno, _start(path)
 
 
-def _written(call: ast.Call, *, uploads: bool) -> ast.expr | None:
+def _find_written_path(call: ast.Call, *, uploads: bool) -> ast.expr | None:
     match call.func, call.args:
         case (ast.Name("open"), [path, *rest]) | (ast.Attribute(path, "open"), [*rest]):
             modes = [*rest[:1], *(one.value for one in call.keywords if one.arg == "mode")]

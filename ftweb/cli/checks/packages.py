@@ -82,13 +82,13 @@ class _UvError(Exception):
     """uv failed.
 
     Attributes:
-        said: its error message.
+        reason: its error message.
         package: the name and version of the package that failed to build, if any.
     """
 
     def __init__(self, stderr: str) -> None:
         last = stderr.strip().rpartition("\n")[2]  # pyodide-build prints a traceback
-        self.said = (stderr.partition("error: ")[2] or last)[:SHOWN_CHARS]
+        self.reason = (stderr.partition("error: ")[2] or last)[:SHOWN_CHARS]
         found = re.search(r"build `([\w.-]+==[^`]+)`", stderr)
         self.package = found[1] if found else None
 
@@ -122,7 +122,7 @@ class _Packages:
                 break
             except _UvError as error:
                 if error.package is None or error.package in built:
-                    raise self._failed(error) from None
+                    raise self._make_install_error(error) from None
                 self._build(error.package)
                 built.add(error.package)
         # For a package built for tabs, the lock file has only that wheel's hash.
@@ -130,11 +130,11 @@ class _Packages:
         try:
             self._install(HERE, *options)
         except _UvError as error:
-            raise self._failed(error) from None
+            raise self._make_install_error(error) from None
 
-    def _failed(self, error: _UvError) -> AppLoadError:
+    def _make_install_error(self, error: _UvError) -> AppLoadError:
         return AppLoadError(
-            f"Cannot install the packages in {self._folder / WANTED}: {error.said}",
+            f"Cannot install the packages in {self._folder / WANTED}: {error.reason}",
             code="packages_failed",
         )
 
@@ -201,7 +201,7 @@ class _Packages:
             raise AppLoadError(
                 f"Tabs cannot run {package}: it has compiled code and no wheel for Pyodide. Take "
                 "another package, or another version. pyodide-build could not make one: "
-                f"{error.said}",
+                f"{error.reason}",
                 code="packages_failed",
             ) from None
 

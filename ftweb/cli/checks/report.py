@@ -24,8 +24,8 @@ from ftweb.cli.checks.sent_files import (
     list_sent_files,
     list_staying_files,
 )
-from ftweb.cli.terminal import quoted
-from ftweb.testing.imports import lacking
+from ftweb.cli.terminal import quote_path
+from ftweb.testing.imports import make_missing_module_test
 
 NOTES: Final = 30
 """More would push the address to join off the screen."""
@@ -105,7 +105,7 @@ def _surroundings(app_dir: Path, facts: AppFacts) -> Iterator[str]:
 
 def _mistakes(app_dir: Path, facts: AppFacts, bundle: Bundle) -> Iterator[str]:
     """In the app's own files that go to tabs and phones."""
-    lacks = lacking(app_dir)
+    lacks = make_missing_module_test(app_dir)
     with zipfile.ZipFile(io.BytesIO(bundle.data)) as archive:
         for name in sorted(archive.namelist()):
             found = []
@@ -127,7 +127,7 @@ def _for_people(found: dict[str, Any], app_dir: Path) -> str:
     pages = [name for name in found["pages"] if name.endswith(".html")]
     own = "" if found["presenter_page"] or not pages else " (the presenter opens it, too)"
     kept = ", ".join([*found["databases"], *found["folders"]])
-    typed = quoted(app_dir)
+    typed = quote_path(app_dir)
     lines = {
         "messages": found["messages"] or "none",
         "HTTP": "a web application" if found["http"] else "none",

@@ -62,15 +62,15 @@ def guard(folder: Path, runtime: Path) -> None:
             package = str((globals or {}).get("__name__")).partition(".")[0]
             in_tabs = package in RUNTIME_PACKAGES or packages in Path(file).parents
             if in_tabs and tabs.is_missing(name):
-                raise _missing([name], by=file)
+                raise _make_import_error([name], by=file)
             return original(name, globals, locals, fromlist or (), level)
         if tabs.is_missing(name):
-            raise _missing(sorted({name, *filter(tabs.is_missing, _imports(Path(file)))}))
+            raise _make_import_error(sorted({name, *filter(tabs.is_missing, _imports(Path(file)))}))
         module = original(name, globals, locals, fromlist or (), level)
         for item in fromlist or ():
             submodule = f"{name}.{item}"
             if submodule in sys.modules and tabs.is_missing(submodule):
-                raise _missing([submodule])
+                raise _make_import_error([submodule])
         return module
 
     builtins.__import__ = checked_import
@@ -122,7 +122,7 @@ def _imports(file: Path) -> set[str]:
     return names
 
 
-def _missing(names: Sequence[str], *, by: str = "") -> ModuleNotFoundError:
+def _make_import_error(names: Sequence[str], *, by: str = "") -> ModuleNotFoundError:
     what = ", ".join(map(repr, names))
     if by:
         standard = names[0].partition(".")[0] in sys.stdlib_module_names

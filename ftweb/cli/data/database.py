@@ -44,7 +44,7 @@ def export_database(file: Path, options: DataOptions, *, of: str | None, force: 
             raise data_lost(data_dir, saved)
         if saved.machine is None or not (disk := saved.machine.disk).files:
             raise StorageError(f"No database is saved in {data_dir}. Has the app run with it?")
-    name = _chosen(of, disk.databases, [one for one in disk.files if one.endswith("/")])
+    name = _choose_database(of, disk.databases, [one for one in disk.files if one.endswith("/")])
     check_replaceable(file, force=force)
     for side in (Path(f"{file}{suffix}") for suffix in SIDE_FILES):
         if side.exists():
@@ -71,7 +71,7 @@ def import_database(file: Path, options: DataOptions, *, of: str | None) -> None
     if not file.stat().st_size:  # SQLite takes that for a database
         raise AppLoadError(f"{file} is empty. Nothing was changed.")
     app = _StoppedApp(options)
-    name = _chosen(of, app.facts.databases, ())
+    name = _choose_database(of, app.facts.databases, ())
 
     def replace(disk: Disk) -> Disk:
         disk.put(name, data)
@@ -121,7 +121,7 @@ def _python(arguments: Sequence[str], app_dir: Path, copy: Path) -> int:
     return subprocess.call([sys.executable, *arguments], cwd=copy, env=environment)
 
 
-def _chosen(given: str | None, databases: Sequence[str], folders: Sequence[str]) -> str:
+def _choose_database(given: str | None, databases: Sequence[str], folders: Sequence[str]) -> str:
     if given is None and len(databases) == 1:
         return databases[0]
     for name in (*databases, *folders):

@@ -23,10 +23,10 @@ from ftweb.bridge import BridgeConfig, Started
 from ftweb.bridge.status.advice import likely_causes
 from ftweb.bridge.status.firewall import read_firewall
 from ftweb.cli.checks.check import check_app
-from ftweb.cli.errors import debugging
+from ftweb.cli.errors import is_debugging
 from ftweb.cli.network import NetworkOptions
 from ftweb.cli.rehearsal import verdict
-from ftweb.cli.rehearsal.room import Room, StoppedError
+from ftweb.cli.rehearsal.room import RehearsalRoom, StoppedError
 from ftweb.cli.rehearsal.steps import rehearse
 from ftweb.cli.serve import banner
 from ftweb.cli.serve.run import open_page
@@ -44,7 +44,7 @@ def run_rehearsal(*, host: str, port: int, as_json: bool) -> int:
         FtwebError: the port or the temporary folder cannot be used.
     """
     treat_sigterm_as_ctrl_c()
-    network = NetworkOptions(host=host, port=port, no_mdns=is_loopback(host)).checked()
+    network = NetworkOptions(host=host, port=port, no_mdns=is_loopback(host)).to_config_fields()
     facts = check_app(APP)
 
     def invite(started: Started) -> None:
@@ -68,10 +68,10 @@ def run_rehearsal(*, host: str, port: int, as_json: bool) -> int:
             borrows_port=True,
             **network,
         )
-        room = Room(config, invite)
+        room = RehearsalRoom(config, invite)
         try:
             with logs_in_background(), contextlib.suppress(KeyboardInterrupt, StoppedError):
-                if not debugging():  # the bridge would warn of the faults that are staged here
+                if not is_debugging():  # the bridge would warn of the faults that are staged here
                     logging.getLogger("ftweb").setLevel(logging.ERROR)
                     logging.getLogger(__package__).setLevel(logging.INFO)
                 asyncio.run(rehearse(room))
@@ -81,7 +81,7 @@ def run_rehearsal(*, host: str, port: int, as_json: bool) -> int:
     return 0 if verdict.is_well(room.record) else 1
 
 
-def _conclude(room: Room, started: Started, *, as_json: bool) -> None:
+def _conclude(room: RehearsalRoom, started: Started, *, as_json: bool) -> None:
     record, firewall = room.record, read_firewall(started.port)
     report = verdict.report(record, firewall.state)
     if as_json:

@@ -50,7 +50,7 @@ class Phone:
 
 
 @dataclass(kw_only=True, slots=True)
-class Record:
+class RehearsalRecord:
     phones: dict[str, Phone] = field(default_factory=dict)
     """By device id, in the order of their numbers."""
     begun: bool = False

@@ -14,7 +14,7 @@ from urllib.parse import urlsplit
 import ftweb
 from ftweb.bridge import BridgeConfig, Started, serve
 from ftweb.cli.network import read_health
-from ftweb.cli.rehearsal.record import Phone, Record
+from ftweb.cli.rehearsal.record import Phone, RehearsalRecord
 from ftweb.cli.serve.watcher import Watcher
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
 from ftweb.client.connection import Connection
@@ -32,7 +32,7 @@ class StoppedError(Exception):
     """A signal has stopped the bridge."""
 
 
-class Room:
+class RehearsalRoom:
     """``invite`` is called with each new address at which phones can join.
 
     Attributes:
@@ -45,7 +45,7 @@ class Room:
 
     def __init__(self, config: BridgeConfig, invite: Callable[[Started], None]) -> None:
         self.config = config
-        self.record = Record()
+        self.record = RehearsalRecord()
         self.started: Started | None = None
         self.laptop: dict[str, Any] = {}
         self.name_url = ""
@@ -60,7 +60,7 @@ class Room:
         """Run the bridge, and be a presenter at it."""
         stop, ready = asyncio.Event(), asyncio.Event()
 
-        def found(started: Started) -> None:
+        def on_started(started: Started) -> None:
             if not self.record.begun:
                 self._invite(started)
             self.started = self._watcher.started = started
@@ -69,7 +69,7 @@ class Room:
             self._host = "127.0.0.1" if host == "localhost" else host  # Windows tries ::1 first
             ready.set()
 
-        running = serve(self.config, on_ready=found, on_moved=found, stop=stop)
+        running = serve(self.config, on_ready=on_started, on_moved=on_started, stop=stop)
         self._serving = asyncio.create_task(running)
         self._serving.add_done_callback(lambda _: ready.set())
         try:

@@ -11,7 +11,7 @@ from typing import Final
 
 from ftweb.cli.rehearsal import verdict
 from ftweb.cli.rehearsal.record import Phone, Trial
-from ftweb.cli.rehearsal.room import Room
+from ftweb.cli.rehearsal.room import RehearsalRoom
 
 LOADING_SECONDS: Final = 120.0
 TEACHER_SECONDS: Final = 60.0
@@ -27,7 +27,7 @@ by then the bridge has gone too, and the page waits for that."""
 SKIP: Final = {"skip": "Skip this step"}
 
 
-async def rehearse(room: Room) -> None:
+async def rehearse(room: RehearsalRoom) -> None:
     async with room.bridge():
         await _gather(room)
         if not room.record.awake():
@@ -48,11 +48,11 @@ async def rehearse(room: Room) -> None:
         await _finish(room)
 
 
-def _able(room: Room) -> list[Phone]:
+def _able(room: RehearsalRoom) -> list[Phone]:
     return [phone for phone in room.record.awake() if phone.facts.python]
 
 
-async def _gather(room: Room) -> None:
+async def _gather(room: RehearsalRoom) -> None:
     # The first host declares the topics of live values.
     while not await room.until(lambda: room.connection.status.host_id, 1.0):
         await room.look_outside()
@@ -72,7 +72,7 @@ async def _gather(room: Room) -> None:
         await room.until(lambda: all(phone.awake for phone in phones), TEACHER_SECONDS)
 
 
-async def _try_phones(room: Room) -> None:
+async def _try_phones(room: RehearsalRoom) -> None:
     def is_tried(phone: Phone) -> bool:
         facts = phone.facts
         return None not in (facts.storage, facts.python, facts.name if room.name_url else False)
@@ -82,7 +82,7 @@ async def _try_phones(room: Room) -> None:
     await _ask(room, "socket", room.record.awake())
 
 
-async def _ask(room: Room, trial: Trial, phones: list[Phone]) -> None:
+async def _ask(room: RehearsalRoom, trial: Trial, phones: list[Phone]) -> None:
     """Have these phones send a test answer."""
     naps = {phone: phone.naps for phone in phones}
     room.begin(trial)
@@ -93,7 +93,7 @@ async def _ask(room: Room, trial: Trial, phones: list[Phone]) -> None:
             phone.results[trial] = answered
 
 
-async def _lock_a_phone(room: Room) -> None:
+async def _lock_a_phone(room: RehearsalRoom) -> None:
     phones = room.record.awake()
     room.begin("please-lock", "Lock one phone now, with its side button.", buttons=SKIP)
     if not await room.until(lambda: not all(one.awake for one in phones), TEACHER_SECONDS):
@@ -107,7 +107,7 @@ async def _lock_a_phone(room: Room) -> None:
     await _ask(room, "lock", [phone for phone in locked if phone.awake])
 
 
-async def _take_the_host(room: Room) -> None:
+async def _take_the_host(room: RehearsalRoom) -> None:
     def is_settled() -> bool:
         """A phone that has slept may have to start Python again, and to open its channels."""
         wanted = min(len(_able(room)), room.config.settings.max_tabs - 1)
@@ -131,7 +131,7 @@ async def _take_the_host(room: Room) -> None:
                 del phone.results["host"]
 
 
-async def _come_back(room: Room, present: list[Phone]) -> None:
+async def _come_back(room: RehearsalRoom, present: list[Phone]) -> None:
     devices = {phone: device for device, phone in room.record.phones.items()}
 
     def has_arrived(step: Trial, phone: Phone) -> bool:
@@ -151,7 +151,7 @@ async def _come_back(room: Room, present: list[Phone]) -> None:
             phone.results["back"] = False
 
 
-async def _finish(room: Room) -> None:
+async def _finish(room: RehearsalRoom) -> None:
     room.record.finished = True
     room.begin("done", "The rehearsal is over.", **verdict.as_screen(room.record))
     # A page leaves when it has heard this.

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Any, Final, Literal
 
 import ftweb
-from ftweb.cli.rehearsal.record import Phone, Record, Trial
+from ftweb.cli.rehearsal.record import Phone, RehearsalRecord, Trial
 
 type Status = Literal["ok", "problem", "partly tried", "not tried"]
 
@@ -105,95 +105,95 @@ MISHAPS: Final[dict[Trial, str]] = {
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Finding:
+class TrialResult:
     status: Status
     title: str
     text: str
 
 
-def findings(record: Record) -> dict[Trial, Finding]:
+def judge_trials(record: RehearsalRecord) -> dict[Trial, TrialResult]:
     return {trial: _judge(record, trial) for trial in TRIALS}
 
 
-def _judge(record: Record, trial: Trial) -> Finding:
+def _judge(record: RehearsalRecord, trial: Trial) -> TrialResult:
     words = TRIALS[trial]
     passed, failed, untried = (
         [phone for phone in record.phones.values() if phone.results.get(trial) is result]
         for result in (True, False, None)
     )
     groups = {"Worked": passed, "Failed": failed, "Not tried": untried}
-    said = [f"{what} on {_named(some)}." for what, some in groups.items() if some]
+    sentences = [f"{what} on {_name_phones(some)}." for what, some in groups.items() if some]
     status: Status
     if trial == "socket" and record.shut_out:
         status = "problem"
         reached = record.reached or record.phones
-        said += ["A phone could not join.", words.remedy] if reached else [UNREACHED]
+        sentences += ["A phone could not join.", words.remedy] if reached else [UNREACHED]
     elif failed:
         status = "problem"
-        said.append(words.remedy)
+        sentences.append(words.remedy)
     elif passed and (trial == "lock" or not untried):
-        status, said = "ok", said if untried else []
+        status, sentences = "ok", sentences if untried else []
     else:
-        status, said = ("partly tried", said) if passed else ("not tried", [])
+        status, sentences = ("partly tried", sentences) if passed else ("not tried", [])
         if record.finished and record.phones:
-            said.append(words.needs)
-    return Finding(status=status, title=words.title, text=" ".join(said))
+            sentences.append(words.needs)
+    return TrialResult(status=status, title=words.title, text=" ".join(sentences))
 
 
-def _named(phones: list[Phone]) -> str:
+def _name_phones(phones: list[Phone]) -> str:
     if len(phones) > NAMED:
         return f"{len(phones)} phones"
     *others, last = (str(phone.number) for phone in phones)
     return f"phones {', '.join(others)} and {last}" if others else f"phone {last}"
 
 
-def summary(record: Record) -> list[str]:
+def summary(record: RehearsalRecord) -> list[str]:
     """What this room would survive."""
-    said = [] if record.finished else ["The rehearsal was stopped early."]
+    sentences = [] if record.finished else ["The rehearsal was stopped early."]
     if not record.phones:
-        return [*said, "No phone joined, so nothing else was tried."]
+        return [*sentences, "No phone joined, so nothing else was tried."]
     if _judge(record, "socket").status == "problem":
-        said.append("Not every phone could take part.")
+        sentences.append("Not every phone could take part.")
     for trial, mishap in MISHAPS.items():
         results = {phone.results.get(trial) for phone in record.phones.values()}
         if _judge(record, trial).status == "ok":
-            said.append(f"A class here would survive {mishap}.")
+            sentences.append(f"A class here would survive {mishap}.")
         elif True in results:
-            said.append(f"On some phones, a class here would survive {mishap}.")
+            sentences.append(f"On some phones, a class here would survive {mishap}.")
         elif False in results:
-            said.append(f"A class here would be interrupted by {mishap}.")
+            sentences.append(f"A class here would be interrupted by {mishap}.")
         else:
-            said.append(f"Not tried: {mishap}.")
+            sentences.append(f"Not tried: {mishap}.")
     if _judge(record, "back").status == "problem":
-        said.append("But not every answer reached the laptop when it was back.")
-    return said
+        sentences.append("But not every answer reached the laptop when it was back.")
+    return sentences
 
 
-def is_well(record: Record) -> bool:
-    return all(finding.status == "ok" for finding in findings(record).values())
+def is_well(record: RehearsalRecord) -> bool:
+    return all(finding.status == "ok" for finding in judge_trials(record).values())
 
 
-def as_data(record: Record) -> dict[str, Any]:
-    listed = {str(trial): dataclasses.asdict(one) for trial, one in findings(record).items()}
+def as_data(record: RehearsalRecord) -> dict[str, Any]:
+    listed = {str(trial): dataclasses.asdict(one) for trial, one in judge_trials(record).items()}
     return {"ok": is_well(record), "summary": summary(record), **listed}
 
 
-def as_screen(record: Record) -> dict[str, Any]:
+def as_screen(record: RehearsalRecord) -> dict[str, Any]:
     return {
         "notes": [*summary(record), NEVER_TRIED, "The terminal says where the report is."],
-        "rows": [(one.title, one.status, one.text) for one in findings(record).values()],
+        "rows": [(one.title, one.status, one.text) for one in judge_trials(record).values()],
     }
 
 
-def as_text(record: Record) -> str:
+def as_text(record: RehearsalRecord) -> str:
     lines = [*summary(record), ""]
-    for finding in findings(record).values():
+    for finding in judge_trials(record).values():
         lines.append(f"{finding.status:<13} {finding.title}")
         lines += [f"{'':<16}{line}" for line in textwrap.wrap(finding.text, 63)]
     return "\n".join([*lines, "", *textwrap.wrap(NEVER_TRIED, 79)])
 
 
-def report(record: Record, firewall: str) -> str:
+def report(record: RehearsalRecord, firewall: str) -> str:
     """The verdict, and the details that a bug report needs."""
     lines = [
         f"Rehearsal with ftweb {ftweb.__version__}, Python {platform.python_version()} on"

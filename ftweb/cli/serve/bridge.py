@@ -65,7 +65,7 @@ def run_bridge(options: BridgeOptions) -> None:
 
 
 async def _run(options: BridgeOptions) -> None:
-    network = options.network.checked()
+    network = options.network.to_config_fields()
     data_dir, presenter = await _choose_server(options)
     if presenter is not None:
         data_dir = await _join(dataclasses.replace(presenter, nats=options.network.nats), data_dir)
@@ -111,7 +111,7 @@ async def _choose_server(options: BridgeOptions) -> tuple[Path | None, Presenter
         return data_dir, None
     found = [] if options.network.no_mdns else await _find()
     if not found:
-        kept = _kept_by_default() if data_dir is None else []
+        kept = _list_default_data_dirs() if data_dir is None else []
         if len(kept) == 1:
             return kept[0], None
         raise ConnectError(
@@ -159,7 +159,7 @@ def _prompt(name: str) -> str:
     return token.strip()
 
 
-def _kept_by_default() -> list[Path]:
+def _list_default_data_dirs() -> list[Path]:
     """Servers joined earlier without --data."""
     folder = user_data_dir() / "ftweb"
     return sorted(path.parent for path in folder.glob("bridge-*/server.json"))
@@ -170,7 +170,7 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
     try:
         welcome = await ask(presenter)
     except ConnectError as error:
-        known = _known(presenter, data_dir)
+        known = _find_joined_data_dir(presenter, data_dir)
         if error.code != "connect_failed" or known is None:
             raise
         click.echo(f"{error.message} Continuing with the saved data.", err=True)
@@ -185,8 +185,8 @@ async def _join(presenter: Presenter, data_dir: Path | None) -> Path:
     return data_dir
 
 
-def _known(presenter: Presenter, data_dir: Path | None) -> Path | None:
-    for folder in [data_dir] if data_dir is not None else _kept_by_default():
+def _find_joined_data_dir(presenter: Presenter, data_dir: Path | None) -> Path | None:
+    for folder in [data_dir] if data_dir is not None else _list_default_data_dirs():
         if load_joined(folder) is not None and load_keys(folder).presenter_token == presenter.token:
             return folder
     return None

@@ -132,13 +132,17 @@ class _Run:
         def ready(started: Started) -> None:
             self._announce(started, first=start.first, web=facts.serves_http)
 
-        def moved(started: Started) -> None:
+        def on_moved(started: Started) -> None:
             self._playground.join_at(_join_path(started))
 
         watching = asyncio.create_task(self._watch(facts, bundle, stamps))
         try:
             signalled = await serve(
-                config, on_ready=ready, on_moved=moved, playground=self._playground, stop=self._stop
+                config,
+                on_ready=ready,
+                on_moved=on_moved,
+                playground=self._playground,
+                stop=self._stop,
             )
         finally:
             watching.cancel()
@@ -171,7 +175,7 @@ class _Run:
         """Reload the app on each save, or report its error. The arguments describe the version that
         the bridge started with."""
         facts, latest, checked = running, bundle.sha256, server_part(bundle)
-        fixed = _fixed(running, bundle)
+        fixed = _list_restart_settings(running, bundle)
         async for saved in saves(self._app_dir, stamps, self._options.data):
             names = ", ".join(saved)
             try:
@@ -186,13 +190,13 @@ class _Run:
                 if unchecked or check_again:
                     facts, bundle = await read_app(self._app_dir)
                     latest, checked = bundle.sha256, server_part(bundle)
-                if _fixed(facts, bundle) == fixed:
+                if _list_restart_settings(facts, bundle) == fixed:
                     self._playground.reload_app(bundle, names)
             except AppLoadError as error:
                 _say(error.message)
                 self._playground.refuse(error.message)
                 continue
-            if _fixed(facts, bundle) != fixed:
+            if _list_restart_settings(facts, bundle) != fixed:
                 _say(f"{names}: restarting the bridge.")
                 self._stop.set()
                 return
@@ -212,7 +216,7 @@ def _join_path(started: Started) -> str:
     return started.join_url.removeprefix(started.urls[0].rstrip("/"))
 
 
-def _fixed(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
+def _list_restart_settings(facts: AppFacts, bundle: Bundle) -> tuple[Any, ...]:
     """The settings that need a restart. Active replication adds the code, since all replicas must
     run the same version. So does a database, which the code may migrate."""
     whole = facts.options["replication"] == "active" or facts.databases or facts.folders

@@ -142,8 +142,8 @@ def _in_words(kept: KeptRequest) -> str:
         sender = "a presenter" if source.presenter else f"device {source.device_id[:12]}"
     except FrameError:
         sender = "an unknown device"
-    sent = "(not recorded)" if request.request is None else _shown(request.request)
-    answer = _shown(request.reply if request.error is None else request.error.message)
+    sent = "(not recorded)" if request.request is None else _format_for_terminal(request.request)
+    answer = _format_for_terminal(request.reply if request.error is None else request.error.message)
     if request.client_id.startswith("http-"):
         sender = "a web client"
         answer = "(it succeeded)" if request.reply is None and request.error is None else answer
@@ -153,7 +153,7 @@ def _in_words(kept: KeptRequest) -> str:
     )
 
 
-def _shown(value: Any) -> str:
+def _format_for_terminal(value: Any) -> str:
     """Phones wrote this, so nothing in it may steer the terminal."""
     text = json.dumps(_without_headers(value), ensure_ascii=False)
     return "".join(one if one.isprintable() else ascii(one)[1:-1] for one in text)

@@ -68,7 +68,7 @@ def rescue_class(options: RunOptions, token: str) -> None:
 def _take_over(options: RunOptions, token: str) -> RunOptions:
     app_dir = options.app_dir.absolute()
     name = check_app(app_dir).name
-    network = options.network.checked()
+    network = options.network.to_config_fields()
     search = Search(
         presenter_token=token,
         name=name,

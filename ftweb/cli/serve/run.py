@@ -40,7 +40,7 @@ from ftweb.cli.network import NetworkOptions
 from ftweb.cli.serve import banner
 from ftweb.cli.serve.watcher import Watcher
 from ftweb.cli.signals import treat_sigterm_as_ctrl_c
-from ftweb.cli.terminal import logs_in_background, quoted
+from ftweb.cli.terminal import logs_in_background, quote_path
 from ftweb.errors import FtwebError
 
 _LOG = logging.getLogger("ftweb.cli")
@@ -78,7 +78,7 @@ def _run(options: RunOptions) -> None:
         name = check_name(options.name if options.name is not None else facts.name)
     except ValueError as error:
         raise click.UsageError(f"--name: {error}", click.get_current_context(silent=True)) from None
-    network = options.network.checked(name=name)
+    network = options.network.to_config_fields(name=name)
     if options.network.nats and facts.options["replication"] == "active":
         raise FtwebError(
             "An app with active replication runs with one bridge only. Leave out --nats.",
@@ -111,7 +111,7 @@ def _run(options: RunOptions) -> None:
         config = replace_presenter_token(config, bundle.tab_sha256)
     if options.audit:
         note_app(data_dir, app_dir)
-        command = f"ftweb audit {quoted(data_dir)}"
+        command = f"ftweb audit {quote_path(data_dir)}"
         click.echo(f"Note: Every request is kept. To check the results: {command}", err=True)
     _print_notes(app_dir, facts, bundle, is_built_in=label.built_in)
     asyncio.run(
@@ -168,7 +168,7 @@ async def serve_and_print(
             nats=config.nats,
         )
 
-    def moved(started: Started) -> None:
+    def on_moved(started: Started) -> None:
         before, watcher.started = watcher.started, started
         if as_json:
             return
@@ -190,7 +190,7 @@ async def serve_and_print(
         watcher.start(started)
 
     try:
-        await serve(config, on_ready=ready, on_moved=moved)
+        await serve(config, on_ready=ready, on_moved=on_moved)
     finally:
         await asyncio.to_thread(watcher.stop)
     if not as_json:

@@ -180,7 +180,7 @@ class Bridge(Listener, Place, Records, Keeper):
         process = self.process = Process(world, node_id, self.crash)
         process.wall_offset = wall_offset
         if (saved := self.disk.load()) is not None:
-            setting.checks.saved(node_id, saved)
+            setting.checks.check_save(node_id, saved)
         storage = _CrashingStorage(self.disk, process)
         server = setting.app.server()
         self.node = SimulatedNode(
@@ -419,7 +419,7 @@ class Bridge(Listener, Place, Records, Keeper):
     def took(self, socket: Socket, text: str) -> None:
         self.process.do(self._take, socket, text)
 
-    def lost(self, socket: Socket, code: int) -> None:
+    def on_close(self, socket: Socket, code: int) -> None:
         self.process.do(self.forget, socket)
 
     def _take(self, socket: Socket, text: str) -> None:

@@ -49,7 +49,7 @@ class Plug(Wire, End):
         if self._link is not None:
             self._bridge.relay.links.received(self._link, codec.decode(text), text)
 
-    def lost(self, socket: Socket, code: int) -> None:
+    def on_close(self, socket: Socket, code: int) -> None:
         self.closing = True
         if self._link is not None:
             self._bridge.process.do(self._bridge.relay.links.down, self._link)

@@ -12,7 +12,7 @@ from ftweb.simulation.browser.net_worker import NetWorker
 from ftweb.simulation.world.network import NetworkPath
 
 
-class Fetch(msgspec.Struct, frozen=True):
+class SimulatedFetch(msgspec.Struct, frozen=True):
     url: str
     patience: float
     body: str | None = None

@@ -137,7 +137,7 @@ class Liar(End):
     def took(self, socket: Socket, text: str) -> None:
         self._world.trace(text)
 
-    def lost(self, socket: Socket, code: int) -> None:
+    def on_close(self, socket: Socket, code: int) -> None:
         if socket is self._socket:
             self._socket = None
 
@@ -156,7 +156,7 @@ class TabDoor(Place):
     def took(self, socket: Socket, text: str) -> None:
         self._post(WireIn(link=LIAR, text=text))
 
-    def lost(self, socket: Socket, code: int) -> None:
+    def on_close(self, socket: Socket, code: int) -> None:
         self._post(WireClosed(link=LIAR, lost=True))
 
     def _post(self, message: Incoming) -> None:

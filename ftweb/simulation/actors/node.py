@@ -88,7 +88,7 @@ class CheckedMachine(Machine):
         effects = super().apply(index, command, epoch=epoch, term=term)
         if type(command) is commands.Genesis:  # a real bridge puts it into its first snapshot
             self.disk = self._setting.app.initial_disk()
-        self._checks.applied(self._node, self, index, command, effects)
+        self._checks.check_command(self._node, self, index, command, effects)
         return effects
 
     def snapshot(self) -> str:
@@ -100,7 +100,7 @@ class CheckedMachine(Machine):
     def restore(self, text: str) -> None:
         super().restore(text)
         if self._node is not None and self._node.started:
-            self._checks.restored(self._node, self)
+            self._checks.check_restore(self._node, self)
 
 
 def build_checked_epoch(
@@ -186,7 +186,7 @@ class SimulatedNode(Listener, Wakeups):
         """The replica is about to carry on under this id, with the same log."""
         self.process.world.counts["resignations"] += 1
         self.process.world.say(f"{self.id} resigns, and is {node_id} from now on")
-        self._checks.renamed(self.id, node_id, self.replica.epoch)
+        self._checks.record_rename(self.id, node_id, self.replica.epoch)
         self.id = self.storage.node = node_id
 
     def begins(self, epoch: int, node_id: NodeId) -> None:

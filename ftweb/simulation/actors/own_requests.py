@@ -13,7 +13,7 @@ from ftweb.simulation.checks.history import Request
 from ftweb.simulation.checks.invariants import Violation
 
 
-class OwnRequests:
+class PageRequests:
     """One page's requests.
 
     Attributes:
@@ -46,14 +46,14 @@ class OwnRequests:
         """How many serials lie between the oldest unanswered request and the next one."""
         return self._serial + 1 - next(iter(self.waiting), self._serial + 1)
 
-    def answered(self, serial: int, payload: Any, failure: Any) -> Request:
+    def on_answer(self, serial: int, payload: Any, failure: Any) -> Request:
         world, request = self._setting.world, self.waiting.pop(serial)
         error = None if failure is None else msgspec.convert(failure, Failure)
         request.answered_at = world.now
         request.watched_until = min(request.watched_until, world.now)
         request.reply, request.error = payload, error
         reply = ReplyReceived(serial=serial, payload=payload, error=error)
-        self._setting.checks.told(self._client_id, reply)
+        self._setting.checks.check_reply(self._client_id, reply)
         if error is None:
             self._acknowledged.append(request)
         if world.narrate is not None:
@@ -61,7 +61,7 @@ class OwnRequests:
             world.say(f"{self._client_id} sent {request.payload}, was answered {answer}")
         return request
 
-    def changed(self, outcome: dict[str, Any]) -> None:
+    def on_outcome(self, outcome: dict[str, Any]) -> None:
         """``onOutcome`` has been called."""
         payload, error = outcome["request"], outcome["error"]
         if error is not None or outcome.get("outOfReach"):
@@ -70,7 +70,7 @@ class OwnRequests:
             self._setting.world.say(f"{self._client_id} is told {what} of {payload}")
             self._acknowledged = [one for one in self._acknowledged if one.payload != payload]
 
-    def replaced(self, before: Any, after: Any) -> None:
+    def on_whole_state(self, before: Any, after: Any) -> None:
         """The page has been given a whole state.
 
         Raises:

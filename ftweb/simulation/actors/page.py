@@ -15,11 +15,11 @@ from ftweb.limits import PENDING_REQUESTS
 from ftweb.protocol import codec, frames
 from ftweb.relay.connection import GOING_AWAY
 from ftweb.simulation.actors.bridge import ALIAS, LAPTOP, Bridge
-from ftweb.simulation.actors.fetch import Fetch
+from ftweb.simulation.actors.fetch import SimulatedFetch
 from ftweb.simulation.actors.live import PageLive
 from ftweb.simulation.actors.node import Environment, SimulatedNode
 from ftweb.simulation.actors.node_worker import NodeWorker
-from ftweb.simulation.actors.own_requests import OwnRequests
+from ftweb.simulation.actors.own_requests import PageRequests
 from ftweb.simulation.actors.proofs import ChecksumProver
 from ftweb.simulation.actors.web_socket import WebSocket
 from ftweb.simulation.browser.net_worker import NetWorker
@@ -93,7 +93,7 @@ class SimulatedPage:
         self.condition = "offline"
         self.tapped_at = 0.0
         self.process = Process(setting.world, f"page {number}", self.crash)
-        self.requests = OwnRequests(setting, self.client_id, device)
+        self.requests = PageRequests(setting, self.client_id, device)
         self.worker: NodeWorker | None = None
         self.net = NetWorker(self.process, self._effect)
         self.live = PageLive(self.net)
@@ -169,7 +169,7 @@ class SimulatedPage:
             case "changed":
                 self._state = None
             case "replaced":
-                self.requests.replaced(*msgspec.json.decode(text))
+                self.requests.on_whole_state(*msgspec.json.decode(text))
             case "page":
                 self._message(name, msgspec.json.decode(text))
             case "provisional":
@@ -189,7 +189,7 @@ class SimulatedPage:
                 if self._goes_home and bridge is not self._home:
                     self.process.call_soon(socket.drop)
             case "fetch":
-                asked = msgspec.json.decode(text, type=Fetch)
+                asked = msgspec.json.decode(text, type=SimulatedFetch)
                 asked.send(net, name, self.link, self._resolve(asked.url))
             case "read" | "write" | "remove":
                 self._use_store(kind, name, text)
@@ -199,7 +199,7 @@ class SimulatedPage:
                 )
                 self._next_node += "'"
             case "warn":
-                self._warned(text)
+                self._on_warning(text)
 
     def _sign(self, client_id: str, session: int, serial: int, payload: Any) -> str:
         source = frames.Source(client_id=client_id, device_id=self.device, presenter=self.presenter)
@@ -224,7 +224,7 @@ class SimulatedPage:
             values = ",".join(store[key] for key in sorted(store))
             self.process.call_soon(self.net.event, "message", name, f"[{values}]")
 
-    def _warned(self, text: str) -> None:
+    def _on_warning(self, text: str) -> None:
         self.setting.world.say(f"{self.client_id} warns: {text}")
         if "not JSON" in text and self.setting.world.counts["frame cut short"]:
             self.drop_socket()  # a WebSocket cuts a frame short only as it breaks
@@ -234,7 +234,7 @@ class SimulatedPage:
     def _message(self, kind: str, message: dict[str, Any]) -> None:
         """Handle a ``NetToPage``."""
         if kind == "result" and message["id"]:
-            request = self.requests.answered(message["id"], message["payload"], message["error"])
+            request = self.requests.on_answer(message["id"], message["payload"], message["error"])
             if not self.connected:
                 self._answered_by_tab(request)
         elif kind in STORED:
@@ -246,7 +246,7 @@ class SimulatedPage:
         elif kind == "live":
             self.live.take(message)
         elif kind == "turned":
-            self.requests.changed(message[kind])
+            self.requests.on_outcome(message[kind])
         elif kind == "welcome":
             before, self._relay = self._relay, message[kind]["bridge"]
             self.setting.world.say(f"{self.client_id} is welcomed by {self._relay}")

@@ -35,7 +35,7 @@ class FaultyStorage(Storage):
 
     def save(self, new: Saved) -> None:
         self._change(lambda: self._storage.save(new))
-        self._checks.saved(self.node, new)
+        self._checks.check_save(self.node, new)
         self._process.reach("saved")
 
     def compact(self, snapshot: Snapshot) -> None:

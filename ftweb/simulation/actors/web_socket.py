@@ -38,13 +38,13 @@ class WebSocket(End):
             return
         socket = Socket(link, self, bridge)
         if not bridge.process.alive:
-            self.lost(socket, BROKEN)
+            self.on_close(socket, BROKEN)
             return
         self.socket = socket
-        link.network.in_order(link, link.down, self._opened, None)
+        link.network.in_order(link, link.down, self._on_open, None)
         bridge.accept(socket, self._page)
 
-    def _opened(self, _: None) -> None:
+    def _on_open(self, _: None) -> None:
         self._net.event("open", self._handle)
 
     def send(self, text: str) -> None:
@@ -66,5 +66,5 @@ class WebSocket(End):
         if not is_severed(self._link, text):
             self._net.event("message", self._handle, text)
 
-    def lost(self, socket: Socket, code: int) -> None:
+    def on_close(self, socket: Socket, code: int) -> None:
         self._net.event("close", self._handle, str(code))

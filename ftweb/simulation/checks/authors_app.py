@@ -105,7 +105,7 @@ class AuthorsApp:
         self.name = server.name
         self._initial = server.initial_state
         self._disk = asyncio.run(prepared(server)) if server.has_disk else Disk()
-        marked = list(_marked(directory))
+        marked = list(_find_hooks(directory))
         asks = [function for function, mark in marked if mark == "requests"]
         if len(asks) != 1:
             found = f"{len(asks)} functions are" if asks else "no function is"
@@ -181,7 +181,7 @@ def _place(error: BaseException, function: Callable[..., Any]) -> str:
     return f"{Path(file).name}:{lines[-1]}" if lines else Path(file).name
 
 
-def _marked(directory: Path) -> list[tuple[Callable[..., Any], str]]:
+def _find_hooks(directory: Path) -> list[tuple[Callable[..., Any], str]]:
     files = [directory / "simulation.py", *sorted((directory / "tests").glob("*.py"))]
     found = []
     for path in files:

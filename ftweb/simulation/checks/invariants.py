@@ -154,7 +154,7 @@ class Checks:
 
     # --- saving ---------------------------------------------------------------------------
 
-    def saved(self, node: str, new: Saved) -> None:
+    def check_save(self, node: str, new: Saved) -> None:
         epoch, hard_state, snapshot = new.epoch, new.hard_state, new.snapshot
         log = self._logs.get((node, epoch))
         if log is None:
@@ -174,7 +174,7 @@ class Checks:
         if new.entries:
             self._saved_entries(node, log, new.entries)
 
-    def renamed(self, old: str, new: str, epoch: int) -> None:
+    def record_rename(self, old: str, new: str, epoch: int) -> None:
         """A node has resigned, and a new one has its log."""
         if (old, epoch) in self._logs:
             self._logs[new, epoch] = deepcopy(self._logs[old, epoch])
@@ -227,7 +227,7 @@ class Checks:
         """Even without a partition, a restarted bridge may return to the epoch of its tabs."""
         self._apart |= epoch < self._epoch
 
-    def applied(
+    def check_command(
         self,
         node: CheckedNode | None,
         machine: Machine,
@@ -314,7 +314,7 @@ class Checks:
                 f"after entry {machine.applied_index} the states of {other} and {node.id} differ",
             )
 
-    def restored(self, node: CheckedNode, machine: Machine) -> None:
+    def check_restore(self, node: CheckedNode, machine: Machine) -> None:
         """A state machine was restored from a snapshot."""
         if machine.guid:
             self.digest(node, machine)
@@ -399,7 +399,7 @@ class Checks:
 
     # --- clients --------------------------------------------------------------------------
 
-    def told(self, client: str, reply: ReplyReceived) -> None:
+    def check_reply(self, client: str, reply: ReplyReceived) -> None:
         """Check a reply that a client has received."""
         if reply.error is not None and reply.error.ftweb_code in _LATE_CODES:
             return
@@ -417,7 +417,7 @@ class Checks:
                 f" committed was {known}",
             )
 
-    def merged(self, epoch: int, forks: Sequence[Fork], now: float) -> None:
+    def check_merge(self, epoch: int, forks: Sequence[Fork], now: float) -> None:
         """Compare the clients' answers with those of the history that has survived.
 
         A provisional answer is replaced by the surviving one, and counts as given only ``now``.

@@ -311,7 +311,7 @@ def _one_way(room: SimulatedRoom, fault: Fault) -> bool:
     return room.sever({(one, other)}, fault.lasts)
 
 
-def _overlapping(room: SimulatedRoom, fault: Fault) -> bool:
+def _split_with_overlap(room: SimulatedRoom, fault: Fault) -> bool:
     """Two groups that cannot hear one another, and some who hear both."""
     names = room.names()
     bits = int(fault.x * 65_536), int(fault.y * 65_536)
@@ -386,7 +386,7 @@ KINDS: Final[dict[str, Happens]] = {
     "move": _move,
     "partition": _partition,
     "one-way cut": _one_way,
-    "overlapping majorities": _overlapping,
+    "overlapping majorities": _split_with_overlap,
     "link cut": _of_page(_cut),
     "one-way link cut": _of_page(_cut_one_way),
     "clogs": _clogs,

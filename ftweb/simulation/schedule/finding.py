@@ -117,12 +117,12 @@ def all_tabs_close(room: SimulatedRoom, fault: Fault) -> bool:
     def reopen(page: SimulatedPage) -> None:
         room.join(device=page.device, replica=page.has_replica)
 
-    def what_is_kept() -> str:
+    def describe_held_requests() -> str:
         holders = [page.device for page in room.pages if room.lan.stores.get(page.device)]
         return f"{holders} keep requests" if holders else ""
 
     _switch_off(room)
     world.after(fault.lasts, close)
     _expect_one_class(room, fault.lasts + 9_100.0, FOUND)
-    room.expect(fault.lasts + 9_100.0, FOUND, "handed in", what_is_kept)
+    room.expect(fault.lasts + 9_100.0, FOUND, "handed in", describe_held_requests)
     return True

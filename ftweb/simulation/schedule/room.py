@@ -229,7 +229,7 @@ class SimulatedRoom:
             for request in self.lan.may_be_lost():
                 request.answered_at = math.inf
             last = self.bridge.node.replica
-            self.checks.merged(last.epoch, last.machine.lineage.forks, world.now)
+            self.checks.check_merge(last.epoch, last.machine.lineage.forks, world.now)
         self.app.judge(self.bridge.state(), self.history)
 
     def expect(

@@ -88,12 +88,12 @@ class Ledger(Checks):
 
     # --- watching -----------------------------------------------------------------------------
 
-    def told(self, client: str, reply: ReplyReceived) -> None:
+    def check_reply(self, client: str, reply: ReplyReceived) -> None:
         if reply.error is None:
             name = name_of(self.history.by_serial[client, reply.serial].payload)
             self._acknowledged[name], self._replies[name] = self.now, reply.payload
 
-    def applied(
+    def check_command(
         self,
         node: CheckedNode | None,
         machine: Machine,
@@ -101,7 +101,7 @@ class Ledger(Checks):
         command: commands.Command,
         effects: list[Effect],
     ) -> None:
-        super().applied(node, machine, index, command, effects)
+        super().check_command(node, machine, index, command, effects)
         if type(command) is commands.Request and command.change:
             name = name_of(command.request)
             self._applied.add((name, command.at))

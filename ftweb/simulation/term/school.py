@@ -192,7 +192,7 @@ class School:
     def _pages_at(self, laptop: Laptop) -> list[SimulatedPage]:
         return [page for page in self.pages if page.bridge is laptop]
 
-    def _linked(self) -> list[tuple[Laptop, Laptop]]:
+    def _list_linked_pairs(self) -> list[tuple[Laptop, Laptop]]:
         return [pair for pair in permutations(self.on, 2) if self.cut_off not in pair]
 
     # --- what goes on all the time ------------------------------------------------------------
@@ -201,9 +201,9 @@ class School:
         self.world.after(GLANCE, self._glance)
         for laptop in self.on:
             self._look_after(laptop)
-        for one, other in self._linked():
+        for one, other in self._list_linked_pairs():
             one.mirror(other)
-        for one, other in self._linked():
+        for one, other in self._list_linked_pairs():
             is_later = one.device == other.device and one.starts >= other.starts
             if is_later or one.relay.links.routes.own_start > one.starts:
                 self.tell("meets its twin", one)
@@ -235,7 +235,7 @@ class School:
         """Wait until linked laptops agree, or ask. The teacher may leave the question open."""
         self.presenter()
         self.wait("agreement", self._is_calm)
-        asking = [pair for pair in self._linked() if _asks(*pair)]
+        asking = [pair for pair in self._list_linked_pairs() if _asks(*pair)]
         for pair in asking:
             self.ledger.judge_question(*pair)
         if asking and not decides:
@@ -264,7 +264,7 @@ class School:
                 return False
             if laptop.relay.life.replaying and laptop.replica.epoch in hosted:
                 return False
-        return all(_agree(*pair) or _asks(*pair) for pair in self._linked())
+        return all(_agree(*pair) or _asks(*pair) for pair in self._list_linked_pairs())
 
 
 def _has_arrived(page: SimulatedPage) -> bool:

@@ -48,7 +48,7 @@ class End(Protocol):
     def took(self, socket: Socket, text: str) -> None:
         """A frame has arrived."""
 
-    def lost(self, socket: Socket, code: int) -> None:
+    def on_close(self, socket: Socket, code: int) -> None:
         """The other end has closed it, or it broke."""
 
 
@@ -165,9 +165,9 @@ class Socket:
         page, bridge = self._page, self._bridge
         self._page = self._bridge = None
         if bridge is not None:
-            bridge.lost(self, 1006)
+            bridge.on_close(self, 1006)
         if page is not None:
-            page.lost(self, 1006)
+            page.on_close(self, 1006)
 
     def fall_silent(self) -> None:
         """Nothing arrives any more, and neither end is told."""
@@ -185,12 +185,12 @@ class Socket:
     def _tell_bridge(self, code: int) -> None:
         bridge, self._bridge = self._bridge, None
         if bridge is not None:
-            bridge.lost(self, code)
+            bridge.on_close(self, code)
 
     def _tell_page(self, code: int) -> None:
         page, self._page = self._page, None
         if page is not None:
-            page.lost(self, code)
+            page.on_close(self, code)
 
 
 class Network:
