@@ -1,8 +1,8 @@
 """Runs the experiments whose figures docs/evaluation.md shows, and draws them into that page.
 
-Each part is a benchmark of its own. docs/evaluation/data/ lists all its runs, failed ones too, each
-with its commit. The page shows the latest good run. If an experiment has two on the same commit, it
-shows a range where they differ by a fifth or more.
+Each part is a benchmark of its own, whose results are saved in docs/evaluation/data/. The page
+shows the latest good run, names its release, and says so if the latest run failed. If an experiment
+has two good runs on the same commit, the page shows a range where they differ by a fifth or more.
 """
 
 from __future__ import annotations
@@ -32,9 +32,7 @@ EXPERIMENTS = (*PARTS, "churn")
 BENCH = tuple(part for part in MEASURES if part not in LONG_PARTS)
 ALL_PARTS = (*MEASURES, *EXPERIMENTS)
 
-STAMP = ("commit", "inferred", "date", "ok")
-"""What stays of a good run when another replaces it."""
-
+CHANGELOG = ROOT / "CHANGELOG.md"
 PAGE = ROOT / "docs" / "evaluation.md"
 PLOTS = ROOT / "docs" / "evaluation"
 DATA = PLOTS / "data"
@@ -50,26 +48,23 @@ def figures_of(part: str) -> dict[str, Figure]:
 
 
 def runs_of(part: str, data: Path = DATA) -> list[dict[str, Any]]:
-    """The kept runs of a part, the latest first."""
+    """Return the saved runs of a part, the latest first."""
     path = data / f"{part}.json"
     return list(json.loads(path.read_text("utf-8"))) if path.exists() else []
 
 
 def shown_runs(part: str, data: Path = DATA) -> list[dict[str, Any]]:
-    """The good runs that have not been replaced, the latest first."""
-    return [run for run in runs_of(part, data) if run["ok"] and run.keys() - STAMP]
+    """Return the good runs whose values the page shows, the latest first."""
+    good = [run for run in runs_of(part, data) if run["ok"]]
+    return good[:1] if part in MEASURES else good
 
 
-def keep(part: str, result: dict[str, Any], data: Path = DATA) -> None:
-    """Save a run. A good one replaces the values of earlier ones, except one of the same commit."""
-    runs = runs_of(part, data)
+def save_run(part: str, result: dict[str, Any], data: Path = DATA) -> None:
+    """Save a run. A good one replaces all others, except the last good one of the same commit."""
+    earlier = [run for run in runs_of(part, data) if run["ok"]]
     if result["ok"]:
-        good = [run for run in runs if run["ok"]]
-        repeated = good and good[0]["commit"] == result["commit"]
-        for replaced in good[1:] if repeated else good:
-            for key in replaced.keys() - STAMP:
-                del replaced[key]
-    text = json.dumps([result, *runs], indent=1, ensure_ascii=False)
+        earlier = [run for run in earlier[:1] if run["commit"] == result["commit"]]
+    text = json.dumps([result, *earlier], indent=1, ensure_ascii=False)
     text = re.sub(r"\[\n[-+\d\s.,e]+\]", lambda values: json.dumps(json.loads(values[0])), text)
     (data / f"{part}.json").write_text(text + "\n", "utf-8")
 
@@ -84,6 +79,14 @@ def commit(checkout: Path = ROOT) -> str:
     return git("rev-parse", "--short=8", "HEAD") + ("-dirty" if dirty else "")
 
 
+def read_release(changelog: Path = CHANGELOG) -> str:
+    """Name the checkout's release: "1.2", or "after 1.2" if it has unreleased changes."""
+    headings = re.findall(r"^## (\S+)", changelog.read_text("utf-8"), re.MULTILINE)
+    if headings[0] == "Unreleased":
+        return f"after {headings[1].removesuffix('.0')}"
+    return str(headings[0].removesuffix(".0"))
+
+
 def command_of(part: str) -> list[str]:
     words = MEASURES[part]["command"].split() if part in MEASURES else ["-m", module_of(part)]
     return [sys.executable, *words]
@@ -92,7 +95,7 @@ def command_of(part: str) -> list[str]:
 def run(part: str, data: Path = DATA) -> bool:
     """Run a part, and save its result whether it passed or not."""
     say(f"# {part}")
-    stamp = {"commit": commit(), "date": time.strftime("%Y-%m-%d")}
+    stamp = {"release": read_release(), "commit": commit(), "date": time.strftime("%Y-%m-%d")}
     began = time.monotonic()
     here = Path(__file__).parent
     done = subprocess.run(command_of(part), cwd=here, stdout=subprocess.PIPE, text=True)
@@ -102,37 +105,44 @@ def run(part: str, data: Path = DATA) -> bool:
         result = {"ok": False, "problems": [f"exit status {done.returncode}, and no result"]}
     if not result["ok"]:
         say(done.stdout)
-    keep(part, stamp | {"seconds": round(time.monotonic() - began)} | result, data)
+    save_run(part, stamp | {"seconds": round(time.monotonic() - began)} | result, data)
     return bool(result["ok"])
 
 
-def commits_table(data: Path = DATA) -> str:
-    """Which commits the figures of each part belong to."""
-    parts: dict[str, list[str]] = {}
-    for part in ALL_PARTS:
-        if commits := dict.fromkeys(run["commit"] for run in shown_runs(part, data)):
-            parts.setdefault(", ".join(commits), []).append(part)
-    rows = [f"| {commits} | {', '.join(names)} |" for commits, names in parts.items()]
-    return "\n".join(["| measured on | parts |", "|---|---|", *rows])
-
-
-def failures_table(data: Path = DATA) -> str:
-    rows = ["| part | failed runs | failed on |", "|---|--:|---|"]
-    for part in ALL_PARTS:
-        runs = runs_of(part, data)
-        if failed := [run["commit"] for run in runs if not run["ok"]]:
-            rows.append(f"| {part} | {len(failed)} of {len(runs)} | {', '.join(failed)} |")
-    return "\n".join(rows)
-
-
-def measures_table(place: str) -> str:
-    texts = [
-        text_of(part, run)
-        for part, measure in MEASURES.items()
-        if measure["place"] == place
-        for run in shown_runs(part)[:1]
+def write_caption(parts: list[str], data: Path = DATA) -> str:
+    """Say which releases a figure's parts measured, and which of them failed their latest run."""
+    commits: dict[str, dict[str, None]] = {}
+    for part in parts:
+        for run in shown_runs(part, data):
+            commits.setdefault(run["release"], {})[run["commit"]] = None
+    named = [f"{release} ({', '.join(commits[release])})" for release in sorted(commits)]
+    sentences = [f"*Measured on ftweb {', '.join(named)}.*"] if named else []
+    sentences += [
+        f"**The latest run of `{part}` failed**, on ftweb {run['release']} ({run['commit']})."
+        for part in parts
+        for run in runs_of(part, data)[:1]
+        if not run["ok"]
     ]
-    return "\n".join([HEADS.get(place, ""), *texts]).strip()
+    return " ".join(sentences)
+
+
+def parts_at(place: str) -> list[str]:
+    return [part for part, measure in MEASURES.items() if measure["place"] == place]
+
+
+def measures_table(place: str, data: Path = DATA) -> str:
+    """Join the texts of a place's measures. If their releases differ, each row names its own."""
+    runs = {part: run for part in parts_at(place) for run in shown_runs(part, data)}
+    head = HEADS.get(place, "")
+    texts = [text_of(part, run) for part, run in runs.items()]
+    releases = [run["release"] for run in runs.values()]
+    if head and len(set(releases)) > 1:
+        head = head.replace("\n", " release |\n") + "---|"
+        texts = [
+            "\n".join(f"{row} {release} |" for row in text.splitlines())
+            for text, release in zip(texts, releases, strict=True)
+        ]
+    return "\n".join([head, *texts]).strip()
 
 
 def figure_of(part: str, key: str) -> tuple[Figure, list[Series]]:
@@ -141,34 +151,36 @@ def figure_of(part: str, key: str) -> tuple[Figure, list[Series]]:
     return figures_of(part)[key], runs
 
 
-def block(part: str, key: str) -> str:
-    """The Markdown of one figure: its plot if it has one, or else its table."""
-    if part == "runs":
-        return f"\n{commits_table()}\n\n{failures_table()}\n\n"
-    if part == "measures":
-        return f"\n{measures_table(key)}\n\n"
+def render_figure(part: str, key: str) -> str:
+    """Return the Markdown of an experiment's figure: its plot if it has one, or else its table."""
     figure, runs = figure_of(part, key)
     heading = f"**{figure.title}**" + (f" ({figure.unit})" if figure.unit else "")
     if not runs:
-        return f"\n{heading}: not measured yet. Run `make evaluation PARTS={part}`.\n\n"
+        return f"{heading}: not measured yet. Run `make evaluation PARTS={part}`."
     if not figure.plot:
-        return f"\n{heading}\n\n{table(figure, runs)}\n\n"
+        return f"{heading}\n\n{table(figure, runs)}"
     # GitHub and the documentation site both show only the picture for the reader's theme.
-    plots = "\n".join(
+    return "\n".join(
         f"![{figure.title}](evaluation/{part}-{key}-{theme}.svg#gh-{theme}-mode-only)"
         for theme in THEMES
     )
-    return f"\n{plots}\n\n"
 
 
-def filled(page: str) -> str:
-    """The page with every figure filled in from the saved runs."""
-    return PLACE.sub(lambda place: place[1] + block(place[2], place[3]) + place[4], page)
+def render_block(part: str, key: str) -> str:
+    """Return what stands between the markers of one place: a figure and its caption."""
+    if part == "measures":
+        return f"\n{measures_table(key)}\n\n{write_caption(parts_at(key))}\n\n"
+    return f"\n{render_figure(part, key)}\n\n{write_caption([part])}\n\n"
+
+
+def fill_page(page: str) -> str:
+    """Return the page with every figure filled in from the saved runs."""
+    return PLACE.sub(lambda place: place[1] + render_block(place[2], place[3]) + place[4], page)
 
 
 def publish() -> None:
     """Bring the page and its plots up to date."""
-    page = filled(PAGE.read_text("utf-8"))
+    page = fill_page(PAGE.read_text("utf-8"))
     PAGE.write_text(page, "utf-8")
     for _, part, key, _ in PLACE.findall(page):
         if part not in EXPERIMENTS:

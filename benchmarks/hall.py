@@ -5,7 +5,7 @@ app's handlers and the relay's stream run on a virtual clock (tests/examples/hal
 the text of all state frames to the student who gets most, uncompressed. Replies, pings and what a
 standby gets of the log are left out.
 
-Baseline: the voting app of ftweb 1.1, on the same relay.
+Baseline: the class of 50.
 
 With 500 students no kind may take more than 20 kB, or more than twice what it takes with 50.
 """
@@ -13,20 +13,17 @@ With 500 students no kind may take more than 20 kB, or more than twice what it t
 from __future__ import annotations
 
 import argparse
-import tempfile
-from pathlib import Path
 
 from shared import ROOT
 from shared.results import finish, machine, say
 
 from tests.examples.hall import CASES, most_bytes
-from tests.versions.releases import unpack
 
 LIMIT = 20_000
 
 
-def measure(checkout: Path) -> dict[str, dict[str, int]]:
-    app, found = checkout / "examples" / "voting", {}
+def measure() -> dict[str, dict[str, int]]:
+    app, found = ROOT / "examples" / "voting", {}
     for case in CASES:
         found[case] = {str(students): most_bytes(app, case, students) for students in (50, 500)}
         say(f"{case}: {found[case]}")
@@ -34,11 +31,9 @@ def measure(checkout: Path) -> dict[str, dict[str, int]]:
 
 
 def main() -> None:
-    today = measure(ROOT)
-    with tempfile.TemporaryDirectory() as folder:
-        baseline = measure(unpack("1.1-final", Path(folder)))
-    result = {"benchmark": "hall", "machine": machine(), "bytes": today, "baseline_bytes": baseline}
-    finish(result, ok=all(one["500"] <= min(LIMIT, 2 * one["50"]) for one in today.values()))
+    sent = measure()
+    result = {"benchmark": "hall", "machine": machine(), "bytes": sent}
+    finish(result, ok=all(one["500"] <= min(LIMIT, 2 * one["50"]) for one in sent.values()))
 
 
 if __name__ == "__main__":

@@ -20,7 +20,7 @@ def evaluation(monkeypatch: pytest.MonkeyPatch) -> ModuleType:
 
 def test_the_tables_match_the_saved_runs(evaluation: ModuleType) -> None:
     page = evaluation.PAGE.read_text("utf-8")
-    assert evaluation.filled(page) == page, "run benchmarks/evaluation.py --draw"
+    assert evaluation.fill_page(page) == page, "run benchmarks/evaluation.py --draw"
 
 
 def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
@@ -30,7 +30,6 @@ def test_every_figure_is_on_the_page(evaluation: ModuleType) -> None:
             assert f"<!-- figure: {part}.{key} -->" in page
     for measure in evaluation.MEASURES.values():
         assert f"<!-- figure: measures.{measure['place']} -->" in page
-    assert "<!-- figure: runs.all -->" in page
     assert {path.stem for path in evaluation.DATA.iterdir()} <= set(evaluation.ALL_PARTS)
     shown = set(re.findall(r"\(evaluation/([^#]+)#", page))
     assert shown == {plot.name for plot in evaluation.PLOTS.glob("*.svg")}
@@ -49,15 +48,15 @@ def test_medians_that_do_not_repeat_become_a_range(evaluation: ModuleType) -> No
 
 def test_the_last_two_runs_of_one_commit_are_shown(evaluation: ModuleType, tmp_path: Path) -> None:
     def shown_after(commit: str, value: int) -> list[int]:
-        evaluation.keep("part", {"commit": commit, "ok": True, "values": [value, 1e-05]}, tmp_path)
+        run = {"commit": commit, "ok": True, "values": [value, 1e-05]}
+        evaluation.save_run("part", run, tmp_path)
         return [run["values"][0] for run in evaluation.shown_runs("part", tmp_path)]
 
     assert [shown_after("a", value) for value in range(3)] == [[0], [1, 0], [2, 1]]
     assert shown_after("b", 3) == [3]
-    assert len(evaluation.runs_of("part", tmp_path)) == 4
 
 
-def test_failed_runs_are_counted_and_stop_no_other_part(
+def test_a_failed_run_is_reported_and_stops_no_other_part(
     evaluation: ModuleType, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     programs = {
@@ -66,21 +65,65 @@ def test_failed_runs_are_counted_and_stop_no_other_part(
         "idle": "print('{}')",
     }
     for part in ("peers", "idle", "traffic"):
-        evaluation.keep(part, {"commit": "old", "ok": True, "figures": {}}, tmp_path)
+        evaluation.save_run(part, {"release": "1.1", "commit": "old", "ok": True}, tmp_path)
     run = evaluation.run
     monkeypatch.setattr(evaluation, "run", lambda part: run(part, tmp_path))
     monkeypatch.setattr(
         evaluation, "command_of", lambda part: [sys.executable, "-c", programs[part]]
     )
     monkeypatch.setattr(evaluation, "commit", lambda: "new")
+    monkeypatch.setattr(evaluation, "read_release", lambda: "1.2")
     monkeypatch.setattr(evaluation, "publish", lambda: None)
     monkeypatch.setattr(sys, "argv", ["evaluation.py", *programs])
     with pytest.raises(SystemExit, match=r"peers, campus$"):
         evaluation.main()
-    commits, failures = evaluation.commits_table(tmp_path), evaluation.failures_table(tmp_path)
-    assert commits.splitlines()[2:] == ["| new | idle |", "| old | traffic, peers |"]
-    assert failures.splitlines()[2:] == ["| peers | 1 of 2 | new |", "| campus | 1 of 1 | new |"]
+    assert [evaluation.write_caption([part], tmp_path) for part in programs] == [
+        "*Measured on ftweb 1.1 (old).* **The latest run of `peers` failed**, on ftweb 1.2 (new).",
+        "**The latest run of `campus` failed**, on ftweb 1.2 (new).",
+        "*Measured on ftweb 1.2 (new).*",
+    ]
     assert evaluation.runs_of("campus", tmp_path)[0]["problems"] == ["got [1 2]"]
+
+    evaluation.save_run("peers", {"release": "1.2", "commit": "mended", "ok": True}, tmp_path)
+    assert evaluation.write_caption(["peers"], tmp_path) == "*Measured on ftweb 1.2 (mended).*"
+
+
+def test_every_figure_on_the_page_has_its_caption(
+    evaluation: ModuleType, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    runs_of = evaluation.runs_of
+    failed = {"release": "9.9", "commit": "broken", "ok": False}
+    monkeypatch.setattr(evaluation, "runs_of", lambda *where: [failed, *runs_of(*where)])
+    page = evaluation.fill_page(evaluation.PAGE.read_text("utf-8"))
+    blocks = [place[0] for place in evaluation.PLACE.finditer(page)]
+    assert blocks
+    for block in blocks:
+        assert "*Measured on ftweb " in block
+        assert "failed**, on ftweb 9.9 (broken)." in block
+
+
+def test_rows_name_their_releases_if_these_differ(evaluation: ModuleType, tmp_path: Path) -> None:
+    def save_and_draw(part: str, release: str) -> list[str]:
+        run = {"release": release, "commit": part, "ok": True, "transcribed": ["| a |", "| b |"]}
+        evaluation.save_run(part, run, tmp_path)
+        return evaluation.measures_table("costs", tmp_path).splitlines()
+
+    assert save_and_draw("load", "1.0")[2:] == ["| a |", "| b |"]
+    head, rule, *rows = save_and_draw("idle", "1.2")
+    assert head.endswith("| command | release |")
+    assert rule.count("|") == head.count("|")
+    assert rows == ["| a | 1.0 |", "| b | 1.0 |", "| a | 1.2 |", "| b | 1.2 |"]
+
+
+@pytest.mark.parametrize(
+    "heading, release", [("Unreleased", "after 1.2"), ("1.2.1", "1.2.1"), ("2.0.0", "2.0")]
+)
+def test_a_run_takes_its_release_from_the_changelog(
+    evaluation: ModuleType, tmp_path: Path, heading: str, release: str
+) -> None:
+    changelog = tmp_path / "CHANGELOG.md"
+    changelog.write_text(f"# Changelog\n\n## {heading}\n\n### New\n\n## 1.2.0\n", "utf-8")
+    assert evaluation.read_release(changelog) == release
 
 
 def test_uncommitted_code_shows_in_the_commit(evaluation: ModuleType, tmp_path: Path) -> None:
