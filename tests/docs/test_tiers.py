@@ -73,7 +73,18 @@ def found(pattern, path):
 def test_each_guarantee_names_its_tests():
     page = "docs/guarantees.md"
     promised = found(r"^\*\*(.+?)\.\*\*", page) | found(r"^## (.+)", page)
-    assert promised - {"Promises", "Not promised"} == GUARANTEES.keys()
+    assert promised - {"In short", "Promises", "Not promised"} == GUARANTEES.keys()
+
+
+def test_each_row_of_the_summary_leads_to_a_tested_section():
+    page = (ROOT / "docs/guarantees.md").read_text("utf-8")
+    summary = page.partition("## In short\n")[2].partition("\n## ")[0]
+    rows = re.findall(r"^\| .*", summary, re.MULTILINE)[1:]
+    assert rows
+    for row in rows:
+        sections = set(re.findall(r"\[([^]]+)\]\(#", row))
+        assert sections, row
+        assert sections <= {"Promises", *GUARANTEES}, row
 
 
 def test_none_of_them_is_left_to_a_release():
