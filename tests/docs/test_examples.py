@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import ast
 import asyncio
-import inspect
 import re
 import shlex
 import shutil
@@ -23,7 +22,10 @@ from ftweb.app import load_app
 from ftweb.bridge import BridgeConfig
 from ftweb.cli.checks.check import check_app
 from ftweb.cli.commands import cli
+from ftweb.errors import RequestError
+from ftweb.files import describe
 from ftweb.simulation.schedule.runner import run_many
+from ftweb.testing import play
 from tests.bridge.conftest import PATIENCE, Bridge
 
 ROOT = Path(__file__).parents[2]
@@ -35,6 +37,12 @@ BLOCK = re.compile(r"^```(\w*)[^\n`]*\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 def blocks(page: str, language: str) -> list[str]:
     text = (ROOT / page).read_text(encoding="utf-8")
     return [code for found, code in BLOCK.findall(text) if found == language]
+
+
+def find_block(page: str, text: str) -> str:
+    """Return the one block of Python on a page that contains the text."""
+    (code,) = [code for code in blocks(f"docs/{page}", "python") if text in code]
+    return code
 
 
 def everywhere(language: str) -> list[Any]:
@@ -207,19 +215,136 @@ def test_the_http_apps(tmp_path: Path) -> None:
             url = f"{bridge.origin}/waiting"
             got.append((await client.post(url, json={"name": "Ada"})).json())
             got.append((await client.get(url)).json())
+            for _ in range(2):
+                key = {"Idempotency-Key": "ben-1"}
+                got.append((await client.post(url, json={"name": "Ben"}, headers=key)).json())
 
     asyncio.run(hosted(queue, tmp_path / "data", use))
-    assert got == [{"place": 1}, ["Ada"]]
+    assert got == [{"place": 1}, ["Ada"], {"place": 2}, {"place": 2}]
 
 
-def test_the_file_examples_call_functions_that_exist() -> None:
-    """They are only fragments. The file tests cover their behaviour."""
-    handler, script = blocks("docs/files.md", "python")
-    server = ftweb.init_server("files", state={"files": {}})
-    exec(compiled(handler), {"server": server})
-    assert len(server.handler_names) == 1
-    imports = "\n".join(line for line in script.splitlines() if line.startswith("from "))
-    names: dict[str, Any] = {}
-    exec(imports, names)
-    inspect.signature(names["download"]).bind("manifest", Path(), origins=[])
-    assert callable(names["parse_manifest"])
+def test_the_files_app_takes_a_file_that_the_script_downloads(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    app, script = blocks("docs/files.md", "python")
+    content = b"Read chapter 3."
+    manifest = describe("homework.txt", "text/plain", [content], chunk_bytes=2**20)
+    monkeypatch.chdir(tmp_path)
+
+    async def use(bridge: Bridge) -> None:
+        assert bridge.started is not None
+        token = bridge.started.join_token
+        url, file = f"{bridge.origin}/#join={token}", f"{bridge.origin}/ftweb/files/{manifest.id}"
+        async with httpx.AsyncClient(headers={"Authorization": f"Bearer {token}"}) as client:
+            (await client.put(file, json=manifest.to_dict())).raise_for_status()
+            (await client.put(f"{file}/chunks/0", content=content)).raise_for_status()
+        async with ftweb.connect(url) as connection:
+            await connection.send({"type": "add", "manifest": manifest.to_dict()})
+        await eval(compiled(script.replace("http://192.0.2.7:8765", bridge.origin)), {"url": url})
+
+    asyncio.run(hosted(write(tmp_path / "my-app", app=app), tmp_path / "data", use))
+    assert (tmp_path / "homework.txt").read_bytes() == content
+
+
+# --- the apps, without a bridge ---------------------------------------------------------------
+
+
+@pytest.mark.parametrize("name", ["database.md", "groups.md", "jobs.md", "live.md"])
+def test_the_tests_on_a_page_pass(
+    name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Each block with the title test_app.py tests the app that was last shown above it."""
+    monkeypatch.chdir(tmp_path)
+    passed = 0
+    for block in BLOCK.finditer((ROOT / "docs" / name).read_text("utf-8")):
+        title, code = re.match(r'```python title="(\w+)\.py"', block[0]), block[2]
+        if title and title[1] == "test_app":
+            names: dict[str, Any] = {}
+            exec(code, names)
+            (test,) = [value for key, value in names.items() if key.startswith("test_")]
+            test()
+            passed += 1
+        elif title or "ftweb.init_server(" in code:
+            write(tmp_path / "my-app", **{title[1] if title else "app": code})
+    assert passed
+
+
+def make_guide_server(state: dict[str, Any], *texts: str) -> ftweb.Server:
+    """Return a server with the handlers of the guide's blocks that contain these texts."""
+    server = ftweb.init_server("guide", state=state)
+    for text in texts:
+        exec(find_block("writing-apps.md", text), {"ftweb": ftweb, "server": server})
+    return server
+
+
+def test_the_guides_ways_to_change_the_state() -> None:
+    server = make_guide_server({"ballots": {}, "count": 0, "queue": [], "notice": "Hello"})
+
+    @server.on("run")
+    def run(source: ftweb.Source, code: str) -> None:
+        exec(code, {"server": server, "source": source, "choice": "B"})
+
+    with play(server) as room:
+        ada = room.join("ada")
+        ada.send({"type": "run", "code": find_block("writing-apps.md", 'del state["notice"]')})
+        assert ada.state == {
+            "ballots": {ada.device_id: "B"},
+            "count": 1,
+            "queue": [{"name": "Ada"}],
+        }
+        ada.send({"type": "run", "code": find_block("writing-apps.md", "commit_change(")})
+        assert ada.state == {"ballots": {}}
+
+
+def test_the_guides_messages_reach_whom_it_says() -> None:
+    with play(make_guide_server({}, "your_turn")) as room:
+        ada, teacher = room.join("ada"), room.join("laptop", presenter=True)
+        teacher.send({"type": "call", "device_id": ada.device_id})
+        assert ada.messages == [{"type": "your_turn"}, {"type": "bell"}]
+        assert teacher.messages == [{"type": "bell"}]
+
+
+@pytest.mark.parametrize(
+    "message, code",
+    [({"type": "answer", "text": "4"}, "poll_closed"), ({"type": "clear"}, "presenters_only")],
+)
+def test_the_guides_handlers_refuse(message: dict[str, str], code: str) -> None:
+    server = make_guide_server({"open": False}, "poll_closed", "def clear(")
+    with play(server) as room, pytest.raises(RequestError) as caught:
+        room.join("ada").send(message)
+    assert caught.value.code == code
+
+
+def test_a_merge_does_not_make_the_guides_answer_late() -> None:
+    with play(make_guide_server({"deadline": 1000, "answers": {}}, "accepted_at()")) as room:
+        room.join("ada").send({"type": "hand_in", "text": "4"}, accepted_at=999)
+        room.join("ben").send({"type": "hand_in", "text": "5"})
+        assert [answer["late"] for answer in room.state["answers"].values()] == [False, True]
+
+
+def test_the_archives_app_hides_and_forgets(tmp_path: Path) -> None:
+    with play(write(tmp_path, app="\n".join(blocks("docs/archive.md", "python")))) as room:
+        ada, teacher = room.join("ada"), room.join("laptop", presenter=True)
+        teacher.send({"type": "finish", "day": "Monday"})
+        teacher.send({"type": "forget", "day": "Monday"})
+        ada.send({"type": "answer", "text": "Paris"})
+        teacher.send({"type": "hide"})
+        assert ada.state == {"answers": {}}
+        assert teacher.state["_hidden_answers"] == {ada.device_id: "Paris"}
+        assert teacher.state["_archive"] == {}
+
+
+def test_the_raffle_is_repeatable(tmp_path: Path) -> None:
+    app = find_block("strategies.md", '"raffle"')
+    checked = app.replace('"raffle"', '"raffle", replication="active"')
+    with play(write(tmp_path, app=checked)) as room:
+        for _ in range(10):
+            room.join("laptop", presenter=True).send({"type": "draw"})
+        assert room.state["winner"] in room.state["names"]
+
+
+@pytest.mark.parametrize("option, value", [("ack", "leader"), ("replication", "active")])
+def test_the_strategies_can_be_chosen(option: str, value: str) -> None:
+    names: dict[str, Any] = {"ftweb": ftweb}
+    exec(find_block("strategies.md", f"{option}="), names)
+    assert getattr(names["server"], option) == value
