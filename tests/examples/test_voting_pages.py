@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import gzip
 import hashlib
 import json
@@ -17,6 +18,8 @@ import pytest
 from ftweb.bridge.base.bundle import make_bundle
 from ftweb.limits import BUNDLE_BYTES
 from ftweb.testing.room import Room
+from tests.bridge.conftest import Bridge
+from tests.docs.test_examples import blocks, hosted
 from tests.examples.conftest import ada, teacher
 
 PAGES = Path(__file__).resolve().parents[2] / "examples" / "voting" / "pages"
@@ -31,6 +34,7 @@ VOTER_MODULES = ["ballot.js", "inputs.js", "polls.js", "rich.js", "timer.js", "w
 LANGUAGES = sorted(path.stem for path in (PAGES / "words").glob("*.js"))
 ESBUILD = PAGES.parents[2] / "node_modules" / ".bin" / "esbuild"
 KIT = [PAGES.parents[2] / "static" / "dist" / name for name in ("kit.css", "kit.js")]
+REFERENCE = PAGES.parents[2] / "docs" / "voting-api.md"
 
 
 def run(tmp_path: Path, script: str, given: Any) -> Any:
@@ -237,19 +241,78 @@ def test_pages_have_no_inline_code_or_external_urls_and_write_no_html(path: Path
         assert not re.search(forbidden, text)
 
 
+def read_reference_column(heading: str, column: int) -> set[str]:
+    """Return the code spans in one column of the tables under the headings that begin so."""
+    sections = re.split(r"^## ", REFERENCE.read_text("utf-8"), flags=re.MULTILINE)
+    text = "".join(section for section in sections if section.startswith(heading))
+    rows = re.findall(r"^\|(?!-)(.*)\|\n(?!\|-)", text, re.MULTILINE)  # without the header rows
+    return {name for row in rows for name in re.findall(r"`([\w-]+)`", row.split("|")[column])}
+
+
+TEST_ID_PATTERNS = [
+    r'data-testid"?[=:]\s?"([\w-]+)"',  # data-testid="next"
+    r'\bhandle(?:\(|:\s|\s?=\s?)"([\w-]+)"',  # handle("timer"), handle="archive", handle: "claim"
+    r'\bbutton\("([\w-]+)"',  # button("paced-back", …)
+    r'\baction\(t\("\w+"\), "([\w-]+)"',  # action(t("delete"), "delete-student", …)
+    r'<Fold name="([\w-]+)"',
+    r'<StepButton step="([\w-]+)"',
+]
+TEST_ID_EXPRESSIONS = [
+    r"data-testid=\{([^`}]*)\}",  # data-testid={block.why ? "mend" : "open-block"}
+    r'"data-testid",([^)]*)\)',  # setAttribute(hint, "data-testid", unsent && "unsent")
+    r"const HANDLES\b[^{]*\{([^}]*)\}",  # a table of them
+]
+TEST_ID_TEMPLATES = {
+    "label-${end}": ["label-low", "label-high"],
+    "to-${one}": ["to-start", "to-edit", "to-present", "to-results"],
+    "${handles}-xlsx": ["export-xlsx", "archive-xlsx"],
+    "${handles}-csv": ["export-csv", "archive-csv"],
+    "${handles}-students": ["export-students", "archive-students"],
+}
+"""What each template makes. One that is not listed here fails the test."""
+FRAMEWORK_TEST_IDS = {"continue-without", "join-other", "join-qr", "join-url", "stay-awake"}
+"""The pages get these with elements that ftweb makes for them."""
+
+
+def find_test_ids(source: str) -> set[str]:
+    """Return the values of ``data-testid`` in a file, in all the ways that the pages write them."""
+    found = {name for pattern in TEST_ID_PATTERNS for name in re.findall(pattern, source)}
+    for pattern in TEST_ID_EXPRESSIONS:
+        for expression in re.findall(pattern, source):
+            found.update(re.findall(r'"([\w-]+)"', expression))
+    for template in re.findall(r"data-testid=\{`(.*?)`\}", source):
+        found.update(TEST_ID_TEMPLATES[template])
+    return found
+
+
 def test_test_ids_are_documented() -> None:
-    used = set()
-    for path in FILES:
-        used |= set(re.findall(r'data-testid"?[=:]\s?"([\w-]+)"', path.read_text()))
-    readme = (PAGES.parent / "README.md").read_text()
-    assert sorted(one for one in used if f"`{one}`" not in readme) == []
+    """The sets must be equal, so that an id that the patterns stop finding fails too."""
+    used = {name for path in FILES for name in find_test_ids(path.read_text("utf-8"))}
+    assert used | FRAMEWORK_TEST_IDS == read_reference_column("Handles", 1)
 
 
 def test_messages_and_refusals_are_documented() -> None:
-    app = "".join(path.read_text() for path in PAGES.parent.glob("*.py"))
-    readme = (PAGES.parent / "README.md").read_text()
+    app = "".join(path.read_text("utf-8") for path in PAGES.parent.glob("*.py"))
     codes = set(re.findall(r'Refusal\(\s*"(\w+)"', app))
     types = set(re.findall(r'@server\.on\("(\w+)"', app))
-    assert {"bad_choice", "poll_closed"} <= codes
-    assert {"create_poll", "close_poll"} <= types
-    assert sorted(one for one in codes | types if f"`{one}`" not in readme) == []
+    assert "poll_closed" in codes
+    assert codes - read_reference_column("Refusals", 0) == set()
+    assert types == read_reference_column("Messages", 0)
+
+
+def test_the_references_script_prints_what_the_page_says(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    script = blocks("docs/voting-api.md", "python")[0].replace("asyncio.run(main())", "")
+    (printed,) = blocks("docs/voting-api.md", "text")
+
+    async def run_script(bridge: Bridge) -> None:
+        assert bridge.started is not None
+        names: dict[str, Any] = {}
+        exec(script, names)
+        names["PRESENTER_LINK"] = bridge.started.presenter_url
+        names["JOIN_LINK"] = f"{bridge.origin}/#join={bridge.started.join_token}"
+        await names["main"]()
+
+    asyncio.run(hosted(PAGES.parent, tmp_path, run_script))
+    assert capsys.readouterr().out == printed
