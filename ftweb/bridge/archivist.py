@@ -40,7 +40,11 @@ _log = logging.getLogger(__name__)
 
 
 class Archivist:
-    """``token`` is the presenter token, from which the seals are derived."""
+    """Saves archived values as encrypted files, and reports the files to the host.
+
+    Args:
+        token: the presenter token, from which the encryption is derived.
+    """
 
     def __init__(self, member: Member, store: FileStore, token: str) -> None:
         self._member = member
@@ -69,7 +73,10 @@ class Archivist:
                 await asyncio.wait_for(news.wait(), pause)
 
     def _round(self) -> float | None:
-        """Report the first value that is waiting. Returns when to look again, without news."""
+        """Save and report the first waiting value.
+
+        Return the seconds until the next attempt, or None if no value is waiting.
+        """
         waiting = self._member.replica.machine.to_archive()
         if not waiting:
             self._saved.clear()

@@ -37,7 +37,10 @@ REPORT_CHARS: Final = 600
 
 
 class Member(Listener):
-    """``on_news`` is called when the host, the door or the other bridges have changed.
+    """The bridge as a member of the Raft group: its replica and its relay, wired together.
+
+    Args:
+        on_news: called when the host, the door or the other bridges have changed.
 
     Attributes:
         archive_changed: set when a value may have come to the archive, or left it.
@@ -137,7 +140,7 @@ class Member(Listener):
             )
 
     def _report(self, name: str, error: frames.Failure) -> None:
-        """Nobody waits for a job's reply, so its failure goes to the terminal."""
+        """Log the failure of a job, since nobody waits for a job's reply."""
         now = time.monotonic()
         if now >= self._reported.get(name, 0.0):
             self._reported = {key: at for key, at in self._reported.items() if at > now}

@@ -305,6 +305,7 @@ class _Bridge:
 
 @contextlib.contextmanager
 def _quiet_resets() -> Iterator[None]:
+    """Stop the event loop from printing a traceback when a client resets its connection."""
     loop = asyncio.get_running_loop()
     before = loop.get_exception_handler()
     loop.set_exception_handler(before or report_unless_reset)
@@ -316,7 +317,7 @@ def _quiet_resets() -> Iterator[None]:
 
 @contextlib.contextmanager
 def _stop_on_signals(stop: asyncio.Event) -> Iterator[asyncio.Event]:
-    """Yields an event that only signals set."""
+    """Set ``stop`` on SIGINT and SIGTERM. Yield an event that only these signals set."""
     loop = asyncio.get_running_loop()
     signalled = asyncio.Event()
 

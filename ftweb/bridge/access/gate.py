@@ -1,5 +1,6 @@
-"""Checks what a client shows at the door (:mod:`ftweb.app.machine.door`): the join token, or a
-ticket.
+"""Checks the join token or the ticket with which a client asks to join.
+
+The *door* (:mod:`ftweb.app.machine.door`) is the replicated record of who may take part.
 
 - The join token is that of the data directory, until a presenter replaces it. From then on it is
   derived from the presenter token, which no phone has. All bridges derive the same.
@@ -41,13 +42,13 @@ class Admission:
     """Who was let into which class."""
 
     began: int | None = None
-    """None for a presenter, who belongs to every class."""
+    """When the class began, which identifies it. None for a presenter, who belongs to all."""
     device_id: str = ""
     """Empty if unknown."""
 
 
 class Gate:
-    """``door`` returns the door as it is now."""
+    """Admits clients, and gives them tickets. ``door`` returns the door as it is now."""
 
     def __init__(self, identity: Identity, door: Callable[[], Door] = Door) -> None:
         self.identity = identity
@@ -61,15 +62,16 @@ class Gate:
         return base64.urlsafe_b64encode(self._secret("join token", code)).rstrip(b"=").decode()
 
     def ticket(self, admission: Admission) -> str:
-        """Empty for a presenter, who needs none."""
+        """Return the ticket for an admission; empty for a presenter, who needs none."""
         if admission.began is None:
             return ""
         named = f"{admission.began}.{admission.device_id[:DEVICE_CHARS]}"
         return f"{named}.{self._secret('ticket', named).hex()}"
 
     def admit(self, shown: Sequence[str], device_id: str) -> Admission:
-        """Let a device in that shows these tokens or tickets. Its id is empty if it has not proved
-        one.
+        """Let in a device that shows these tokens or tickets.
+
+        ``device_id`` is empty if the device has not proved its id.
 
         Raises:
             FrameError: ``bad_token``, ``class_ended``, ``door_locked`` or ``device_removed``.
@@ -90,13 +92,13 @@ class Gate:
         raise FrameError(REFUSALS.get(code, _NO_TOKEN), code=code)
 
     def admit_bearer(self, shown: Sequence[str]) -> Admission:
-        """As :meth:`admit`, for files and published servers, where nobody proves who they are."""
+        """Admit a request for files or published servers, where nobody proves a device's id."""
         if _any_of(shown, fingerprint(self.identity.presenter_token, BEARER)):
             return Admission()
         return self.admit(shown, "")
 
     def refusal(self, admission: Admission) -> str | None:
-        """Why somebody who was let in may not stay, as an error code."""
+        """Return the error code if somebody who was let in may not stay, or else None."""
         return self._door().refusal(admission.device_id, admission.began)
 
     def _ticket_among(self, shown: Sequence[str], device_id: str) -> Admission | None:
@@ -114,5 +116,6 @@ class Gate:
 
 
 def _any_of(shown: Sequence[str], *right: str) -> bool:
+    """Return whether one of the shown secrets is right. Compares in constant time."""
     given = [one.encode("utf-8", "surrogatepass") for one in shown]
     return any(hmac.compare_digest(one, other.encode()) for one in given for other in right)

@@ -116,13 +116,16 @@ class AllowedHosts:
         self._linked = frozenset(origin.encode("ascii", "replace") for origin in origins)
 
     def keep_former(self, origins: Iterable[str]) -> None:
-        """Keep allowing pages that were loaded before this machine's addresses changed."""
+        """Go on allowing pages that were loaded before this machine's addresses changed."""
         new = {origin.encode("ascii", "replace") for origin in origins}
         self._former.extend(new.difference(self._former))
 
     def is_worth_keeping(self, origin: str) -> bool:
-        """Whether an origin is allowed, and spelt as browsers do. A prankster could find any number
-        of other spellings, and push the real ones out."""
+        """Return whether an origin is allowed, and spelt as browsers spell it.
+
+        Only such origins are remembered. A prankster could find any number of other spellings, and
+        push the real ones out.
+        """
         value = origin.encode("ascii", "replace")
         if value in self._linked or value in self._former:
             return True
@@ -199,6 +202,7 @@ class Guard:
         await self._app(scope, receive, send_with_headers)
 
     def _refusal(self, scope: Scope) -> tuple[int, str, str] | None:
+        """Return the status, code and text with which to refuse a request, or None to allow it."""
         if _head_bytes(scope) > HTTP_HEADER_BYTES:  # h11 limits only heads that arrive in parts
             return 431, "head_too_large", "The request line and headers are too long."
         hosts = [value for name, value in scope["headers"] if name == b"host"]

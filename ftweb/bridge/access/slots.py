@@ -1,7 +1,7 @@
 """Shares slots among addresses, so that one device cannot take them all.
 
 - When no slot is free, a newcomer takes the oldest slot of the address that holds the most. So
-  an address that floods the bridge disslots only itself.
+  an address that floods the bridge displaces only its own holders.
 - Devices behind a router share one address, and one of them may be flooding. So newcomers also
   displace holders at their own address, but not within the first ``seconds``. Otherwise many slow
   clients would displace one another for ever.

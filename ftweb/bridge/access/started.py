@@ -1,4 +1,4 @@
-"""Where a running bridge can be reached."""
+"""Describes where a running bridge can be reached: its addresses, links and tokens."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def describe(
     home: str,
     door: Door | None = None,
 ) -> Started:
-    """The links of a bridge at these addresses. ``home`` is the path at which phones join.
+    """Return the links of a bridge at these addresses. ``home`` is the path at which phones join.
 
     Raises:
         FtwebError: ``bad_certificate``: it is valid for no name that could be shown.

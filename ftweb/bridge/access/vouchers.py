@@ -1,7 +1,7 @@
-"""A *voucher* is a bridge's note to any later bridge of its server, which a page carries.
+"""Seals and opens *vouchers*: notes that a page carries from one bridge to a later one.
 
-It is sealed with a key from the presenter token. So a laptop that has only the presenter's link
-learns from it who the server is, and which pages belong to it.
+A voucher is encrypted with a key that is derived from the presenter token. So a laptop that has
+only the presenter's link learns from it who the server is, and which pages belong to it.
 """
 
 from __future__ import annotations
@@ -18,19 +18,22 @@ BUNDLE_CHARS: Final = 16
 
 
 class Voucher(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
-    """Pages of an earlier release may carry one, so new fields go last and have defaults."""
+    """What a bridge tells a later bridge of its server about the server and about one page.
+
+    Pages of an earlier release may carry one, so new fields go last and have defaults.
+    """
 
     guid: str
     name: str
     join_token: str
-    """That of the data directory, from which later tokens and all tickets are derived."""
+    """The data directory's join token, from which later tokens and all tickets are derived."""
     bundle: str
     """The start of the hash of the tabs' bundle."""
     start: int
     at: int
-    """When the bridge started, and when the page joined it."""
+    """When the bridge started, and when the page joined it, in milliseconds since 1970."""
     bridge: str
-    """Its origin."""
+    """The bridge's origin."""
     page: str
     """The page's origin; empty if it is not to be remembered."""
     device_id: str
@@ -38,6 +41,8 @@ class Voucher(msgspec.Struct, frozen=True, kw_only=True, array_like=True):
 
 
 class Vouchers:
+    """Encrypts and decrypts the vouchers of one server."""
+
     def __init__(self, presenter_token: str) -> None:
         self._box = SecretBox(hmac.digest(presenter_token.encode(), b"ftweb voucher", "sha256"))
 
@@ -46,7 +51,7 @@ class Vouchers:
         return self._box.encrypt(plain, encoder=URLSafeBase64Encoder).decode()
 
     def open(self, sealed: str) -> Voucher | None:
-        """None unless a bridge of this server has sealed it."""
+        """Return the voucher, or None unless a bridge of this server has sealed it."""
         try:
             plain = self._box.decrypt(sealed.encode(), encoder=URLSafeBase64Encoder)
             return msgspec.msgpack.decode(plain, type=Voucher)

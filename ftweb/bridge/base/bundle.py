@@ -1,4 +1,4 @@
-"""The app as one file: a zip that is the same, byte for byte, wherever it is made.
+"""Packs an app into its *bundle*: a zip that is the same, byte for byte, wherever it is made.
 
 - It holds the files of the app's directory that :mod:`.selection` picks: no development files, and
   no data. Of a database it has only the outline. The app's dependencies are in ``site-packages``.
@@ -37,8 +37,9 @@ PACKAGES: Final = f"{KEPT}/{TABS}/{SITE}"
 NOT_FOR_TABS: Final = "not-for-tabs.txt"
 
 DECLARED: Final = f"{KEPT}/folders.txt"
-"""Lists what the app declares as its data, where no other rule would keep that from phones. Only an
-import can tell, so a check writes it."""
+"""The file that lists what the app declares as its data, where no other rule would withhold that
+from phones. Only importing the app can tell, so a check writes the file.
+"""
 
 _EPOCH = (1980, 1, 1, 0, 0, 0)
 _UNIX = 3
@@ -144,6 +145,7 @@ def _make(data: bytes, contents: Mapping[str, bytes], selection: Selection) -> B
 
 
 def _not_for_tabs(contents: Mapping[str, bytes]) -> set[str]:
+    """Return the names of the pages that the app lists in :data:`NOT_FOR_TABS`."""
     paths = parse_paths(contents.get(NOT_FOR_TABS, b""))
     return {name for name in contents if name.startswith(PAGES) and is_listed(name, paths)}
 
@@ -172,7 +174,7 @@ def _check_list(list_name: str, files: Mapping[str, Path], *, within: str) -> No
 
 
 def note_declared_data(app_dir: Path, *, databases: Sequence[str], folders: Sequence[str]) -> None:
-    """Keep the first content of these out of the app's bundles.
+    """Write :data:`DECLARED`, so that bundles leave out the content of this data.
 
     Raises:
         AppLoadError: that cannot be noted.

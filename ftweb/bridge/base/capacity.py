@@ -1,4 +1,4 @@
-"""How many clients this machine has room for, by its memory and its limit of open files."""
+"""Works out how many clients this machine has room for, by memory and the limit of open files."""
 
 from __future__ import annotations
 

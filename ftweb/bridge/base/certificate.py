@@ -30,7 +30,7 @@ class Certificate:
         return host in self.names or f"*.{host.partition('.')[2]}" in self.names
 
     def best_name(self, addresses: Sequence[str]) -> str | None:
-        """What to put in links: one of these addresses, or else a name. None if it has neither."""
+        """Return the name to put in links: one of these addresses, else a host name, else None."""
         usable = [address for address in addresses if address in self.names]
         usable += [name for name in self.names if name[-1].isalpha() and not {"*", ":"} & set(name)]
         return min(usable, key=lambda name: name == "localhost", default=None)

@@ -36,7 +36,7 @@ BRIDGE_ID_FILE = "bridge-id"
 
 _HEX = re.compile(r"[0-9a-f]{32}")
 _TOKEN = re.compile(r"[A-Za-z0-9_-]{16,64}(\.[A-Za-z0-9_-]{16,64})*")
-"""A presenter token that has replaced others ends in them."""
+"""The form of a token. A presenter token that has replaced older ones ends in them, after dots."""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)

@@ -24,7 +24,7 @@ def delete_paths(paths: Iterable[Path]) -> None:
 
 
 def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
-    """The error to show when reading or writing in a folder has failed."""
+    """Return the error to show when reading or writing in a folder has failed."""
     if is_full(folder, error):
         why = "the disk is full. Free some space, or give a directory on another disk with --data."
     else:
@@ -34,8 +34,11 @@ def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
 
 
 def is_full(folder: Path, error: OSError | sqlite3.Error) -> bool:
-    """Whether a full disk caused the error. SQLite often reports that as a plain I/O error, or as a
-    file that it cannot open, and Python as finding no temporary directory."""
+    """Return whether a full disk caused the error.
+
+    SQLite often reports a full disk as a plain I/O error or as a file that it cannot open, and
+    Python as finding no temporary directory. So the free space is checked too.
+    """
     if isinstance(error, OSError):
         if error.errno in (errno.ENOSPC, errno.EDQUOT):
             return True

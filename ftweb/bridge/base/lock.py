@@ -1,4 +1,4 @@
-"""A lock on a file, which ends with its process. SQLite provides one on every system."""
+"""Locks a file until a block or the process ends. It uses SQLite, which does so on every system."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Keeps a bridge's data from the other accounts of its machine: folders 0700, files 0600.
+"""Hides a bridge's data from the other accounts of its machine: folders get 0700, files 0600.
 
 Windows ignores these modes, but a user's folders are private there by default.
 """
@@ -35,7 +35,7 @@ def write_private(path: Path, data: bytes) -> None:
 
 @contextmanager
 def writing_private(path: Path) -> Iterator[BinaryIO]:
-    """The same for a file that is written in parts. It gets its name when the block ends."""
+    """Open a private file to write in parts. It gets its name, atomically, when the block ends."""
     temporary = path.with_name(f".{path.name}.{secrets.token_hex(4)}")
     binary = getattr(os, "O_BINARY", 0)
     descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL | binary, FILE)

@@ -1,4 +1,4 @@
-"""A proxy or tunnel in front of the bridge: its public URL, and who comes through it.
+"""Recognises requests that come through a proxy or tunnel, and finds their visitors' addresses.
 
 - The public URL is given, never guessed from headers. Without one no header changes anything.
 - A request has come through the proxy if it names the public host, comes from a page there, or has
@@ -35,7 +35,7 @@ _NAME: Final = re.compile(r"[a-z0-9_-]+(\.[a-z0-9_-]+)*")
 
 
 def parse_public_url(given: str) -> str:
-    """The origin of a public URL, as browsers write it.
+    """Return the origin of a public URL, as browsers write it.
 
     Raises:
         ValueError: it cannot be used; the message says why.

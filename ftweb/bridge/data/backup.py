@@ -1,12 +1,14 @@
-"""A backup: a data directory in one zip file, which only its owner can read.
+"""Writes and reads backups. A backup is a data directory in one zip that only its owner can read.
 
-Its members have the names that they have in the directory. ``ftweb-backup.json`` describes it.
+The members of the zip have the names that they have in the directory. One more member,
+``ftweb-backup.json``, describes the backup.
 
-- :mod:`ftweb.bridge.base.layout` says which files it has.
-- It has the files that its state needs, each verified, and no others. Of these a dated copy
-  (:mod:`.copies`) has only the archive's.
-- A chunk that the directory has lost is taken from a copy, or from the backup that is being
-  replaced. If an archived value is missing even so, that backup stays.
+- :mod:`ftweb.bridge.base.layout` says which files of the directory go into a backup.
+- Of the shared files, a backup has those that the app's state refers to, each verified, and no
+  others. A dated copy (:mod:`.copies`) has only those that belong to the app's archive.
+- If the directory has lost a chunk of a file, the chunk is taken from a dated copy, or from the
+  backup that is being replaced. If an archived value is missing even so, that older backup is not
+  overwritten.
 """
 
 from __future__ import annotations
@@ -40,21 +42,26 @@ from ftweb.rejoin.restart import may_have_continued
 from ftweb.replica.storage import Saved
 
 FORMAT: Final = max(row.backup_format for row in LAYOUT)
-"""The newest format. A backup has the oldest one that allows its members."""
+"""The newest format of backups. Each backup is given the oldest format that allows its members."""
 
 ABOUT_FILE: Final = "ftweb-backup.json"
 
 COPIED_BYTES: Final = 32 * 1024 * 1024
-"""How much of the archive a dated copy holds. There are several, and one every ten minutes."""
+"""How much of the archive a dated copy holds. Copies must be small, since there are several, and
+one is taken every ten minutes.
+"""
 
 _READ_BYTES: Final = 64 * 1024
 
 
 class BackupInfo(msgspec.Struct, frozen=True, kw_only=True):
+    """The description of a backup: the content of ``ftweb-backup.json``."""
+
     format: int
     taken: int = 0
-    """Seconds since 1970."""
+    """When it was taken, in seconds since 1970."""
     saves: int = 0
+    """How many times its database had been saved."""
     label: Label | None = None
     lost: int = 0
     """How many archived values were missing when it was taken."""
@@ -62,7 +69,7 @@ class BackupInfo(msgspec.Struct, frozen=True, kw_only=True):
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Written(Survey):
-    """A backup, and what it lacks."""
+    """The path of a backup that was just written, and the files that it lacks."""
 
     path: Path
 
@@ -70,12 +77,15 @@ class Written(Survey):
 def write_backup(
     target: Path, data_dir: Path, *, database: Path, saves: int, shared: bool
 ) -> Written:
-    """Write a backup, whole or not at all. A faulty one gets another name if ``target`` exists.
+    """Write a backup, completely or not at all.
+
+    A backup that lacks archived values does not overwrite ``target``, but gets another name.
 
     Args:
         database: a copy of the directory's database that nobody writes to.
-        saves: how many saves that has.
-        shared: include all shared files, and mend them. False for a dated copy.
+        saves: how many times that database has been saved.
+        shared: include all shared files, and repair damaged ones in the directory. False for a
+            dated copy.
 
     Raises:
         OSError: a file cannot be read or written.
@@ -115,8 +125,10 @@ def write_backup(
 
 
 def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
-    """The log holds what the app has deleted. It stays only during a lesson with several voters,
-    who may yet overrule its last entries."""
+    """Replace the log with a snapshot, since the log still holds what the app has deleted.
+
+    The log stays only during a lesson with several voters, who may yet overrule its last entries.
+    """
     idle = time.time() - machine.clock / 1000
     is_over = idle > SETTLE_SECONDS
     configurations = last_configurations(saved)
@@ -132,6 +144,7 @@ def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
 
 
 def _unused_name(target: Path) -> Path:
+    """Return ``target`` if it does not exist yet, or else a free name with ``.incomplete``."""
     path, number = target, 0
     while path.exists():
         number += 1
@@ -140,7 +153,10 @@ def _unused_name(target: Path) -> Path:
 
 
 def _for_a_copy(needs: list[Need]) -> list[Need]:
-    """The archive's files that fit: values before what they name, and the newest first."""
+    """Choose the files of the archive that fit into a dated copy.
+
+    Archived values come before the files that they refer to, and newer ones before older ones.
+    """
     chosen, room = {}, COPIED_BYTES
     for need in sorted(needs, key=lambda need: need.is_value)[::-1]:
         if need.item and need.manifest.id not in chosen and need.manifest.size <= room:
@@ -150,6 +166,7 @@ def _for_a_copy(needs: list[Need]) -> list[Need]:
 
 
 def _add_files(archive: zipfile.ZipFile, needs: list[Need], chunks: Chunks) -> Survey:
+    """Add manifests and intact chunks to the zip, and return what was missing or damaged."""
     for file_id, manifest in {need.manifest.id: need.manifest for need in needs}.items():
         _add(archive, f"files/manifests/{file_id}.json", msgspec.json.encode(manifest.to_dict()))
     found = set()
@@ -161,7 +178,10 @@ def _add_files(archive: zipfile.ZipFile, needs: list[Need], chunks: Chunks) -> S
 
 
 def _add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
-    """Without a date: zip has none before 1980, where a laptop with an empty battery starts."""
+    """Add a member to the zip, without a date.
+
+    Zip cannot store dates before 1980, and a laptop whose battery was empty may start with one.
+    """
     archive.writestr(zipfile.ZipInfo(name), data)
 
 
@@ -173,7 +193,7 @@ class Backup:
         self.about = msgspec.json.decode(self.read(ABOUT_FILE), type=BackupInfo)
 
     def read(self, name: str) -> bytes:
-        """The content of a small member."""
+        """Return the content of a small member."""
         with self._archive.open(name) as file:
             return file.read(_READ_BYTES)
 
@@ -209,7 +229,7 @@ class Backup:
 
 @contextmanager
 def open_backup(path: Path) -> Iterator[Backup]:
-    """Open a backup. Damage that is found within the block is reported in the same way.
+    """Open a backup. Damage that shows within the ``with`` block also raises ``StorageError``.
 
     Raises:
         StorageError: it cannot be read, is no backup, or is damaged.

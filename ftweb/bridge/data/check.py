@@ -1,4 +1,4 @@
-"""Keeps a bridge from starting on data that has lost something, and says what can be done."""
+"""Stops a bridge from starting on damaged or incomplete data, and tells the user what to do."""
 
 from __future__ import annotations
 
@@ -29,11 +29,11 @@ _log = logging.getLogger(__name__)
 
 
 class DataLostError(StorageError):
-    """The database is empty, short or damaged.
+    """The database is empty, damaged, or lacks its last saves.
 
     Attributes:
-        found: what is missing, and which copy there is.
-        copy: the newest copy, if there is one.
+        found: sentences that say what is missing, and which dated copy there is.
+        copy: the newest dated copy, if there is one.
     """
 
     code = "storage_untrusted"
@@ -48,7 +48,7 @@ class DataLostError(StorageError):
 
 
 def for_shell(*words: str | Path) -> str:
-    """The words of a command, quoted for this system's shell."""
+    """Join the words of a command, quoted for this system's shell."""
     texts = list(map(str, words))
     return subprocess.list2cmdline(texts) if os.name == "nt" else shlex.join(texts)
 
@@ -65,7 +65,11 @@ def check_database(data_dir: Path) -> None:
 
 
 def data_lost(data_dir: Path, database: Database) -> DataLostError:
-    """Describe a loss. What is left of a short database becomes a copy, if no copy has more."""
+    """Return the error that describes a database's loss and offers the newest copy.
+
+    If the database lacks only its last saves, and no copy has as many, what is left of it is first
+    saved as a dated copy.
+    """
     newest = newest_copy(data_dir)
     if database.saved is not None and (newest is None or newest[1].saves < database.saves):
         with suppress(OSError, StorageError):
@@ -82,7 +86,7 @@ def data_lost(data_dir: Path, database: Database) -> DataLostError:
 
 
 def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
-    """Load the identity. If its file is lost, take it from the newest copy.
+    """Load the server's identity. If its file is lost, put it back from the newest dated copy.
 
     Args:
         new_join_code: replace the join token. Also allows new keys, if no copy has the old ones.
@@ -116,6 +120,7 @@ def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
 
 
 def _copied_identity(data_dir: Path) -> Identity | None:
+    """Return the identity in the newest dated copy, or None if there is none."""
     newest = newest_copy(data_dir)
     with suppress(StorageError):
         if newest is not None:

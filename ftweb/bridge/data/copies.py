@@ -1,12 +1,15 @@
-"""Dated copies of a bridge's state and keys, in the folder ``copies`` of its data directory.
+"""Takes automatic backups, the *dated copies*, and deletes them when they expire.
 
-- They are backups that have no shared files but the archive's. Their names begin with a number
-  that gives their order, since the date may come from a wrong clock.
-- They hold what the app has deleted, so they expire after COPY_EXPIRY_DAYS. Whatever the clock
-  says, the newest good one stays.
-- A copy from before an upgrade expires in the same way. Its days count from the date in the name of
-  an empty file beside it. Releases up to 1.2 kept such copies without a limit, and their users get
-  a warning and the full time to save them.
+They are in the folder ``copies`` of the data directory.
+
+- A dated copy has the state and the keys, but of the shared files only those of the archive. Its
+  name begins with a number that gives the order, since the date may come from a wrong clock.
+- Copies still hold what the app has since deleted, so they expire after COPY_EXPIRY_DAYS. Whatever
+  the clock says, the newest undamaged one stays.
+- A copy from before an upgrade (:mod:`.upgrade`) expires in the same way. Its days count from the
+  date in the name of an empty file beside it, its *expiry mark*. Releases up to 1.2 kept such
+  copies without a limit and made no marks, so their users get a warning and the full time to save
+  them.
 """
 
 from __future__ import annotations
@@ -50,16 +53,20 @@ _EXPIRY_SECONDS: Final = COPY_EXPIRY_DAYS * 86_400
 
 
 def dated_copies(data_dir: Path) -> list[Path]:
-    """The newest first."""
+    """Return the paths of the dated copies, the newest first."""
     return find_paths(data_dir, lambda row: row is DATED_COPY)[::-1]
 
 
 def newest_copy(data_dir: Path, *, whole: bool = False) -> tuple[Path, BackupInfo] | None:
-    """The newest copy that is not damaged. If ``whole``, it has lost no archived value either."""
+    """Return the path and description of the newest undamaged copy, or None.
+
+    With ``whole``, copies that lack an archived value are skipped too.
+    """
     return next(_filter_good(dated_copies(data_dir), whole=whole), None)
 
 
 def _filter_good(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[Path, BackupInfo]]:
+    """Yield the undamaged backups; with ``whole``, only those that lack no archived value."""
     for path in paths:
         try:
             with open_backup(path) as backup:
@@ -72,7 +79,9 @@ def _filter_good(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[Path, 
 
 
 def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
-    """Add a copy, and delete those that are no longer needed.
+    """Write a new dated copy, and delete those that are no longer needed.
+
+    The COPIES_RECENT newest stay, and so does the last copy of each of COPIES_DAYS days.
 
     Raises:
         OSError, StorageError: it cannot be written.
@@ -94,12 +103,12 @@ def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
 
 
 def start_expiry(copy: Path) -> None:
-    """Count the days of a copy from before an upgrade from today, or raise ``OSError``."""
+    """Create the expiry mark of an upgrade's copy, with today's date. May raise ``OSError``."""
     copy.with_name(copy.name + _SINCE + time.strftime("%Y-%m-%d")).touch(FILE)
 
 
 def drop_expired(data_dir: Path) -> None:
-    """Delete the copies whose days are over, except the newest good one."""
+    """Delete the copies that have expired, except the newest undamaged one."""
     last = time.strftime("%Y-%m-%d", time.localtime(max(0, time.time() - _EXPIRY_SECONDS)))
     _drop(data_dir, [path for path in dated_copies(data_dir) if path.name[_DAY] <= last])
     marks = {
@@ -125,7 +134,11 @@ def drop_expired(data_dir: Path) -> None:
 
 
 def _find_irreplaceable(data_dir: Path, upgrades: list[Path]) -> set[Path]:
-    """Return the newest good and the newest whole of these, unless a dated copy is as recent."""
+    """Return the copies from before upgrades that must stay although they have expired.
+
+    These are the newest undamaged one and the newest that lacks no archived value, unless a dated
+    copy is as good and as recent.
+    """
     found = set()
     for whole in (False, True):
         good = [(about.taken, path) for path, about in _filter_good(upgrades, whole=whole)]
@@ -138,7 +151,7 @@ def _find_irreplaceable(data_dir: Path, upgrades: list[Path]) -> set[Path]:
 def drop_old_bundles(data_dir: Path, sha256: str) -> None:
     """Delete a second laptop's other versions of the app, once it has had this one for a month.
 
-    Until then they tell ``ftweb open`` that data which is set aside may be older than its app.
+    Until then, ``ftweb open`` can tell from them that set-aside data may be older than its app.
     """
     bundles = find_paths(data_dir, lambda row: row is APP_BUNDLE)
     for current in (path for path in bundles if sha256.startswith(path.stem.removeprefix("app-"))):
@@ -147,6 +160,7 @@ def drop_old_bundles(data_dir: Path, sha256: str) -> None:
 
 
 def _drop(data_dir: Path, copies: list[Path]) -> None:
+    """Delete these copies, except the newest undamaged one and the newest that lacks no value."""
     if copies and (newest := newest_copy(data_dir)):
         whole = newest_copy(data_dir, whole=True) if newest[1].lost else None
         for path in set(copies) - {newest[0], (whole or newest)[0]}:
@@ -163,8 +177,10 @@ def _drop_leftovers(data_dir: Path) -> None:
 
 
 class Copier:
-    """Takes a running bridge's copies: at the start, every COPY_SECONDS, and at the end. It
-    scrubs the database, and deletes what has expired, at the same times."""
+    """Takes a running bridge's dated copies: at the start, every COPY_SECONDS, and at the end.
+
+    At the same times it erases deleted rows from the database's file, and deletes expired copies.
+    """
 
     def __init__(self, storage: SqliteStorage, config: BridgeConfig) -> None:
         self._storage = storage
@@ -175,6 +191,7 @@ class Copier:
         self._writing = threading.Lock()
 
     async def run(self) -> None:
+        """Take a copy whenever the data has changed, until cancelled."""
         with suppress(OSError):
             _drop_leftovers(self._data_dir)
         while True:
@@ -213,6 +230,7 @@ class Copier:
         return self._wanted and self._storage.saves > self._copied and not self._storage.failed
 
     def _take(self) -> tuple[tempfile.TemporaryDirectory[str], int]:
+        """Copy the database into a temporary folder. Return the folder and the number of saves."""
         folder = tempfile.TemporaryDirectory(prefix="ftweb-")
         try:
             self._storage.copy_to(Path(folder.name, DATABASE_FILE))
@@ -222,6 +240,7 @@ class Copier:
         return folder, self._storage.saves
 
     def _write(self, folder: tempfile.TemporaryDirectory[str], saves: int) -> None:
+        """Make a dated copy of the database in a temporary folder, and remove that folder."""
         with folder, self._writing:
             if saves > self._copied:
                 add_copy(self._data_dir, database=Path(folder.name, DATABASE_FILE), saves=saves)

@@ -1,7 +1,8 @@
 """Reads a data directory's database without changing it, even while a bridge writes to it.
 
-Opening a database lets SQLite repair it, which can delete an intact write-ahead log. And a running
-bridge holds the only lock. So the files are copied, and the copy is opened.
+The files are copied, and only the copy is opened. There are two reasons. SQLite repairs a database
+when it opens it, which can delete an intact write-ahead log. And a running bridge holds an
+exclusive lock on the original.
 """
 
 from __future__ import annotations
@@ -36,19 +37,19 @@ class Database:
     """What a data directory's database holds."""
 
     copy: Path
-    """A private copy in one file."""
+    """A temporary copy of the database, in one file."""
     saved: Saved | None = None
-    """None if nothing was saved, or nothing can be read."""
+    """The snapshot and the log. None if nothing was saved, or nothing can be read."""
     machine: Machine | None = None
-    """With the whole saved log applied."""
+    """The state machine, with the whole saved log applied."""
     saves: int = 0
     loss: str = ""
-    """What is missing, as the end of a sentence; empty if all is there."""
+    """What is wrong, as the end of a sentence such as "is empty". Empty if nothing is missing."""
 
 
 @contextmanager
 def read_database(data_dir: Path) -> Iterator[Database]:
-    """Read and check the database. Its copy lasts as long as the block.
+    """Read and check the database. Its temporary copy is deleted when the ``with`` block ends.
 
     Raises:
         StorageError: it cannot be read, or is not a database of this version of ftweb.
@@ -62,6 +63,7 @@ def read_database(data_dir: Path) -> Iterator[Database]:
 
 
 def _read(path: Path, copy: Path) -> Database:
+    """Copy and open the database, and compare it with what the other files say it must hold."""
     expected = confirmed(path)  # first, since a running bridge only adds saves
     _copy_files(path, copy)
     all_of_it = (
@@ -99,8 +101,11 @@ def _read(path: Path, copy: Path) -> Database:
 
 
 def _copy_files(path: Path, copy: Path) -> None:
-    """Copy the database, then its write-ahead log. The log has every page that changed meanwhile,
-    unless SQLite began it anew, which changes its header."""
+    """Copy the database and then its write-ahead log, so that the two fit together.
+
+    The log has every page that changed during the copying, unless SQLite began the log anew. That
+    changes the log's header, and then both are copied again.
+    """
     for _ in range(_ATTEMPTS):
         header = _header(_wal(path))
         for source, target in ((path, copy), (_wal(path), _wal(copy))):
@@ -121,7 +126,10 @@ def _copy_files(path: Path, copy: Path) -> None:
 
 
 def _ends_inside_a_frame(wal: Path) -> bool:
-    """A process that is killed stops after a frame, or after its header."""
+    """Return whether a write-ahead log was cut off at a place that no crash explains.
+
+    A process that is killed stops writing after a frame, or after a frame's header.
+    """
     size, header = _size(wal), _header(wal)
     if size in (0, WAL_BYTES):  # SQLite itself cuts a long log to that size
         return False
@@ -130,7 +138,7 @@ def _ends_inside_a_frame(wal: Path) -> bool:
 
 
 def is_in_use(data_dir: Path) -> bool:
-    """Whether a bridge runs on this directory."""
+    """Return whether a bridge is running on this directory."""
     path = (data_dir / DATABASE_FILE).absolute()
     # A running bridge has both files, and opening an empty database would delete the other one.
     if not (os.path.exists(_wal(path)) and _size(path)):  # noqa: PTH110 - this one never raises
@@ -142,12 +150,12 @@ def is_in_use(data_dir: Path) -> bool:
         if sqlite_code(error) == sqlite3.SQLITE_BUSY:
             return True
     with suppress(OSError):
-        path.with_name(f"{path.name}-shm").unlink()  # made just now: bridges need none
+        path.with_name(f"{path.name}-shm").unlink()  # the probe made it; bridges need none
     return False
 
 
 def format_time(at: float) -> str:
-    """A time for people, in this machine's time zone."""
+    """Format seconds since 1970 for people, in this machine's time zone."""
     return time.strftime("%Y-%m-%d %H:%M", time.localtime(at))
 
 

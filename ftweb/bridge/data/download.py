@@ -1,4 +1,4 @@
-"""A backup for the presenter's page: ``/ftweb/backup``.
+"""Lets the presenter's page download a backup from ``/ftweb/backup``.
 
 1. Only a browser on this machine gets one. A backup holds the presenter token, which anybody on the
    Wi-Fi could read on its way to a phone, and so could a proxy.
@@ -41,12 +41,15 @@ _PRIVATE: Final = {"cache-control": "no-store"}
 
 
 def prove(nonce: str, presenter_token: str) -> str:
-    """The answer to a nonce. The token comes last, so that nobody can extend the hashed text."""
+    """Return the proof that the presenter's page must send for a nonce.
+
+    The token comes last in the hashed text, which prevents a length-extension attack.
+    """
     return hashlib.sha256(f"ftweb backup {nonce} {presenter_token}".encode()).hexdigest()
 
 
 class BackupDownload:
-    """The endpoint, as an ASGI application."""
+    """The ASGI application for ``/ftweb/backup``."""
 
     def __init__(self, storage: SqliteStorage, config: BridgeConfig, hosts: AllowedHosts) -> None:
         self._storage = storage
@@ -68,6 +71,7 @@ class BackupDownload:
             await self._send_backup(scope, receive, send)
 
     def _is_proven(self, request: Request) -> bool:
+        """Return whether the request has the right proof for a nonce, and use that nonce up."""
         nonce, proof = (request.query_params.get(name, "") for name in ("nonce", "proof"))
         if nonce not in self._nonces:
             return False

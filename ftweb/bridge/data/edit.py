@@ -1,6 +1,7 @@
-"""Changes an app's saved databases and folders, while its bridge is stopped.
+"""Changes an app's saved databases and folders while its bridge is stopped.
 
-The app must start on the result. That then begins a new epoch in one save, after a copy.
+``ftweb database`` uses this. A change is accepted only if the app starts on the result. The old
+data is then copied, and the result is saved in one transaction, as the start of a new epoch.
 """
 
 from __future__ import annotations
@@ -28,16 +29,19 @@ from ftweb.rejoin.genesis import replayed
 def edit_disk(
     config: BridgeConfig, change: Callable[[Disk], Disk], *, ends_logins: bool = False
 ) -> tuple[bool, Path | None]:
-    """Save what ``change`` makes of a copy of the disk. No bridge can start meanwhile.
+    """Apply ``change`` to a copy of the app's disk (its databases and folders), and save that.
+
+    No bridge can start on the directory meanwhile.
 
     Args:
-        ends_logins: the result is another database, whose ids may name other users.
+        ends_logins: log everybody out. The result is another database, in which the same ids may
+            name other users.
 
     Returns:
-        Whether that differs, and the backup of what it has replaced.
+        Whether anything has changed, and the path of the backup of the old data, if there was any.
 
     Raises:
-        FtwebError: nothing was changed.
+        FtwebError: the change cannot be made. Nothing was changed.
     """
     assert config.app_dir is not None
     identity = identity_of(config, make_bundle(config.app_dir).tab_sha256)

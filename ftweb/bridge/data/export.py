@@ -22,7 +22,7 @@ def export_disk(disk: Disk, folder: Path) -> None:
     """
     folder.mkdir(FOLDER)
     for name in disk.databases:
-        # A phone has made the snapshot with these names, so they must not lead anywhere.
+        # These names come from a phone's snapshot, so they must not lead out of the folder.
         plain = re.sub(r"[^\w.-]", "-", name).strip(".")[-100:]
         while (path := folder / plain).exists() or plain == FILES_ZIP:
             plain = f"_{plain}"

@@ -1,4 +1,7 @@
-"""A data directory's label: which app it belongs to. It lets a backup find its place again."""
+"""Reads and writes a data directory's *label*, which says which app the data belongs to.
+
+A backup has the label too, so that a restore can find the right directory for it.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +17,8 @@ LABEL_FILE: Final = "ftweb-app.json"
 
 
 class Label(msgspec.Struct, frozen=True, kw_only=True):
+    """The content of ``ftweb-app.json``."""
+
     name: str
     """The server's name."""
     app: str
@@ -22,7 +27,10 @@ class Label(msgspec.Struct, frozen=True, kw_only=True):
 
 
 def read_label(data_dir: Path) -> Label | None:
-    """None for the directory of an earlier release, of ``ftweb dev`` or of ``ftweb bridge``."""
+    """Return a data directory's label, or None if it has none.
+
+    The directories of earlier releases, of ``ftweb dev`` and of ``ftweb bridge`` have none.
+    """
     try:
         return msgspec.json.decode((data_dir / LABEL_FILE).read_bytes(), type=Label)
     except (OSError, ValueError):

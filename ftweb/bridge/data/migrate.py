@@ -1,6 +1,7 @@
-"""Runs an app's import against its saved databases and files, in another process.
+"""Runs an app's migrations on its saved databases and files.
 
-The app's packages may differ from the bridge's, and frameworks cannot be imported twice.
+An app migrates its data while it is imported and started. That happens in another process, because
+the app's packages may differ from the bridge's, and frameworks cannot be imported twice.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ MIGRATION_SECONDS: Final = 300.0
 
 
 def migrated(app_dir: Path, saved: Disk) -> Disk:
-    """A new disk, with what the import and the start-up have done.
+    """Import and start the app on a copy of the ``saved`` disk, and return the changed copy.
 
     Raises:
         AppLoadError: ``upgrade_failed``, with the cause.
@@ -28,7 +29,8 @@ def migrated(app_dir: Path, saved: Disk) -> Disk:
     """
     given, others = saved.copy(), []
     if saved.files:
-        # A host can log any file name, even app.py. So only what the app declares is laid out.
+        # A host can put any file name into the log, even app.py. So the child process is given
+        # only the databases and folders that the app declares.
         declared = _run(app_dir, None)
         given.databases, folders = declared["databases"], tuple(declared["folders"])
         others = [n for n in saved.files if not (n in given.databases or n.startswith(folders))]
@@ -42,6 +44,10 @@ def migrated(app_dir: Path, saved: Disk) -> Disk:
 
 
 def _run(app_dir: Path, given: Any) -> Any:
+    """Run :mod:`ftweb.flyweb.prepare` in a child process, and return its result.
+
+    ``given`` is a disk as JSON, or None to ask only which databases and folders the app declares.
+    """
     try:
         with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             exchange = Path(folder, "exchange")

@@ -1,8 +1,9 @@
-"""Replaces a presenter token that has leaked, and keeps the data.
+"""Replaces a presenter token that has leaked, without losing any data.
 
-The new token is a fresh secret, a dot, and the old token. Every proof, link and new seal comes from
-the whole, so the old token can do nothing any more. The old part still opens what was sealed for it
-(:func:`ftweb.client.sealing.derive_presenter_pairs`), so nothing has to be sealed again.
+The new token is a fresh secret, a dot, and the old token. Every proof, link and new seal is derived
+from the whole token, so the old token alone can do nothing any more. The old part still opens what
+was sealed for it (:func:`ftweb.client.sealing.derive_presenter_pairs`), so nothing has to be sealed
+again.
 """
 
 from __future__ import annotations
@@ -20,7 +21,9 @@ from ftweb.bridge.replica.sqlite import SqliteStorage
 
 
 def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
-    """Save a new presenter token and join token, while the bridge is stopped.
+    """Save a new presenter token and join token, and return the configuration that has them.
+
+    The bridge must be stopped.
 
     Args:
         bundle: the hash of the tabs' bundle.

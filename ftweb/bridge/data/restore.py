@@ -1,4 +1,8 @@
-"""Puts a backup into a data directory. Nothing changes until all of it is unpacked and checked."""
+"""Restores a backup into a data directory.
+
+Nothing in the directory changes until the whole backup is unpacked and checked. The data that it
+replaces is moved to a folder ``replaced-*``.
+"""
 
 from __future__ import annotations
 
@@ -39,7 +43,7 @@ def has_data(data_dir: Path) -> bool:
 
 
 def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path | None:
-    """Restore a backup. Returns the folder that keeps the replaced data, if there was any.
+    """Restore a backup. Return the folder with the replaced data, or None if there was none.
 
     Files that it lacks are taken from the replaced data, and from a dated copy's own directory.
 
@@ -70,8 +74,12 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
 
 
 def set_catch_up(data_dir: Path, *, after: float | None) -> None:
-    """Let phones bring the lesson of a bridge that has started after this time, in milliseconds.
-    None removes the note (:mod:`ftweb.bridge.finding.catch_up`)."""
+    """Note which lessons phones may bring to the restored data.
+
+    :mod:`ftweb.bridge.finding.catch_up` then takes a lesson only from a bridge that has started
+    later than ``after``, in milliseconds since 1970. With 0 any lesson will do. None removes the
+    note.
+    """
     with suppress(OSError):
         if after is None:
             (data_dir / _RESTORED).unlink()
@@ -80,13 +88,17 @@ def set_catch_up(data_dir: Path, *, after: float | None) -> None:
 
 
 def catches_up_after(data_dir: Path) -> int | None:
+    """Return the time that :func:`set_catch_up` has noted, or None if there is no note."""
     with suppress(OSError, ValueError):
         return int((data_dir / _RESTORED).read_bytes())
     return None
 
 
 def _is_sound(data_dir: Path) -> bool:
-    """Whoever replaces sound data wants to go back, and not to catch up again."""
+    """Return whether the directory has an intact database with at least one change.
+
+    Somebody who replaces such data wants to go back, so phones must not bring it again.
+    """
     with suppress(StorageError), read_database(data_dir) as database:
         machine = None if database.loss else database.machine
         return machine is not None and machine.lineage.work.last.count > 0
@@ -94,7 +106,7 @@ def _is_sound(data_dir: Path) -> bool:
 
 
 def _check(unpacked: Path) -> Json:
-    """Returns the state."""
+    """Return the state in an unpacked backup. Raise ``ValueError`` if keys or data are missing."""
     keys = unpacked / IDENTITY_FILE
     if not keys.exists() or parse_identity(keys.read_bytes()) is None:
         raise ValueError("its keys are missing")
@@ -105,6 +117,7 @@ def _check(unpacked: Path) -> Json:
 
 
 def _set_aside(data_dir: Path) -> Path:
+    """Move or copy the present data into a new folder ``replaced-*``, and return that folder."""
     prefix = time.strftime("replaced-%Y-%m-%d-%H%M-")
     aside = Path(tempfile.mkdtemp(prefix=prefix, dir=data_dir))
     copy_files(find_paths(data_dir, lambda row: row.restore is OnRestore.COPIED), data_dir, aside)
@@ -155,7 +168,12 @@ def clear_data(data_dir: Path) -> None:
 
 
 def _move_in(unpacked: Path, data_dir: Path) -> None:
-    """The database comes last: a directory that lacks it is refused, not started empty."""
+    """Move the files of an unpacked backup into the data directory.
+
+    The database comes last. If the restore is interrupted, a bridge then refuses the directory
+    instead of starting empty. The epoch counter is never lowered, and an existing note of the last
+    start stays.
+    """
     if last_epoch(data_dir) > last_epoch(unpacked):
         (unpacked / EPOCH_FILE).unlink(missing_ok=True)
     for path in sorted(unpacked.rglob("*"), key=lambda path: (path.name == DATABASE_FILE, path)):

@@ -1,13 +1,17 @@
-"""Keeps what a merge leaves out, in the folder ``set-aside`` of the data directory.
+"""Saves what a merge leaves out, so that the presenter can look at it.
 
-Each case has a folder there, which ``notice.json`` describes. That file is written last, so a case
-counts only once it is complete.
+Each *record* of something left out has its own folder in ``set-aside`` in the data directory.
+``notice.json`` describes it (:class:`Case`). That file is written last, so a record counts only
+once it is complete. There are three kinds:
 
-- A history that was given up is a data directory of its own. It stays until a person deletes it.
-- An app's databases and folders are in ``export``, for other programs to open. They are saved
-  before each replay, and deleted after it unless a write was left out.
-- Requests are lines of ``requests.jsonl``. If all of them ran again, and only their answers
-  changed, the folder is deleted CHANGED_DAYS after the presenter has dismissed the notice.
+- ``data``: a whole history that was given up. The folder is a data directory of its own, and stays
+  until a person deletes it.
+- ``database``: an app's databases and folders, in ``export``, for other programs to open. They are
+  saved before each replay and *held* while it lasts. Afterwards they are deleted, unless a write
+  was left out.
+- ``requests``: single requests, as lines of ``requests.jsonl``. If all of them ran again, and only
+  their answers changed, the folder is deleted CHANGED_DAYS after the presenter has dismissed the
+  notice.
 """
 
 from __future__ import annotations
@@ -52,7 +56,7 @@ ANCESTRY_FILE: Final = "ancestry.json"
 CHANGED_DAYS: Final = 7
 
 MERGE_SECONDS: Final = 3600
-"""Requests that come within this time of the first are one case: phones return one by one."""
+"""Requests that come within this time of the first share a record: phones return one by one."""
 
 ROOM: Final[dict[Reason, int]] = {
     "changed": PENDING_CHARS,
@@ -60,45 +64,55 @@ ROOM: Final[dict[Reason, int]] = {
     "incomplete": 3 * PENDING_CHARS,
     "doubt": 3 * PENDING_CHARS,
 }
-"""A phone can invent requests. So once a case has this many bytes, further ones are only counted.
-Those that matter least stop first."""
+"""The size in bytes from which a record only counts further requests, for each reason.
+
+There must be a limit, since a phone can invent requests. Those that matter least reach it first.
+"""
 
 
 class Case(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True):
-    """What one folder holds. Times are milliseconds since 1970, and 0 if unknown."""
+    """The description of one set-aside folder: the content of its ``notice.json``.
+
+    Times are milliseconds since 1970, and 0 if unknown.
+    """
 
     kind: Literal["data", "database", "requests"]
     made: int
     first: int = 0
     last: int = 0
-    """When its requests were accepted. For data, ``first`` is the last change that is shared."""
+    """When its first and last requests were accepted. For ``data``, ``first`` is the time of the
+    last change that both histories share.
+    """
     left_out: int = 0
     """How many changes or requests the surviving history lacks."""
     replayed: bool = False
-    """Data only: its changes were run again after all, as far as the log had them."""
+    """Only for ``data``: its changes were run again after all, as far as the log had them."""
     changed: int = 0
     """How many requests got another answer."""
     unsaved: int = 0
     """How many further requests found no room."""
     size: int = 0
-    """How many bytes of the requests' file count. A crash may have left more."""
+    """How many bytes of ``requests.jsonl`` are valid. A crash may have left more."""
     dismissed: int = 0
+    """When the presenter dismissed the notice."""
     is_held: bool = False
-    """Database only: its replay is not over."""
+    """Only for ``database``: its replay is not over yet."""
 
     @property
     def is_news(self) -> bool:
-        """Whether the presenter has yet to read its notice."""
+        """Whether the presenter has a notice to read. A database that lost no write needs none."""
         return not (self.dismissed or (self.kind == "database" and not self.left_out))
 
 
 class KeptRequest(msgspec.Struct, frozen=True):
+    """One line of ``requests.jsonl``: a request, and why it was set aside."""
+
     reason: Reason
     request: Replayable
 
 
 def read_case(folder: Path) -> Case | None:
-    """None if this is no complete case."""
+    """Return the record in a folder, or None if the folder has no complete one."""
     try:
         return msgspec.json.decode((folder / NOTICE_FILE).read_bytes(), type=Case)
     except (OSError, ValueError):
@@ -106,13 +120,13 @@ def read_case(folder: Path) -> Case | None:
 
 
 def read_cases(data_dir: Path) -> dict[Path, Case]:
-    """All cases by their folders, the oldest first."""
+    """Return all records of a data directory by their folders, the oldest first."""
     folders = sorted((data_dir / SET_ASIDE).glob("*"))
     return {folder: case for folder in folders if (case := read_case(folder))}
 
 
 def read_requests(folder: Path) -> list[KeptRequest]:
-    """The requests of a case, as far as they can be read."""
+    """Return the requests in a record's folder, as far as they can be read."""
     found = []
     if (case := read_case(folder)) is not None:
         with suppress(OSError), (folder / REQUESTS_FILE).open("rb") as file:
@@ -123,21 +137,27 @@ def read_requests(folder: Path) -> list[KeptRequest]:
 
 
 def list_exports(folder: Path) -> list[Path]:
-    """The SQLite files of a case, and the zip of its uploads."""
+    """Return the SQLite files in a record's folder, and the zip of its uploads."""
     return sorted((folder / EXPORT).glob("*"))
 
 
 def copy_all_but_database(data_dir: Path, target: Path) -> None:
-    """Copy the keys, the app and the shared files. The copy is not the same bridge."""
+    """Copy the keys, the app and the shared files, but neither the database nor the bridge's id."""
     paths = find_paths(data_dir, lambda row: row.set_aside)
     copy_files((path for path in paths if path.name != DATABASE_FILE), data_dir, target)
 
 
 class FolderKeeper(Keeper):
-    """``clock`` gives seconds since 1970.
+    """Saves what a merge leaves out in the data directory.
+
+    :class:`~ftweb.rejoin.aside.Keeper` describes the methods that a merge calls.
+
+    Args:
+        clock: returns seconds since 1970.
 
     Attributes:
-        cases: as from :func:`read_cases`. Each change makes a new dict.
+        cases: the records, as from :func:`read_cases`. Each change makes a new dict, so a caller
+            may change records while it iterates.
     """
 
     def __init__(
@@ -164,13 +184,15 @@ class FolderKeeper(Keeper):
     def release_database(self) -> None:
         for folder, case in self.cases.items():
             if case.is_held and case.left_out:
-                with suppress(StorageError), self._saving():  # it then takes further requests
+                # If this fails, the database stays held and takes further requests.
+                with suppress(StorageError), self._saving():
                     self._note(folder, replace(case, is_held=False))
             elif case.is_held:
                 shutil.rmtree(folder, ignore_errors=True)
                 self.tidy()
 
     def _export_disk(self, folder: Path) -> None:
+        """Export the saved replica's databases and folders, with a note of the writes they have."""
         saved = self._storage.load()
         if saved is not None and (machine := apply_log(saved, Machine())).disk.files:
             export_disk(machine.disk, folder / EXPORT)
@@ -178,8 +200,11 @@ class FolderKeeper(Keeper):
             write_private(folder / ANCESTRY_FILE, msgspec.json.encode(ancestry))
 
     def _find_held_database(self, request: Replayable) -> Path | None:
-        """Return the folder of the first held database that has a request's write. A restart or a
-        further merge may come before a replay is over, and hold one that lacks it."""
+        """Return the folder of the oldest held database that has a request's write, or None.
+
+        Several may be held. A restart or a further merge may come before a replay is over, and the
+        database that it holds may lack the write.
+        """
         # Only HTTP requests are withheld. A page's message has run, whatever it answered.
         held = [folder for folder, case in self.cases.items() if case.is_held and request.withheld]
         held.sort(key=lambda folder: self.cases[folder].made)
@@ -221,6 +246,7 @@ class FolderKeeper(Keeper):
         reason: Reason,
         requests: dict[tuple[object, ...], Replayable],
     ) -> None:
+        """Append requests to a record. If it has no folder yet, make one."""
         assert self._kept is not None
         case, lines = before, {}
         for key, request in requests.items():
@@ -235,14 +261,14 @@ class FolderKeeper(Keeper):
         self._kept.update(lines)
 
     def dismiss(self, folder: Path) -> None:
-        """Note that a presenter has read a case's notice, or raise ``StorageError``."""
+        """Note that a presenter has read a record's notice. May raise ``StorageError``."""
         self.tidy()
         if (case := self.cases.get(folder)) is not None:
             with self._saving():
                 self._note(folder, replace(case, dismissed=self._now()))
 
     def tidy(self) -> None:
-        """Delete what has expired, and forget what a person has deleted."""
+        """Delete the records that have expired, and forget those that a person has deleted."""
         for folder, case in self.cases.items():
             only_answers = case.kind == "requests" and not case.left_out
             if only_answers and 0 < case.dismissed <= self._now() - CHANGED_DAYS * 86_400_000:
@@ -256,6 +282,7 @@ class FolderKeeper(Keeper):
         return int(self._clock() * 1000)
 
     def _present_case(self) -> tuple[Path | None, Case]:
+        """Return the recent record of requests and its folder, or a new record and None."""
         now = self._now()
         for folder, case in self.cases.items():
             is_recent = abs(now - case.made) < MERGE_SECONDS * 1000
@@ -269,7 +296,7 @@ class FolderKeeper(Keeper):
 
     @contextmanager
     def _filling(self, folder: Path | None) -> Iterator[Path]:
-        """Yields this folder, or a new one that stays only if it gets its notice."""
+        """Yield a folder to write to. For None make one, which stays only if it gets a record."""
         with self._saving():
             if folder is None:
                 when = time.strftime("%Y-%m-%d-%H%M", time.localtime(self._clock()))
@@ -284,6 +311,7 @@ class FolderKeeper(Keeper):
 
     @contextmanager
     def _saving(self) -> Iterator[None]:
+        """Raise ``StorageError`` for any ``OSError`` within the block."""
         try:
             yield
         except OSError as error:
@@ -291,6 +319,7 @@ class FolderKeeper(Keeper):
 
 
 def _has_write(folder: Path, write_id: str) -> bool:
+    """Return whether the database in a record's folder has this write; True if that is unknown."""
     try:
         ancestry = msgspec.json.decode((folder / ANCESTRY_FILE).read_bytes(), type=Ancestry)
     except (OSError, ValueError):
@@ -299,11 +328,16 @@ def _has_write(folder: Path, write_id: str) -> bool:
 
 
 def _key(reason: Reason, request: Replayable) -> tuple[object, ...]:
-    """A request whose answer has changed once may still be left out by a later merge."""
+    """Return the key by which a request that is already saved is recognised.
+
+    A request may be saved twice: once because its answer has changed, and again because a later
+    merge leaves it out.
+    """
     return request.client_id, request.session, request.serial, reason == "changed"
 
 
 def _counting(case: Case, reason: Reason, at: int, size: int) -> Case:
+    """Return the record with one more request counted, sent ``at`` and ``size`` bytes long."""
     # A write that changes nothing the second time is missing from the database.
     has_run = reason == "changed" and case.kind != "database"
     return replace(
@@ -317,6 +351,7 @@ def _counting(case: Case, reason: Reason, at: int, size: int) -> Case:
 
 
 def _write_at(path: Path, offset: int, data: bytes) -> None:
+    """Replace a file's content from ``offset`` on, and flush it to the disk."""
     path.touch(FILE)
     with path.open("r+b") as file:
         file.seek(offset)

@@ -1,4 +1,7 @@
-"""Checks that a data directory has the archive and the files that its state needs."""
+"""Checks that a data directory has all files that the app's state refers to.
+
+These are the shared files, and the files that hold the values of the app's archive.
+"""
 
 from __future__ import annotations
 
@@ -19,10 +22,12 @@ from ftweb.raft.types import Json
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Survey:
+    """The result of such a check."""
+
     missing: list[Need]
-    """No intact copy was found."""
+    """The files of which no intact copy was found."""
     borrowed: list[Need]
-    """Missing or damaged in their place, but found elsewhere."""
+    """The files that are missing or damaged in their place, but were found elsewhere."""
 
     @property
     def lost(self) -> int:
@@ -31,7 +36,7 @@ class Survey:
 
 
 def needs_of(state: Json, chunks: Chunks) -> list[Need]:
-    """All files that a state needs, as far as its archive can be read."""
+    """Return all files that a state refers to, as far as its archived values can be read."""
     identity = None
     with suppress(OSError):
         identity = parse_identity((chunks.data_dir / IDENTITY_FILE).read_bytes())
@@ -42,12 +47,15 @@ def needs_of(state: Json, chunks: Chunks) -> list[Need]:
 
 
 def hashes_of(needs: Sequence[Need]) -> list[str]:
-    """Each chunk once."""
+    """Return the hashes of these files' chunks, each once."""
     return list(dict.fromkeys(sha256 for need in needs for sha256 in need.manifest.chunks))
 
 
 def survey(needs: Sequence[Need], chunks: Chunks, found: set[str] | None = None) -> Survey:
-    """Read every chunk, unless the caller has done so and ``found`` these."""
+    """Find out which of these files are missing or damaged.
+
+    This reads every chunk, unless the caller has done so and passes the intact ones as ``found``.
+    """
     if found is None:
         found = {sha256 for sha256 in hashes_of(needs) if chunks.read(sha256) is not None}
     whole = (need for need in needs if found.issuperset(need.manifest.chunks))
@@ -58,7 +66,10 @@ def survey(needs: Sequence[Need], chunks: Chunks, found: set[str] | None = None)
 
 
 def survey_directory(data_dir: Path) -> Survey:
-    """Check a directory without changing it. Not for the process whose bridge uses it.
+    """Check a directory's files without changing anything.
+
+    The process whose bridge uses the directory must not call this: copying the database's file
+    would release the bridge's lock on it.
 
     Raises:
         StorageError: its database cannot be read, or has lost something.
@@ -72,7 +83,7 @@ def survey_directory(data_dir: Path) -> Survey:
 
 
 def earlier_data(data_dir: Path) -> str:
-    """A sentence about the data that waits for a person; empty if there is none."""
+    """Return a sentence that lists the old data which only a person deletes, or "" if none."""
     paths = find_paths(
         data_dir, lambda row: row.expiry is Expiry.BY_HAND and row is not USERS_BACKUP
     )

@@ -1,7 +1,8 @@
 """Makes a copy of saved data that can be served without any effect on the original.
 
-The copy is another server: it has a GUID of its own, so no bridge of the original links with it.
-It keeps the presenter token, which opens what is sealed.
+``ftweb open`` shows backups and set-aside data this way. The copy is another server: it has a GUID
+of its own, so no bridge of the original links with it. It has the same presenter token, which is
+needed to open sealed values.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ from ftweb.rejoin.genesis import AppIdentity, build_epoch
 
 
 def make_throwaway(source: Path, folder: Path) -> str:
-    """Fill an empty folder from a data directory or a backup. Returns the server's name.
+    """Fill an empty folder from a data directory or a backup. Return the server's name.
 
     Raises:
         StorageError: it is neither, is damaged, or cannot be copied.

@@ -1,11 +1,12 @@
 """Upgrades the saved data to the app's version: at the start, and after joining an older history.
 
-The upgraded state begins a new epoch, in one save. So a crash leaves either the old data or the
-new, and no page is ever sent the old shape. The bridge does not listen for tabs first: they end
-their nodes when they meet another version of the app.
+The upgraded state begins a new epoch, and is saved in one transaction. So a crash leaves either the
+old data or the new, and no page is ever sent the old shape. The bridge does not first listen for
+tabs that have gone on without it, since tabs end their nodes when they meet another version of the
+app.
 
-Databases and folders are upgraded by the app's import, once for each bundle. Their first content
-comes the same way, since it does not fit in the first log entry.
+Databases and folders are upgraded by importing the app (:mod:`.migrate`), once for each bundle.
+Their first content is made in the same way, since it does not fit in the first log entry.
 """
 
 from __future__ import annotations
@@ -38,11 +39,13 @@ from ftweb.replica.storage import Saved
 _log = logging.getLogger(__name__)
 
 BUNDLES = 16
-"""How many earlier bundles a disk remembers."""
+"""How many earlier bundles the app's disk remembers having been migrated for."""
 
 
 def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> RecordFiles:
-    """Return a bridge's records. If it has the app, first upgrade data of an older version.
+    """Return the bridge's records of its epochs and node ids, and upgrade older data.
+
+    Only a bridge that has the app's folder upgrades. A second laptop does not.
 
     Raises:
         AppLoadError: ``data_too_new`` or ``upgrade_failed``; nothing was changed.
@@ -70,6 +73,10 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
 
 
 def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machine: Machine) -> None:
+    """Upgrade the state and the disk of ``machine`` in place, and back up what that replaces.
+
+    ``disk_for`` is the hash of the bundle to migrate the disk for; empty if the app has no disk.
+    """
     assert config.app_dir is not None
     old, disk, done = machine.version, machine.disk, []
     if old < config.version:
@@ -89,8 +96,11 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machin
 
 
 def as_work(first: Saved) -> Saved:
-    """The start of an epoch whose data a person has replaced. No merge could repeat that, so it
-    counts as settled work."""
+    """Return the start of an epoch, marked as having one more change that is past merging.
+
+    This is for data that a person has replaced. No merge could replay that, so it counts as settled
+    work.
+    """
     snapshot, machine = first.snapshot, Machine()
     assert snapshot is not None
     machine.restore(snapshot.data)
@@ -105,7 +115,10 @@ def as_work(first: Saved) -> Saved:
 
 
 def keep_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
-    """Copy the data before it is changed. It lasts a month, however many copies follow."""
+    """Back up the data before an upgrade or an edit, and return the backup's path.
+
+    It lasts a month, however many dated copies follow.
+    """
     name = time.strftime(f"before-version-{config.version}-%Y-%m-%d-%H%M%S.zip")
     path = config.data_dir / COPIES / name
     try:

@@ -1,4 +1,4 @@
-"""The words of notices. Pages and terminals show the same, and teachers read them."""
+"""Words the notices about merges. Teachers read them, on pages and in terminals alike."""
 
 from __future__ import annotations
 
@@ -47,6 +47,7 @@ def of_case(case: Case, laptop: str, exports: Sequence[Path] = ()) -> str:
 
 
 def of_work(work: OwnWork) -> str:
+    """Describe the changes that only one history has: "3 changes of its own since …"."""
     text = f"{_count(work.changes, 'change') if work.changes else 'changes'} of its own"
     if work.after:
         text += f" since {moment(work.after)}"
@@ -54,6 +55,7 @@ def of_work(work: OwnWork) -> str:
 
 
 def of_other_app(laptop: str, source: str) -> str:
+    """Say that ``laptop`` has another version of the app than the laptop ``source``."""
     return (
         f"{laptop} has another version of the app than {source}, so its pages may not work. Stop "
         f"ftweb on {laptop}, and start it with the `ftweb bridge` command that {source} shows. "
@@ -62,11 +64,12 @@ def of_other_app(laptop: str, source: str) -> str:
 
 
 def of_old_release(laptop: str) -> str:
+    """Describe a conflict that cannot be decided until ``laptop`` has this release."""
     return f"{CONFLICT} To choose, first install this release of ftweb on {laptop}."
 
 
 def moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
-    """A time in milliseconds, which a phone may have made up."""
+    """Format milliseconds since 1970. Any number is safe, since a phone may have made it up."""
     try:
         return time.strftime(form, time.localtime(at / 1000)) if at else "an unknown day"
     except (OverflowError, OSError, ValueError):
@@ -74,6 +77,7 @@ def moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
 
 
 def _days(case: Case) -> str:
+    """Say on which days a record's requests were sent."""
     times = (case.first, case.last or case.made)
     first, last = (moment(at, "%a %d %b %Y") for at in times)
     if not case.first:

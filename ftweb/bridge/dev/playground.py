@@ -340,7 +340,10 @@ class Playground:
 
 
 def _with_script(page: bytes) -> bytes:
-    """``<head>`` is optional in HTML, and nothing may come before the doctype."""
+    """Insert :data:`SCRIPT` into a page.
+
+    ``<head>`` is optional in HTML, and nothing may come before the doctype.
+    """
     tags = (re.search(rb"<%b(\s[^>]*)?>" % tag, page, re.I) for tag in (b"head", b"!doctype"))
     end = next((found.end() for found in tags if found), len(page))
     return page[:end] + SCRIPT + page[end:]

@@ -148,7 +148,7 @@ class Keepers:
 
         Args:
             files: the files that the app's state names, by id.
-            near: whether the tab runs on this machine.
+            local: whether the tab runs on this machine.
         """
         self._expire(now)
         if not self._tabs:
@@ -170,6 +170,7 @@ class Keepers:
     def _copy(
         self, report: FileReport, files: Mapping[str, Manifest], now: float, *, local: bool
     ) -> str | None:
+        """Return the id of the file that this tab should fetch and store, or None."""
         for file_id, asked in list(self._copying.items()):
             if asked.tab != report.tab:
                 continue
@@ -208,6 +209,7 @@ class Keepers:
         )
 
     def _give(self, report: FileReport, files: Mapping[str, Manifest], now: float) -> list[str]:
+        """Return the ids of the files that this tab should upload, since the bridge lacks them."""
         wanted = []
         for file_id in sorted(report.files):
             asked = self._giving.get(file_id)

@@ -183,7 +183,10 @@ class FileStore:
         self._manifests[manifest.id], self._touched[manifest.id] = manifest, time.time()
 
     def spare(self, file_id: str) -> None:
-        """Keep a file for FILES_ARCHIVED_SECONDS, named or not. Its manifest's time says so."""
+        """Protect a file from :meth:`sweep` for FILES_ARCHIVED_SECONDS.
+
+        The end of that time is saved as the modification time of its manifest.
+        """
         until = time.time() + FILES_ARCHIVED_SECONDS
         if self._touched.get(file_id, until) < until - FILES_UNNAMED_SECONDS:
             self._touched[file_id] = until
@@ -191,7 +194,7 @@ class FileStore:
                 os.utime(self._folder / "manifests" / f"{file_id}.json", (until, until))
 
     def missing(self, manifest: Manifest) -> list[int]:
-        """Indexes of the chunks that are not here."""
+        """Return the indexes of a file's chunks that are not here."""
         return [at for at, sha256 in enumerate(manifest.chunks) if sha256 not in self._chunks]
 
     def sweep(self, named: Collection[Manifest]) -> None:
@@ -273,6 +276,7 @@ class FileStore:
         return incoming
 
     def _arrived(self, sha256: str, size: int, temporary: Path) -> None:
+        """Move a complete and verified chunk into its place."""
         path = self.path(sha256)
         path.parent.mkdir(FOLDER, exist_ok=True)
         temporary.replace(path)
@@ -282,6 +286,7 @@ class FileStore:
         self._checked.add(sha256)
 
     def _released(self, size: int, temporary: Path) -> None:
+        """Delete an unfinished chunk, and free the space that was reserved for it."""
         self._used -= size
         temporary.unlink(missing_ok=True)
 
@@ -365,7 +370,10 @@ class Incoming:
 
 
 def _flush_names(folder: Path) -> None:
-    """Windows cannot open a folder, and some file systems cannot flush one."""
+    """Flush a folder's list of names to the disk, where that is possible.
+
+    Windows cannot open a folder, and some file systems cannot flush one.
+    """
     with suppress(OSError):
         descriptor = os.open(folder, os.O_RDONLY)
         try:

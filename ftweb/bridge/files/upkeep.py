@@ -37,11 +37,11 @@ class Upkeep:
         self._relay = relay
         self._earlier = {one for one in files.store.manifests() if one.name != SEALED_NAME}
         self._missing: set[Need] | None = None
-        """In the last round."""
+        """The files that were missing in the last round."""
         self._told: set[Need] = set()
 
     async def run(self) -> None:
-        """Runs until cancelled."""
+        """Check the files every SWEEP_SECONDS, until cancelled."""
         while True:
             if not self._knows_all():
                 await asyncio.sleep(WAIT_SECONDS)
@@ -68,6 +68,7 @@ class Upkeep:
             self._sweep()
 
     def _knows_all(self) -> bool:
+        """Return whether the replica's state is complete enough to judge files by."""
         replica, life = self._files.replica, self._relay.life
         is_running = type(life.phase) is Running and not life.replaying
         return bool(is_running and replica.machine.guid and replica.node.is_current)
@@ -87,7 +88,10 @@ class Upkeep:
                 store.put_back(manifest, sha256, data)
 
     def _report(self, missing: list[Need]) -> None:
-        """Uploads and other bridges get one round to bring a file, except at a lone start."""
+        """Warn once of each missing file.
+
+        Uploads and other bridges get one round to bring a file, except when a bridge starts alone.
+        """
         before, self._missing = self._missing, set(missing)
         if before is not None or self._relay.others():
             missing = [need for need in missing if need in (before or ())]

@@ -1,14 +1,17 @@
-"""Lets a bridge with old data take the lesson from the phones, as a rescue does.
+"""Lets a bridge with old data take the newer lesson from the phones, as a rescue does.
 
-Its history is firm, so the tabs would otherwise give theirs up for it. If a tab's copy has work
-that the bridge lacks, the bridge saves that copy and starts again.
+The bridge's old history is firm, so the tabs would otherwise give theirs up for it. If a tab's copy
+of its replica has work that the bridge lacks, the bridge saves that copy and starts again. It does
+so in two cases:
 
-- After a backup has replaced lost data, any earlier voucher will do, and a page that was at another
-  bridge waits until it has offered its copy.
-- Otherwise the data must have settled, and the voucher must show that a bridge has started since.
+- A backup has replaced lost data. Then the voucher of any earlier bridge will do, and a page that
+  was at another bridge may join only after it has offered its copy.
+- The bridge's last change is more than SETTLE_SECONDS old. Then the page's voucher must show that
+  some bridge has started since.
 
-This ends once the bridge has more than a remnant of work of its own. It does not apply once
-another bridge has linked, whose word is better, or with active replication, which believes no tab.
+The bridge stops collecting once it has made more than REMNANT_CHANGES changes of its own. It does
+not collect once another bridge has linked, which is a better source than a tab, or with active
+replication, which trusts no tab's results.
 """
 
 from __future__ import annotations
@@ -38,10 +41,12 @@ from ftweb.replica.storage import Durable
 _log = logging.getLogger(__name__)
 
 OFFER_SECONDS: Final = 10.0
-"""How long a page has to offer its copy. One of ftweb 1.1 never does."""
+"""How long a page has to offer its copy before it may join anyway. Pages of 1.1 never offer one."""
 
 
 class CatchUp(Collection):
+    """Collects tabs' replicas for a running bridge, for as long as its own data may be behind."""
+
     def __init__(self, config: BridgeConfig, member: Member) -> None:
         super().__init__(config.identity.presenter_token)
         self._config = config
@@ -58,6 +63,7 @@ class CatchUp(Collection):
 
     @property
     def _has_gone_on(self) -> bool:
+        """Whether the bridge has made too many changes since its start to give them up."""
         return self._last_work().count - self._first.count > REMNANT_CHANGES
 
     @property
@@ -85,7 +91,12 @@ class CatchUp(Collection):
         return is_small and stake(theirs, mine) > Stake.NOTHING
 
     def holds_back(self, device_id: str, hello: frames.Hello) -> bool:
-        """Whether a client has to try again later."""
+        """Return whether a client must be turned away for now, and try again later.
+
+        All clients wait once a copy has been accepted, since the bridge is about to restart. After
+        a restore, a page that may have a copy also waits until it has answered, for at most
+        OFFER_SECONDS.
+        """
         if self.keeps_waiting or not (self._is_restored and self.is_open):
             return self.keeps_waiting
         now, may_have_copy = time.monotonic(), hello.client == "page" and hello.epoch > 0
@@ -93,12 +104,16 @@ class CatchUp(Collection):
         return may_have_copy and now < due and device_id not in self.heard
 
     def close(self) -> None:
+        """Remove the restore's note if the bridge has gone on, so that a later start ignores it."""
         if self._has_gone_on:
             set_catch_up(self._config.data_dir, after=None)
 
     def save(self, storage: Durable, keeper: Keeper) -> None:
-        """Replace the stopped bridge's replica with the best copy, if there is one. Its own few
-        requests run again. May raise ``StorageError``."""
+        """Replace the stopped bridge's replica with the best copy, if there is one.
+
+        The bridge's own data is set aside or copied first, and its few own requests are queued to
+        run again. May raise ``StorageError``.
+        """
         if self.best is None or (own := storage.load()) is None:
             return
         copy, replays = self.best.copy, storage.replays()

@@ -1,9 +1,9 @@
-"""Collects copies of the tabs' replicas, and chooses one (:mod:`ftweb.rejoin.tab_copy`).
+"""Collects copies of the tabs' replicas (:mod:`ftweb.rejoin.tab_copy`), and chooses the best.
 
-- A copy counts only from a device that was allowed to host. The device signs it, so an overheard
-  voucher is of no use.
+- A copy counts only if it comes from a device that was allowed to host. The device signs its copy,
+  so a voucher that somebody has overheard is of no use.
 - The copy with the most work wins, and among equals a presenter's. But a page of an earlier lesson
-  loses to any from the latest: its device may not be allowed to host any more.
+  loses to any page of the latest, since its device may not be allowed to host any more.
 """
 
 from __future__ import annotations
@@ -26,24 +26,32 @@ from ftweb.protocol.tokens import fingerprint
 from ftweb.rejoin.tab_copy import TabCopy, read_copy
 
 GATHER_SECONDS: Final = 1.5
-"""The first page tells the others at once, and one that was turned away tries again a second on."""
+"""How long to wait for better copies after the first.
+
+The first page tells the others at once, and a page that was turned away tries again a second later.
+"""
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Offer:
+    """A copy of a tab's replica, and who has sent it."""
+
     copy: TabCopy
     voucher: Voucher
     presenter: bool
+    """Whether the sender is a presenter's device."""
     address: str
+    """The sender's IP address."""
 
     def beats(self, other: Offer) -> bool:
+        """Return whether this offer is better than another, by the rules of this module."""
         later = self.voucher.at - other.voucher.at
         if abs(later) > 1000 * SESSION_SECONDS:
             return later > 0
         return (self.copy.progress, self.presenter) > (other.copy.progress, other.presenter)
 
     def report(self, data_dir: Path) -> str:
-        """Whose word was taken, and what this data directory lacks."""
+        """Tell the presenter whose copy was taken, and which files the data directory lacks."""
         digits = f"{int(self.voucher.device_id[:12], 16) % 10**6:06}"
         who = "a presenter's device" if self.presenter else f"device {digits[:3]} {digits[3:]}"
         machine, chunks = self.copy.machine, Chunks(data_dir)
@@ -63,11 +71,14 @@ class Offer:
 
 
 class Collection:
-    """Takes any copy, and lets no page join.
+    """Checks the copies that pages offer, and remembers the best.
+
+    By itself it takes any valid copy, and lets no page join. Subclasses narrow both.
 
     Attributes:
         nonce: what a device signs together with its copy.
-        heard: the vouchers of the devices that have answered, with a copy or without.
+        best: the best offer so far.
+        heard: the vouchers of the devices that have answered, with a copy or without, by device id.
     """
 
     def __init__(self, presenter_token: str) -> None:
@@ -79,6 +90,7 @@ class Collection:
 
     @property
     def is_open(self) -> bool:
+        """Whether pages should send their copies."""
         return True
 
     @property
@@ -87,13 +99,20 @@ class Collection:
         return True
 
     def wants(self, offer: Offer) -> bool:
+        """Return whether a valid offer is of use here."""
         return True
 
     def add(self, voucher: Voucher, text: str, *, proof: str, host: str, address: str) -> None:
-        """Take a page's answer. ``text`` is empty if it has no replica.
+        """Verify a page's answer, and remember its copy if that is the best so far.
+
+        Args:
+            text: the copy; empty if the page has no replica.
+            proof: the device's signature on the copy and the nonce.
+            host: the request's Host header, which the proof covers too.
+            address: the sender's IP address.
 
         Raises:
-            FrameError: the copy is not that device's, or malformed.
+            FrameError: the copy is not that device's, or is malformed.
         """
         verifier = Verifier(guid=voucher.guid, presenter_token=self._token)
         source = verifier.hello(proof, "http", host, fingerprint(text, self.nonce))
@@ -109,7 +128,7 @@ class Collection:
             self._has_one.set()
 
     async def choose(self) -> Offer:
-        """Wait for a copy, and then a moment for better ones."""
+        """Wait for a copy, then a moment for better ones, and return the best."""
         await self._has_one.wait()
         await asyncio.sleep(GATHER_SECONDS)
         assert self.best is not None

@@ -1,10 +1,13 @@
-"""Answers pages that have lost their bridge. They come from origins that may be unknown here.
+"""Answers pages that have lost their bridge and look for it at a new address.
 
-1. ``GET /ftweb/proof``: the bridge proves where it is (:mod:`ftweb.protocol.whereabouts`), but only
-   to somebody who knows the class's key. So another website learns no address.
+Such a page comes from an origin that may be unknown here. It takes two steps:
+
+1. ``GET /ftweb/proof``: the bridge proves that it is at this address
+   (:mod:`ftweb.protocol.whereabouts`). It answers only those who know the class's key, so another
+   website learns no address.
 2. ``POST /ftweb/voucher``: the page shows its voucher, and its origin is accepted from then on. If
-   the bridge collects, the body is a copy of the tab's replica (:mod:`.collection`). The answer is
-   204 if the page may join, and 202 if it has to wait.
+   the bridge is collecting replicas (:mod:`.collection`), the body is a copy of the tab's. The
+   answer is 204 if the page may join, and 202 if it has to wait.
 """
 
 from __future__ import annotations
@@ -34,7 +37,10 @@ _HEADERS: Final = {"access-control-allow-origin": "*", "cache-control": "no-stor
 
 
 class FindEndpoint:
-    """``host`` is the address that the bridge listens on.
+    """Serves ``/ftweb/proof`` and ``/ftweb/voucher``.
+
+    Args:
+        host: the address that the bridge listens on.
 
     Attributes:
         other_class_asked: a page has asked for another presenter's bridge.
@@ -70,7 +76,11 @@ class FindEndpoint:
         return Response(msgspec.json.encode(proof), 200, _HEADERS, "application/json")
 
     async def _origin(self, request: Request) -> str:
-        """Anybody can answer for a name, so only TLS or a proxy makes one worth signing."""
+        """Return the origin that the bridge signs as its own.
+
+        It is an IP address, since anybody can answer for a host name. Only TLS or a proxy makes a
+        name worth signing.
+        """
         if PROXIED in request.scope and self._hosts.proxy is not None:
             return self._hosts.proxy.origin
         if request.scope["scheme"] == "https":
@@ -81,6 +91,7 @@ class FindEndpoint:
         return url(address, self._hosts.port, "")
 
     async def _admit(self, request: Request) -> Response:
+        """Accept a page's voucher, and its copy if the bridge is collecting."""
         voucher = self._vouchers.open(request.query_params.get("voucher", ""))
         if voucher is None:
             return _answer(403, "No bridge of this class has given that voucher.")
@@ -100,6 +111,7 @@ class FindEndpoint:
         return _answer(202 if self._collection.keeps_waiting else 204)
 
     async def _collect(self, request: Request, voucher: Voucher) -> None:
+        """Read the copy in a request's body, and pass it to the collector."""
         body = bytearray()
         # What is cut short does not match its proof.
         with contextlib.suppress(ClientDisconnect, TimeoutError):

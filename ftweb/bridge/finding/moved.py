@@ -1,6 +1,6 @@
-"""Notices that phones are missing since this laptop's address or port has changed.
+"""Tells the presenter if phones are missing since this laptop's address or port has changed.
 
-The address and the size of the class are saved, since a new port takes a restart.
+The address and the number of devices are saved in a file, since a new port takes a restart.
 """
 
 from __future__ import annotations
@@ -18,22 +18,28 @@ from ftweb.limits import SETTLE_SECONDS
 AUDIENCE_FILE: Final = "audience.json"
 
 PEAK_SECONDS: Final = 60.0
-"""A head count stands for this long, since a laptop that is cut off loses its phones one by one."""
+"""How long a count of devices stands before a lower one replaces it. A laptop that is cut off loses
+its phones one by one.
+"""
 
 FOLLOW_SECONDS: Final = 3.0
-"""Phones that find the laptop by its name need no notice."""
+"""How long to wait with the notice. Phones that find the laptop by its name need none."""
 
 SHOWN_SECONDS: Final = 600.0
-"""Whoever is still missing by then has left."""
+"""How long after a move the notice is shown. Whoever is still missing by then has left."""
 
 
 class Audience(msgspec.Struct, frozen=True):
+    """How many devices were connected at an origin, and when, in seconds since 1970."""
+
     origin: str = ""
     devices: int = 0
     at: float = 0.0
 
 
 class MoveWatch:
+    """Compares the number of devices with that from before the address changed."""
+
     def __init__(self, data_dir: Path) -> None:
         self._path = data_dir / AUDIENCE_FILE
         self._last = Audience()
@@ -43,7 +49,7 @@ class MoveWatch:
             self._last = msgspec.json.decode(self._path.read_bytes(), type=Audience)
 
     def look(self, now: Audience, *, goodbyes: int = 0) -> str:
-        """What to tell the presenter; empty if nothing.
+        """Record the present audience, and return the notice's text, or "" if none is needed.
 
         ``goodbyes`` is the running count of devices that left on purpose. They are not missed.
         """
@@ -69,6 +75,7 @@ class MoveWatch:
         return ""
 
     def dismiss(self) -> None:
+        """End the notice, by forgetting the earlier audience."""
         self._save(Audience())
 
     def _save(self, audience: Audience) -> None:

@@ -1,7 +1,8 @@
 """Gets a running class onto a laptop that has only the app and the presenter's link.
 
-It listens and announces like a bridge, but only proves itself and collects. The vouchers bring the
-keys, and a standby its replica. Both go into a data directory, from which a bridge starts as usual.
+For ``ftweb rescue``, the laptop listens and announces itself like a bridge. But it only proves its
+address and collects what pages send: their vouchers hold the keys, and a standby sends its replica.
+Both are saved in a data directory, from which a bridge then starts as usual.
 """
 
 from __future__ import annotations
@@ -34,13 +35,15 @@ from ftweb.protocol.whereabouts import AddressProver
 _log = logging.getLogger(__name__)
 
 DOUBT_SECONDS: Final = 5.0
-"""How long the right class gets to answer after a wrong one has: it may only be next door."""
+"""How long the right class has to answer after a wrong one did, which may just be next door."""
 
 LOOK_SECONDS: Final = 0.1
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Search:
+    """Which class to look for, and where to listen for it."""
+
     presenter_token: str = field(repr=False)
     name: str
     bundle: str
@@ -51,6 +54,8 @@ class Search:
 
 
 class Rescue(Collection):
+    """Collects tabs' replicas on a laptop that has no data. It takes only those of its own app."""
+
     def __init__(self, search: Search) -> None:
         super().__init__(search.presenter_token)
         self._search = search
@@ -65,7 +70,7 @@ class Rescue(Collection):
 
     @contextlib.asynccontextmanager
     async def listening(self) -> AsyncIterator[int]:
-        """Yields the port."""
+        """Listen for pages and announce this laptop during the block. Yield the port."""
         search, hosts = self._search, self._hosts
         async with contextlib.AsyncExitStack() as stack:
             listener = stack.enter_context(listen(search.host, search.port))
@@ -83,11 +88,11 @@ class Rescue(Collection):
             yield hosts.port
 
     async def wait(self) -> Offer:
-        """Wait until the class has found this laptop.
+        """Wait until the class has found this laptop, and return the best copy.
 
         Raises:
-            ConnectError: ``bad_token``: only another class has.
-            AppLoadError: ``wrong_app``.
+            ConnectError: ``bad_token``: only another presenter's class has found it.
+            AppLoadError: ``wrong_app``: the class runs another app, or another version of it.
         """
         clock = asyncio.get_running_loop().time
         due, known = math.inf, (False, False)
@@ -102,10 +107,11 @@ class Rescue(Collection):
         return await self.choose()
 
     def _latest(self) -> Voucher:
-        """An older one may have a join token that was replaced."""
+        """Return the newest voucher. An older one may have a join token that was replaced."""
         return max(self.heard.values(), key=lambda voucher: voucher.at)
 
     def _explain(self) -> None:
+        """Say why no copy has come: raise an error, or warn if one may still come."""
         if not self.heard:
             raise ConnectError(
                 "The phones that found this laptop belong to another presenter's link.",
@@ -120,7 +126,7 @@ class Rescue(Collection):
         _log.warning("Phones are here, but none of them has the lesson. Wake the other phones.")
 
     def save(self, offer: Offer, data_dir: Path) -> None:
-        """Fill an empty data directory. May raise ``StorageError``."""
+        """Save the keys and the copy in an empty data directory. May raise ``StorageError``."""
         voucher = self._latest()
         keys = Identity(
             guid=offer.voucher.guid,

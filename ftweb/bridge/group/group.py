@@ -56,7 +56,11 @@ BROWSE_AGAIN_SECONDS: Final = 30.0
 
 
 class Group:
-    """Keeps the links, and decides who publishes. ``bundle`` is the app, for newcomers on NATS."""
+    """Links this bridge with the others, and decides which of them publishes over mDNS.
+
+    Args:
+        bundle: the zipped app, for bridges that join over NATS.
+    """
 
     def __init__(
         self,
@@ -139,7 +143,7 @@ class Group:
                 tasks.create_task(self._publish(), name="publish")
 
     def report(self) -> dict[str, int]:
-        """For ``/healthz``."""
+        """Return the fields that NATS adds to ``/healthz``."""
         return {} if self._nats is None else self._nats.report()
 
     # --- the relay's events -------------------------------------------------------------------
@@ -276,7 +280,7 @@ class Group:
             await asyncio.sleep(BROWSE_AGAIN_SECONDS)
 
     def _heard(self, found: Found) -> None:
-        """Somebody publishes this server: ourselves, a linked bridge, or one to link with."""
+        """Handle an mDNS announcement or goodbye of this server, from this bridge or another."""
         if found.gone:
             if self._publisher is not None:
                 self._publisher.announce()
@@ -293,11 +297,14 @@ class Group:
 
 
 def local_names(config: BridgeConfig) -> list[str]:
-    """The server's usual name, and its aliases. Gateways between subnets pass on only the first."""
+    """Return the server's usual mDNS name, then its aliases.
+
+    Gateways between subnets pass on only the first.
+    """
     key = AddressProver(config.identity.presenter_token).key
     return [host_name(config.name).rstrip("."), *aliases_of(key)]
 
 
 def _direct(origins: Iterable[str]) -> list[str]:
-    """Links have their own TLS, so they need neither a bridge's proxy nor its certificate."""
+    """Return the plain HTTP origins. Links have their own TLS, and need no proxy or certificate."""
     return [origin for origin in origins if origin.startswith("http://")]

@@ -390,6 +390,7 @@ class Dialer:
         target.task.add_done_callback(self._tasks.discard)
 
     async def _keep(self, target: _Target) -> None:
+        """Dial a bridge whenever there is no link with it, with growing pauses."""
         if target.bridge is not None and target.bridge < self._links.bridge:
             await asyncio.sleep(YIELD_SECONDS)
         failures = 0

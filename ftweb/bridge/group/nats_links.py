@@ -65,7 +65,7 @@ class NatsLinks:
         )
 
     def report(self) -> dict[str, int]:
-        """For ``/healthz``."""
+        """Return the counts of NATS servers for ``/healthz``."""
         return {"nats_servers": len(self._servers), "nats_connected": self._endpoint.connected}
 
     async def run(self) -> None:
@@ -127,7 +127,7 @@ class NatsLinks:
 async def visit(
     servers: Sequence[NatsAddress], presenter_token: str, service: Service, *, prefer: str
 ) -> AsyncIterator[NatsStream]:
-    """A newcomer's stream to a bridge.
+    """Open a stream to a bridge over NATS, for a laptop that has not joined yet.
 
     Raises:
         ConnectError: ``connect_failed``.

@@ -40,7 +40,11 @@ type _Id = tuple[str, int, int]
 
 
 class HttpJournal:
-    """``requests`` has them by client id, session and serial, and is changed in place."""
+    """The withheld requests, in memory and in a file.
+
+    Attributes:
+        requests: the requests by client id, session and serial. The dict is changed in place.
+    """
 
     def __init__(self, data_dir: Path) -> None:
         self._path = data_dir / JOURNAL_FILE
@@ -94,6 +98,7 @@ class HttpJournal:
             self._unsaved.append(line)
 
     def _keep_piece(self, key: _Id, part: dict[str, Any], size: int) -> bool:
+        """Attach a piece of written data to its request. Return False if it fits none."""
         if key not in self.requests or not isinstance(part["piece"], str):
             return False
         self.requests[key].setdefault(PIECES, []).append(part["piece"])

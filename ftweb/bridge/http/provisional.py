@@ -1,4 +1,4 @@
-"""HTTP while a merge may come, or is under way.
+"""Marks the HTTP responses that a merge may change, and delays requests during a replay.
 
 - The bridge alone decides whether a response has ``Ftweb-Provisional: true``.
 - A write waits for a replay, so that an older one does not replace it. So does a request whose
@@ -80,5 +80,8 @@ def _has_login(scope: Scope) -> bool:
 
 
 def _interferes(name: bytes, value: bytes) -> bool:
-    """A proxy drops the headers that ``Connection`` names."""
+    """Return whether an app's header could fake or remove the mark.
+
+    A proxy drops the headers that ``Connection`` names.
+    """
     return name.lower() == HEADER or (name.lower() == b"connection" and HEADER in value.lower())

@@ -83,6 +83,7 @@ class Forwarder:
 
     @contextlib.contextmanager
     def _counted(self, address: str) -> Iterator[int]:
+        """Count a request as open during the block. Yield 0, or the status that refuses it."""
         if self._open.total() >= HTTP_STREAMS:
             yield 503
             return

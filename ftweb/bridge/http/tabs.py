@@ -63,7 +63,7 @@ class TabStream:
         self._room = opened.window
 
     def received(self, frame: wire.Frame) -> None:
-        """The tab sent a frame of this stream.
+        """Handle a frame that the tab has sent on this stream.
 
         Raises:
             FrameError: the frame is malformed, or exceeds the tab's credit.
@@ -112,7 +112,7 @@ class TabStream:
         return pieces[0] if len(pieces) == 1 else b"".join(pieces), end
 
     def consumed(self, count: int) -> None:
-        """The client has taken this many more bytes of the response."""
+        """Give the tab credit for bytes of the response that the client has taken."""
         self._room += count
         self.receipts.took(count)
 

@@ -58,7 +58,7 @@ async def run_server(*, host: str, port: int, login: str, data_dir: Path) -> Non
 
 
 async def _run_once(program: str, settings: Path) -> str:
-    """Returns the last line of its log, without the process id."""
+    """Run the server until it ends. Return the last line of its log, without the process id."""
     process = await asyncio.create_subprocess_exec(
         program, "--config", settings, stdin=DEVNULL, stdout=DEVNULL, stderr=PIPE
     )

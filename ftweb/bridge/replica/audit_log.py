@@ -1,5 +1,7 @@
-"""Archives the log entries that a replica drops, for ``ftweb audit``. This needs ``ftweb run
---audit``, since entries hold everything ever sent, even what the app has deleted.
+"""Saves the log entries that a replica drops in an *audit log*, which ``ftweb audit`` checks.
+
+This happens only with ``ftweb run --audit``, since entries hold everything that was ever sent, even
+what the app has deleted.
 
 - Before a snapshot or a new epoch replaces entries, they are written to a numbered file, with the
   snapshot that they follow. So each file can be checked by itself.
@@ -28,11 +30,11 @@ from ftweb.replica.storage import Saved
 _log = logging.getLogger(__name__)
 
 ARCHIVE: Final = "audit"
-"""The folder, beside the replica."""
+"""The audit log's folder, beside the replica's database."""
 
 
 class ArchivingStorage(SqliteStorage):
-    """Storage that archives log entries before it drops them."""
+    """Storage that writes log entries to the audit log before it drops them."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(path)
@@ -56,6 +58,7 @@ class ArchivingStorage(SqliteStorage):
         self._epoch = saved.epoch
 
     def _keep(self, *, last: float = math.inf) -> None:
+        """Write the snapshot, and the entries up to the index ``last``, to the next file."""
         saved = self.load()
         if saved is None:
             return
@@ -76,7 +79,7 @@ class ArchivingStorage(SqliteStorage):
 
 
 def archived(data_dir: Path) -> Iterator[Saved]:
-    """The parts of the log that were kept, oldest first.
+    """Yield the parts of the audit log, the oldest first.
 
     Raises:
         StorageError: ``storage_untrusted``: one cannot be read.

@@ -43,9 +43,13 @@ OWN_NODES: Final = 16
 
 
 class RecordFiles(Records):
-    """The records in a data directory. The initial state in ``genesis`` is used only if nothing was
-    saved. ``upgrade`` brings an older state to the version of ``genesis``, and prepares the disk
-    for the bundle ``disk_for``, if the app has one."""
+    """Stores a bridge's node ids and epochs in its data directory, and builds each new epoch.
+
+    Args:
+        genesis: what a history begins with. Its initial state is used only if nothing was saved.
+        upgrade: brings an older state to the version of ``genesis``, and migrates the app's disk.
+        disk_for: the hash of the bundle to migrate the disk for; empty if the app has no disk.
+    """
 
     def __init__(
         self,
@@ -106,7 +110,7 @@ class RecordFiles(Records):
 
 
 def identity_of(config: BridgeConfig, bundle: str) -> AppIdentity:
-    """What this bridge begins a history with. ``bundle`` is the hash of the app's bundle."""
+    """Return what this bridge begins a history with. ``bundle`` is the hash of the app's bundle."""
     return AppIdentity(
         guid=config.guid,
         name=config.name,
@@ -123,8 +127,10 @@ def own_nodes(data_dir: Path) -> list[str]:
 
 
 def tell_of_saved(state: Any, config: BridgeConfig) -> None:
-    """Log that the saved state is used. Warn if it lacks keys of the initial state, since an author
-    who has just added them would wonder where they are."""
+    """Log that the saved state is used, and warn if it lacks keys of the initial state.
+
+    An author who has just added those keys would wonder where they are.
+    """
     initial = config.initial_state
     missing = []
     if isinstance(state, dict) and isinstance(initial, dict):
@@ -139,8 +145,10 @@ def tell_of_saved(state: Any, config: BridgeConfig) -> None:
 
 
 def next_start(data_dir: Path) -> int:
-    """The time of this start, in milliseconds since 1970. It is later than the last one even if the
-    clock was put back, or other bridges would ignore this one's reports as old.
+    """Save and return the time of this start, in milliseconds since 1970.
+
+    It is later than the last start even if the clock was put back. Otherwise other bridges would
+    ignore this one's reports as old.
 
     Raises:
         StorageError: it cannot be saved.

@@ -1,6 +1,7 @@
 """Finds an intact copy of a chunk: in its place, in earlier data, or in a backup.
 
-A chunk's name is its hash, so it does not matter where it comes from.
+A *chunk* is a piece of a shared file. Its name is its hash, so it does not matter where it comes
+from.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from ftweb.bridge.base.private import FOLDER, write_private
 from ftweb.limits import FILE_CHUNK_BYTES_MOST
 
 DAMAGED: Final = "damaged"
-"""The folder within ``files`` that keeps what failed its check."""
+"""The folder within ``files`` for chunks and manifests that have failed their check."""
 
 _UNREADABLE: Final = (
     *(OSError, EOFError, KeyError, ValueError, RuntimeError),
@@ -28,16 +29,17 @@ _UNREADABLE: Final = (
 
 
 def chunk_name(sha256: str) -> str:
-    """Where a chunk is, in a data directory and in a backup."""
+    """Return a chunk's path, which is the same in a data directory and in a backup."""
     return f"files/chunks/{sha256[:2]}/{sha256}"
 
 
 def how_to_mend(data_dir: Path) -> str:
+    """Return a sentence that tells the user how to get missing files back."""
     return f"To mend that, link a laptop that has it, or put a backup into {data_dir / 'copies'}."
 
 
 def keep_damaged(path: Path, files: Path) -> None:
-    """Move a chunk or a manifest out of the way, if it is there.
+    """Move a chunk or a manifest into the folder for damaged files, if it exists.
 
     Raises:
         OSError: it cannot be moved.
@@ -65,7 +67,7 @@ class Chunks:
         self.borrowed: set[str] = set()
 
     def read(self, sha256: str) -> bytes | None:
-        """None if no intact copy is left."""
+        """Return a chunk's verified content, or None if no intact copy is left."""
         if (data := _read(self.data_dir, sha256)) is not None:
             return data
         for place, names in self._spares.items():
@@ -79,6 +81,7 @@ class Chunks:
 
     @cached_property
     def _spares(self) -> dict[Path, set[str]]:
+        """The backups and folders that may have lost chunks, each with the names in it."""
         own = find_paths(self.data_dir, lambda row: row.has_spare_chunks)
         return {place: _names(place) for place in (*own, *self._also)}
 
@@ -100,7 +103,10 @@ def _names(place: Path) -> set[str]:
 
 
 def _read(place: Path, sha256: str) -> bytes | None:
-    """No backup stays open, since Windows could then neither replace nor delete it."""
+    """Return a chunk from a folder or a backup, or None if it is missing or damaged there.
+
+    The backup is closed each time, since Windows can neither replace nor delete an open file.
+    """
     try:
         if place.is_dir():
             with (place / chunk_name(sha256)).open("rb") as file:

@@ -1,7 +1,7 @@
-"""Lists the shared files that a state needs, and names them for people.
+"""Lists the shared files that a state refers to, and names them for people.
 
-An archived value may name further files, such as a class's pictures. Only its sealed file says
-which, so the bridge opens that with the presenters' key.
+An archived value may refer to further files, such as a class's pictures. Only its own encrypted
+file says which, so the bridge opens that with the presenters' key.
 """
 
 from __future__ import annotations
@@ -30,13 +30,13 @@ _NAMES: Final = 20
 
 @dataclass(frozen=True, slots=True)
 class Need:
-    """A file that the state needs."""
+    """A file that the state refers to, and that the bridge must therefore have."""
 
     manifest: Manifest
     item: str = ""
-    """The archive's item that it belongs to, in words."""
+    """The item of the archive that it belongs to, in words; empty for any other file."""
     is_value: bool = False
-    """It holds that item's value."""
+    """Whether it holds that item's value, and is not just referred to by the value."""
 
     def __str__(self) -> str:
         if self.is_value:
@@ -45,18 +45,21 @@ class Need:
 
 
 class Inventory:
-    """Remembers what the archived values name, so that each is opened once."""
+    """Lists a state's files. It caches what archived values refer to, so each is opened once."""
 
     def __init__(self, presenter_token: str) -> None:
         self._keys = derive_presenter_pairs(presenter_token)
         self._inside: dict[str, list[Manifest]] = {}
 
     def unopened(self, state: Json) -> list[Manifest]:
-        """The archived values of which it is unknown what they name."""
+        """Return the manifests of the archived values that have not been opened yet."""
         return [one.manifest for one in _values(state) if one.manifest.id not in self._inside]
 
     def open(self, manifest: Manifest, read: Callable[[str], bytes | None]) -> None:
-        """Look into an archived value, if ``read`` has all its chunks. May run in a thread."""
+        """Note the files that an archived value refers to, if ``read`` has all its chunks.
+
+        This may run in a thread.
+        """
         value = None
         if manifest.size <= _SEALED_BYTES:
             sealed = bytearray()
@@ -69,7 +72,7 @@ class Inventory:
         self._inside[manifest.id] = list({one.id: one for one in find_manifests(value)}.values())
 
     def needs(self, state: Json) -> list[Need]:
-        """The archived values, then what the opened ones name, then all other files."""
+        """Return the archived values, then the files in the opened ones, then all other files."""
         values = _values(state)
         needs = values + [
             Need(manifest, value.item)
@@ -82,18 +85,19 @@ class Inventory:
 
 
 def in_words(needs: Iterable[Need]) -> str:
-    """A list of bounded length, on one line."""
+    """Name files for people, on one line of bounded length."""
     names = list(map(str, needs))
     more = [f"and {len(names) - _NAMES} more"] if len(names) > _NAMES else []
     return "; ".join(names[:_NAMES] + more)
 
 
 def printable(text: str) -> str:
-    """Text that cannot steer a terminal."""
+    """Replace unprintable characters with spaces, so that the text cannot control a terminal."""
     return "".join(one if one.isprintable() else " " for one in text)
 
 
 def _values(state: Json) -> list[Need]:
+    """Return the files that hold the archive's values."""
     found = []
     for key, item in archive.items(state).items():
         with suppress(FileError):
@@ -103,6 +107,7 @@ def _values(state: Json) -> list[Need]:
 
 
 def _describe(key: str, about: Json) -> str:
+    """Name an item of the archive by its key, and by its name, title and date if it has any."""
     facts = about if isinstance(about, dict) else {"name": about}
     words = [text for text in map(facts.get, ("name", "title")) if text and isinstance(text, str)]
     date = facts.get("date", facts.get("at"))

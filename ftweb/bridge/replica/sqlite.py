@@ -79,7 +79,7 @@ class Confirmed(NamedTuple):
 
 
 def confirmed(path: Path) -> Confirmed | None:
-    """Read the count beside a database. None if there is none, as with data of 1.0."""
+    """Read the count of saves beside a database. Return None if there is none, as with 1.0."""
     try:
         return Confirmed(*map(int, _count_file(path).read_bytes().split()))
     except (OSError, ValueError, TypeError):
@@ -91,6 +91,7 @@ def _count_file(path: Path) -> Path:
 
 
 def in_use(folder: Path) -> StorageError:
+    """Return the error for a data directory that another bridge uses."""
     return StorageError(
         f"{folder} is in use: another `ftweb run` or `ftweb bridge` uses that data directory. Stop "
         "it, or choose another directory with --data."
@@ -255,6 +256,7 @@ class SqliteStorage(Durable):
 
     @contextmanager
     def _checking(self) -> Iterator[None]:
+        """Close the database and raise :class:`DamageError` if the block finds damage."""
         try:
             yield
         except (sqlite3.DatabaseError, msgspec.MsgspecError, ValueError) as error:
@@ -378,6 +380,7 @@ class SqliteStorage(Durable):
         self._note_saves()
 
     def _note_saves(self) -> None:
+        """Write the count of saves and the time to the file beside the database."""
         if self._count is not None:
             with suppress(OSError):  # a count that lags does no harm
                 self._count.seek(0)

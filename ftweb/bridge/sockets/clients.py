@@ -55,7 +55,11 @@ queue never yields."""
 
 
 class Sockets:
-    """ASGI application for ``websocket`` scopes. ``holds_back`` says which device has to wait."""
+    """The ASGI application for the sockets of pages and scripts.
+
+    Args:
+        holds_back: says whether a device has to try again later.
+    """
 
     def __init__(
         self,
@@ -170,6 +174,7 @@ class Sockets:
         return connection, hello
 
     def _vouch(self, scope: Scope, device_id: str) -> tuple[str, str]:
+        """Return two sealed vouchers for a page: without the right to host, and with it."""
         info, origin = self._relay.info, dict(scope["headers"]).get(b"origin", b"").decode()
         voucher = Voucher(
             guid=info.guid,

@@ -82,7 +82,7 @@ class Deflate(Extension):
 
     @functools.cached_property
     def _deflater(self) -> zlib._Compress:
-        """It takes 150 kB, and most sockets never need one."""
+        """The compressor, made on first use: it takes 150 kB, and most sockets never need one."""
         return zlib.compressobj(level=1, wbits=-zlib.MAX_WBITS, memLevel=5)
 
     @override

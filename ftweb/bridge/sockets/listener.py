@@ -79,6 +79,7 @@ def _limit_unsent(listener: socket.socket) -> None:
 
 @contextlib.contextmanager
 def _explained(host: str, port: int) -> Iterator[None]:
+    """Turn an ``OSError`` of binding or listening into an error that says what to do."""
     try:
         yield
     except OSError as error:

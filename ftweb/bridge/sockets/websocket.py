@@ -55,7 +55,7 @@ _DEFLATED = "ftweb.deflated"
 
 
 def framed(prepared: Prepared) -> bytes:
-    """A text as one unmasked WebSocket message: made once, written to any number of clients."""
+    """Return a text as one unmasked WebSocket message. It is cached, for any number of clients."""
     if prepared.framed is None:
         prepared.framed = Frame(Opcode.TEXT, prepared.text.encode()).serialize(mask=False)
     return prepared.framed
@@ -230,7 +230,7 @@ class SocketWire(asyncio.Protocol):
         return {"type": "websocket.disconnect", "code": self.end_code or 1006}
 
     def _broken(self, close: Close) -> None:
-        """The peer broke the WebSocket protocol (too large, bad framing).
+        """Close the socket of a peer that broke the WebSocket protocol (too large, bad framing).
 
         The rest of what it sends is read and dropped: closing with unread data would reset the
         connection, and the peer would never learn why.

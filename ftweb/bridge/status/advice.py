@@ -1,4 +1,4 @@
-"""Why no phone may be getting through, for the presenter's page and the terminal.
+"""Suggests why no phone is getting through, for the presenter's page and the terminal.
 
 ``GET /ftweb/advice`` answers ``{"causes": [{"text": …, "command": …}]}``, the likeliest first. The
 list is empty once another machine has reached this bridge. So only the laptop itself ever sees one.
@@ -36,7 +36,7 @@ class Cause:
 def likely_causes(
     config: BridgeConfig, origins: tuple[str, ...], firewall: Firewall
 ) -> list[Cause]:
-    """What may keep phones from a bridge at these origins."""
+    """Return what may stop phones from reaching a bridge at these origins, the likeliest first."""
     public = config.proxy.origin if config.proxy else None
     plain = [origin for origin in origins if origin.startswith("http://")]
     direct = [urlsplit(origin) for origin in [one for one in plain if one != public] or plain]

@@ -31,6 +31,8 @@ _PROFILES: Final = {"public": "Public", "private": "Standard", "domain": "Domain
 
 @dataclass(frozen=True, kw_only=True, slots=True)
 class Firewall:
+    """What a firewall does with the bridge's port, with advice for the user."""
+
     state: Literal["open", "blocks", "unknown"]
     """``unknown`` also if it is on, and its rules cannot be read or judged."""
     text: str
@@ -51,7 +53,7 @@ def read_firewall(port: int) -> Firewall:
 
 
 def _program() -> str:
-    """The file that firewalls see. A virtual environment's python only starts the real one."""
+    """Return the program that firewalls see. A virtual environment's python only starts it."""
     frozen = getattr(sys, "frozen", False)
     real = Path(sys.executable if frozen else getattr(sys, "_base_executable", sys.executable))
     bundled = Path(sys.base_prefix, "Resources/Python.app/Contents/MacOS/Python")
@@ -59,7 +61,7 @@ def _program() -> str:
 
 
 def _ask(program: str, *arguments: str) -> str | None:
-    """A program's output; None if it is missing or fails."""
+    """Run a program and return its output, or None if it is missing or fails."""
     found = shutil.which(program, path=f"{os.environ.get('PATH', '')}{os.pathsep}/usr/sbin")
     if found is None:
         return None
@@ -84,7 +86,7 @@ type Registry = Callable[[str], dict[str, Any]]
 
 
 def _registry(path: str) -> dict[str, Any]:
-    """Any user may read the registry, and unlike ``netsh`` it is not translated."""
+    """Return the values of a key. Any user may read them, and ``netsh`` would translate them."""
     values: dict[str, Any] = {}
     if sys.platform == "win32":
         import winreg
@@ -116,7 +118,10 @@ def judge_windows(port: int, program: str, read: Registry) -> Firewall:
 
 
 def _judge_profile(port: int, program: str, read: Registry, profile: str) -> Firewall:
-    """A policy's settings win over the laptop's own, and rules that block over those that allow."""
+    """Judge the firewall for one kind of network.
+
+    A policy's settings win over the laptop's own, and rules that block win over those that allow.
+    """
     key = f"{_PROFILES[profile]}Profile"
     group = read(rf"{GROUP_POLICY}\{profile.title()}Profile")
     if not group and profile != "domain":
@@ -156,7 +161,11 @@ def _judge_profile(port: int, program: str, read: Registry, profile: str) -> Fir
 
 
 def _action(rule: str, port: int, program: str, profile: str) -> str:
-    """What a rule like ``v2.30|Action=Block|Dir=In|App=…|`` does to phones, or may do, or ""."""
+    """Return what a rule like ``v2.30|Action=Block|Dir=In|App=…|`` does to phones.
+
+    The result is "allow" or "block", with "may " in front if that is uncertain, or "" if the rule
+    does not apply.
+    """
     fields: dict[str, set[str]] = {}
     for name, _, value in (part.partition("=") for part in rule.lower().split("|")):
         meant = ntpath.expandvars(value).lower()

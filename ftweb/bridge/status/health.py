@@ -64,7 +64,7 @@ class Health:
         self._hosts = hosts
 
     def report(self) -> dict[str, Any]:
-        """The fields of the table above."""
+        """Return the fields that this module's docstring lists."""
         relay = self._member.relay
         hosting, early = relay.hosting, relay.early.report()
         if self._member.replica.status.failed or self._storage.failed:

@@ -37,7 +37,11 @@ REPEAT_SECONDS: Final = 30.0
 
 
 class Notices:
-    """``local_url`` is where commands on this machine reach the bridge."""
+    """Builds this bridge's notices again and again, and carries out the presenter's answers.
+
+    Args:
+        local_url: where commands on this machine reach the bridge.
+    """
 
     def __init__(
         self, relay: BridgeRelay, keeper: FolderKeeper, *, data_dir: Path, local_url: str
@@ -49,6 +53,7 @@ class Notices:
         self._move = MoveWatch(data_dir)
 
     async def run(self) -> None:
+        """Post the notices and handle the answers, until cancelled."""
         relay, clock, tidied = self._relay, asyncio.get_running_loop().time, -math.inf
         while True:
             if clock() - tidied >= TIDY_SECONDS:
@@ -108,7 +113,7 @@ class Notices:
         return [frames.Notice(id=name, kind="conflict", text=text, choices=choices)]
 
     def _rivals(self) -> list[Conflict]:
-        """One bridge for each other history."""
+        """Return the conflicts, with only one bridge for each other history."""
         conflicts = sorted(self._relay.life.conflicts, key=lambda one: one.bridge)
         return list({one.epoch: one for one in conflicts}.values())
 
@@ -120,6 +125,7 @@ class Notices:
         )
 
     def _laptop(self, bridge: str) -> str:
+        """Return the name by which notices call a bridge's laptop."""
         relay = self._relay
         known = relay.info if bridge == relay.info.bridge else relay.links.routes.state_of(bridge)
         if known is None or not known.urls:
@@ -133,6 +139,7 @@ class Notices:
     # --- answers ------------------------------------------------------------------------------
 
     def _take(self, answer: frames.Answer) -> None:
+        """Carry out an answer, or pass it on to the bridge whose notice it answers."""
         for notice in self._of_conflicts():
             if notice.id == answer.notice and any(c.id == answer.choice for c in notice.choices):
                 self._keep(answer.choice)
@@ -149,7 +156,10 @@ class Notices:
                 self._relay.links.send(other.bridge, codec.encode(answer))
 
     def _keep(self, choice: str) -> None:
-        """Bridges that stay are told too, since that ends an earlier decision."""
+        """Let the chosen history go on, and have the bridges of the others give theirs up.
+
+        Bridges whose history stays are told too, since that ends an earlier decision.
+        """
         relay, own = self._relay, self._relay.life.summary().epoch
         if not own:
             return  # it is giving way already
@@ -164,12 +174,13 @@ class Notices:
 
 
 class Terminal:
-    """Chooses what is worth printing."""
+    """Chooses which notices to print, so that the terminal does not repeat itself."""
 
     def __init__(self) -> None:
         self._told: dict[str, tuple[str, float]] = {}
 
     def news(self, notices: list[frames.Notice], now: float) -> list[str]:
+        """Return the texts of the notices that are new, or have changed and are due again."""
         present = {notice.id: notice.text for notice in notices}
         self._told = {
             name: (text, at)
