@@ -12,7 +12,7 @@ from typing import Final
 from ftweb.app import Changed, Effect, Ran
 from ftweb.app.machine import archive
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.replica.bootstrap import tell_of_saved
+from ftweb.bridge.replica.bootstrap import log_saved_state
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import FrameError
 from ftweb.protocol import frames
@@ -89,7 +89,7 @@ class Member(Listener):
         # An app with a database has saved its first content by now.
         is_new = start.before is None or (machine.disk.files and len(machine.lineage.forks) <= 2)
         if not (is_new or start.listens) and config.app_dir is not None:
-            tell_of_saved(machine.state, config)
+            log_saved_state(machine.state, config)
 
     async def run(self) -> None:
         """Run the replica. If it fails, the bridge still serves pages, which show the problem."""
@@ -145,8 +145,8 @@ class Member(Listener):
         if now >= self._reported.get(name, 0.0):
             self._reported = {key: at for key, at in self._reported.items() if at > now}
             self._reported[name] = now + REPORT_SECONDS
-            said = f"{name} failed ({error.code}): {error.message}"[:REPORT_CHARS]
-            _log.warning("%s", "".join(one if one.isprintable() else " " for one in said))
+            message = f"{name} failed ({error.code}): {error.message}"[:REPORT_CHARS]
+            _log.warning("%s", "".join(one if one.isprintable() else " " for one in message))
 
 
 def _clock_of(loop: asyncio.AbstractEventLoop) -> Clock:

@@ -33,12 +33,12 @@ from ftweb.bridge.data.download import BackupDownload
 from ftweb.bridge.data.set_aside import FolderKeeper
 from ftweb.bridge.data.upgrade import open_records
 from ftweb.bridge.dev.playground import Playground
-from ftweb.bridge.group.group import Group, local_names
+from ftweb.bridge.group.group import BridgeGroup, local_names
 from ftweb.bridge.group.twins import renew_bridge_id
 from ftweb.bridge.member import Member
 from ftweb.bridge.pages import host_page
 from ftweb.bridge.pages.assets import Assets, find_runtime
-from ftweb.bridge.replica.audit_log import ArchivingStorage
+from ftweb.bridge.replica.audit_log import AuditLogStorage
 from ftweb.bridge.replica.bootstrap import next_start, own_nodes
 from ftweb.bridge.replica.sqlite import DATABASE_FILE, SqliteStorage
 from ftweb.bridge.sockets.http_server import HttpServer, uvicorn_config
@@ -111,7 +111,7 @@ async def _serve_once(
     make_private(config.data_dir)
     check_database(config.data_dir)
     async with contextlib.AsyncExitStack() as stack:
-        open_storage = ArchivingStorage if config.audit else SqliteStorage
+        open_storage = AuditLogStorage if config.audit else SqliteStorage
         storage = stack.enter_context(open_storage(config.data_dir / DATABASE_FILE))
         listener = stack.enter_context(listen(config.host, config.port))
         port: int = listener.getsockname()[1]
@@ -170,7 +170,7 @@ class _Bridge:
             verifier=verifier,
             on_news=self._on_news,
         )
-        self._group = Group(
+        self._group = BridgeGroup(
             config=config,
             here=here,
             port=started.port,
@@ -236,7 +236,11 @@ class _Bridge:
                 mdns = tasks.create_task(self._group.run_mdns(), name="mdns")
                 copying = tasks.create_task(copier.run(), name="dated copies")
                 telling = tasks.create_task(notices.run(), name="notices")
-                events = stop.wait(), self._group.needs_new_id.wait(), self._web.catch_up.choose()
+                events = (
+                    stop.wait(),
+                    self._group.needs_new_id.wait(),
+                    self._web.catch_up.choose_best(),
+                )
                 ends = [tasks.create_task(event) for event in events]
                 try:
                     on_ready(self._started)
@@ -268,7 +272,7 @@ class _Bridge:
         if not self._describe_again():
             return
         _log.info("The addresses of this machine have changed: %s.", ", ".join(addresses))
-        self._hosts.keep_former(before.origins)
+        self._hosts.allow_former_origins(before.origins)
         if self._started.join_url != before.join_url:
             self._hosts.reached = False
         self._on_moved(self._started)

@@ -70,7 +70,7 @@ class Web:
             gate=gate,
             verifier=verifier,
             hosts=hosts,
-            holds_back=self.catch_up.holds_back,
+            must_wait=self.catch_up.must_wait,
         )
         journal = HttpJournal(config.data_dir)
         relay.life.replay.http_journal = journal.requests

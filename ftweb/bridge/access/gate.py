@@ -83,7 +83,9 @@ class Gate:
         code = self.refusal(new)
         if code is None:
             join, presenter = self.join_token, self.identity.presenter_token
-            if not _any_of(shown, join, fingerprint(join, BEARER), fingerprint(presenter, BEARER)):
+            if not _matches_any(
+                shown, join, fingerprint(join, BEARER), fingerprint(presenter, BEARER)
+            ):
                 code = "bad_token" if held is None else "class_ended"
             elif door.locked:
                 code = "door_locked"
@@ -93,7 +95,7 @@ class Gate:
 
     def admit_bearer(self, shown: Sequence[str]) -> Admission:
         """Admit a request for files or published servers, where nobody proves a device's id."""
-        if _any_of(shown, fingerprint(self.identity.presenter_token, BEARER)):
+        if _matches_any(shown, fingerprint(self.identity.presenter_token, BEARER)):
             return Admission()
         return self.admit(shown, "")
 
@@ -115,7 +117,7 @@ class Gate:
         return hmac.digest(key, text.encode(), hashlib.sha256)[:16]
 
 
-def _any_of(shown: Sequence[str], *right: str) -> bool:
+def _matches_any(shown: Sequence[str], *right: str) -> bool:
     """Return whether one of the shown secrets is right. Compares in constant time."""
     given = [one.encode("utf-8", "surrogatepass") for one in shown]
     return any(hmac.compare_digest(one, other.encode()) for one in given for other in right)

@@ -115,12 +115,12 @@ class AllowedHosts:
         """Allow the origins of this server's other bridges, including those that are gone."""
         self._linked = frozenset(origin.encode("ascii", "replace") for origin in origins)
 
-    def keep_former(self, origins: Iterable[str]) -> None:
+    def allow_former_origins(self, origins: Iterable[str]) -> None:
         """Go on allowing pages that were loaded before this machine's addresses changed."""
         new = {origin.encode("ascii", "replace") for origin in origins}
         self._former.extend(new.difference(self._former))
 
-    def is_worth_keeping(self, origin: str) -> bool:
+    def is_canonical_origin(self, origin: str) -> bool:
         """Return whether an origin is allowed, and spelt as browsers spell it.
 
         Only such origins are remembered. A prankster could find any number of other spellings, and

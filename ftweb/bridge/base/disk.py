@@ -28,8 +28,8 @@ def unusable(folder: Path, error: OSError | sqlite3.Error) -> StorageError:
     if is_full(folder, error):
         why = "the disk is full. Free some space, or give a directory on another disk with --data."
     else:
-        said = getattr(error, "strerror", None) or error
-        why = f"{said}. Make it readable and writable, or give another one with --data."
+        reason = getattr(error, "strerror", None) or error
+        why = f"{reason}. Make it readable and writable, or give another one with --data."
     return StorageError(f"The data directory {folder} cannot be used: {why}")
 
 

@@ -30,9 +30,9 @@ from ftweb.app import Machine
 from ftweb.bridge.base.layout import LAYOUT, InBackup, find_paths, find_row
 from ftweb.bridge.base.private import DATABASE_FILE, FOLDER, writing_private
 from ftweb.bridge.data.label import Label, read_label
-from ftweb.bridge.data.survey import Survey, hashes_of, needs_of, survey
+from ftweb.bridge.data.survey import Survey, list_chunk_hashes, list_required_files, survey_files
 from ftweb.bridge.replica.chunks import Chunks, chunk_name
-from ftweb.bridge.replica.inventory import Need
+from ftweb.bridge.replica.inventory import RequiredFile
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.errors import StorageError
 from ftweb.limits import SESSION_SECONDS, SETTLE_SECONDS
@@ -68,7 +68,7 @@ class BackupInfo(msgspec.Struct, frozen=True, kw_only=True):
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Written(Survey):
+class WrittenBackup(Survey):
     """The path of a backup that was just written, and the files that it lacks."""
 
     path: Path
@@ -76,7 +76,7 @@ class Written(Survey):
 
 def write_backup(
     target: Path, data_dir: Path, *, database: Path, saves: int, shared: bool
-) -> Written:
+) -> WrittenBackup:
     """Write a backup, completely or not at all.
 
     A backup that lacks archived values does not overwrite ``target``, but gets another name.
@@ -99,8 +99,8 @@ def write_backup(
                 _drop_log(storage, saved, machine)
             storage.copy_to(clean := Path(folder, DATABASE_FILE))  # without its free pages
         chunks = Chunks(data_dir, also=[target], mends=shared)
-        needs = needs_of(machine.state, chunks)
-        lost = survey([need for need in needs if need.is_value], chunks).lost
+        required = list_required_files(machine.state, chunks)
+        lost = survey_files([file for file in required if file.is_value], chunks).lost
         copied = find_paths(data_dir, lambda row: row.backup is InBackup.COPIED)
         names = [path.relative_to(data_dir).as_posix() for path in copied]
         about = BackupInfo(
@@ -110,18 +110,20 @@ def write_backup(
             label=read_label(data_dir),
             lost=lost,
         )
-        path = _unused_name(target) if lost else target
+        path = _find_unused_name(target) if lost else target
         with (
             writing_private(path) as file,
             zipfile.ZipFile(file, "w", compresslevel=1, strict_timestamps=False) as archive,
         ):
-            _add(archive, ABOUT_FILE, msgspec.json.encode(about))
+            _add_member(archive, ABOUT_FILE, msgspec.json.encode(about))
             archive.write(clean, DATABASE_FILE, zipfile.ZIP_DEFLATED)
             for name in names:
                 with suppress(FileNotFoundError):  # an app's bundle may have been replaced
                     archive.write(data_dir / name, name)
-            found = _add_files(archive, needs if shared else _for_a_copy(needs), chunks)
-    return Written(path=path, missing=found.missing, borrowed=found.borrowed)
+            found = _add_files(
+                archive, required if shared else _select_for_dated_copy(required), chunks
+            )
+    return WrittenBackup(path=path, missing=found.missing, borrowed=found.borrowed)
 
 
 def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
@@ -143,7 +145,7 @@ def _drop_log(storage: SqliteStorage, saved: Saved, machine: Machine) -> None:
         )
 
 
-def _unused_name(target: Path) -> Path:
+def _find_unused_name(target: Path) -> Path:
     """Return ``target`` if it does not exist yet, or else a free name with ``.incomplete``."""
     path, number = target, 0
     while path.exists():
@@ -152,32 +154,34 @@ def _unused_name(target: Path) -> Path:
     return path
 
 
-def _for_a_copy(needs: list[Need]) -> list[Need]:
+def _select_for_dated_copy(required: list[RequiredFile]) -> list[RequiredFile]:
     """Choose the files of the archive that fit into a dated copy.
 
     Archived values come before the files that they refer to, and newer ones before older ones.
     """
     chosen, room = {}, COPIED_BYTES
-    for need in sorted(needs, key=lambda need: need.is_value)[::-1]:
-        if need.item and need.manifest.id not in chosen and need.manifest.size <= room:
-            chosen[need.manifest.id] = need
-            room -= need.manifest.size
+    for file in sorted(required, key=lambda file: file.is_value)[::-1]:
+        if file.item and file.manifest.id not in chosen and file.manifest.size <= room:
+            chosen[file.manifest.id] = file
+            room -= file.manifest.size
     return list(chosen.values())
 
 
-def _add_files(archive: zipfile.ZipFile, needs: list[Need], chunks: Chunks) -> Survey:
+def _add_files(archive: zipfile.ZipFile, required: list[RequiredFile], chunks: Chunks) -> Survey:
     """Add manifests and intact chunks to the zip, and return what was missing or damaged."""
-    for file_id, manifest in {need.manifest.id: need.manifest for need in needs}.items():
-        _add(archive, f"files/manifests/{file_id}.json", msgspec.json.encode(manifest.to_dict()))
+    for file_id, manifest in {file.manifest.id: file.manifest for file in required}.items():
+        _add_member(
+            archive, f"files/manifests/{file_id}.json", msgspec.json.encode(manifest.to_dict())
+        )
     found = set()
-    for sha256 in hashes_of(needs):
+    for sha256 in list_chunk_hashes(required):
         if (data := chunks.read(sha256)) is not None:
-            _add(archive, chunk_name(sha256), data)
+            _add_member(archive, chunk_name(sha256), data)
             found.add(sha256)
-    return survey(needs, chunks, found)
+    return survey_files(required, chunks, found)
 
 
-def _add(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
+def _add_member(archive: zipfile.ZipFile, name: str, data: bytes) -> None:
     """Add a member to the zip, without a date.
 
     Zip cannot store dates before 1980, and a laptop whose battery was empty may start with one.

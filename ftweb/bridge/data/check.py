@@ -97,7 +97,7 @@ def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
     try:
         identity = load_identity(data_dir)
     except StorageError as error:
-        copied = _copied_identity(data_dir) if error.code == "storage_untrusted" else None
+        copied = _read_copied_identity(data_dir) if error.code == "storage_untrusted" else None
         if copied is None and not (new_join_code and error.code == "storage_untrusted"):
             raise
         path = data_dir / IDENTITY_FILE
@@ -119,7 +119,7 @@ def load_keys(data_dir: Path, *, new_join_code: bool = False) -> Identity:
     return identity
 
 
-def _copied_identity(data_dir: Path) -> Identity | None:
+def _read_copied_identity(data_dir: Path) -> Identity | None:
     """Return the identity in the newest dated copy, or None if there is none."""
     newest = newest_copy(data_dir)
     with suppress(StorageError):

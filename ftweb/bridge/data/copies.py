@@ -62,10 +62,10 @@ def newest_copy(data_dir: Path, *, whole: bool = False) -> tuple[Path, BackupInf
 
     With ``whole``, copies that lack an archived value are skipped too.
     """
-    return next(_filter_good(dated_copies(data_dir), whole=whole), None)
+    return next(_filter_undamaged(dated_copies(data_dir), whole=whole), None)
 
 
-def _filter_good(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[Path, BackupInfo]]:
+def _filter_undamaged(paths: Iterable[Path], *, whole: bool) -> Iterator[tuple[Path, BackupInfo]]:
     """Yield the undamaged backups; with ``whole``, only those that lack no archived value."""
     for path in paths:
         try:
@@ -99,7 +99,7 @@ def add_copy(data_dir: Path, *, database: Path, saves: int) -> None:
             days.add(day)
         elif place >= COPIES_RECENT:
             surplus.append(copy)
-    _drop(data_dir, surplus)
+    _delete_copies(data_dir, surplus)
 
 
 def start_expiry(copy: Path) -> None:
@@ -110,7 +110,7 @@ def start_expiry(copy: Path) -> None:
 def drop_expired(data_dir: Path) -> None:
     """Delete the copies that have expired, except the newest undamaged one."""
     last = time.strftime("%Y-%m-%d", time.localtime(max(0, time.time() - _EXPIRY_SECONDS)))
-    _drop(data_dir, [path for path in dated_copies(data_dir) if path.name[_DAY] <= last])
+    _delete_copies(data_dir, [path for path in dated_copies(data_dir) if path.name[_DAY] <= last])
     marks = {
         mark.with_suffix(""): mark for mark in find_paths(data_dir, lambda row: row is EXPIRY_MARK)
     }
@@ -141,7 +141,7 @@ def _find_irreplaceable(data_dir: Path, upgrades: list[Path]) -> set[Path]:
     """
     found = set()
     for whole in (False, True):
-        good = [(about.taken, path) for path, about in _filter_good(upgrades, whole=whole)]
+        good = [(about.taken, path) for path, about in _filter_undamaged(upgrades, whole=whole)]
         dated = newest_copy(data_dir, whole=whole)
         if good and (dated is None or dated[1].taken < max(good)[0]):
             found.add(max(good)[1])
@@ -159,7 +159,7 @@ def drop_old_bundles(data_dir: Path, sha256: str) -> None:
             delete_paths(set(bundles) - {current})
 
 
-def _drop(data_dir: Path, copies: list[Path]) -> None:
+def _delete_copies(data_dir: Path, copies: list[Path]) -> None:
     """Delete these copies, except the newest undamaged one and the newest that lacks no value."""
     if copies and (newest := newest_copy(data_dir)):
         whole = newest_copy(data_dir, whole=True) if newest[1].lost else None
@@ -185,9 +185,9 @@ class Copier:
     def __init__(self, storage: SqliteStorage, config: BridgeConfig) -> None:
         self._storage = storage
         self._data_dir = config.data_dir
-        self._wanted = config.copies
+        self._is_enabled = config.copies
         self._joined_bundle = config.bundle if config.app_dir is None else None
-        self._copied = self._scrubbed = 0
+        self._saves_at_copy = self._saves_at_scrub = 0
         self._writing = threading.Lock()
 
     async def run(self) -> None:
@@ -197,10 +197,12 @@ class Copier:
         while True:
             self._scrub()
             if self._is_due():
-                with self._attempt():
+                with self._warn_on_failure():
                     loop = asyncio.get_running_loop()
                     # Even if the bridge stops now, the thread must run: it removes the folder.
-                    await asyncio.shield(loop.run_in_executor(None, self._write, *self._take()))
+                    await asyncio.shield(
+                        loop.run_in_executor(None, self._write, *self._copy_database())
+                    )
             await asyncio.to_thread(self._drop_expired)
             await asyncio.sleep(COPY_SECONDS)
 
@@ -208,8 +210,8 @@ class Copier:
         """Take the last copy."""
         self._scrub()
         if self._is_due():
-            with self._attempt():
-                self._write(*self._take())
+            with self._warn_on_failure():
+                self._write(*self._copy_database())
         self._drop_expired()
 
     def _drop_expired(self) -> None:
@@ -219,17 +221,21 @@ class Copier:
                 drop_old_bundles(self._data_dir, self._joined_bundle.sha256)
 
     def _scrub(self) -> None:
-        if self._storage.saves > self._scrubbed and not self._storage.failed:
+        if self._storage.saves > self._saves_at_scrub and not self._storage.failed:
             try:
                 self._storage.scrub()
-                self._scrubbed = self._storage.saves
+                self._saves_at_scrub = self._storage.saves
             except StorageError as error:
                 _log.warning("Deleted data stays in the database for now. %s", error.message)
 
     def _is_due(self) -> bool:
-        return self._wanted and self._storage.saves > self._copied and not self._storage.failed
+        return (
+            self._is_enabled
+            and self._storage.saves > self._saves_at_copy
+            and not self._storage.failed
+        )
 
-    def _take(self) -> tuple[tempfile.TemporaryDirectory[str], int]:
+    def _copy_database(self) -> tuple[tempfile.TemporaryDirectory[str], int]:
         """Copy the database into a temporary folder. Return the folder and the number of saves."""
         folder = tempfile.TemporaryDirectory(prefix="ftweb-")
         try:
@@ -242,12 +248,12 @@ class Copier:
     def _write(self, folder: tempfile.TemporaryDirectory[str], saves: int) -> None:
         """Make a dated copy of the database in a temporary folder, and remove that folder."""
         with folder, self._writing:
-            if saves > self._copied:
+            if saves > self._saves_at_copy:
                 add_copy(self._data_dir, database=Path(folder.name, DATABASE_FILE), saves=saves)
-                self._copied = saves
+                self._saves_at_copy = saves
 
     @contextmanager
-    def _attempt(self) -> Iterator[None]:
+    def _warn_on_failure(self) -> Iterator[None]:
         try:
             yield
         except (OSError, StorageError) as error:

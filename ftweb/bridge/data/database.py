@@ -22,7 +22,7 @@ from ftweb.app import Machine
 from ftweb.bridge.base.disk import is_full, sqlite_code, unusable
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.replica.bootstrap import last_epoch, own_nodes
-from ftweb.bridge.replica.sqlite import WAL_BYTES, DamageError, SqliteStorage, confirmed
+from ftweb.bridge.replica.sqlite import WAL_BYTES, DamageError, SqliteStorage, read_save_count
 from ftweb.errors import StorageError
 from ftweb.rejoin.genesis import replayed
 from ftweb.replica.storage import Saved
@@ -64,16 +64,16 @@ def read_database(data_dir: Path) -> Iterator[Database]:
 
 def _read(path: Path, copy: Path) -> Database:
     """Copy and open the database, and compare it with what the other files say it must hold."""
-    expected = confirmed(path)  # first, since a running bridge only adds saves
+    expected = read_save_count(path)  # first, since a running bridge only adds saves
     _copy_files(path, copy)
     all_of_it = (
         f", so all that was saved until {format_time(expected.at)} is gone" if expected else ""
     )
     if not _size(copy):
-        used = _size(_wal(copy)) or (expected.saves if expected else own_nodes(path.parent))
+        was_used = _size(_wal(copy)) or (expected.saves if expected else own_nodes(path.parent))
         how = "is empty" if copy.exists() else "is missing"
-        return Database(copy=copy, loss=how + all_of_it if used else "")
-    cut = _ends_inside_a_frame(_wal(copy))
+        return Database(copy=copy, loss=how + all_of_it if was_used else "")
+    is_cut_off = _ends_inside_a_frame(_wal(copy))
     try:
         with SqliteStorage(copy) as storage:
             saved, saves = storage.load(), storage.saves
@@ -95,7 +95,7 @@ def _read(path: Path, copy: Path) -> Database:
             )
     elif saved is None and last_epoch(path.parent):
         loss = "is empty"
-    elif cut:
+    elif is_cut_off:
         loss = "is short: its write-ahead log was cut off, so the last requests may be missing"
     return Database(copy=copy, saved=saved, machine=machine, saves=saves, loss=loss)
 
@@ -107,7 +107,7 @@ def _copy_files(path: Path, copy: Path) -> None:
     changes the log's header, and then both are copied again.
     """
     for _ in range(_ATTEMPTS):
-        header = _header(_wal(path))
+        header = _read_wal_header(_wal(path))
         for source, target in ((path, copy), (_wal(path), _wal(copy))):
             try:
                 shutil.copyfile(source, target)
@@ -120,7 +120,7 @@ def _copy_files(path: Path, copy: Path) -> None:
                     f"{path} cannot be checked: the disk is full that holds "
                     f"{tempfile.gettempdir()}. Free some space."
                 ) from error
-        if _header(_wal(path)) == header:
+        if _read_wal_header(_wal(path)) == header:
             return
     raise StorageError(f"{path} changes too quickly to be copied. Try again.")
 
@@ -130,7 +130,7 @@ def _ends_inside_a_frame(wal: Path) -> bool:
 
     A process that is killed stops writing after a frame, or after a frame's header.
     """
-    size, header = _size(wal), _header(wal)
+    size, header = _size(wal), _read_wal_header(wal)
     if size in (0, WAL_BYTES):  # SQLite itself cuts a long log to that size
         return False
     frame = _FRAME_HEADER + int.from_bytes(header[8:12])
@@ -163,7 +163,7 @@ def _wal(path: Path) -> Path:
     return path.with_name(f"{path.name}-wal")
 
 
-def _header(wal: Path) -> bytes:
+def _read_wal_header(wal: Path) -> bytes:
     try:
         with wal.open("rb") as file:
             return file.read(_WAL_HEADER)

@@ -19,8 +19,8 @@ from ftweb.bridge.base.config import BridgeConfig
 from ftweb.bridge.base.private import DATABASE_FILE, make_private
 from ftweb.bridge.data.check import check_database
 from ftweb.bridge.data.migrate import migrated
-from ftweb.bridge.data.upgrade import as_work, keep_copy
-from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
+from ftweb.bridge.data.upgrade import mark_as_settled_work, save_upgrade_copy
+from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.protocol.stamps import Stamp
 from ftweb.rejoin.genesis import replayed
@@ -44,7 +44,7 @@ def edit_disk(
         FtwebError: the change cannot be made. Nothing was changed.
     """
     assert config.app_dir is not None
-    identity = identity_of(config, make_bundle(config.app_dir).tab_sha256)
+    identity = make_app_identity(config, make_bundle(config.app_dir).tab_sha256)
     make_private(config.data_dir)
     check_database(config.data_dir)
     with SqliteStorage(config.data_dir / DATABASE_FILE) as storage:
@@ -67,8 +67,8 @@ def edit_disk(
             machine.ancestry.add_stamp(Stamp(id=f"{writer}.0"))
 
         records = RecordFiles(storage, identity, config.data_dir, replace)
-        copy = keep_copy(storage, config) if old.guid else None
+        copy = save_upgrade_copy(storage, config) if old.guid else None
         if not old.guid:
             storage.save(records.build_next_epoch(records.new_node_id()))
-        storage.save(as_work(records.build_next_epoch(records.new_node_id())))
+        storage.save(mark_as_settled_work(records.build_next_epoch(records.new_node_id())))
         return True, copy

@@ -31,19 +31,19 @@ def migrated(app_dir: Path, saved: Disk) -> Disk:
     if saved.files:
         # A host can put any file name into the log, even app.py. So the child process is given
         # only the databases and folders that the app declares.
-        declared = _run(app_dir, None)
+        declared = _run_import(app_dir, None)
         given.databases, folders = declared["databases"], tuple(declared["folders"])
         others = [n for n in saved.files if not (n in given.databases or n.startswith(folders))]
     for name in others:
         given.remove(name)
-    disk = Disk.load(_run(app_dir, given.to_json())["disk"])
+    disk = Disk.load(_run_import(app_dir, given.to_json())["disk"])
     for name in others:
         disk.put(name, saved.files[name].data, saved.files[name].modified)
     disk.databases += [one for one in saved.databases if one not in disk.databases]
     return disk
 
 
-def _run(app_dir: Path, given: Any) -> Any:
+def _run_import(app_dir: Path, given: Any) -> Any:
     """Run :mod:`ftweb.flyweb.prepare` in a child process, and return its result.
 
     ``given`` is a disk as JSON, or None to ask only which databases and folders the app declares.
@@ -52,7 +52,7 @@ def _run(app_dir: Path, given: Any) -> Any:
         with tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             exchange = Path(folder, "exchange")
             exchange.write_bytes(payload.encode(given))
-            done = subprocess.run(
+            process = subprocess.run(
                 [sys.executable, "-P", "-m", "ftweb.flyweb.prepare", app_dir, exchange],
                 stdin=subprocess.DEVNULL,
                 capture_output=True,
@@ -60,20 +60,20 @@ def _run(app_dir: Path, given: Any) -> Any:
                 env={**os.environ, "PYTHONUTF8": "1", "TMPDIR": folder},
                 check=False,
             )
-            told = (payload.decode(exchange.read_bytes()) or {}).get("result")
+            result = (payload.decode(exchange.read_bytes()) or {}).get("result")
     except subprocess.TimeoutExpired:
-        raise _failed(f"It took more than {MIGRATION_SECONDS:g} s") from None
+        raise _make_upgrade_error(f"It took more than {MIGRATION_SECONDS:g} s") from None
     except (OSError, ValueError) as error:
-        raise _failed(str(error)) from None
-    if told is None:
-        said = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-        raise _failed(f"Python ended with status {done.returncode}. {said}")
-    if "error" in told:
-        raise _failed(told["error"].removesuffix("Nothing was changed."))
-    return told
+        raise _make_upgrade_error(str(error)) from None
+    if result is None:
+        stderr = process.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+        raise _make_upgrade_error(f"Python ended with status {process.returncode}. {stderr}")
+    if "error" in result:
+        raise _make_upgrade_error(result["error"].removesuffix("Nothing was changed."))
+    return result
 
 
-def _failed(cause: str) -> AppLoadError:
+def _make_upgrade_error(cause: str) -> AppLoadError:
     return AppLoadError(
         f"The app could not be started on its data. {cause.rstrip('. ')}. Nothing was changed.",
         code="upgrade_failed",

@@ -15,8 +15,8 @@ from ftweb.app.machine.door import Door
 from ftweb.bridge.base.config import BridgeConfig, keep_identity, new_identity
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.check import check_database
-from ftweb.bridge.replica.audit_log import ArchivingStorage
-from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
+from ftweb.bridge.replica.audit_log import AuditLogStorage
+from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 
 
@@ -32,11 +32,11 @@ def replace_presenter_token(config: BridgeConfig, bundle: str) -> BridgeConfig:
         StorageError: the data is damaged, or cannot be written.
     """
     check_database(config.data_dir)
-    open_storage = ArchivingStorage if config.audit else SqliteStorage
+    open_storage = AuditLogStorage if config.audit else SqliteStorage
     with open_storage(config.data_dir / DATABASE_FILE) as storage:
         if storage.load() is not None:
             # A new epoch has no log, whose old signatures other bridges would now refuse.
-            genesis = identity_of(config, bundle)
+            genesis = make_app_identity(config, bundle)
             records = RecordFiles(storage, genesis, config.data_dir, _revoke_orders)
             storage.save(records.build_next_epoch(records.new_node_id()))
     fresh, old = new_identity(), config.identity

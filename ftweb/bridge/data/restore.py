@@ -23,7 +23,7 @@ from ftweb.bridge.data.backup import open_backup
 from ftweb.bridge.data.copies import COPIES
 from ftweb.bridge.data.database import is_in_use, read_database
 from ftweb.bridge.data.label import Label, keep_label
-from ftweb.bridge.data.survey import needs_of, survey
+from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.replica.bootstrap import EPOCH_FILE, START_FILE, last_epoch
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.sqlite import in_use
@@ -58,8 +58,10 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
             with tempfile.TemporaryDirectory(prefix=".restoring.", dir=data_dir) as folder:
                 unpacked = Path(folder)
                 backup.unpack(unpacked)
-                state = _check(unpacked)
-                set_catch_up(unpacked, after=time.time() * 1000 if _is_sound(data_dir) else 0)
+                state = _check_unpacked(unpacked)
+                set_catch_up(
+                    unpacked, after=time.time() * 1000 if _has_intact_work(data_dir) else 0
+                )
                 if label := label or backup.about.label:
                     keep_label(unpacked, label)
                 aside = _set_aside(data_dir) if has_data(data_dir) else None
@@ -67,7 +69,7 @@ def restore(file: Path, data_dir: Path, *, label: Label | None = None) -> Path |
                 _move_in(unpacked, data_dir)
         beside = file.resolve().parent
         chunks = Chunks(data_dir, also=[beside.parent] if beside.name == COPIES else [], mends=True)
-        survey(needs_of(state, chunks), chunks)
+        survey_files(list_required_files(state, chunks), chunks)
     except OSError as error:
         raise unusable(data_dir, error) from error
     return aside
@@ -87,14 +89,14 @@ def set_catch_up(data_dir: Path, *, after: float | None) -> None:
             write_private(data_dir / _RESTORED, b"%d" % after)
 
 
-def catches_up_after(data_dir: Path) -> int | None:
+def read_catch_up(data_dir: Path) -> int | None:
     """Return the time that :func:`set_catch_up` has noted, or None if there is no note."""
     with suppress(OSError, ValueError):
         return int((data_dir / _RESTORED).read_bytes())
     return None
 
 
-def _is_sound(data_dir: Path) -> bool:
+def _has_intact_work(data_dir: Path) -> bool:
     """Return whether the directory has an intact database with at least one change.
 
     Somebody who replaces such data wants to go back, so phones must not bring it again.
@@ -105,7 +107,7 @@ def _is_sound(data_dir: Path) -> bool:
     return False
 
 
-def _check(unpacked: Path) -> Json:
+def _check_unpacked(unpacked: Path) -> Json:
     """Return the state in an unpacked backup. Raise ``ValueError`` if keys or data are missing."""
     keys = unpacked / IDENTITY_FILE
     if not keys.exists() or parse_identity(keys.read_bytes()) is None:

@@ -122,15 +122,15 @@ def read_case(folder: Path) -> Case | None:
 def read_cases(data_dir: Path) -> dict[Path, Case]:
     """Return all records of a data directory by their folders, the oldest first."""
     folders = sorted((data_dir / SET_ASIDE).glob("*"))
-    return {folder: case for folder in folders if (case := read_case(folder))}
+    return {folder: record for folder in folders if (record := read_case(folder))}
 
 
 def read_requests(folder: Path) -> list[KeptRequest]:
     """Return the requests in a record's folder, as far as they can be read."""
     found = []
-    if (case := read_case(folder)) is not None:
+    if (record := read_case(folder)) is not None:
         with suppress(OSError), (folder / REQUESTS_FILE).open("rb") as file:
-            for line in file.read(case.size).splitlines():
+            for line in file.read(record.size).splitlines():
                 with suppress(ValueError):
                     found.append(msgspec.json.decode(line, type=KeptRequest))
     return found
@@ -167,27 +167,27 @@ class FolderKeeper(Keeper):
         self._data_dir = data_dir
         self._clock = clock or time.time
         self.cases = read_cases(data_dir)
-        self._kept: set[tuple[object, ...]] | None = None
+        self._saved_keys: set[tuple[object, ...]] | None = None
 
     def keep_copy(self) -> None:
-        with self._saving(), tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
+        with self._convert_os_errors(), tempfile.TemporaryDirectory(prefix="ftweb-") as folder:
             database = Path(folder, DATABASE_FILE)
             self._storage.copy_to(database)
             add_copy(self._data_dir, database=database, saves=self._storage.saves)
             _log.info("The data from before this merge is in %s.", dated_copies(self._data_dir)[0])
 
     def hold_database(self) -> None:
-        with self._filling(None) as folder:
+        with self._write_to_folder(None) as folder:
             self._export_disk(folder)
-            self._note(folder, Case(kind="database", made=self._now(), is_held=True))
+            self._save_record(folder, Case(kind="database", made=self._now(), is_held=True))
 
     def release_database(self) -> None:
-        for folder, case in self.cases.items():
-            if case.is_held and case.left_out:
+        for folder, record in self.cases.items():
+            if record.is_held and record.left_out:
                 # If this fails, the database stays held and takes further requests.
-                with suppress(StorageError), self._saving():
-                    self._note(folder, replace(case, is_held=False))
-            elif case.is_held:
+                with suppress(StorageError), self._convert_os_errors():
+                    self._save_record(folder, replace(record, is_held=False))
+            elif record.is_held:
                 shutil.rmtree(folder, ignore_errors=True)
                 self.tidy()
 
@@ -206,13 +206,15 @@ class FolderKeeper(Keeper):
         database that it holds may lack the write.
         """
         # Only HTTP requests are withheld. A page's message has run, whatever it answered.
-        held = [folder for folder, case in self.cases.items() if case.is_held and request.withheld]
+        held = [
+            folder for folder, record in self.cases.items() if record.is_held and request.withheld
+        ]
         held.sort(key=lambda folder: self.cases[folder].made)
         write_id = request.stamp.id if request.stamp else None
         return next((one for one in held if not write_id or _has_write(one, write_id)), None)
 
     def set_aside(self, work: OwnWork, *, replayed: bool) -> None:
-        case = Case(
+        record = Case(
             kind="data",
             made=self._now(),
             first=work.after,
@@ -220,84 +222,86 @@ class FolderKeeper(Keeper):
             left_out=work.changes,
             replayed=replayed,
         )
-        with self._filling(None) as folder:
+        with self._write_to_folder(None) as folder:
             self._storage.copy_to(folder / DATABASE_FILE)
             with (folder / DATABASE_FILE).open("r+b") as file:
                 os.fsync(file.fileno())  # the original is about to be replaced
             copy_all_but_database(self._data_dir, folder)
             self._export_disk(folder)
-            self._note(folder, case)
+            self._save_record(folder, record)
 
     def keep_requests(self, reason: Reason, requests: Sequence[Replayable]) -> None:
-        if self._kept is None:
+        if self._saved_keys is None:
             earlier = (one for folder in self.cases for one in read_requests(folder))
-            self._kept = {_key(one.reason, one.request) for one in earlier}
-        new = {key: one for one in requests if (key := _key(reason, one)) not in self._kept}
+            self._saved_keys = {_make_key(one.reason, one.request) for one in earlier}
+        new = {
+            key: one for one in requests if (key := _make_key(reason, one)) not in self._saved_keys
+        }
         folders = {key: self._find_held_database(one) for key, one in new.items()}
         for folder in dict.fromkeys(folders.values()):
-            present, case = (folder, self.cases[folder]) if folder else self._present_case()
+            target, record = (folder, self.cases[folder]) if folder else self._find_current_record()
             own = {key: one for key, one in new.items() if folders[key] == folder}
-            self._add_requests(present, case, reason, own)
+            self._add_requests(target, record, reason, own)
 
     def _add_requests(
         self,
-        present: Path | None,
+        target: Path | None,
         before: Case,
         reason: Reason,
         requests: dict[tuple[object, ...], Replayable],
     ) -> None:
         """Append requests to a record. If it has no folder yet, make one."""
-        assert self._kept is not None
-        case, lines = before, {}
+        assert self._saved_keys is not None
+        record, lines = before, {}
         for key, request in requests.items():
-            if case.size < ROOM[reason]:
+            if record.size < ROOM[reason]:
                 lines[key] = msgspec.json.encode(KeptRequest(reason, request)) + b"\n"
-                case = _counting(case, reason, request.at, len(lines[key]))
+                record = _count_request(record, reason, request.at, len(lines[key]))
             else:
-                case = replace(case, unsaved=case.unsaved + 1)
-        with self._filling(present) as folder:
+                record = replace(record, unsaved=record.unsaved + 1)
+        with self._write_to_folder(target) as folder:
             _write_at(folder / REQUESTS_FILE, before.size, b"".join(lines.values()))
-            self._note(folder, replace(case, dismissed=0))
-        self._kept.update(lines)
+            self._save_record(folder, replace(record, dismissed=0))
+        self._saved_keys.update(lines)
 
     def dismiss(self, folder: Path) -> None:
         """Note that a presenter has read a record's notice. May raise ``StorageError``."""
         self.tidy()
-        if (case := self.cases.get(folder)) is not None:
-            with self._saving():
-                self._note(folder, replace(case, dismissed=self._now()))
+        if (record := self.cases.get(folder)) is not None:
+            with self._convert_os_errors():
+                self._save_record(folder, replace(record, dismissed=self._now()))
 
     def tidy(self) -> None:
         """Delete the records that have expired, and forget those that a person has deleted."""
-        for folder, case in self.cases.items():
-            only_answers = case.kind == "requests" and not case.left_out
-            if only_answers and 0 < case.dismissed <= self._now() - CHANGED_DAYS * 86_400_000:
+        for folder, record in self.cases.items():
+            only_answers = record.kind == "requests" and not record.left_out
+            if only_answers and 0 < record.dismissed <= self._now() - CHANGED_DAYS * 86_400_000:
                 with suppress(OSError):  # without its notice, the file would never be tried again
                     (folder / REQUESTS_FILE).unlink(missing_ok=True)
                     shutil.rmtree(folder)
         if (found := read_cases(self._data_dir)) != self.cases:
-            self.cases, self._kept = found, None
+            self.cases, self._saved_keys = found, None
 
     def _now(self) -> int:
         return int(self._clock() * 1000)
 
-    def _present_case(self) -> tuple[Path | None, Case]:
+    def _find_current_record(self) -> tuple[Path | None, Case]:
         """Return the recent record of requests and its folder, or a new record and None."""
         now = self._now()
-        for folder, case in self.cases.items():
-            is_recent = abs(now - case.made) < MERGE_SECONDS * 1000
-            if case.kind == "requests" and is_recent and (folder / REQUESTS_FILE).exists():
-                return folder, case
+        for folder, record in self.cases.items():
+            is_recent = abs(now - record.made) < MERGE_SECONDS * 1000
+            if record.kind == "requests" and is_recent and (folder / REQUESTS_FILE).exists():
+                return folder, record
         return None, Case(kind="requests", made=now)
 
-    def _note(self, folder: Path, case: Case) -> None:
-        write_private(folder / NOTICE_FILE, msgspec.json.encode(case) + b"\n")
-        self.cases = {**self.cases, folder: case}
+    def _save_record(self, folder: Path, record: Case) -> None:
+        write_private(folder / NOTICE_FILE, msgspec.json.encode(record) + b"\n")
+        self.cases = {**self.cases, folder: record}
 
     @contextmanager
-    def _filling(self, folder: Path | None) -> Iterator[Path]:
+    def _write_to_folder(self, folder: Path | None) -> Iterator[Path]:
         """Yield a folder to write to. For None make one, which stays only if it gets a record."""
-        with self._saving():
+        with self._convert_os_errors():
             if folder is None:
                 when = time.strftime("%Y-%m-%d-%H%M", time.localtime(self._clock()))
                 folder = self._data_dir / SET_ASIDE / f"{when}-{secrets.token_hex(3)}"
@@ -310,7 +314,7 @@ class FolderKeeper(Keeper):
                     shutil.rmtree(folder, ignore_errors=True)
 
     @contextmanager
-    def _saving(self) -> Iterator[None]:
+    def _convert_os_errors(self) -> Iterator[None]:
         """Raise ``StorageError`` for any ``OSError`` within the block."""
         try:
             yield
@@ -327,7 +331,7 @@ def _has_write(folder: Path, write_id: str) -> bool:
     return ancestry.has_merged(write_id)
 
 
-def _key(reason: Reason, request: Replayable) -> tuple[object, ...]:
+def _make_key(reason: Reason, request: Replayable) -> tuple[object, ...]:
     """Return the key by which a request that is already saved is recognised.
 
     A request may be saved twice: once because its answer has changed, and again because a later
@@ -336,17 +340,17 @@ def _key(reason: Reason, request: Replayable) -> tuple[object, ...]:
     return request.client_id, request.session, request.serial, reason == "changed"
 
 
-def _counting(case: Case, reason: Reason, at: int, size: int) -> Case:
+def _count_request(record: Case, reason: Reason, at: int, size: int) -> Case:
     """Return the record with one more request counted, sent ``at`` and ``size`` bytes long."""
     # A write that changes nothing the second time is missing from the database.
-    has_run = reason == "changed" and case.kind != "database"
+    has_run = reason == "changed" and record.kind != "database"
     return replace(
-        case,
-        first=min(case.first or at, at or case.first),
-        last=max(case.last, at),
-        changed=case.changed + has_run,
-        left_out=case.left_out + (not has_run),
-        size=case.size + size,
+        record,
+        first=min(record.first or at, at or record.first),
+        last=max(record.last, at),
+        changed=record.changed + has_run,
+        left_out=record.left_out + (not has_run),
+        size=record.size + size,
     )
 
 

@@ -15,7 +15,7 @@ from ftweb.bridge.base.layout import USERS_BACKUP, Expiry, find_paths
 from ftweb.bridge.base.private import DATABASE_FILE
 from ftweb.bridge.data.database import read_database
 from ftweb.bridge.replica.chunks import Chunks
-from ftweb.bridge.replica.inventory import Inventory, Need
+from ftweb.bridge.replica.inventory import Inventory, RequiredFile
 from ftweb.errors import StorageError
 from ftweb.raft.types import Json
 
@@ -24,44 +24,48 @@ from ftweb.raft.types import Json
 class Survey:
     """The result of such a check."""
 
-    missing: list[Need]
+    missing: list[RequiredFile]
     """The files of which no intact copy was found."""
-    borrowed: list[Need]
+    borrowed: list[RequiredFile]
     """The files that are missing or damaged in their place, but were found elsewhere."""
 
     @property
     def lost(self) -> int:
         """How many archived values are missing. Another file may just be an unfinished upload."""
-        return sum(need.is_value for need in self.missing)
+        return sum(file.is_value for file in self.missing)
 
 
-def needs_of(state: Json, chunks: Chunks) -> list[Need]:
+def list_required_files(state: Json, chunks: Chunks) -> list[RequiredFile]:
     """Return all files that a state refers to, as far as its archived values can be read."""
     identity = None
     with suppress(OSError):
         identity = parse_identity((chunks.data_dir / IDENTITY_FILE).read_bytes())
     inventory = Inventory(identity.presenter_token if identity else "")
-    for manifest in inventory.unopened(state):
+    for manifest in inventory.list_unopened(state):
         inventory.open(manifest, chunks.read)
-    return inventory.needs(state)
+    return inventory.list_required(state)
 
 
-def hashes_of(needs: Sequence[Need]) -> list[str]:
+def list_chunk_hashes(required: Sequence[RequiredFile]) -> list[str]:
     """Return the hashes of these files' chunks, each once."""
-    return list(dict.fromkeys(sha256 for need in needs for sha256 in need.manifest.chunks))
+    return list(dict.fromkeys(sha256 for file in required for sha256 in file.manifest.chunks))
 
 
-def survey(needs: Sequence[Need], chunks: Chunks, found: set[str] | None = None) -> Survey:
+def survey_files(
+    required: Sequence[RequiredFile], chunks: Chunks, found: set[str] | None = None
+) -> Survey:
     """Find out which of these files are missing or damaged.
 
     This reads every chunk, unless the caller has done so and passes the intact ones as ``found``.
     """
     if found is None:
-        found = {sha256 for sha256 in hashes_of(needs) if chunks.read(sha256) is not None}
-    whole = (need for need in needs if found.issuperset(need.manifest.chunks))
+        found = {
+            sha256 for sha256 in list_chunk_hashes(required) if chunks.read(sha256) is not None
+        }
+    whole = (file for file in required if found.issuperset(file.manifest.chunks))
     return Survey(
-        missing=[need for need in needs if not found.issuperset(need.manifest.chunks)],
-        borrowed=[need for need in whole if not chunks.borrowed.isdisjoint(need.manifest.chunks)],
+        missing=[file for file in required if not found.issuperset(file.manifest.chunks)],
+        borrowed=[file for file in whole if not chunks.borrowed.isdisjoint(file.manifest.chunks)],
     )
 
 
@@ -79,7 +83,7 @@ def survey_directory(data_dir: Path) -> Survey:
             raise StorageError(f"{data_dir / DATABASE_FILE} {database.loss}.")
         state = database.machine.state if database.machine else None
     chunks = Chunks(data_dir)
-    return survey(needs_of(state, chunks), chunks)
+    return survey_files(list_required_files(state, chunks), chunks)
 
 
 def earlier_data(data_dir: Path) -> str:

@@ -30,7 +30,7 @@ from ftweb.bridge.base.private import DATABASE_FILE, FOLDER
 from ftweb.bridge.data.backup import write_backup
 from ftweb.bridge.data.copies import COPIES, start_expiry
 from ftweb.bridge.data.migrate import migrated
-from ftweb.bridge.replica.bootstrap import RecordFiles, identity_of
+from ftweb.bridge.replica.bootstrap import RecordFiles, make_app_identity
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.raft.snapshot import checksum
 from ftweb.rejoin.genesis import replayed
@@ -51,7 +51,7 @@ def open_records(storage: SqliteStorage, config: BridgeConfig, bundle: str) -> R
         AppLoadError: ``data_too_new`` or ``upgrade_failed``; nothing was changed.
         StorageError: the data cannot be trusted, or no copy of it can be kept.
     """
-    identity = identity_of(config, bundle)
+    identity = make_app_identity(config, bundle)
     if config.app_dir is None:
         return RecordFiles(storage, identity, config.data_dir)
     disk_for = bundle if uses_disk(config.app_dir) else ""
@@ -78,24 +78,24 @@ def _upgrade(storage: SqliteStorage, config: BridgeConfig, disk_for: str, machin
     ``disk_for`` is the hash of the bundle to migrate the disk for; empty if the app has no disk.
     """
     assert config.app_dir is not None
-    old, disk, done = machine.version, machine.disk, []
+    old, disk, changes = machine.version, machine.disk, []
     if old < config.version:
         machine.state = upgraded(config.checks or load_app(config.app_dir), machine.state, old)
         machine.version = config.version
-        done.append(f"Upgraded the data from version {old} to {config.version}.")
+        changes.append(f"Upgraded the data from version {old} to {config.version}.")
     if not disk.prepared_for.startswith(disk_for) and old <= config.version:
         machine.disk = migrated(config.app_dir, disk)
         machine.disk.prepared_for = " ".join([disk_for, *disk.prepared_for.split()[:BUNDLES]])
         if disk.files and disk.files != machine.disk.files:
-            done.append("The app's import has changed its database or files.")
-    if done:
-        copy = keep_copy(storage, config)
+            changes.append("The app's import has changed its database or files.")
+    if changes:
+        copy = save_upgrade_copy(storage, config)
         _log.info(
-            "%s For %d days the old data is kept in %s.", " ".join(done), COPY_EXPIRY_DAYS, copy
+            "%s For %d days the old data is kept in %s.", " ".join(changes), COPY_EXPIRY_DAYS, copy
         )
 
 
-def as_work(first: Saved) -> Saved:
+def mark_as_settled_work(first: Saved) -> Saved:
     """Return the start of an epoch, marked as having one more change that is past merging.
 
     This is for data that a person has replaced. No merge could replay that, so it counts as settled
@@ -114,7 +114,7 @@ def as_work(first: Saved) -> Saved:
     )
 
 
-def keep_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
+def save_upgrade_copy(storage: SqliteStorage, config: BridgeConfig) -> Path:
     """Back up the data before an upgrade or an edit, and return the backup's path.
 
     It lasts a month, however many dated copies follow.

@@ -16,45 +16,47 @@ CONFLICT: Final = (
 )
 
 
-def of_case(case: Case, laptop: str, exports: Sequence[Path] = ()) -> str:
+def of_case(record: Case, laptop: str, exports: Sequence[Path] = ()) -> str:
     """Describe what was set aside. ``exports`` are its SQLite files and the zip of its uploads."""
     files = " and ".join(map(str, exports))
-    if case.kind == "database":
+    if record.kind == "database":
         return (
-            f"The network was split, and both sides went on. {_count(case.left_out, 'change')} "
-            f"from the side of {laptop} could not be merged safely (sent {_days(case)}). People "
-            "who logged in there may have to log in or sign up again. That side's data is on "
-            f"that laptop, in {files}."
+            "The network was split, and both sides went on. "
+            f"{_format_count(record.left_out, 'change')} from the side of {laptop} could not be "
+            f"merged safely (sent {_format_days(record)}). People who logged in there may have to "
+            f"log in or sign up again. That side's data is on that laptop, in {files}."
         )
-    if case.kind == "data":
-        work = of_work(OwnWork(changes=case.left_out, after=case.first, last=case.last))
+    if record.kind == "data":
+        work = describe_work(OwnWork(changes=record.left_out, after=record.first, last=record.last))
         fate = "They are not in the present results."
-        if case.replayed:
+        if record.replayed:
             fate = "They were added to the present results as far as possible."
         if exports:
             fate += f" Its database and uploads are on that laptop, in {files}."
         return f"The data of {laptop} was set aside. It has {work}. {fate}"
     parts = []
-    if case.left_out:
-        parts.append(f"{_count(case.left_out, 'request')} could not be added to the results")
-    if case.changed:
-        parts.append(f"{_count(case.changed, 'request')} got a different answer")
-    text = f"When devices met again, {' and '.join(parts)} (sent {_days(case)})."
-    if case.unsaved:
-        text += f" There was no room to list {case.unsaved:,} more."
-    until = "" if case.left_out else f", until {CHANGED_DAYS} days after you dismiss this"
+    if record.left_out:
+        parts.append(
+            f"{_format_count(record.left_out, 'request')} could not be added to the results"
+        )
+    if record.changed:
+        parts.append(f"{_format_count(record.changed, 'request')} got a different answer")
+    text = f"When devices met again, {' and '.join(parts)} (sent {_format_days(record)})."
+    if record.unsaved:
+        text += f" There was no room to list {record.unsaved:,} more."
+    until = "" if record.left_out else f", until {CHANGED_DAYS} days after you dismiss this"
     return f"{text} The list is kept on {laptop}{until}."
 
 
-def of_work(work: OwnWork) -> str:
+def describe_work(work: OwnWork) -> str:
     """Describe the changes that only one history has: "3 changes of its own since …"."""
-    text = f"{_count(work.changes, 'change') if work.changes else 'changes'} of its own"
+    text = f"{_format_count(work.changes, 'change') if work.changes else 'changes'} of its own"
     if work.after:
         text += f" since {moment(work.after)}"
     return f"{text}, the last on {moment(work.last)}" if work.last else text
 
 
-def of_other_app(laptop: str, source: str) -> str:
+def describe_other_app(laptop: str, source: str) -> str:
     """Say that ``laptop`` has another version of the app than the laptop ``source``."""
     return (
         f"{laptop} has another version of the app than {source}, so its pages may not work. Stop "
@@ -63,7 +65,7 @@ def of_other_app(laptop: str, source: str) -> str:
     )
 
 
-def of_old_release(laptop: str) -> str:
+def describe_old_release(laptop: str) -> str:
     """Describe a conflict that cannot be decided until ``laptop`` has this release."""
     return f"{CONFLICT} To choose, first install this release of ftweb on {laptop}."
 
@@ -76,14 +78,14 @@ def moment(at: int, form: str = "%a %d %b %Y, %H:%M") -> str:
         return "an unknown day"
 
 
-def _days(case: Case) -> str:
+def _format_days(record: Case) -> str:
     """Say on which days a record's requests were sent."""
-    times = (case.first, case.last or case.made)
+    times = (record.first, record.last or record.made)
     first, last = (moment(at, "%a %d %b %Y") for at in times)
-    if not case.first:
+    if not record.first:
         return f"on {last} or earlier"
     return f"on {last}" if first == last else f"from {first} to {last}"
 
 
-def _count(number: int, thing: str) -> str:
+def _format_count(number: int, thing: str) -> str:
     return f"1 {thing}" if number == 1 else f"{number:,} {thing}s"

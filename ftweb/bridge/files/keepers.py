@@ -162,12 +162,12 @@ class Keepers:
         for file_id in named:
             self._keepers.setdefault(file_id, Counter())[report.browser] += 1
         return Assignment(
-            self._copy(report, files, now, local=local),
-            tuple(self._give(report, files, now)),
+            self._assign_copy(report, files, now, local=local),
+            tuple(self._assign_uploads(report, files, now)),
             tuple(sorted(named)),
         )
 
-    def _copy(
+    def _assign_copy(
         self, report: FileReport, files: Mapping[str, Manifest], now: float, *, local: bool
     ) -> str | None:
         """Return the id of the file that this tab should fetch and store, or None."""
@@ -185,30 +185,32 @@ class Keepers:
             if (
                 file_id not in self._copying
                 and len(self._keepers.get(file_id, ())) < FILE_BROWSERS
-                and self._can(report, file_id, manifest)
+                and self._can_store(report, file_id, manifest)
                 and not self._store.missing(manifest)
-                and not (local and self._another_can(file_id, manifest))
+                and not (local and self._can_another_store(file_id, manifest))
             ):
                 until = now + FILE_COPY_SECONDS
                 self._copying[file_id] = _Lease(report.browser, report.tab, until)
                 return file_id
         return None
 
-    def _can(self, report: FileReport, file_id: str, manifest: Manifest) -> bool:
+    def _can_store(self, report: FileReport, file_id: str, manifest: Manifest) -> bool:
         return (
             report.fits(manifest)
             and report.browser not in self._keepers.get(file_id, ())
             and (file_id, report.browser) not in self._failed
         )
 
-    def _another_can(self, file_id: str, manifest: Manifest) -> bool:
+    def _can_another_store(self, file_id: str, manifest: Manifest) -> bool:
         """Whether a browser on another machine could keep the file."""
         return any(
-            not tab.local and self._can(tab.report, file_id, manifest)
+            not tab.local and self._can_store(tab.report, file_id, manifest)
             for tab in self._tabs.values()
         )
 
-    def _give(self, report: FileReport, files: Mapping[str, Manifest], now: float) -> list[str]:
+    def _assign_uploads(
+        self, report: FileReport, files: Mapping[str, Manifest], now: float
+    ) -> list[str]:
         """Return the ids of the files that this tab should upload, since the bridge lacks them."""
         wanted = []
         for file_id in sorted(report.files):

@@ -67,7 +67,7 @@ class Mirror:
         if not origins:
             return
         refused: Counter[str] = Counter()
-        needed = {need.manifest.id: need.manifest for need in await self._files.needs()}
+        needed = {file.manifest.id: file.manifest for file in await self._files.list_required()}
         manifests = dict(islice(needed.items(), FILES_KEPT))
         for file_id, manifest in manifests.items():
             if self._later.get(file_id, 0.0) > time.monotonic():
@@ -108,19 +108,19 @@ class Mirror:
         limit = asyncio.timeout(STALL_SECONDS)
         seen = transfer.received
 
-        def moved(received: int) -> None:
+        def on_progress(received: int) -> None:
             nonlocal seen
             if received > seen:
                 seen = received
                 limit.reschedule(loop.time() + STALL_SECONDS)
 
-        async def keep(index: int, data: bytes) -> None:
+        async def save_chunk(index: int, data: bytes) -> None:
             if not store.has(manifest.chunks[index]):
                 await self._files.write_chunk(manifest, index, _once(data))
 
         try:
             async with limit:
-                await fetch(transfer, keep, on_progress=moved)
+                await fetch(transfer, save_chunk, on_progress=on_progress)
         except TimeoutError:
             _log.debug("No other bridge has all of %s yet.", manifest.id[:8])
         return transfer.done

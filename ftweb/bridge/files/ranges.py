@@ -93,7 +93,7 @@ def parse_range(header: str, size: int) -> tuple[Span, ...] | None:
     return tuple(spans)
 
 
-def parts_of(
+def lay_out_parts(
     answer: RangeDecision, spans: list[Span], *, size: int, media_type: str
 ) -> tuple[list[tuple[bytes, bytes]], list[tuple[bytes, Span]], bytes]:
     """Lay out a response: its content headers, each span with its prefix, and the closing bytes."""

@@ -64,7 +64,7 @@ class FileRequest:
             raise FileError("This is not JSON.") from error
 
     @contextlib.asynccontextmanager
-    async def watched(self) -> AsyncIterator[asyncio.Event]:
+    async def watch_disconnect(self) -> AsyncIterator[asyncio.Event]:
         """Yield an event that is set when the client disconnects."""
         gone = asyncio.Event()
 

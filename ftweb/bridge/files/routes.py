@@ -28,11 +28,11 @@ from ftweb.bridge.access.gate import Gate
 from ftweb.bridge.access.security import AllowedHosts, Receive, Scope, Send
 from ftweb.bridge.access.slots import Slots
 from ftweb.bridge.files.keepers import FileReport, Keepers
-from ftweb.bridge.files.ranges import Span, decide, parts_of
+from ftweb.bridge.files.ranges import Span, decide, lay_out_parts
 from ftweb.bridge.files.request import FileRequest, Headers
 from ftweb.bridge.files.store import READ_BYTES, FileStore
 from ftweb.bridge.replica.chunks import Chunks
-from ftweb.bridge.replica.inventory import Inventory, Need
+from ftweb.bridge.replica.inventory import Inventory, RequiredFile
 from ftweb.errors import FileError, FrameError
 from ftweb.files import Manifest, find_manifests, parse_manifest
 from ftweb.limits import FILE_DOWNLOADS, FILE_UPLOAD_SECONDS, FILE_UPLOADS
@@ -95,13 +95,13 @@ class Files:
         """The app's state as this bridge knows it."""
         return self.replica.machine.state
 
-    async def needs(self) -> list[Need]:
+    async def list_required(self) -> list[RequiredFile]:
         """The files that the state needs, as far as its archive is here."""
         chunks = Chunks(self.data_dir)
-        for manifest in self.inventory.unopened(self.state):
+        for manifest in self.inventory.list_unopened(self.state):
             if not self.store.missing(manifest):
                 await asyncio.to_thread(self.inventory.open, manifest, chunks.read)
-        return self.inventory.needs(self.state)
+        return self.inventory.list_required(self.state)
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         if scope["type"] != "http":
@@ -142,7 +142,7 @@ class Files:
             await request.send_all(204, b"", None, _PREFLIGHT)
             return
         if parts == ["kept"] and method == "PUT":
-            await self._put_kept(request)
+            await self._put_file_report(request)
             return
         if parts[0] == "at":
             self._check_token(request)
@@ -220,7 +220,7 @@ class Files:
 
     # --- uploads ----------------------------------------------------------------------------
 
-    async def _put_kept(self, request: FileRequest) -> None:
+    async def _put_file_report(self, request: FileRequest) -> None:
         """Answer a tab's report of the files that it holds (:mod:`.keepers`)."""
         self._check_token(request)
         report = FileReport.parse(await request.json())
@@ -315,7 +315,7 @@ class Files:
         headers.append((b"content-disposition", f"attachment; filename*=UTF-8''{name}".encode()))
         spans = [(start + first, start + last) for first, last in answer.spans]
         await self._check_spans(manifest, spans)
-        described, parts, tail = parts_of(answer, spans, size=size, media_type=media_type)
+        described, parts, tail = lay_out_parts(answer, spans, size=size, media_type=media_type)
         headers += described
         length = len(tail) + sum(len(head) + span[1] - span[0] for head, span in parts)
         headers.append((b"content-length", str(length).encode()))
@@ -326,7 +326,7 @@ class Files:
         try:
             async with _slot(self._downloads, request):
                 await request.start(answer.status, headers)
-                async with request.watched() as gone:
+                async with request.watch_disconnect() as gone:
                     for head, span in parts:
                         if head:
                             await request.piece(head)
@@ -374,7 +374,7 @@ class Files:
             try:
                 file = await asyncio.to_thread(self.store.path(sha256).open, "rb")
             except OSError:
-                self.store.doubt(sha256)
+                self.store.mark_unchecked(sha256)
                 raise _BrokenError from None
             with file:
                 file.seek(within)
@@ -382,7 +382,7 @@ class Files:
                 while left:
                     piece = await asyncio.to_thread(file.read, min(READ_BYTES, left))
                     if not piece:
-                        self.store.doubt(sha256)
+                        self.store.mark_unchecked(sha256)
                     if not piece or gone.is_set():
                         raise _BrokenError
                     await request.piece(piece)

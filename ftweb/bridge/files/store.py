@@ -36,7 +36,7 @@ from pathlib import Path
 
 from ftweb.bridge.base.disk import unusable
 from ftweb.bridge.base.private import FILE, FOLDER, write_private
-from ftweb.bridge.replica.chunks import DAMAGED, keep_damaged
+from ftweb.bridge.replica.chunks import DAMAGED, move_damaged
 from ftweb.errors import FileError
 from ftweb.files import Manifest, parse_manifest
 from ftweb.limits import (
@@ -96,7 +96,7 @@ class FileStore:
                 manifest = None
             if manifest is None or f"{manifest.id}.json" != path.name:
                 _log.warning("%s is damaged, and is kept in %s.", path, self._folder / DAMAGED)
-                keep_damaged(path, self._folder)
+                move_damaged(path, self._folder)
                 continue
             self._manifests[manifest.id] = manifest
             latest = time.time() + FILES_ARCHIVED_SECONDS
@@ -246,9 +246,9 @@ class FileStore:
                     "The chunk %s was damaged on the disk; it is kept in %s.", sha256, kept
                 )
                 with suppress(OSError):
-                    keep_damaged(self.path(sha256), self._folder)
+                    move_damaged(self.path(sha256), self._folder)
 
-    def doubt(self, sha256: str) -> None:
+    def mark_unchecked(self, sha256: str) -> None:
         """Have a chunk verified again."""
         self._checked.discard(sha256)
 
@@ -275,7 +275,7 @@ class FileStore:
         self._used += size
         return incoming
 
-    def _arrived(self, sha256: str, size: int, temporary: Path) -> None:
+    def _commit_chunk(self, sha256: str, size: int, temporary: Path) -> None:
         """Move a complete and verified chunk into its place."""
         path = self.path(sha256)
         path.parent.mkdir(FOLDER, exist_ok=True)
@@ -285,7 +285,7 @@ class FileStore:
         self._chunks[sha256] = size
         self._checked.add(sha256)
 
-    def _released(self, size: int, temporary: Path) -> None:
+    def _discard_chunk(self, size: int, temporary: Path) -> None:
         """Delete an unfinished chunk, and free the space that was reserved for it."""
         self._used -= size
         temporary.unlink(missing_ok=True)
@@ -354,9 +354,9 @@ class Incoming:
             self._open = False
             os.close(self._file)
         try:
-            self._store._arrived(self._sha256, self._size, self._path)
+            self._store._commit_chunk(self._sha256, self._size, self._path)
         except OSError as error:
-            self._store._released(self._size, self._path)
+            self._store._discard_chunk(self._size, self._path)
             raise _full(error) from error
 
     def close(self) -> None:
@@ -366,7 +366,7 @@ class Incoming:
                 return
             self._open = False
             os.close(self._file)
-        self._store._released(self._size, self._path)
+        self._store._discard_chunk(self._size, self._path)
 
 
 def _flush_names(folder: Path) -> None:

@@ -16,7 +16,7 @@ from typing import Final
 
 from ftweb.bridge.files.routes import Files
 from ftweb.bridge.replica.chunks import Chunks, how_to_mend
-from ftweb.bridge.replica.inventory import SEALED_NAME, Need, in_words
+from ftweb.bridge.replica.inventory import SEALED_NAME, RequiredFile, in_words
 from ftweb.errors import FileError
 from ftweb.files import Manifest
 from ftweb.rejoin.life import Running
@@ -36,14 +36,14 @@ class Upkeep:
         self._store = files.store
         self._relay = relay
         self._earlier = {one for one in files.store.manifests() if one.name != SEALED_NAME}
-        self._missing: set[Need] | None = None
+        self._missing: set[RequiredFile] | None = None
         """The files that were missing in the last round."""
-        self._told: set[Need] = set()
+        self._reported: set[RequiredFile] = set()
 
     async def run(self) -> None:
         """Check the files every SWEEP_SECONDS, until cancelled."""
         while True:
-            if not self._knows_all():
+            if not self._has_complete_state():
                 await asyncio.sleep(WAIT_SECONDS)
                 continue
             try:
@@ -55,19 +55,19 @@ class Upkeep:
     async def round(self) -> None:
         """Look at every file once."""
         chunks = Chunks(self._files.data_dir)
-        for manifest in self._files.inventory.unopened(self._files.state):
+        for manifest in self._files.inventory.list_unopened(self._files.state):
             await self._verify(manifest, chunks)
-        needs = await self._files.needs()
-        for need in needs:
-            await self._verify(need.manifest, chunks)
-        whole = (need for need in needs if not self._store.missing(need.manifest))
+        required = await self._files.list_required()
+        for file in required:
+            await self._verify(file.manifest, chunks)
+        whole = (file for file in required if not self._store.missing(file.manifest))
         if mended := [one for one in whole if chunks.borrowed.intersection(one.manifest.chunks)]:
             _log.warning("Missing or damaged, and put back from a copy: %s.", in_words(mended))
-        self._report([need for need in needs if self._store.missing(need.manifest)])
-        if self._knows_all():
+        self._report([file for file in required if self._store.missing(file.manifest)])
+        if self._has_complete_state():
             self._sweep()
 
-    def _knows_all(self) -> bool:
+    def _has_complete_state(self) -> bool:
         """Return whether the replica's state is complete enough to judge files by."""
         replica, life = self._files.replica, self._relay.life
         is_running = type(life.phase) is Running and not life.replaying
@@ -87,28 +87,28 @@ class Upkeep:
             with suppress(FileError):
                 store.put_back(manifest, sha256, data)
 
-    def _report(self, missing: list[Need]) -> None:
+    def _report(self, missing: list[RequiredFile]) -> None:
         """Warn once of each missing file.
 
         Uploads and other bridges get one round to bring a file, except when a bridge starts alone.
         """
         before, self._missing = self._missing, set(missing)
         if before is not None or self._relay.others():
-            missing = [need for need in missing if need in (before or ())]
-            missing = [need for need in missing if need.item or need.manifest in self._earlier]
-        if new := [need for need in missing if need not in self._told]:
+            missing = [file for file in missing if file in (before or ())]
+            missing = [file for file in missing if file.item or file.manifest in self._earlier]
+        if new := [file for file in missing if file not in self._reported]:
             advice = how_to_mend(self._files.data_dir)
             _log.warning("Missing or damaged: %s. %s", in_words(new), advice)
-        self._told = self._missing & self._told.union(new)
+        self._reported = self._missing & self._reported.union(new)
 
     def _sweep(self) -> None:
         inventory, state = self._files.inventory, self._files.state
-        needs, unopened = inventory.needs(state), inventory.unopened(state)
-        for need in needs:
-            if need.item:
-                self._store.spare(need.manifest.id)
-        if not {one.id for one in unopened} <= {need.manifest.id for need in self._told}:
+        required, unopened = inventory.list_required(state), inventory.list_unopened(state)
+        for file in required:
+            if file.item:
+                self._store.spare(file.manifest.id)
+        if not {one.id for one in unopened} <= {file.manifest.id for file in self._reported}:
             return  # just archived, or on its way from another bridge
         self._store.sweep(
-            {need.manifest for need in needs}.union(self._earlier if unopened else ())
+            {file.manifest for file in required}.union(self._earlier if unopened else ())
         )

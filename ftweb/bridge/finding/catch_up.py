@@ -24,8 +24,8 @@ import msgspec
 
 from ftweb.app import Machine
 from ftweb.bridge.base.config import BridgeConfig
-from ftweb.bridge.data.restore import catches_up_after, set_catch_up
-from ftweb.bridge.finding.collection import Collection, Offer
+from ftweb.bridge.data.restore import read_catch_up, set_catch_up
+from ftweb.bridge.finding.collection import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.member import Member
 from ftweb.epochs import Mark, Work
 from ftweb.limits import REMNANT_CHANGES, SETTLE_SECONDS
@@ -44,19 +44,21 @@ OFFER_SECONDS: Final = 10.0
 """How long a page has to offer its copy before it may join anyway. Pages of 1.1 never offer one."""
 
 
-class CatchUp(Collection):
+class CatchUp(ReplicaCollector):
     """Collects tabs' replicas for a running bridge, for as long as its own data may be behind."""
 
     def __init__(self, config: BridgeConfig, member: Member) -> None:
         super().__init__(config.identity.presenter_token)
         self._config = config
         self._member = member
-        self._first = self._last_work()
-        noted = catches_up_after(config.data_dir)
+        self._work_at_start = self._last_work()
+        noted = read_catch_up(config.data_dir)
         self._is_restored = noted == 0
-        self._after = 0 if self._is_restored else max(noted or 0, self._first.at)
-        self._is_old = self._is_restored or 0 < self._first.at / 1000 < time.time() - SETTLE_SECONDS
-        self._due: dict[str, float] = {}
+        self._after = 0 if self._is_restored else max(noted or 0, self._work_at_start.at)
+        self._is_old = (
+            self._is_restored or 0 < self._work_at_start.at / 1000 < time.time() - SETTLE_SECONDS
+        )
+        self._offer_deadlines: dict[str, float] = {}
 
     def _last_work(self) -> Mark:
         return (self._member.relay.life.summary().work or Work()).last
@@ -64,19 +66,19 @@ class CatchUp(Collection):
     @property
     def _has_gone_on(self) -> bool:
         """Whether the bridge has made too many changes since its start to give them up."""
-        return self._last_work().count - self._first.count > REMNANT_CHANGES
+        return self._last_work().count - self._work_at_start.count > REMNANT_CHANGES
 
     @property
-    def is_open(self) -> bool:
+    def is_collecting(self) -> bool:
         if not self._is_old or self._config.checks or self._member.relay.links.routes.ever:
             return False
         return self._member.relay.life.saves and not self._has_gone_on
 
     @property
-    def keeps_waiting(self) -> bool:
+    def is_blocking_joins(self) -> bool:
         return self.best is not None
 
-    def wants(self, offer: Offer) -> bool:
+    def can_use(self, offer: ReplicaOffer) -> bool:
         relay, config = self._member.relay, self._config
         start = offer.voucher.start
         if offer.voucher.guid != config.guid or start <= self._after or start == relay.info.start:
@@ -90,18 +92,18 @@ class CatchUp(Collection):
         is_small = own_work(mine, theirs).changes <= REMNANT_CHANGES
         return is_small and stake(theirs, mine) > Stake.NOTHING
 
-    def holds_back(self, device_id: str, hello: frames.Hello) -> bool:
+    def must_wait(self, device_id: str, hello: frames.Hello) -> bool:
         """Return whether a client must be turned away for now, and try again later.
 
         All clients wait once a copy has been accepted, since the bridge is about to restart. After
         a restore, a page that may have a copy also waits until it has answered, for at most
         OFFER_SECONDS.
         """
-        if self.keeps_waiting or not (self._is_restored and self.is_open):
-            return self.keeps_waiting
+        if self.is_blocking_joins or not (self._is_restored and self.is_collecting):
+            return self.is_blocking_joins
         now, may_have_copy = time.monotonic(), hello.client == "page" and hello.epoch > 0
-        due = self._due.setdefault(device_id, now + OFFER_SECONDS * may_have_copy)
-        return may_have_copy and now < due and device_id not in self.heard
+        due = self._offer_deadlines.setdefault(device_id, now + OFFER_SECONDS * may_have_copy)
+        return may_have_copy and now < due and device_id not in self.vouchers
 
     def close(self) -> None:
         """Remove the restore's note if the bridge has gone on, so that a later start ignores it."""

@@ -16,7 +16,7 @@ from typing import Final
 
 from ftweb.bridge.access.vouchers import Voucher
 from ftweb.bridge.data import wording
-from ftweb.bridge.data.survey import needs_of, survey
+from ftweb.bridge.data.survey import list_required_files, survey_files
 from ftweb.bridge.replica.chunks import Chunks
 from ftweb.bridge.replica.inventory import in_words
 from ftweb.errors import FrameError
@@ -33,7 +33,7 @@ The first page tells the others at once, and a page that was turned away tries a
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Offer:
+class ReplicaOffer:
     """A copy of a tab's replica, and who has sent it."""
 
     copy: TabCopy
@@ -43,7 +43,7 @@ class Offer:
     address: str
     """The sender's IP address."""
 
-    def beats(self, other: Offer) -> bool:
+    def beats(self, other: ReplicaOffer) -> bool:
         """Return whether this offer is better than another, by the rules of this module."""
         later = self.voucher.at - other.voucher.at
         if abs(later) > 1000 * SESSION_SECONDS:
@@ -59,7 +59,7 @@ class Offer:
             f"The class was taken over on the word of {who}, at {self.address}. Its last change was"
             f" on {wording.moment(machine.lineage.work.last.at)}."
         )
-        lacking = survey(needs_of(machine.state, chunks), chunks).missing
+        lacking = survey_files(list_required_files(machine.state, chunks), chunks).missing
         if archived := [one for one in lacking if one.item]:
             text += (
                 f" Phones do not have the archive: {in_words(archived)}. The first laptop brings it"
@@ -70,7 +70,7 @@ class Offer:
         return text
 
 
-class Collection:
+class ReplicaCollector:
     """Checks the copies that pages offer, and remembers the best.
 
     By itself it takes any valid copy, and lets no page join. Subclasses narrow both.
@@ -78,27 +78,27 @@ class Collection:
     Attributes:
         nonce: what a device signs together with its copy.
         best: the best offer so far.
-        heard: the vouchers of the devices that have answered, with a copy or without, by device id.
+        vouchers: those of the devices that have answered, with a copy or without, by device id.
     """
 
     def __init__(self, presenter_token: str) -> None:
         self._token = presenter_token
-        self._has_one = asyncio.Event()
+        self._has_offer = asyncio.Event()
         self.nonce = secrets.token_hex(16)
-        self.best: Offer | None = None
-        self.heard: dict[str, Voucher] = {}
+        self.best: ReplicaOffer | None = None
+        self.vouchers: dict[str, Voucher] = {}
 
     @property
-    def is_open(self) -> bool:
+    def is_collecting(self) -> bool:
         """Whether pages should send their copies."""
         return True
 
     @property
-    def keeps_waiting(self) -> bool:
+    def is_blocking_joins(self) -> bool:
         """Whether pages must not join yet."""
         return True
 
-    def wants(self, offer: Offer) -> bool:
+    def can_use(self, offer: ReplicaOffer) -> bool:
         """Return whether a valid offer is of use here."""
         return True
 
@@ -118,18 +118,20 @@ class Collection:
         source = verifier.hello(proof, "http", host, fingerprint(text, self.nonce))
         if source.device_id != voucher.device_id:
             raise FrameError("The voucher is another device's.", code="bad_proof")
-        self.heard[source.device_id] = voucher
+        self.vouchers[source.device_id] = voucher
         if not (text and voucher.may_host):
             return
         copy = read_copy(text, voucher.guid, verifier)
-        offer = Offer(copy=copy, voucher=voucher, presenter=source.presenter, address=address)
-        if self.wants(offer) and (self.best is None or offer.beats(self.best)):
+        offer = ReplicaOffer(
+            copy=copy, voucher=voucher, presenter=source.presenter, address=address
+        )
+        if self.can_use(offer) and (self.best is None or offer.beats(self.best)):
             self.best = offer
-            self._has_one.set()
+            self._has_offer.set()
 
-    async def choose(self) -> Offer:
+    async def choose_best(self) -> ReplicaOffer:
         """Wait for a copy, then a moment for better ones, and return the best."""
-        await self._has_one.wait()
+        await self._has_offer.wait()
         await asyncio.sleep(GATHER_SECONDS)
         assert self.best is not None
         return self.best

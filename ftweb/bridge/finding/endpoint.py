@@ -25,7 +25,7 @@ from starlette.routing import Route
 from ftweb.bridge.access.security import AllowedHosts
 from ftweb.bridge.access.vouchers import Voucher, Vouchers
 from ftweb.bridge.base.proxy import PROXIED
-from ftweb.bridge.finding.collection import Collection
+from ftweb.bridge.finding.collection import ReplicaCollector
 from ftweb.errors import FrameError, LimitError
 from ftweb.limits import COPIES_AT_ONCE, COPY_BYTES
 from ftweb.mdns.addresses import is_loopback, shown_addresses, url
@@ -47,13 +47,13 @@ class FindEndpoint:
     """
 
     def __init__(
-        self, presenter_token: str, hosts: AllowedHosts, host: str, collection: Collection
+        self, presenter_token: str, hosts: AllowedHosts, host: str, collector: ReplicaCollector
     ) -> None:
         self._prover = AddressProver(presenter_token)
         self._vouchers = Vouchers(presenter_token)
         self._hosts = hosts
         self._host = host
-        self._collection = collection
+        self._collector = collector
         self._sending: set[str] = set()
         """The addresses from which a copy is on its way."""
         self.other_class_asked = False
@@ -71,7 +71,7 @@ class FindEndpoint:
         if request.query_params.get("key") != self._prover.key:
             self.other_class_asked = True
             return _answer(403, "This bridge belongs to another class.")
-        collects = self._collection.nonce if self._collection.is_open else ""
+        collects = self._collector.nonce if self._collector.is_collecting else ""
         proof = self._prover.prove(nonce, await self._origin(request), collects)
         return Response(msgspec.json.encode(proof), 200, _HEADERS, "application/json")
 
@@ -96,8 +96,8 @@ class FindEndpoint:
         if voucher is None:
             return _answer(403, "No bridge of this class has given that voucher.")
         if voucher.page:
-            self._hosts.keep_former([voucher.page])
-        if self._collection.is_open and "proof" in request.query_params:
+            self._hosts.allow_former_origins([voucher.page])
+        if self._collector.is_collecting and "proof" in request.query_params:
             sender = request.client.host if request.client else ""
             if sender in self._sending or len(self._sending) >= COPIES_AT_ONCE:
                 return _answer(429, "Other copies are on their way. Try again.")
@@ -108,7 +108,7 @@ class FindEndpoint:
                 return _answer(400, error.message)
             finally:
                 self._sending.discard(sender)
-        return _answer(202 if self._collection.keeps_waiting else 204)
+        return _answer(202 if self._collector.is_blocking_joins else 204)
 
     async def _collect(self, request: Request, voucher: Voucher) -> None:
         """Read the copy in a request's body, and pass it to the collector."""
@@ -120,7 +120,7 @@ class FindEndpoint:
                     body += part
                     if len(body) > COPY_BYTES:
                         raise LimitError(f"A copy may have {COPY_BYTES // 2**20} MiB.")
-        self._collection.add(
+        self._collector.add(
             voucher,
             body.decode(errors="replace"),
             proof=request.query_params["proof"],

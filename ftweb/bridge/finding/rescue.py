@@ -22,7 +22,7 @@ from ftweb.bridge.access.security import AllowedHosts, Guard
 from ftweb.bridge.access.vouchers import Voucher
 from ftweb.bridge.base.config import Identity, keep_identity
 from ftweb.bridge.base.private import DATABASE_FILE
-from ftweb.bridge.finding.collection import Collection, Offer
+from ftweb.bridge.finding.collection import ReplicaCollector, ReplicaOffer
 from ftweb.bridge.finding.endpoint import FindEndpoint
 from ftweb.bridge.group.join import keep_bridges
 from ftweb.bridge.replica.sqlite import SqliteStorage
@@ -53,7 +53,7 @@ class Search:
     mdns: bool
 
 
-class Rescue(Collection):
+class Rescue(ReplicaCollector):
     """Collects tabs' replicas on a laptop that has no data. It takes only those of its own app."""
 
     def __init__(self, search: Search) -> None:
@@ -65,7 +65,7 @@ class Rescue(Collection):
         )
         self._endpoint = FindEndpoint(search.presenter_token, self._hosts, search.host, self)
 
-    def wants(self, offer: Offer) -> bool:
+    def can_use(self, offer: ReplicaOffer) -> bool:
         return self._search.bundle.startswith(offer.voucher.bundle)
 
     @contextlib.asynccontextmanager
@@ -87,7 +87,7 @@ class Rescue(Collection):
             stack.callback(asyncio.create_task(hosts.follow_addresses()).cancel)
             yield hosts.port
 
-    async def wait(self) -> Offer:
+    async def wait(self) -> ReplicaOffer:
         """Wait until the class has found this laptop, and return the best copy.
 
         Raises:
@@ -97,27 +97,27 @@ class Rescue(Collection):
         clock = asyncio.get_running_loop().time
         due, known = math.inf, (False, False)
         while self.best is None:
-            before, known = known, (self._endpoint.other_class_asked, bool(self.heard))
+            before, known = known, (self._endpoint.other_class_asked, bool(self.vouchers))
             if known != before:
                 due = clock() + DOUBT_SECONDS
             if clock() >= due:
                 due = math.inf
-                self._explain()
+                self._explain_missing_copy()
             await asyncio.sleep(LOOK_SECONDS)
-        return await self.choose()
+        return await self.choose_best()
 
-    def _latest(self) -> Voucher:
+    def _find_latest_voucher(self) -> Voucher:
         """Return the newest voucher. An older one may have a join token that was replaced."""
-        return max(self.heard.values(), key=lambda voucher: voucher.at)
+        return max(self.vouchers.values(), key=lambda voucher: voucher.at)
 
-    def _explain(self) -> None:
+    def _explain_missing_copy(self) -> None:
         """Say why no copy has come: raise an error, or warn if one may still come."""
-        if not self.heard:
+        if not self.vouchers:
             raise ConnectError(
                 "The phones that found this laptop belong to another presenter's link.",
                 code="bad_token",
             )
-        latest = self._latest()
+        latest = self._find_latest_voucher()
         if not self._search.bundle.startswith(latest.bundle):
             raise AppLoadError(
                 f"The class {latest.name!r} runs another app, or another version of this one.",
@@ -125,9 +125,9 @@ class Rescue(Collection):
             )
         _log.warning("Phones are here, but none of them has the lesson. Wake the other phones.")
 
-    def save(self, offer: Offer, data_dir: Path) -> None:
+    def save(self, offer: ReplicaOffer, data_dir: Path) -> None:
         """Save the keys and the copy in an empty data directory. May raise ``StorageError``."""
-        voucher = self._latest()
+        voucher = self._find_latest_voucher()
         keys = Identity(
             guid=offer.voucher.guid,
             join_token=voucher.join_token,

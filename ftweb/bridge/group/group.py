@@ -55,7 +55,7 @@ BROWSE_AGAIN_SECONDS: Final = 30.0
 """Multicast that does not work now may do so on the next network."""
 
 
-class Group:
+class BridgeGroup:
     """Links this bridge with the others, and decides which of them publishes over mDNS.
 
     Args:
@@ -163,7 +163,7 @@ class Group:
         if kept and set(kept) != set(self._saved_origins):
             self._saved_origins = kept
             keep_bridges(self._config.data_dir, kept)
-        self._rivals = self._unlinked(self._rivals)
+        self._rivals = self._filter_unlinked(self._rivals)
         self._changed.set()
 
     def hosting_changed(self, hosting: Hosting) -> None:
@@ -211,7 +211,7 @@ class Group:
             rivals=self._rivals,
         )
 
-    def _unlinked(self, rivals: Iterable[Rival]) -> tuple[Rival, ...]:
+    def _filter_unlinked(self, rivals: Iterable[Rival]) -> tuple[Rival, ...]:
         linked = {origin for state in self._links.routes.bridges for origin in state.urls}
         return tuple(rival for rival in rivals if rival.origin not in linked)
 
@@ -227,7 +227,7 @@ class Group:
             )
             self._asked_from = [url(address, self._port, "") for address in addresses]
             self._note_subnet({rival.origin for rival in found})
-            self._rivals = self._unlinked(found)
+            self._rivals = self._filter_unlinked(found)
             for rival in self._rivals:
                 self._dial([rival.origin])
             self._changed.set()
@@ -257,7 +257,7 @@ class Group:
                 interfaces=self._config.mdns_interfaces,
                 ours=self._has_seen_others,
                 aliases=local_names(self._config)[1:],
-                on_host_name=self._named,
+                on_host_name=self._on_host_name,
             ) as self._publisher:
                 try:
                     while self._should_publish():
@@ -266,7 +266,7 @@ class Group:
                 finally:
                     self._publisher = self.local_name = None
 
-    def _named(self, name: str) -> None:
+    def _on_host_name(self, name: str) -> None:
         self._hosts.add_name(name)
         self.local_name = name.rstrip(".")
 
@@ -276,10 +276,10 @@ class Group:
                 interfaces = self._config.mdns_interfaces
                 async for found in browse(None, interfaces=interfaces, each=True):
                     if found.guid == self._config.guid:
-                        self._heard(found)
+                        self._on_announcement(found)
             await asyncio.sleep(BROWSE_AGAIN_SECONDS)
 
-    def _heard(self, found: Found) -> None:
+    def _on_announcement(self, found: Found) -> None:
         """Handle an mDNS announcement or goodbye of this server, from this bridge or another."""
         if found.gone:
             if self._publisher is not None:

@@ -77,7 +77,7 @@ class Presenter:
 
 
 @dataclass(frozen=True, kw_only=True, slots=True)
-class Joined:
+class JoinedServer:
     """What a bridge that joined knows of its server, apart from its identity."""
 
     name: str
@@ -154,14 +154,14 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     identity = Identity(
         guid=welcome.guid, join_token=welcome.join_token, presenter_token=presenter.token
     )
-    kept = load_identity(data_dir) if (data_dir / IDENTITY_FILE).exists() else identity
-    if kept.guid == identity.guid and kept.presenter_token != identity.presenter_token:
+    saved = load_identity(data_dir) if (data_dir / IDENTITY_FILE).exists() else identity
+    if saved.guid == identity.guid and saved.presenter_token != identity.presenter_token:
         raise StorageError(
             f"{data_dir} has another presenter token for {welcome.name!r}. The token may have been"
             " replaced with --new-presenter-token. If so, delete that directory and join again.",
             code="storage_untrusted",
         )
-    if kept.guid != identity.guid:
+    if saved.guid != identity.guid:
         raise StorageError(
             f"{data_dir} belongs to another server, not to {welcome.name!r}. Give another"
             " directory with --data.",
@@ -170,7 +170,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     keep_identity(data_dir, identity)
     if load_bridge_id(data_dir) == welcome.bridge:
         renew_bridge_id(data_dir, own_nodes(data_dir))
-    bundle = _kept_bundle(data_dir, welcome.bundle)
+    bundle = _load_saved_bundle(data_dir, welcome.bundle)
     if bundle is None:
         if presenter.servers:
             data = await _fetch_over_nats(presenter)
@@ -182,7 +182,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
             data = await asyncio.to_thread(_fetch, presenter.origin, welcome.bundle, ticket)
         bundle = read_bundle(data, sha256=welcome.bundle)
         _write(_bundle_file(data_dir, welcome.bundle), data)
-    joined = Joined(
+    joined = JoinedServer(
         name=welcome.name,
         bundle=welcome.bundle,
         presenter_page=welcome.presenter_page,
@@ -197,7 +197,7 @@ async def join(presenter: Presenter, welcome: frames.LinkWelcome, data_dir: Path
     return bundle
 
 
-def load_joined(data_dir: Path) -> tuple[Joined, Bundle] | None:
+def load_joined(data_dir: Path) -> tuple[JoinedServer, Bundle] | None:
     """Load what an earlier :func:`join` saved; None if there was none.
 
     Raises:
@@ -208,14 +208,14 @@ def load_joined(data_dir: Path) -> tuple[Joined, Bundle] | None:
     if not path.exists():
         return None
     try:
-        joined = msgspec.json.decode(path.read_bytes(), type=Joined)
+        joined = msgspec.json.decode(path.read_bytes(), type=JoinedServer)
         Door.load(joined.door)
     except (OSError, msgspec.MsgspecError) as error:
         raise StorageError(
             f"{path} is damaged. Delete it and join again with the first bridge's address.",
             code="storage_untrusted",
         ) from error
-    bundle = _kept_bundle(data_dir, joined.bundle)
+    bundle = _load_saved_bundle(data_dir, joined.bundle)
     if bundle is None:
         raise AppLoadError(
             f"The app is missing in {data_dir}. Join again with the first bridge's address.",
@@ -257,7 +257,7 @@ def _bundle_file(data_dir: Path, sha256: str) -> Path:
     return data_dir / f"app-{sha256[:16]}.zip"
 
 
-def _kept_bundle(data_dir: Path, sha256: str) -> Bundle | None:
+def _load_saved_bundle(data_dir: Path, sha256: str) -> Bundle | None:
     try:
         return read_bundle(_bundle_file(data_dir, sha256).read_bytes(), sha256=sha256)
     except (OSError, AppLoadError):

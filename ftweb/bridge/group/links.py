@@ -114,7 +114,7 @@ class LinkEndpoint:
                 fail(socket, "bad_frame", UNENCRYPTED)  # outside TLS, so that it can be read
             return data
 
-        await self.answer(socket, read, proven=lambda: socket.joined(size=TLS_MESSAGE_BYTES))
+        await self.answer(socket, read, proven=lambda: socket.mark_joined(size=TLS_MESSAGE_BYTES))
 
     async def answer(
         self,
@@ -385,11 +385,11 @@ class Dialer:
             unproven.task.cancel()
         target = _Target(origins=wanted, bridge=bridge)
         self._targets.append(target)
-        target.task = asyncio.create_task(self._keep(target), name="link")
+        target.task = asyncio.create_task(self._maintain_link(target), name="link")
         self._tasks.add(target.task)
         target.task.add_done_callback(self._tasks.discard)
 
-    async def _keep(self, target: _Target) -> None:
+    async def _maintain_link(self, target: _Target) -> None:
         """Dial a bridge whenever there is no link with it, with growing pauses."""
         if target.bridge is not None and target.bridge < self._links.bridge:
             await asyncio.sleep(YIELD_SECONDS)

@@ -79,7 +79,7 @@ class NatsLinks:
                 while True:
                     event = await self._endpoint.events.get()
                     if isinstance(event, Beacon):
-                        self._heard(event)
+                        self._on_beacon(event)
                     else:
                         self._start(self._answer(event.service, event.stream))
         finally:
@@ -92,7 +92,7 @@ class NatsLinks:
         self._tasks.add(task)
         task.add_done_callback(self._tasks.discard)
 
-    def _heard(self, beacon: Beacon) -> None:
+    def _on_beacon(self, beacon: Beacon) -> None:
         if self._links.linked(beacon.bridge) or beacon.sender in self._dialed:
             return
         if self._links.bridge <= beacon.bridge:

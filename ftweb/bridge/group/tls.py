@@ -214,14 +214,14 @@ class TlsWire(Wire):
 
 def _failure(error: ssl.SSLError) -> FrameError | LinkEndedError:
     """Why TLS has ended a link."""
-    said = error.reason or ""
-    if said in _UNPROVEN:
+    reason = error.reason or ""
+    if reason in _UNPROVEN:
         return FrameError(
             "The bridge there does not know this presenter token: it belongs to another"
             " server, or the token was mistyped. Copy the command that the first bridge"
             " printed.",
             code="bad_token",
         )
-    if "_ALERT_" in said:
-        return LinkEndedError(said)  # the peer has given up
-    return FrameError(f"What came over a link is not what a bridge of this server sent ({said}).")
+    if "_ALERT_" in reason:
+        return LinkEndedError(reason)  # the peer has given up
+    return FrameError(f"What came over a link is not what a bridge of this server sent ({reason}).")

@@ -83,7 +83,7 @@ class Upload:
             return piece
         return None
 
-    async def gone(self) -> None:
+    async def wait_until_gone(self) -> None:
         """Wait, after the end, until the client is gone or has its whole response."""
         while (await self._receive())["type"] == "http.request":
             pass

@@ -94,10 +94,10 @@ class HttpJournal:
         line = b"\n" + msgspec.json.encode((key, part))
         if self._writes_size + len(line) > WRITES_BYTES:
             self._warn("The journal has no room for more of what they wrote.")
-        elif self._keep_piece(key, part, len(line)):
+        elif self._attach_piece(key, part, len(line)):
             self._unsaved.append(line)
 
-    def _keep_piece(self, key: _Id, part: dict[str, Any], size: int) -> bool:
+    def _attach_piece(self, key: _Id, part: dict[str, Any], size: int) -> bool:
         """Attach a piece of written data to its request. Return False if it fits none."""
         if key not in self.requests or not isinstance(part["piece"], str):
             return False
@@ -133,7 +133,7 @@ class HttpJournal:
             with suppress(ValueError, RecursionError):
                 key, request = msgspec.json.decode(line, type=tuple[_Id, dict[str, Any]])
                 if "piece" in request:
-                    self._keep_piece(key, request, len(line) + 1)
+                    self._attach_piece(key, request, len(line) + 1)
                 else:
                     self.requests[key] = request
         self._size = len(saved) - self._writes_size

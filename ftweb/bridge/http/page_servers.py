@@ -136,7 +136,7 @@ class _Pages:
         if page is self._pages[0] and self.state is not None:
             self.state = state
 
-    async def gone(self) -> None:
+    async def wait_until_gone(self) -> None:
         """Wait until no page is left."""
         while self._pages:
             await self.changes()
@@ -149,8 +149,8 @@ class _Pages:
 
     def _notify_first(self) -> None:
         if self._port and self._pages:
-            said = {"type": "published", "name": self._name, "port": self._port}
-            _send_json(self._pages[0].socket, {**said, "state": self.state})
+            message = {"type": "published", "name": self._name, "port": self._port}
+            _send_json(self._pages[0].socket, {**message, "state": self.state})
 
     # --- for requests ---------------------------------------------------------------------------
 
@@ -174,7 +174,7 @@ def _without_cookies(app: App) -> App:
     def others(headers: Headers) -> Headers:
         return [each for each in headers if each[0].lower() not in (b"cookie", b"set-cookie")]
 
-    async def asked(scope: Scope, receive: Receive, send: Send) -> None:
+    async def strip_cookies(scope: Scope, receive: Receive, send: Send) -> None:
         async def answer(message: MutableMapping[str, Any]) -> None:
             if "headers" in message:
                 message["headers"] = others(message["headers"])
@@ -182,7 +182,7 @@ def _without_cookies(app: App) -> App:
 
         await app({**scope, "headers": others(scope["headers"])}, receive, answer)
 
-    return asked
+    return strip_cookies
 
 
 class _Refused(Exception):  # noqa: N818 - carries what the page is told
@@ -248,12 +248,12 @@ class PageServers:
             text = f"At most {PAGE_SERVERS} servers may be published."
             raise _Refused("too_many_servers", text)
         self._servers[wanted.name] = pages
-        page.socket.joined()
+        page.socket.mark_joined()
         pages.enter(page)
         try:
-            async with self._published(wanted, pages):
+            async with self._run_server(wanted, pages):
                 await self._carry(pages, page, receive)
-                await pages.gone()
+                await pages.wait_until_gone()
                 # Free the name before the teardown: a reloaded page publishes again at once.
                 self._free(wanted.name, pages)
         finally:
@@ -276,7 +276,7 @@ class PageServers:
         if slot is None:
             text = f"At most {PAGE_STANDBYS} pages may stand by."
             raise _Refused("too_many_servers", text)
-        page.socket.joined()
+        page.socket.mark_joined()
         pages.enter(page)
         try:
             await self._carry(pages, page, receive)
@@ -305,7 +305,7 @@ class PageServers:
         return msgspec.structs.replace(wanted, name=name)
 
     @contextlib.asynccontextmanager
-    async def _published(self, wanted: Publish, pages: _Pages) -> AsyncIterator[None]:
+    async def _run_server(self, wanted: Publish, pages: _Pages) -> AsyncIterator[None]:
         async with contextlib.AsyncExitStack() as stack:
             listener = stack.enter_context(listen(self._config.host, 0))
             port: int = listener.getsockname()[1]
@@ -314,17 +314,17 @@ class PageServers:
             await stack.enter_async_context(serving(app, listener))
             stack.callback(asyncio.create_task(hosts.follow_addresses()).cancel)
             if self._config.mdns:
-                await stack.enter_async_context(self._announced(wanted, port, hosts))
+                await stack.enter_async_context(self._announce(wanted, port, hosts))
             pages.open(port)
             yield
 
     @contextlib.asynccontextmanager
-    async def _announced(
+    async def _announce(
         self, wanted: Publish, port: int, hosts: AllowedHosts
     ) -> AsyncIterator[None]:
         done = asyncio.Event()
 
-        def named(name: str) -> None:
+        def on_host_name(name: str) -> None:
             hosts.add_name(name)
             done.set()
 
@@ -334,7 +334,7 @@ class PageServers:
             port=port,
             record=record,
             interfaces=self._config.mdns_interfaces,
-            on_host_name=named,
+            on_host_name=on_host_name,
         ):
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(ANNOUNCE_SECONDS):

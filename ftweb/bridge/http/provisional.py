@@ -39,7 +39,7 @@ class Provisional:
             await self._wait_for_replay()
         epoch, was_firm = self._replica.epoch, self._is_firm
 
-        async def marked(message: Message) -> None:
+        async def send_marked(message: Message) -> None:
             if message["type"] == "http.response.start":
                 headers = [one for one in message["headers"] if not _interferes(*one)]
                 # The host of an epoch that was just given up may still answer.
@@ -48,7 +48,7 @@ class Provisional:
                 message = {**message, "headers": headers}
             await send(message)
 
-        await self._app(scope, receive, marked)
+        await self._app(scope, receive, send_marked)
 
     async def run(self) -> None:
         """Delete the journal whenever it is needless, until cancelled."""

@@ -32,7 +32,7 @@ from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.http.body import GONE, Upload, UploadError
 from ftweb.bridge.http.refusals import redirect, refuse
 from ftweb.bridge.http.resume import DownloadProgress
-from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, opening
+from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, describe_request
 from ftweb.bridge.http.websockets import serve_websocket
 from ftweb.bridge.sockets.http_server import ABORT
 from ftweb.flyweb import wire
@@ -67,7 +67,7 @@ class Forwarder:
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
         address = str((scope["client"] or ("", 0))[0])
-        with self._counted(address) as status:
+        with self._count_request(address) as status:
             if status:
                 await refuse(scope, receive, send, status)
             elif scope["type"] == "http":
@@ -82,7 +82,7 @@ class Forwarder:
         return max(HTTP_WINDOW_MIN, min(HTTP_WINDOW_MAX, share))
 
     @contextlib.contextmanager
-    def _counted(self, address: str) -> Iterator[int]:
+    def _count_request(self, address: str) -> Iterator[int]:
         """Count a request as open during the block. Yield 0, or the status that refuses it."""
         if self._open.total() >= HTTP_STREAMS:
             yield 503
@@ -137,7 +137,7 @@ class _Request:
             if channel is None:
                 await self._no_channel()
                 return
-            opened = opening(
+            opened = describe_request(
                 self._scope,
                 window=self._window,
                 headers=self._progress.headers() if self._progress.begun else None,
@@ -200,7 +200,7 @@ class _Request:
                 await stream.send_data(piece)
             if self._has_body:
                 await stream.send_data(b"", wire.END)
-            await self._upload.gone()
+            await self._upload.wait_until_gone()
             stream.inbox.put(wire.Frame(kind=-1, flags=GONE, stream=0, payload=b""))
         except UploadError as error:
             stream.inbox.put(wire.Frame(kind=-1, flags=error.status, stream=0, payload=b""))
@@ -231,11 +231,11 @@ class _Request:
                     if not await self._start(head, stream):
                         return None
                 case Kind.DATA if started:
-                    body, end = stream.joined(frame)
+                    body, end = stream.join_waiting_data(frame)
                     if not await self._body(body, more=not end):
                         stream.cancel()
                         return None
-                    stream.consumed(len(body))
+                    stream.return_credit(len(body))
                     if end:
                         return None
                 case Kind.RESET:
@@ -280,22 +280,22 @@ class _Request:
             stream.cancel()
             self._abort()
             return False
-        progress.began(head)
+        progress.note_head(head)
         self._length = {name.lower(): value for name, value in head.headers}.get(b"content-length")
         message = {
             "type": "http.response.start",
             "status": head.status,
             "headers": head.headers,
         }
-        return await self._guarded(message, stream)
+        return await self._try_send(message, stream)
 
     async def _body(self, body: bytes, *, more: bool) -> bool:
         self._progress.sent += len(body)
-        return await self._guarded(
+        return await self._try_send(
             {"type": "http.response.body", "body": body, "more_body": more}, None
         )
 
-    async def _guarded(self, message: dict[str, Any], stream: TabStream | None) -> bool:
+    async def _try_send(self, message: dict[str, Any], stream: TabStream | None) -> bool:
         """Send a message. If it is invalid HTTP, close the connection and return False."""
         try:
             await self._send(message)

@@ -42,7 +42,7 @@ class DownloadProgress:
         """Whether the rest can be asked for."""
         return bool(self._etag) and self._first + self.sent <= self._last
 
-    def began(self, head: wire.Head) -> None:
+    def note_head(self, head: wire.Head) -> None:
         """The response has begun."""
         self._head = head
         if self._scope["method"] != "GET":

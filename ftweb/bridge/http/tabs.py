@@ -62,7 +62,7 @@ class TabStream:
         self.receipts = Receipts(number, opened.window, channel.sender)
         self._room = opened.window
 
-    def received(self, frame: wire.Frame) -> None:
+    def on_frame(self, frame: wire.Frame) -> None:
         """Handle a frame that the tab has sent on this stream.
 
         Raises:
@@ -94,7 +94,7 @@ class TabStream:
             frame = next(wire.split(failed))
         self.inbox.put(frame)
 
-    def joined(self, first: wire.Frame) -> tuple[bytes, bool]:
+    def join_waiting_data(self, first: wire.Frame) -> tuple[bytes, bool]:
         """Join a DATA frame with those waiting behind it. Also returns whether the body ends.
 
         Each separate write costs the HTTP server as much as a hundred kilobytes.
@@ -111,7 +111,7 @@ class TabStream:
             size += len(frame.payload)
         return pieces[0] if len(pieces) == 1 else b"".join(pieces), end
 
-    def consumed(self, count: int) -> None:
+    def return_credit(self, count: int) -> None:
         """Give the tab credit for bytes of the response that the client has taken."""
         self._room += count
         self.receipts.took(count)
@@ -170,7 +170,7 @@ class Channel:
             if frame.kind == Kind.WITHHELD:
                 withheld.append(frame)
             elif (stream := self._streams.get(frame.stream)) is not None:
-                stream.received(frame)
+                stream.on_frame(frame)
         return withheld
 
     def is_open(self, number: int) -> bool:
@@ -210,7 +210,7 @@ class Channels:
         """The origin of the host's bridge, if that is another one."""
         return self._relay.reach.host_elsewhere()
 
-    def hosting(self) -> Channel | None:
+    def find_host_channel(self) -> Channel | None:
         """The channel to the tab that hosts, if it is there."""
         node_id = self._relay.hosting.host
         return None if node_id is None else self._channels.get(node_id)
@@ -219,7 +219,7 @@ class Channels:
         """Wait for the host's channel; None if there is none in time, or it is elsewhere."""
         try:
             async with asyncio.timeout(seconds):
-                while (channel := self.hosting()) is None and self.elsewhere() is None:
+                while (channel := self.find_host_channel()) is None and self.elsewhere() is None:
                     self._changed.clear()
                     await self._changed.wait()
         except TimeoutError:
@@ -228,7 +228,7 @@ class Channels:
 
     def is_host(self, stream: TabStream) -> bool:
         """Whether a stream leads to the tab that hosts now."""
-        return stream.channel is self.hosting()
+        return stream.channel is self.find_host_channel()
 
     async def changes(self) -> None:
         """Wait until the host may have changed."""
@@ -259,11 +259,11 @@ class Channels:
             older.socket.close(REPLACED, "replaced by a newer connection")
             older.close()
         self._changed.set()
-        socket.joined(size=HTTP_FRAME_BYTES)
+        socket.mark_joined(size=HTTP_FRAME_BYTES)
         try:
             while (message := await receive())["type"] == "websocket.receive":
                 for frame in channel.received(message.get("bytes") or b""):
-                    if channel is self.hosting() or channel.is_open(frame.stream):
+                    if channel is self.find_host_channel() or channel.is_open(frame.stream):
                         self._journal.add(wire.decode_part(frame, wire.Withheld))
                 self._journal.save()  # before any task can pass a response on
         except FrameError as error:
@@ -327,7 +327,9 @@ class Hosts(Protocol):
         """Wait until the host may have changed."""
 
 
-def opening(scope: Scope, *, window: int, headers: wire.Headers | None = None) -> wire.OpenStream:
+def describe_request(
+    scope: Scope, *, window: int, headers: wire.Headers | None = None
+) -> wire.OpenStream:
     """Describe a request for the tab. ``headers``, if given, replace those of the scope."""
     sent: wire.Headers = list(scope["headers"]) if headers is None else headers
     return wire.OpenStream(

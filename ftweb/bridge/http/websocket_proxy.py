@@ -80,7 +80,7 @@ async def proxy_to(origin: str, scope: Scope, receive: Receive, send: Send) -> b
         {
             "type": "websocket.accept",
             "subprotocol": socket.subprotocol,
-            "headers": _kept(socket.response),
+            "headers": _filter_app_headers(socket.response),
         }
     )
     try:
@@ -102,7 +102,7 @@ def _headers(scope: Scope, origin: str) -> list[tuple[str, str]]:
     return headers
 
 
-def _kept(response: Response) -> list[tuple[bytes, bytes]]:
+def _filter_app_headers(response: Response) -> list[tuple[bytes, bytes]]:
     """The app's own headers in a handshake response."""
     return [
         (name.encode("latin-1"), value.encode("latin-1"))
@@ -118,7 +118,7 @@ async def _deny(response: Response, send: Send) -> None:
         {
             "type": "websocket.http.response.start",
             "status": response.status_code,
-            "headers": _kept(response),
+            "headers": _filter_app_headers(response),
         }
     )
     await send({"type": "websocket.http.response.body", "body": bytes(response.body)})

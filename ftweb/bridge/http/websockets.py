@@ -24,7 +24,7 @@ from websockets.exceptions import WebSocketException
 
 from ftweb.bridge.access.security import Receive, Scope, Send
 from ftweb.bridge.http.refusals import refuse
-from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, opening
+from ftweb.bridge.http.tabs import LOST, Hosts, TabStream, describe_request
 from ftweb.bridge.http.websocket_proxy import SERVICE_RESTART, proxy_to, was_proxied
 from ftweb.errors import FrameError
 from ftweb.flyweb import wire
@@ -48,7 +48,7 @@ async def serve_websocket(
     """Serve a client's WebSocket. ``window`` is the tab's initial credit."""
     if (await receive())["type"] != "websocket.connect":
         return
-    client = _Client(receive)
+    client = _ClientReader(receive)
     give_up_at = asyncio.get_running_loop().time() + 2 * HTTP_HOST_SECONDS
     while True:
         channel = await channels.host(HTTP_HOST_SECONDS)
@@ -64,18 +64,18 @@ async def serve_websocket(
         if channel is None or late:
             await refuse(scope, receive, send, 503)
             return
-        stream = channel.open(opening(scope, window=window), ended=True)
+        stream = channel.open(describe_request(scope, window=window), ended=True)
         reading = asyncio.get_running_loop().create_task(client.read(stream))
         try:
             answer = await _answer(stream, channels)
             if answer is None:
                 continue  # the tab refused before its app saw it
-            if await _accepted(answer, stream, scope, receive, send):
+            if await _forward_handshake_answer(answer, stream, scope, receive, send):
                 client.accepted.set()
                 await _write(stream, send)
             return
         except OSError:  # the client has gone, and the reader may not have noticed
-            await _stopped(reading)
+            await _cancel_task(reading)
             await client.leave(stream)
             return
         except (WebSocketException, RuntimeError, ValueError, FrameError) as error:
@@ -84,16 +84,16 @@ async def serve_websocket(
             stream.cancel()
             return
         finally:
-            await _stopped(reading)
+            await _cancel_task(reading)
             stream.end()
 
 
-async def _stopped(task: asyncio.Task[None]) -> None:
+async def _cancel_task(task: asyncio.Task[None]) -> None:
     task.cancel()
     await asyncio.gather(task, return_exceptions=True)
 
 
-class _Client:
+class _ClientReader:
     """Reads the client's messages, across attempts at several hosts."""
 
     def __init__(self, receive: Receive) -> None:
@@ -154,7 +154,7 @@ async def _wait_for_new_host(channels: Hosts) -> None:
             await channels.changes()
 
 
-async def _accepted(
+async def _forward_handshake_answer(
     answer: wire.Frame, stream: TabStream, scope: Scope, receive: Receive, send: Send
 ) -> bool:
     """Forward the tab's answer to the handshake. Returns whether it accepted."""
@@ -200,7 +200,7 @@ async def _deny(head: wire.Head, stream: TabStream, send: Send) -> None:
         if frame.kind != Kind.DATA:
             return
         more = not frame.flags & wire.END
-        stream.consumed(len(frame.payload))
+        stream.return_credit(len(frame.payload))
         body = frame.payload
         await send({"type": "websocket.http.response.body", "body": body, "more_body": more})
 
@@ -226,7 +226,9 @@ async def _write(stream: TabStream, send: Send) -> None:
                     await send({"type": "websocket.close", "code": TOO_BIG})
                     return
                 if not frame.flags & wire.END:
-                    stream.consumed(len(frame.payload))  # a message may be larger than the window
+                    stream.return_credit(
+                        len(frame.payload)
+                    )  # a message may be larger than the window
                     continue
                 data = bytes(pieces)
                 pieces.clear()
@@ -234,7 +236,7 @@ async def _write(stream: TabStream, send: Send) -> None:
                     await send({"type": "websocket.send", "text": data.decode()})
                 else:
                     await send({"type": "websocket.send", "bytes": data})
-                stream.consumed(len(frame.payload))
+                stream.return_credit(len(frame.payload))
             case Kind.CLOSE:
                 close = wire.decode_part(frame, wire.Close)
                 await send({"type": "websocket.close", "code": close.code, "reason": close.reason})

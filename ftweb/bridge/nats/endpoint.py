@@ -108,7 +108,7 @@ class Endpoint:
         ]
 
     async def __aenter__(self) -> Self:
-        jobs = [self._keep_announcing(), *(client.run() for client in self._clients)]
+        jobs = [self._announce_periodically(), *(client.run() for client in self._clients)]
         self._tasks = [asyncio.create_task(job, name="nats") for job in jobs]
         return self
 
@@ -185,7 +185,7 @@ class Endpoint:
         for client in self._clients:
             client.publish(self._prefix + packet.to, message)
 
-    async def _keep_announcing(self) -> None:
+    async def _announce_periodically(self) -> None:
         while True:
             await asyncio.sleep(BEACON_SECONDS)
             self.announce()

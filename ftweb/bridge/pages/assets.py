@@ -176,7 +176,7 @@ class Assets:
         for name, text in host_page.FILES.items():
             address = host_page.PATH if name == "host.html" else f"/ftweb/{name}"
             self._table[address] = Asset.of(name, text.encode(), cache=REVALIDATE)
-        self._table |= _of_app(bundle)  # every tab begins with this version
+        self._table |= _make_app_assets(bundle)  # every tab begins with this version
         self._newest: dict[str, Asset] = {}
 
     def reload_app(self, bundle: Bundle) -> None:
@@ -185,7 +185,7 @@ class Assets:
         Raises:
             AppLoadError: a page would hide one of the runtime's own addresses.
         """
-        self._newest = _of_app(bundle)
+        self._newest = _make_app_assets(bundle)
 
     def find(self, path: str) -> Asset | None:
         """The asset at exactly this URL path."""
@@ -249,7 +249,7 @@ class Assets:
             await send({"type": "http.response.body", "body": b""})
 
 
-def _of_app(bundle: Bundle) -> dict[str, Asset]:
+def _make_app_assets(bundle: Bundle) -> dict[str, Asset]:
     for_tabs = Asset.of("app.zip", bundle.tab_data, cache=PRIVATE)
     found = {f"{BUNDLE_PATH}{bundle.tab_sha256}.zip": for_tabs}
     if bundle.tab_sha256 != bundle.sha256:

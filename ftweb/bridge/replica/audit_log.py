@@ -33,7 +33,7 @@ ARCHIVE: Final = "audit"
 """The audit log's folder, beside the replica's database."""
 
 
-class ArchivingStorage(SqliteStorage):
+class AuditLogStorage(SqliteStorage):
     """Storage that writes log entries to the audit log before it drops them."""
 
     def __init__(self, path: Path) -> None:
@@ -44,20 +44,20 @@ class ArchivingStorage(SqliteStorage):
 
     def save(self, new: Saved) -> None:
         if new.epoch != self._epoch or new.snapshot is not None:
-            self._keep()
+            self._append_to_audit_log()
         super().save(new)
         self._epoch = new.epoch
 
     def compact(self, snapshot: Snapshot) -> None:
-        self._keep(last=snapshot.last_index)
+        self._append_to_audit_log(last=snapshot.last_index)
         super().compact(snapshot)
 
     def replace(self, saved: Saved, replays: Sequence[str]) -> None:
-        self._keep()
+        self._append_to_audit_log()
         super().replace(saved, replays)
         self._epoch = saved.epoch
 
-    def _keep(self, *, last: float = math.inf) -> None:
+    def _append_to_audit_log(self, *, last: float = math.inf) -> None:
         """Write the snapshot, and the entries up to the index ``last``, to the next file."""
         saved = self.load()
         if saved is None:

@@ -68,7 +68,7 @@ class RecordFiles(Records):
 
     def new_node_id(self) -> NodeId:
         node_id = NodeId(secrets.token_hex(16))
-        _keep(self._data_dir, NODES_FILE, "\n".join([*self.own_nodes(), node_id][-OWN_NODES:]))
+        _write(self._data_dir, NODES_FILE, "\n".join([*self.own_nodes(), node_id][-OWN_NODES:]))
         return node_id
 
     def own_nodes(self) -> list[str]:
@@ -79,7 +79,7 @@ class RecordFiles(Records):
         return {int(word) for word in words if word.isdigit() and len(word) <= 16}
 
     def save_ignored_epochs(self, epochs: set[int]) -> None:
-        _keep(self._data_dir, IGNORED_FILE, "\n".join(map(str, sorted(epochs))))
+        _write(self._data_dir, IGNORED_FILE, "\n".join(map(str, sorted(epochs))))
 
     def build_next_epoch(
         self, node_id: NodeId, left: Iterable[FinalPosition] = (), *, running: bool = False
@@ -98,7 +98,7 @@ class RecordFiles(Records):
             running=running,
             upgrade=self._upgrade,
         )
-        _keep(self._data_dir, EPOCH_FILE, str(epoch))
+        _write(self._data_dir, EPOCH_FILE, str(epoch))
         return first
 
     def is_outdated(self, machine: Machine) -> bool:
@@ -109,7 +109,7 @@ class RecordFiles(Records):
         return machine.version < self._genesis.version or not is_prepared
 
 
-def identity_of(config: BridgeConfig, bundle: str) -> AppIdentity:
+def make_app_identity(config: BridgeConfig, bundle: str) -> AppIdentity:
     """Return what this bridge begins a history with. ``bundle`` is the hash of the app's bundle."""
     return AppIdentity(
         guid=config.guid,
@@ -126,7 +126,7 @@ def own_nodes(data_dir: Path) -> list[str]:
     return _read(data_dir, NODES_FILE).split()
 
 
-def tell_of_saved(state: Any, config: BridgeConfig) -> None:
+def log_saved_state(state: Any, config: BridgeConfig) -> None:
     """Log that the saved state is used, and warn if it lacks keys of the initial state.
 
     An author who has just added those keys would wonder where they are.
@@ -154,7 +154,7 @@ def next_start(data_dir: Path) -> int:
         StorageError: it cannot be saved.
     """
     start = max(time.time_ns() // 1_000_000, _number(data_dir, START_FILE) + 1)
-    _keep(data_dir, START_FILE, str(start))
+    _write(data_dir, START_FILE, str(start))
     return start
 
 
@@ -175,7 +175,7 @@ def _read(data_dir: Path, name: str) -> str:
         return ""
 
 
-def _keep(data_dir: Path, name: str, text: str) -> None:
+def _write(data_dir: Path, name: str, text: str) -> None:
     try:
         write_private(data_dir / name, f"{text}\n".encode("ascii"))
     except OSError as error:

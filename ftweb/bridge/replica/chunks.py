@@ -38,7 +38,7 @@ def how_to_mend(data_dir: Path) -> str:
     return f"To mend that, link a laptop that has it, or put a backup into {data_dir / 'copies'}."
 
 
-def keep_damaged(path: Path, files: Path) -> None:
+def move_damaged(path: Path, files: Path) -> None:
     """Move a chunk or a manifest into the folder for damaged files, if it exists.
 
     Raises:
@@ -89,7 +89,7 @@ class Chunks:
         path = self.data_dir / chunk_name(sha256)
         for folder in reversed(path.parents[:3]):
             folder.mkdir(FOLDER, exist_ok=True)
-        keep_damaged(path, self.data_dir / "files")
+        move_damaged(path, self.data_dir / "files")
         write_private(path, data)
 
 

@@ -29,7 +29,7 @@ _NAMES: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
-class Need:
+class RequiredFile:
     """A file that the state refers to, and that the bridge must therefore have."""
 
     manifest: Manifest
@@ -41,7 +41,7 @@ class Need:
     def __str__(self) -> str:
         if self.is_value:
             return self.item
-        return f"the file {_quoted(self.manifest.name)}" + (self.item and f" of {self.item}")
+        return f"the file {_quote(self.manifest.name)}" + (self.item and f" of {self.item}")
 
 
 class Inventory:
@@ -51,7 +51,7 @@ class Inventory:
         self._keys = derive_presenter_pairs(presenter_token)
         self._inside: dict[str, list[Manifest]] = {}
 
-    def unopened(self, state: Json) -> list[Manifest]:
+    def list_unopened(self, state: Json) -> list[Manifest]:
         """Return the manifests of the archived values that have not been opened yet."""
         return [one.manifest for one in _values(state) if one.manifest.id not in self._inside]
 
@@ -71,22 +71,22 @@ class Inventory:
                 value = open_sealed(sealed.decode("latin-1"), self._keys)
         self._inside[manifest.id] = list({one.id: one for one in find_manifests(value)}.values())
 
-    def needs(self, state: Json) -> list[Need]:
+    def list_required(self, state: Json) -> list[RequiredFile]:
         """Return the archived values, then the files in the opened ones, then all other files."""
         values = _values(state)
-        needs = values + [
-            Need(manifest, value.item)
+        required = values + [
+            RequiredFile(manifest, value.item)
             for value in values
             for manifest in self._inside.get(value.manifest.id, ())
         ]
-        archived = {need.manifest.id for need in needs}
+        archived = {file.manifest.id for file in required}
         others = {one.id: one for one in find_manifests(state) if one.id not in archived}
-        return needs + [Need(manifest) for manifest in others.values()]
+        return required + [RequiredFile(manifest) for manifest in others.values()]
 
 
-def in_words(needs: Iterable[Need]) -> str:
+def in_words(required: Iterable[RequiredFile]) -> str:
     """Name files for people, on one line of bounded length."""
-    names = list(map(str, needs))
+    names = list(map(str, required))
     more = [f"and {len(names) - _NAMES} more"] if len(names) > _NAMES else []
     return "; ".join(names[:_NAMES] + more)
 
@@ -96,13 +96,13 @@ def printable(text: str) -> str:
     return "".join(one if one.isprintable() else " " for one in text)
 
 
-def _values(state: Json) -> list[Need]:
+def _values(state: Json) -> list[RequiredFile]:
     """Return the files that hold the archive's values."""
     found = []
     for key, item in archive.items(state).items():
         with suppress(FileError):
             manifest = parse_manifest(item.get(archive.FILE))
-            found.append(Need(manifest, _describe(key, item["about"]), is_value=True))
+            found.append(RequiredFile(manifest, _describe(key, item["about"]), is_value=True))
     return found
 
 
@@ -114,8 +114,8 @@ def _describe(key: str, about: Json) -> str:
     if isinstance(date, int | float) and 0 < date < 2**33:
         words.append(time.strftime("%Y-%m-%d", time.localtime(date)))
     where = f"archived as {printable(key[:_NAME_CHARS])}"
-    return f"{_quoted(', '.join(words))} ({where})" if words else f"what was {where}"
+    return f"{_quote(', '.join(words))} ({where})" if words else f"what was {where}"
 
 
-def _quoted(text: str) -> str:
+def _quote(text: str) -> str:
     return f'"{printable(text[:_NAME_CHARS])}"'

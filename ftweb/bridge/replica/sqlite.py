@@ -71,17 +71,17 @@ class DamageError(StorageError):
         self.complaint = complaint
 
 
-class Confirmed(NamedTuple):
+class SaveCount(NamedTuple):
     """How many saves a database must have, and the last one's time in seconds since 1970."""
 
     saves: int
     at: int
 
 
-def confirmed(path: Path) -> Confirmed | None:
+def read_save_count(path: Path) -> SaveCount | None:
     """Read the count of saves beside a database. Return None if there is none, as with 1.0."""
     try:
-        return Confirmed(*map(int, _count_file(path).read_bytes().split()))
+        return SaveCount(*map(int, _count_file(path).read_bytes().split()))
     except (OSError, ValueError, TypeError):
         return None
 
@@ -120,7 +120,7 @@ class SqliteStorage(Durable):
             if sqlite_code(error) in (sqlite3.SQLITE_BUSY, sqlite3.SQLITE_LOCKED):
                 raise in_use(path.parent) from error
             raise unusable(path.parent, error) from error
-        with self._checking():
+        with self._detect_damage():
             self.saves = self._saves()
         if path.is_file():  # the simulator's may be in memory
             with suppress(OSError):
@@ -137,7 +137,7 @@ class SqliteStorage(Durable):
         """
         storage = SqliteStorage(Path(":memory:"))
         storage._path = copy
-        with storage._checking(), closing(sqlite3.connect(copy)) as source:
+        with storage._detect_damage(), closing(sqlite3.connect(copy)) as source:
             source.backup(storage._db)
             storage.saves = storage._saves()
         return storage
@@ -208,7 +208,7 @@ class SqliteStorage(Durable):
     # --- reading ----------------------------------------------------------------------------
 
     def load(self) -> Saved | None:
-        with self._checking():
+        with self._detect_damage():
             return self._load()
 
     def _load(self) -> Saved | None:
@@ -255,7 +255,7 @@ class SqliteStorage(Durable):
         )
 
     @contextmanager
-    def _checking(self) -> Iterator[None]:
+    def _detect_damage(self) -> Iterator[None]:
         """Close the database and raise :class:`DamageError` if the block finds damage."""
         try:
             yield
@@ -317,7 +317,7 @@ class SqliteStorage(Durable):
 
     def replays(self) -> list[str]:
         found = []
-        with self._checking():
+        with self._detect_damage():
             for idx, value, checksum in self._db.execute(
                 "SELECT idx, value, checksum FROM replays ORDER BY idx"
             ):

@@ -57,10 +57,10 @@ class BatchingWire(Wire):
     def _flush(self) -> None:
         waiting, self._waiting, self._chars = self._waiting, [], 0
         if waiting:
-            self._socket.write(*(_joined(waiting) if len(waiting) > 1 else waiting))
+            self._socket.write(*(_merge_forwards(waiting) if len(waiting) > 1 else waiting))
 
 
-def _joined(waiting: list[Prepared]) -> list[Prepared]:
+def _merge_forwards(waiting: list[Prepared]) -> list[Prepared]:
     """The same frames, with one ``forwards`` for each run of ``forward``."""
     joined: list[Prepared] = []
     for forward, group in itertools.groupby(waiting, lambda one: one.text.startswith(FORWARD)):

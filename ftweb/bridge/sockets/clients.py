@@ -58,7 +58,7 @@ class Sockets:
     """The ASGI application for the sockets of pages and scripts.
 
     Args:
-        holds_back: says whether a device has to try again later.
+        must_wait: says whether a device has to try again later.
     """
 
     def __init__(
@@ -70,9 +70,9 @@ class Sockets:
         gate: Gate,
         verifier: Verifier,
         hosts: AllowedHosts,
-        holds_back: Callable[[str, frames.Hello], bool],
+        must_wait: Callable[[str, frames.Hello], bool],
     ) -> None:
-        self._holds_back = holds_back
+        self._must_wait = must_wait
         self._vouchers = Vouchers(config.identity.presenter_token)
         self._registry = registry
         self._relay = relay
@@ -109,7 +109,7 @@ class Sockets:
                     "This bridge has no room for more connections; close some, or try again later.",
                 )
                 return
-            wire.joined()
+            wire.mark_joined()
             try:
                 await self._serve(wire, *joined, receive)
             finally:
@@ -150,7 +150,7 @@ class Sockets:
             else:
                 fail(wire, error.code, error.message)
             return None
-        if self._holds_back(source.device_id, hello):
+        if self._must_wait(source.device_id, hello):
             wire.close(GOING_AWAY, "the bridge is catching up")
             return None
         # A tunnel that adds no header looks like this machine. Its visitors are no presenters.
@@ -184,7 +184,7 @@ class Sockets:
             start=info.start,
             at=time.time_ns() // 1_000_000,
             bridge=info.urls[0],
-            page=origin if self._hosts.is_worth_keeping(origin) else "",
+            page=origin if self._hosts.is_canonical_origin(origin) else "",
             device_id=device_id,
             may_host=False,
         )

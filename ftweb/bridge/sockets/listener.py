@@ -45,7 +45,7 @@ def listen(host: str, port: int) -> Iterator[socket.socket]:
         FtwebError: ``port_in_use`` or ``cannot_listen``.
     """
     with _bound(host, port) as listener:
-        with _explained(host, port):
+        with _explain_errors(host, port):
             listener.listen(2048)
         listener.setblocking(False)
         yield listener
@@ -63,7 +63,7 @@ def _bound(host: str, port: int) -> Iterator[socket.socket]:
         if host == "::":  # Windows would leave out IPv4
             listener.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 0)
         _limit_unsent(listener)
-        with _explained(host, port):
+        with _explain_errors(host, port):
             listener.bind((host, port))
         yield listener
 
@@ -78,7 +78,7 @@ def _limit_unsent(listener: socket.socket) -> None:
 
 
 @contextlib.contextmanager
-def _explained(host: str, port: int) -> Iterator[None]:
+def _explain_errors(host: str, port: int) -> Iterator[None]:
     """Turn an ``OSError`` of binding or listening into an error that says what to do."""
     try:
         yield

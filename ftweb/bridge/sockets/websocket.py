@@ -63,15 +63,15 @@ def framed(prepared: Prepared) -> bytes:
 
 def is_handshake(scope: Scope) -> bool:
     """Whether an HTTP request asks for a WebSocket."""
-    said = {name: value.lower() for name, value in scope["headers"]}
-    return said.get(b"upgrade") == b"websocket" and b"upgrade" in said.get(b"connection", b"")
+    headers = {name: value.lower() for name, value in scope["headers"]}
+    return headers.get(b"upgrade") == b"websocket" and b"upgrade" in headers.get(b"connection", b"")
 
 
-def _decoded(headers: Iterable[tuple[bytes, bytes]]) -> list[tuple[str, str]]:
+def _decode_headers(headers: Iterable[tuple[bytes, bytes]]) -> list[tuple[str, str]]:
     return [(name.decode("latin-1"), value.decode("latin-1")) for name, value in headers]
 
 
-def _received(opcode: Opcode, data: BytesLike) -> dict[str, Any]:
+def _make_receive_event(opcode: Opcode, data: BytesLike) -> dict[str, Any]:
     if opcode is Opcode.BINARY:
         return {"type": "websocket.receive", "bytes": bytes(data)}
     return {"type": "websocket.receive", "text": str(data, "utf-8")}
@@ -117,7 +117,7 @@ class SocketWire(asyncio.Protocol):
     def write(self, prepared: Prepared, *more: Prepared) -> None:
         """Queue prepared frames. Never blocks; dropped when the socket is closing."""
         if not self.closing:
-            frame = self._compressed if self._compressing else framed
+            frame = self._serialize_compressed if self._compressing else framed
             data = b"".join(map(frame, (prepared, *more))) if more else frame(prepared)
             self._transport.write(data)
 
@@ -133,7 +133,7 @@ class SocketWire(asyncio.Protocol):
         if self._deflate is not None:
             self._compressing, self._deflate.hosting = True, hosting
 
-    def _compressed(self, prepared: Prepared) -> bytes:
+    def _serialize_compressed(self, prepared: Prepared) -> bytes:
         if len(prepared.text) > SHORT_BYTES:
             return framed(prepared)
         frame = Frame(Opcode.TEXT, prepared.text.encode())
@@ -166,7 +166,7 @@ class SocketWire(asyncio.Protocol):
 
     # --- reading ----------------------------------------------------------------------------
 
-    def joined(self, *, size: int = FRAME_BYTES) -> None:
+    def mark_joined(self, *, size: int = FRAME_BYTES) -> None:
         """Mark the client as authenticated. Newcomers can no longer displace it, and its messages
         may be up to ``size`` bytes."""
         self._on_joined()
@@ -187,7 +187,7 @@ class SocketWire(asyncio.Protocol):
                 self._end(protocol.close_rcvd.code, protocol.close_rcvd.reason)
             self._transport.close()
         elif protocol.close_sent is not None and not self._closing:
-            self._broken(protocol.close_sent)
+            self._close_broken(protocol.close_sent)
         elif answers := protocol.data_to_send():
             self._transport.write(b"".join(answers))
 
@@ -213,15 +213,15 @@ class SocketWire(asyncio.Protocol):
             self._inbox.put_nowait({"type": _DEFLATED, "opcode": parts[0].opcode, "data": data})
         else:
             try:
-                self._inbox.put_nowait(_received(parts[0].opcode, data))
+                self._inbox.put_nowait(_make_receive_event(parts[0].opcode, data))
             except UnicodeDecodeError:
                 self.close(1007)
 
-    async def _inflated(self, opcode: Opcode, data: BytesLike) -> MutableMapping[str, Any]:
+    async def _inflate(self, opcode: Opcode, data: BytesLike) -> MutableMapping[str, Any]:
         assert self._deflate is not None
         try:
             if not self._closing:  # else an earlier message may have spoilt the window
-                return _received(opcode, await self._deflate.inflate(bytes(data)))
+                return _make_receive_event(opcode, await self._deflate.inflate(bytes(data)))
         except PayloadTooBig:
             self._say_too_large(self._deflate.most)
             self.close(1009)
@@ -229,7 +229,7 @@ class SocketWire(asyncio.Protocol):
             self.close(1007)
         return {"type": "websocket.disconnect", "code": self.end_code or 1006}
 
-    def _broken(self, close: Close) -> None:
+    def _close_broken(self, close: Close) -> None:
         """Close the socket of a peer that broke the WebSocket protocol (too large, bad framing).
 
         The rest of what it sends is read and dropped: closing with unread data would reset the
@@ -267,7 +267,7 @@ class SocketWire(asyncio.Protocol):
         self._transport.resume_reading()  # the HTTP server has paused after the handshake
         headers = Headers()
         try:
-            headers.update(_decoded(scope["headers"]))
+            headers.update(_decode_headers(scope["headers"]))
             request = Request(scope["path"], headers, method=scope["method"])
             self._answer = self._protocol.accept(request)
         except InvalidHeaderValue as error:  # a control character, which uvicorn lets pass
@@ -298,7 +298,7 @@ class SocketWire(asyncio.Protocol):
         if self._inbox.empty():
             self._transport.resume_reading()
         if message["type"] == _DEFLATED:
-            return await self._inflated(message["opcode"], message["data"])
+            return await self._inflate(message["opcode"], message["data"])
         return message
 
     async def send(self, message: MutableMapping[str, Any]) -> None:
@@ -313,7 +313,7 @@ class SocketWire(asyncio.Protocol):
         answer = self._answer
         match message["type"]:
             case "websocket.accept":
-                answer.headers.update(_decoded(message.get("headers", ())))
+                answer.headers.update(_decode_headers(message.get("headers", ())))
                 if message.get("subprotocol"):
                     answer.headers["Sec-WebSocket-Protocol"] = message["subprotocol"]
                 self._transport.write(self._answer.serialize())
@@ -330,7 +330,10 @@ class SocketWire(asyncio.Protocol):
                 self._answer = self._protocol.reject(HTTPStatus.FORBIDDEN, "")
                 self._transport.write(self._answer.serialize())
             case "websocket.http.response.start":
-                status, headers = message["status"], Headers(_decoded(message.get("headers", ())))
+                status, headers = (
+                    message["status"],
+                    Headers(_decode_headers(message.get("headers", ()))),
+                )
                 self._answer = Response(status, responses.get(status, ""), headers)
             case "websocket.http.response.body":
                 answer.body += message.get("body", b"")

@@ -37,7 +37,7 @@ from starlette.responses import JSONResponse, Response
 
 from ftweb import __version__
 from ftweb.bridge.access.security import AllowedHosts
-from ftweb.bridge.group.group import Group
+from ftweb.bridge.group.group import BridgeGroup
 from ftweb.bridge.member import Member
 from ftweb.bridge.replica.sqlite import SqliteStorage
 from ftweb.relay.connection import Registry
@@ -53,7 +53,7 @@ class Health:
         member: Member,
         registry: Registry,
         storage: SqliteStorage,
-        group: Group,
+        group: BridgeGroup,
         hosts: AllowedHosts,
     ) -> None:
         self._name = name

@@ -60,11 +60,13 @@ class Notices:
                 tidied = clock()
                 self._keeper.tidy()
             while relay.board.answers:
-                self._take(relay.board.answers.popleft())
+                self._handle_answer(relay.board.answers.popleft())
             others = sorted(relay.others(), key=lambda other: other.bridge)
-            own = [*self._of_app(others), *self._of_cases()][:NOTICES]
+            own = [*self._make_app_notices(others), *self._make_set_aside_notices()][:NOTICES]
             theirs = [notice for other in others for notice in other.notices]
-            shown = [*self._of_address(), *self._of_conflicts(), *own, *theirs][:NOTICES]
+            shown = [*self._make_address_notices(), *self._make_conflict_notices(), *own, *theirs][
+                :NOTICES
+            ]
             relay.post(own=own, shown=shown)
             for text in self._terminal.news(shown, clock()):
                 _log.warning("%s", text)
@@ -72,34 +74,36 @@ class Notices:
 
     # --- notices ------------------------------------------------------------------------------
 
-    def _of_cases(self) -> list[frames.Notice]:
+    def _make_set_aside_notices(self) -> list[frames.Notice]:
         return [
             frames.Notice(
                 id=self._id(folder.name),
-                kind=case.kind,
+                kind=record.kind,
                 text=wording.of_case(
-                    case, self._laptop(self._relay.info.bridge), list_exports(folder)
+                    record, self._laptop(self._relay.info.bridge), list_exports(folder)
                 ),
                 command=for_shell("ftweb", "open", folder),
             )
-            for folder, case in reversed(self._keeper.cases.items())
-            if case.is_news
+            for folder, record in reversed(self._keeper.cases.items())
+            if record.is_news
         ]
 
-    def _of_address(self) -> list[frames.Notice]:
+    def _make_address_notices(self) -> list[frames.Notice]:
         relay = self._relay
         now = Audience(relay.info.urls[0], relay.audience, time.time())
         text = self._move.look(now, goodbyes=relay.goodbyes)
         return [frames.Notice(id=self._id("address"), kind="address", text=text)] if text else []
 
-    def _of_app(self, others: list[frames.LinkState]) -> list[frames.Notice]:
+    def _make_app_notices(self, others: list[frames.LinkState]) -> list[frames.Notice]:
         info, sources = self._relay.info, [other for other in others if other.app]
         if info.has_app or not sources or any(one.app == info.whole_bundle for one in sources):
             return []
-        text = wording.of_other_app(self._laptop(info.bridge), self._laptop(sources[0].bridge))
+        text = wording.describe_other_app(
+            self._laptop(info.bridge), self._laptop(sources[0].bridge)
+        )
         return [frames.Notice(id=self._id("app"), kind="app", text=text)]
 
-    def _of_conflicts(self) -> list[frames.Notice]:
+    def _make_conflict_notices(self) -> list[frames.Notice]:
         if not (rivals := self._rivals()):
             return []
         mine = max((rival.mine for rival in rivals), key=lambda work: work.changes)
@@ -108,7 +112,7 @@ class Notices:
         text = wording.CONFLICT
         for other in self._relay.others():
             if not other.laptop and any(other.bridge == rival.bridge for rival in rivals):
-                text, choices = wording.of_old_release(self._laptop(other.bridge)), []
+                text, choices = wording.describe_old_release(self._laptop(other.bridge)), []
         name = self._id(*(rival.bridge for rival in rivals))
         return [frames.Notice(id=name, kind="conflict", text=text, choices=choices)]
 
@@ -120,7 +124,7 @@ class Notices:
     def _choice(self, bridge: str, work: OwnWork, which: str) -> frames.Choice:
         return frames.Choice(
             id=_short(bridge),
-            text=f"{which}, {self._laptop(bridge)}, has {wording.of_work(work)}.",
+            text=f"{which}, {self._laptop(bridge)}, has {wording.describe_work(work)}.",
             command=for_shell("ftweb", "keep", _short(bridge), *self._where),
         )
 
@@ -138,11 +142,11 @@ class Notices:
 
     # --- answers ------------------------------------------------------------------------------
 
-    def _take(self, answer: frames.Answer) -> None:
+    def _handle_answer(self, answer: frames.Answer) -> None:
         """Carry out an answer, or pass it on to the bridge whose notice it answers."""
-        for notice in self._of_conflicts():
+        for notice in self._make_conflict_notices():
             if notice.id == answer.notice and any(c.id == answer.choice for c in notice.choices):
-                self._keep(answer.choice)
+                self._choose_history(answer.choice)
         if answer.notice == self._id("address"):
             self._move.dismiss()
         for folder in self._keeper.cases:
@@ -155,7 +159,7 @@ class Notices:
             if any(notice.id == answer.notice for notice in other.notices):
                 self._relay.links.send(other.bridge, codec.encode(answer))
 
-    def _keep(self, choice: str) -> None:
+    def _choose_history(self, choice: str) -> None:
         """Let the chosen history go on, and have the bridges of the others give theirs up.
 
         Bridges whose history stays are told too, since that ends an earlier decision.
@@ -177,22 +181,22 @@ class Terminal:
     """Chooses which notices to print, so that the terminal does not repeat itself."""
 
     def __init__(self) -> None:
-        self._told: dict[str, tuple[str, float]] = {}
+        self._printed: dict[str, tuple[str, float]] = {}
 
     def news(self, notices: list[frames.Notice], now: float) -> list[str]:
         """Return the texts of the notices that are new, or have changed and are due again."""
         present = {notice.id: notice.text for notice in notices}
-        self._told = {
+        self._printed = {
             name: (text, at)
-            for name, (text, at) in self._told.items()
+            for name, (text, at) in self._printed.items()
             if present.get(name) == text or now - at < REPEAT_SECONDS
         }
-        new = [notice for notice in notices if notice.id not in self._told]
-        self._told |= {notice.id: (notice.text, now) for notice in new}
-        return [_in_lines(notice) for notice in new]
+        new = [notice for notice in notices if notice.id not in self._printed]
+        self._printed |= {notice.id: (notice.text, now) for notice in new}
+        return [_format_for_terminal(notice) for notice in new]
 
 
-def _in_lines(notice: frames.Notice) -> str:
+def _format_for_terminal(notice: frames.Notice) -> str:
     lines = [notice.text]
     if notice.command:
         lines.append(f"  To look at it, run on that laptop: {notice.command}")

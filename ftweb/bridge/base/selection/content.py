@@ -21,7 +21,7 @@ from ftweb.limits import BUNDLE_BYTES
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class DataKind:
     """A kind of data that an app's folder may hold by accident."""
 
     description: str
@@ -29,21 +29,21 @@ class Kind:
     """It is a part of a data directory, which no app has a use for."""
 
 
-BACKUP: Final = Kind("a backup of ftweb", is_ftwebs=True)
-KEYS: Final = Kind("a file with ftweb's keys", is_ftwebs=True)
-REPLICA: Final = Kind("ftweb's own database", is_ftwebs=True)
-REQUESTS: Final = Kind("a list of requests that ftweb has set aside", is_ftwebs=True)
-DATABASE: Final = Kind("a SQLite database")
-JOURNAL: Final = Kind("a SQLite journal")
-SQL_DUMP: Final = Kind("an SQL dump with rows")
-SEEDED_SCHEMA: Final = Kind("an SQL schema with rows")
-DJANGO_DUMP: Final = Kind("a dump of Django's rows")
-FOLDER_EXPORT: Final = Kind("an export of uploads")
-RESULTS: Final = Kind("an export of results")
-LESSON: Final = Kind("an export of a lesson")
-PRESENTER_TOKEN: Final = Kind("a file with the presenter token")
-PRIVATE_KEY: Final = Kind("a private key")
-OPAQUE_ARCHIVE: Final = Kind("an archive that ftweb cannot look into")
+BACKUP: Final = DataKind("a backup of ftweb", is_ftwebs=True)
+KEYS: Final = DataKind("a file with ftweb's keys", is_ftwebs=True)
+REPLICA: Final = DataKind("ftweb's own database", is_ftwebs=True)
+REQUESTS: Final = DataKind("a list of requests that ftweb has set aside", is_ftwebs=True)
+DATABASE: Final = DataKind("a SQLite database")
+JOURNAL: Final = DataKind("a SQLite journal")
+SQL_DUMP: Final = DataKind("an SQL dump with rows")
+SEEDED_SCHEMA: Final = DataKind("an SQL schema with rows")
+DJANGO_DUMP: Final = DataKind("a dump of Django's rows")
+FOLDER_EXPORT: Final = DataKind("an export of uploads")
+RESULTS: Final = DataKind("an export of results")
+LESSON: Final = DataKind("an export of a lesson")
+PRESENTER_TOKEN: Final = DataKind("a file with the presenter token")
+PRIVATE_KEY: Final = DataKind("a private key")
+OPAQUE_ARCHIVE: Final = DataKind("an archive that ftweb cannot look into")
 
 BACKUP_MARKER: Final = "ftweb-backup.json"
 
@@ -90,7 +90,7 @@ _OWN_WORKBOOK: Final = b'<xf numFmtId="49" fontId="1" fillId="0" borderId="0" xf
 """The style of headings in ``static/src/text/xlsx.ts``. The headings themselves are translated."""
 
 
-def _heading(*cells: str) -> str:
+def _make_heading_pattern(*cells: str) -> str:
     """Return a pattern for the first cells of a CSV file, which a spreadsheet may have saved."""
     return r'\A"?' + r'"?[,;\t]"?'.join(map(re.escape, cells)) + r'"?[,;\t\r\n]'
 
@@ -111,10 +111,15 @@ _TEXTS: Final = tuple(
         (DJANGO_DUMP, rf'{_DJANGO_ROW}"fields"\s*:\s*\{{[\s\S]*?\}},\s*{_DJANGO_MODEL}'),
         (DJANGO_DUMP, rf"{_PRINTED}- model: \w+\.\w+\r?\n(?:  pk: .*\n)?  fields:"),
         (DJANGO_DUMP, rf"{_PRINTED}<\?xml[^>]*>\s*<django-objects[^>]*>\s*<object\b"),
-        (RESULTS, _heading("Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes")),
-        (RESULTS, _heading("Name", "Points")),
-        (RESULTS, _heading("Name", "Attended", "Lessons")),
-        (LESSON, _heading("Question (Markdown)", "Kind")),
+        (
+            RESULTS,
+            _make_heading_pattern(
+                "Poll", "Question", "Kind", "Status", "Option", "Answer", "Votes"
+            ),
+        ),
+        (RESULTS, _make_heading_pattern("Name", "Points")),
+        (RESULTS, _make_heading_pattern("Name", "Attended", "Lessons")),
+        (LESSON, _make_heading_pattern("Question (Markdown)", "Kind")),
         (LESSON, r"\A// ftweb title: "),
         (PRIVATE_KEY, r"(?m)^-----BEGIN [A-Z ]*PRIVATE KEY-----\r?\n[\w+/]{40}"),
     )
@@ -158,7 +163,7 @@ _LESSON_LINE: Final = re.compile(
 _LESSON_KEY: Final = re.compile(r"(?m)^(?:- \[x\] |answer: |  -> |kind: )")
 
 
-def recognise(file: IO[bytes], depth: int = 0) -> Kind | None:
+def recognise(file: IO[bytes], depth: int = 0) -> DataKind | None:
     """Return the kind of data in a seekable file; None for any other content.
 
     Raises:
@@ -176,7 +181,7 @@ def recognise(file: IO[bytes], depth: int = 0) -> Kind | None:
     return _recognise_plain(head, file)
 
 
-def _recognise_packed(head: bytes, file: IO[bytes], depth: int) -> Kind | None:
+def _recognise_packed(head: bytes, file: IO[bytes], depth: int) -> DataKind | None:
     file.seek(0)
     if head.startswith(b"PK\3\4"):
         if head[30:].startswith(BACKUP_MARKER.encode()):  # even if the file is cut short
@@ -192,7 +197,7 @@ def _recognise_packed(head: bytes, file: IO[bytes], depth: int) -> Kind | None:
     return None
 
 
-def _recognise_zip(archive: zipfile.ZipFile, depth: int) -> Kind | None:
+def _recognise_zip(archive: zipfile.ZipFile, depth: int) -> DataKind | None:
     names = archive.namelist()
     if "xl/styles.xml" in names and "docProps/app.xml" not in names:
         with archive.open("xl/styles.xml") as styles:
@@ -201,7 +206,7 @@ def _recognise_zip(archive: zipfile.ZipFile, depth: int) -> Kind | None:
     return found or (FOLDER_EXPORT if _is_folder_export(archive.infolist()) else None)
 
 
-def _recognise_zip_members(archive: zipfile.ZipFile, depth: int) -> Iterator[Kind | None]:
+def _recognise_zip_members(archive: zipfile.ZipFile, depth: int) -> Iterator[DataKind | None]:
     for member in archive.infolist():
         yield _MEMBER_NAMES.get(member.filename.rpartition("/")[2])
         try:
@@ -211,14 +216,14 @@ def _recognise_zip_members(archive: zipfile.ZipFile, depth: int) -> Iterator[Kin
             yield OPAQUE_ARCHIVE
 
 
-def _recognise_tar_members(file: IO[bytes], depth: int) -> Iterator[Kind | None]:
+def _recognise_tar_members(file: IO[bytes], depth: int) -> Iterator[DataKind | None]:
     with suppress(*_UNREADABLE), tarfile.open(fileobj=file, mode="r:") as archive:
         for member in archive:
             if member.isfile() and (inner := archive.extractfile(member)) is not None:
                 yield recognise(inner, depth)
 
 
-def _pick_gravest(members: Iterable[Kind | None]) -> Kind | None:
+def _pick_gravest(members: Iterable[DataKind | None]) -> DataKind | None:
     """Return the kind of an archive, given those of its members."""
     found = None
     for kind in filter(None, members):
@@ -243,7 +248,7 @@ def _is_folder_export(members: list[zipfile.ZipInfo]) -> bool:
     )
 
 
-def _recognise_plain(head: bytes, rest: IO[bytes]) -> Kind | None:
+def _recognise_plain(head: bytes, rest: IO[bytes]) -> DataKind | None:
     # Windows PowerShell writes UTF-16 where a command's output is redirected.
     is_wide = head.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
     encoding = "utf-16" if is_wide else "utf-8-sig"

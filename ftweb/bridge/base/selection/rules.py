@@ -31,7 +31,7 @@ from ftweb.bridge.base.selection.content import (
     DATABASE,
     PRESENTER_TOKEN,
     SEEDED_SCHEMA,
-    Kind,
+    DataKind,
     recognise,
 )
 from ftweb.bridge.base.selection.pages import PAGES
@@ -58,7 +58,7 @@ type Opener = Callable[[str], IO[bytes]]
 
 
 @dataclass(frozen=True, slots=True)
-class Withheld:
+class WithheldFile:
     """A file or folder that stays on the laptop because it is data."""
 
     name: str
@@ -69,7 +69,7 @@ class Withheld:
 
 
 @dataclass(frozen=True, slots=True)
-class Admitted:
+class AdmittedFile:
     """A file that looks like data, and is sent because the app needs it."""
 
     name: str
@@ -88,8 +88,8 @@ class Selection:
 
     sent: list[str] = field(default_factory=list)
     outlined: list[str] = field(default_factory=list)
-    withheld: list[Withheld] = field(default_factory=list)
-    admitted: list[Admitted] = field(default_factory=list)
+    withheld: list[WithheldFile] = field(default_factory=list)
+    admitted: list[AdmittedFile] = field(default_factory=list)
     """Those of ``sent`` that look like data."""
     kept_with_data: dict[str, str] = field(default_factory=dict)
     """What stays as a matter of course, and why: declared folders, and SQLite's working files."""
@@ -108,12 +108,12 @@ def select_files(
     """
     selection = Selection()
     directories = find_data_directories(names, open_file)
-    kinds: dict[str, Kind | None] = {}
+    kinds: dict[str, DataKind | None] = {}
     for name in sorted(names):
         if folder := next((one for one in declared if one[-1] == "/" and name.startswith(one)), ""):
             selection.kept_with_data[folder] = "the first content of a folder that the app keeps"
         elif (entry := _find_data_entry(name, directories)) is not None:
-            selection.withheld.append(Withheld(entry, DATA_DIRECTORY))
+            selection.withheld.append(WithheldFile(entry, DATA_DIRECTORY))
         else:
             kinds[name] = _recognise_file(name, directories, open_file)
     selection.withheld = list(dict.fromkeys(selection.withheld))
@@ -162,7 +162,7 @@ def _find_data_entry(name: str, directories: Collection[str]) -> str | None:
     return None
 
 
-def _recognise_file(name: str, directories: list[str], open_file: Opener) -> Kind | None:
+def _recognise_file(name: str, directories: list[str], open_file: Opener) -> DataKind | None:
     if name.endswith(OUTLINE):
         return None
     with open_file(name) as file:
@@ -171,10 +171,10 @@ def _recognise_file(name: str, directories: list[str], open_file: Opener) -> Kin
         is_misnamed = kind is not None and kind.is_ftwebs and name != APP_FILE
         return kind if is_misnamed or kind is PRESENTER_TOKEN else None
     around = [one for one in directories if one not in ("", PAGES) and name.startswith(one)]
-    return kind or (Kind(f"a file in {DATA_DIRECTORY}") if around else None)
+    return kind or (DataKind(f"a file in {DATA_DIRECTORY}") if around else None)
 
 
-def _is_code_with_token(name: str, kind: Kind | None) -> bool:
+def _is_code_with_token(name: str, kind: DataKind | None) -> bool:
     """Return whether the token is in a file that is loaded without being named."""
     is_front_page = name in (f"{PAGES}index.html", f"{PAGES}presenter.html")
     return kind is PRESENTER_TOKEN and (is_front_page or name.endswith(".py"))
@@ -183,7 +183,7 @@ def _is_code_with_token(name: str, kind: Kind | None) -> bool:
 class _Judge:
     """Applies the rules to the files that are not ftweb's by their place."""
 
-    def __init__(self, kinds: dict[str, Kind | None], open_file: Opener) -> None:
+    def __init__(self, kinds: dict[str, DataKind | None], open_file: Opener) -> None:
         def read(name: str) -> bytes:
             with open_file(name) as file:
                 return file.read()
@@ -197,7 +197,7 @@ class _Judge:
         source = read(APP_FILE) if APP_FILE in kinds else b""
         self._has_disk = declares_disk(source.decode(errors="replace"))
 
-    def place(self, name: str, kind: Kind | None, selection: Selection) -> None:
+    def place(self, name: str, kind: DataKind | None, selection: Selection) -> None:
         """Add a file to the right part of the selection."""
         database = name.rpartition("-")[0] if name.endswith(SIDE_FILES) else ""
         # Such an app names its own database, and an export in pages/ may be called the same.
@@ -210,22 +210,26 @@ class _Judge:
         elif kind is None:
             selection.sent.append(name)
         elif kind.is_ftwebs:
-            selection.withheld.append(Withheld(name, kind.description))
+            selection.withheld.append(WithheldFile(name, kind.description))
         elif is_listed(name, self._listed):
             selection.sent.append(name)
             selection.admitted.append(
-                Admitted(name, kind.description, PART_OF_APP, is_exact=True, is_expected=True)
+                AdmittedFile(name, kind.description, PART_OF_APP, is_exact=True, is_expected=True)
             )
         elif _is_code_with_token(name, kind):
             selection.sent.append(name)
-            selection.admitted.append(Admitted(name, kind.description, "the app", is_exact=False))
+            selection.admitted.append(
+                AdmittedFile(name, kind.description, "the app", is_exact=False)
+            )
         elif may_be_own and not name.startswith(PAGES):
             selection.outlined.append(name)
         elif use := self._references.find(name, through="pages" if may_be_own else ""):
             selection.sent.append(name)
             is_schema = kind is SEEDED_SCHEMA and use.is_exact and use.source.endswith(".py")
             selection.admitted.append(
-                Admitted(name, kind.description, use.source, use.is_exact, is_expected=is_schema)
+                AdmittedFile(
+                    name, kind.description, use.source, use.is_exact, is_expected=is_schema
+                )
             )
         else:
-            selection.withheld.append(Withheld(name, kind.description, may_be_listed=True))
+            selection.withheld.append(WithheldFile(name, kind.description, may_be_listed=True))
