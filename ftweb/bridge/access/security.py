@@ -293,7 +293,9 @@ def who_joins(
     gate: Gate,
     verifier: Verifier,
 ) -> tuple[Source, Admission]:
-    """Authenticate a hello's ``proof``, and its token or ticket, behind :class:`Guard`.
+    """Authenticate a hello's ``proof``, and its token or ticket.
+
+    :class:`Guard` must have checked the request first.
 
     Raises:
         FrameError: ``bad_proof``, or one of :meth:`Gate.admit`.

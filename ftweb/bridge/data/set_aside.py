@@ -1,8 +1,8 @@
 """Saves what a merge leaves out, so that the presenter can look at it.
 
 Each *record* of something left out has its own folder in ``set-aside`` in the data directory.
-``notice.json`` describes it (:class:`Case`). That file is written last, so a record counts only
-once it is complete. There are three kinds:
+``notice.json`` describes it (:class:`Case`). That file is written last, so a record
+counts only once it is complete. There are three kinds:
 
 - ``data``: a whole history that was given up. The folder is a data directory of its own, and stays
   until a person deletes it.

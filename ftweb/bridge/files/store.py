@@ -227,7 +227,7 @@ class FileStore:
         return sha256 in self._checked
 
     def check(self, sha256: str) -> bool:
-        """Verify a chunk's hash. Run this in a thread, and pass the result to :meth:`checked`."""
+        """Verify a chunk's hash. Run this in a thread; pass the result to :meth:`checked`."""
         try:
             with self.path(sha256).open("rb") as file:
                 return hashlib.file_digest(file, "sha256").hexdigest() == sha256

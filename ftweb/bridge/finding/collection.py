@@ -62,8 +62,8 @@ class ReplicaOffer:
         lacking = survey_files(list_required_files(machine.state, chunks), chunks).missing
         if archived := [one for one in lacking if one.item]:
             text += (
-                f" Phones do not have the archive: {in_words(archived)}. The first laptop brings it"
-                " if it returns."
+                f" Phones do not have the archive: {in_words(archived)}. The first laptop"
+                " brings it if it returns."
             )
         if files := [one for one in lacking if not one.item]:
             text += f" Missing, unless a phone or that laptop brings a copy: {in_words(files)}."

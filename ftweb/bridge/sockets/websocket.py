@@ -6,8 +6,8 @@ disconnected. Besides ASGI a :class:`SocketWire` therefore offers more:
 
 - It writes to the transport directly. The transport's buffer is the outgoing queue.
   :attr:`SocketWire.backlog` says how full it is, and the caller sets the limit.
-- :func:`framed` frames a text once for any number of clients. This works because frames from a
-  server are not masked, and need not be compressed (:mod:`ftweb.bridge.sockets.deflate`).
+- :func:`framed` frames a text once for any number of clients. This works because frames
+  from a server are not masked, and need not be compressed (:mod:`ftweb.bridge.sockets.deflate`).
 - Every close has a deadline, so that a peer that does not read is disconnected.
 
 The ``websockets`` library handles the WebSocket protocol, without its I/O. Fragments and control
